@@ -27,7 +27,7 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
   const node = (name: string | RegExp) => browser.page.getByRole('button', { name });
   const says = async (text: string | RegExp): Promise<void> => browser.page.getByText(text).first().waitFor(quick);
 
-  it('kills the leader, shows the next one, and how entries without a majority vanish', async () => {
+  it('kills the leader, shows the next one, and how the uncommitted entries of a partition vanish at healing', async () => {
     const { page, problems } = browser;
     const flags = ['--base-port', String(await freeBasePort()), '--transport', 'tcp'];
     program = start('cluster', [...flags, '--heartbeat-interval', '50', '--election-timeout', '250-500'], { cwd });
@@ -55,26 +55,30 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     expect(second).not.toBe(first);
     await says(`${first} is down.`);
 
-    // The last follower dies under load: what the leader takes from then on is on no majority.
-    const third = ['1', '2', '3'].find((id) => id !== first && id !== second) ?? '';
+    await press(first, 'Start again');
+    await says('All 3 nodes are well.');
+
+    // The leader is cut off under load: what it takes from then on is on no majority.
     await page.getByLabel('Write to it').selectOption('500 a second');
     await expect.poll(async () => (await log(second))[1], quick).toBeGreaterThan(200);
-    await press(third, 'Kill');
-    await says('Without a majority nothing can be written.');
-    let earlier = -1;
-    const isStuck = async (): Promise<boolean> => {
-      const [last = 0, committed = 0] = await log(second);
-      const isSame = committed === earlier;
-      earlier = committed;
-      return isSame && last > committed + 5;
-    };
-    await expect.poll(isStuck, { ...quick, interval: 500 }).toBe(true);
+    const cut = await leader();
+    await press(cut, 'Cut off');
+    await says(`${cut} is cut off from the other nodes.`);
+    expect(await page.locator('.link.cut-2').count()).toBe(2);
+    await node(`Node ${cut} asks first`).waitFor(quick);
+    const next = await leader();
+    const [last = 0, committed = 0] = await log(cut);
+    expect(last).toBeGreaterThan(committed);
+    // The majority commits other entries at the same indexes, and none of them reaches the node.
+    await expect.poll(async () => (await log(next))[1], quick).toBeGreaterThan(last);
+    expect(await log(cut)).toEqual([last, committed]);
     await page.getByLabel('Write to it').selectOption('nothing');
-    await press(second, 'Pause');
-    for (const id of [first, third]) await press(id, 'Start again');
-    await node(new RegExp(`^Node [${first}${third}] leader`)).waitFor(quick);
-    await press(second, 'Let it go on');
-    await says(new RegExp(`${second} drops entr.*: they were on no majority`));
+    await press(cut, 'Reconnect');
+    await says(new RegExp(`${cut} drops entr.* ${last.toLocaleString('en')}: they were on no majority`));
+    await expect.poll(async () => String(await log(cut)) === String(await log(next)), quick).toBe(true);
+    await press(cut, 'Pause');
+    await says(`${cut} stands still.`);
+    await page.keyboard.press('Enter');
     await says('All 3 nodes are well.');
 
     for (const [width, button] of [
@@ -109,7 +113,7 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     await page.getByRole('link', { name: /^(Live cluster|实时集群)/ }).click();
     await node(/^(Node|节点) 1 /).waitFor(quick);
     await page.locator('.figures').waitFor(quick);
-    for (const path of ['/node?id=1&action=kill', '/load?writes=20']) {
+    for (const path of ['/node?id=1&action=kill', '/node?id=1&action=isolate', '/load?writes=20']) {
       const answers = ['POST', 'GET'].map(
         async (method) => (await fetch(`http://${address}${path}`, { method })).status,
       );

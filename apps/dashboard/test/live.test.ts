@@ -52,6 +52,10 @@ describe('the page says what is wrong:', () => {
       '3 is 9,000 entries behind; a snapshot is on its way.',
       report({ 1: behind, 3: { commitIndex: 0, appliedIndex: 0 } }),
     ],
+    [
+      '2 of 3 voters do not answer. Without a majority nothing can be written. 2 does not answer. 3 is cut off from the other nodes.',
+      { ...report({ 2: 'silent' }), local: { processes: {}, isolated: ['3'], dropped: {}, load: 0 } },
+    ],
     ['The disk of 2 is full: it takes no entries.', report({ 2: { diskFull: true } })],
     ['The disk of 2 is slow: a write takes 250 ms.', report({ 2: { writeMs: 250 } })],
     ['2 still has to apply 5,000 entries.', report({ 2: { appliedIndex: 4000 } })],
@@ -85,6 +89,7 @@ describe('the page says what has happened:', () => {
       report(),
       report({ 1: changed({ index: 8, voters: ['1', '2'], learners: ['4'] }) }),
     ],
+    ['3 asks the others for their votes in term 3.', report(), report({ 3: { role: 'preCandidate' } })],
     ['3 has taken a snapshot of its state after entry 8,000.', report(), report({ 3: { snapshotIndex: 8000 } })],
   ])('%s', (text, before, after) => expect(say(changes(before, after))).toBe(text));
 });

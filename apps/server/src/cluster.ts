@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describeUnknownVariables, OutputError, outputTo } from '@raft/kv/program';
 import { ClusterError } from './cluster/cluster-error.js';
+import { supervisedCommand } from './cluster/node-process.js';
 import { program, readClusterOptions } from './cluster/options.js';
 import type { ClusterOptions } from './cluster/options.js';
 import { startCluster } from './cluster/start.js';
@@ -23,10 +24,15 @@ process.exitCode = await main();
 
 async function main(): Promise<number> {
   const [first, shell] = process.argv.slice(2);
+  const isNode = first === supervisedCommand && process.send !== undefined;
   try {
     if (first === 'completion') {
       await print(describeCompletion(shell, program));
       return exitCodes.done;
+    }
+    if (isNode) {
+      const { runSupervisedNode } = await import('./cluster/supervised-node.js');
+      return await runSupervisedNode(process.argv.slice(3));
     }
     const values = await readFlags(program, process.argv.slice(2), process.env, version);
     if (typeof values === 'string') await print(values);
@@ -34,7 +40,7 @@ async function main(): Promise<number> {
     return outputError === undefined ? exitCodes.done : exitCodes.failed;
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof ClusterError)) throw error;
-    report(error.message);
+    report(error.message, isNode ? 'raft-server' : program.name);
     return error instanceof UsageError ? exitCodes.usage : exitCodes.failed;
   }
 }
@@ -69,8 +75,8 @@ async function print(line: string): Promise<void> {
   }
 }
 
-function report(message: string): void {
-  process.stderr.write(`${program.name}: ${message}\n`);
+function report(message: string, name: string = program.name): void {
+  process.stderr.write(`${name}: ${message}\n`);
 }
 
 /** Aborts at the first signal. The second one ends the process, and the nodes with it. */

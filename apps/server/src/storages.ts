@@ -1,5 +1,5 @@
 import type { Logger, Storage, StorageInspector } from '@raft/core';
-import { choose, listNames } from './choose.js';
+import { choose, listNames } from './flags/choose.js';
 import { UsageError } from './usage-error.js';
 
 export interface StorageChoice {

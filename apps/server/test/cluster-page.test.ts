@@ -23,7 +23,17 @@ beforeEach(async () => {
         log.push(`${node.id} ${signal}`);
         if (signal === 'SIGKILL') end(signal);
       };
-      return { node, identity: { pid: 0, started: '' }, logFile: '', ended, kill, release() {} };
+      const setIsolated = (is: boolean): void => void log.push(`${node.id} isolated: ${is}`);
+      return {
+        node,
+        identity: { pid: 0, started: '' },
+        logFile: '',
+        ended,
+        kill,
+        setIsolated,
+        dropped: () => undefined,
+        release() {},
+      };
     },
     onRestart: ({ node }) => void log.push(`${node.id} restarts`),
     onEnd: () => {},
@@ -53,6 +63,18 @@ it('does to a node what its state allows', async () => {
   expect(await post('/node?id=9&action=kill')).toBe(409);
   expect(await post('/load?writes=1000000')).toBe(400);
   expect(processes.states).toEqual({ '1': 'running', '2': 'running' });
+});
+
+it('isolates a node until it is reconnected, or its process ends', async () => {
+  const codes = [];
+  for (const action of ['reconnect', 'isolate', 'isolate', 'reconnect', 'isolate'])
+    codes.push(await post(`/node?id=1&action=${action}`));
+  expect(codes).toEqual([409, 200, 409, 200, 200]);
+  expect(log).toEqual(['1 isolated: true', '1 isolated: false', '1 isolated: true']);
+  expect(processes.isolated).toEqual(['1']);
+  await post('/node?id=1&action=kill');
+  expect(await post('/node?id=1&action=isolate')).toBe(409);
+  expect(processes.isolated).toEqual([]);
 });
 
 it('answers a request that it cannot read, and goes on', async () => {

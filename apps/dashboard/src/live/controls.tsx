@@ -11,7 +11,12 @@ interface ControlsProps {
   readonly words: LiveWords;
 }
 
-const actions = { running: ['kill', 'pause'], paused: ['resume', 'kill'], ended: ['start'] } as const;
+function actionsFor(id: string, { local }: LiveReport): readonly (keyof LiveWords['actions'])[] {
+  if (local === undefined) return [];
+  const link = local.isolated.includes(id) ? 'reconnect' : 'isolate';
+  const actions = { running: ['kill', 'pause', link], paused: ['kill', 'resume'], ended: ['start'] } as const;
+  return actions[local.processes[id] ?? 'running'];
+}
 
 /** More about the selected node. Under `raft-cluster` also what can be done to it, and writes for the cluster. */
 export function Controls({ report, selected, ui, words }: ControlsProps): JSX.Element {
@@ -26,14 +31,12 @@ export function Controls({ report, selected, ui, words }: ControlsProps): JSX.El
         <>
           <span class="name">{ui.node(selected)}</span>
           {address !== undefined && <span class="hint">{words.details(address, words.ms(status?.writeMs ?? 0))}</span>}
-          {actions[local?.processes[selected] ?? 'running'].map(
-            (action) =>
-              local !== undefined && (
-                <button type="button" key={action} onClick={() => post(`node?id=${selected}&action=${action}`)}>
-                  {words.actions[action]}
-                </button>
-              ),
-          )}
+          {actionsFor(selected, report).map((action, place) => (
+            // A button that turns into its opposite keeps the focus of the keyboard.
+            <button type="button" key={place} onClick={() => post(`node?id=${selected}&action=${action}`)}>
+              {words.actions[action]}
+            </button>
+          ))}
         </>
       )}
       {local !== undefined && (

@@ -11,7 +11,13 @@ export function changes(before: LiveReport, after: LiveReport): Say[] {
   const news = after.nodes.flatMap((node) => {
     const earlier = before.nodes.find(({ id }) => id === node.id);
     const states = [before, after].map(({ local }) => local?.processes[node.id]) as [string, string];
-    return earlier === undefined ? [] : changesOf(earlier, node, states);
+    return earlier === undefined
+      ? []
+      : [
+          ...changesOf(earlier, node, states),
+          ...linkChanges(node.id, before, after),
+          ...drops(earlier, node, before, after),
+        ];
   });
   const term = leader?.status?.term ?? 0;
   if (leader !== undefined && (leader.id !== old?.id || term !== old.status?.term))
@@ -38,10 +44,8 @@ function changesOf(before: LiveNode, { id, status, isSilent }: LiveNode, [was, i
   const old = before.status;
   if (old === undefined || status === undefined) return news;
   if (status.role.endsWith('andidate') && !old.role.endsWith('andidate'))
-    news.push((say) => say.campaigns(id, status.term));
-  // A process that starts again reads its log first.
-  if (status.lastIndex < old.lastIndex && status.term > 0 && old.commitIndex <= status.lastIndex)
-    news.push((say) => say.drops(id, status.lastIndex + 1, old.lastIndex));
+    // A pre-vote is about the next term.
+    news.push((say) => say.campaigns(id, status.term + Number(status.role === 'preCandidate')));
   if (status.snapshotIndex > old.snapshotIndex)
     news.push((say) =>
       status.firstIndex > old.lastIndex
@@ -49,6 +53,27 @@ function changesOf(before: LiveNode, { id, status, isSilent }: LiveNode, [was, i
         : say.snapshot(id, status.snapshotIndex),
     );
   return news;
+}
+
+const isIsolated = (id: string, { local }: LiveReport): boolean => local?.isolated.includes(id) === true;
+
+function linkChanges(id: string, before: LiveReport, after: LiveReport): Say[] {
+  if (isIsolated(id, before) === isIsolated(id, after) || after.local?.processes[id] === 'ended') return [];
+  return [(say) => (isIsolated(id, after) ? say.isolated(id) : say.reconnected(id))];
+}
+
+/** The nodes of `raft-cluster` report what they drop. Of other servers it is known only when a log becomes shorter. */
+function drops({ status: old }: LiveNode, { id, status }: LiveNode, before: LiveReport, after: LiveReport): Say[] {
+  if (after.local !== undefined) {
+    const [was, is] = [before.local?.dropped[id], after.local.dropped[id]];
+    return is === undefined || (is.from === was?.from && is.to === was.to)
+      ? []
+      : [(say) => say.drops(id, is.from, is.to)];
+  }
+  if (old === undefined || status === undefined) return [];
+  // A process that starts again reads its log first.
+  const isShorter = status.lastIndex < old.lastIndex && status.term > 0 && old.commitIndex <= status.lastIndex;
+  return isShorter ? [(say) => say.drops(id, status.lastIndex + 1, old.lastIndex)] : [];
 }
 
 /** Entries that a busy and healthy node may lack, or may have to apply. */
@@ -63,7 +88,9 @@ export function complaints(report: LiveReport): Say[] {
   const isDown = ({ id, isSilent }: LiveNode): boolean =>
     isSilent || (report.local?.processes[id] ?? 'running') !== 'running';
   const downIn = (group: readonly string[]): number =>
-    report.nodes.filter((node) => group.includes(node.id) && isDown(node)).length;
+    report.nodes.filter(
+      (node) => group.includes(node.id) && (isDown(node) || (group.length > 1 && isIsolated(node.id, report))),
+    ).length;
   // While the members change, each of both groups needs its majority.
   const stuck = [voters, outgoing].find((group) => group.length > 0 && downIn(group) * 2 >= group.length);
   const all: Say[] = [];
@@ -82,6 +109,7 @@ function complaintsOf(node: LiveNode, { local }: LiveReport, isDown: boolean, le
     all.push((say) =>
       process === 'ended' ? say.isDown(id) : process === 'paused' ? say.isPaused(id) : say.isSilent(id),
     );
+  if (local?.isolated.includes(id) === true) all.push((say) => say.isIsolated(id));
   const lag = lagOf(node, leader);
   const getsSnapshot = leader?.status?.peers.some((peer) => peer.id === id && peer.state === 'snapshot') === true;
   if (lag > usualLag || (getsSnapshot && !isDown)) all.push((say) => say.isBehind(id, lag, getsSnapshot && !isDown));

@@ -9,6 +9,10 @@ export interface LiveReport {
   /** Only under `raft-cluster`, whose page can also change the cluster. */
   readonly local?: {
     readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;
+    /** The nodes that are cut off from their peers. */
+    readonly isolated: readonly string[];
+    /** The entries that a leader has last replaced in each node's log. */
+    readonly dropped: Readonly<Record<string, { readonly from: number; readonly to: number } | undefined>>;
     /** Writes a second that the program makes. */
     readonly load: number;
   };

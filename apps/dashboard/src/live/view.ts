@@ -5,10 +5,13 @@ import type { LiveNode, LiveReport } from './report.js';
 /** The cluster as the pictures of the playground show one. The messages of a real cluster are unknown. */
 export function viewOf(report: LiveReport): ClusterView {
   const { voters = [], outgoing = [], learners = [] } = membershipOf(report) ?? {};
+  const cuts = (report.local?.isolated ?? []).flatMap((one) =>
+    report.nodes.flatMap(({ id }) => (id === one ? [] : [`${one}->${id}`, `${id}->${one}`])),
+  );
   return {
     now: 0,
     nodes: report.nodes.map((node) => viewNode(node, report, { voters, outgoing, learners })),
-    ...{ messages: [], parked: [], lost: [], cuts: [], reads: [], refusal: undefined },
+    ...{ messages: [], parked: [], lost: [], cuts, reads: [], refusal: undefined },
   };
 }
 

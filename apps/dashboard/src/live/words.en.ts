@@ -27,10 +27,17 @@ export const words = {
     `Log of ${id}: entries ${count(first)} to ${count(last)}; committed up to ${count(commit)}`,
   details: (address: string, ms: string) => `${address} · a write to its disk takes ${ms}`,
   hint: 'Click a node to see more.',
-  localHint: 'Click a node to kill or pause it.',
+  localHint: 'Click a node to kill it, pause it or cut it off.',
   load: 'Write to it:',
   loads: { 0: 'nothing', 20: '20 a second', 500: '500 a second' } as Readonly<Record<number, string>>,
-  actions: { kill: 'Kill', pause: 'Pause', resume: 'Let it go on', start: 'Start again' },
+  actions: {
+    kill: 'Kill',
+    pause: 'Pause',
+    resume: 'Let it go on',
+    start: 'Start again',
+    isolate: 'Cut off',
+    reconnect: 'Reconnect',
+  },
 
   leads: (id: string, term: number) => `A majority has elected ${id}: it leads in term ${term}.`,
   noLeaderAnyMore: (id: string) => `${id} leads no more. Writes wait until a majority has elected another leader.`,
@@ -41,6 +48,9 @@ export const words = {
   started: (id: string) => `${id} starts again, with the term, vote and log on its disk.`,
   paused: (id: string) => `The process of ${id} stands still. It does not notice.`,
   resumed: (id: string) => `${id} goes on, as if no time had passed.`,
+  isolated: (id: string) =>
+    `All messages between ${id} and the other nodes are lost from now on. Clients still reach it.`,
+  reconnected: (id: string) => `${id} and the other nodes reach each other again.`,
   drops: (id: string, from: number, to: number) =>
     `${id} drops ${from === to ? `entry ${count(from)}` : `entries ${count(from)} to ${count(to)}`}: they were on no majority, so no client was told of a success.`,
   snapshot: (id: string, index: number) => `${id} has taken a snapshot of its state after entry ${count(index)}.`,
@@ -57,6 +67,7 @@ export const words = {
   isSilent: (id: string) => `${id} does not answer.`,
   isDown: (id: string) => `${id} is down.`,
   isPaused: (id: string) => `${id} stands still.`,
+  isIsolated: (id: string) => `${id} is cut off from the other nodes.`,
   isBehind: (id: string, entries: number, getsSnapshot: boolean) =>
     `${id} is ${count(entries)} entries behind${getsSnapshot ? '; a snapshot is on its way' : ''}.`,
   isRemoved: (id: string) => `${id} was removed from the cluster, and may be stopped.`,

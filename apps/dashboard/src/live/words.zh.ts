@@ -26,10 +26,17 @@ export const words: LiveWords = {
   logOf: (id, first, last, commit) => `${id} 的日志：条目 ${count(first)} 到 ${count(last)}；已提交到 ${count(commit)}`,
   details: (address, ms) => `${address} · 磁盘写入一次需要 ${ms}`,
   hint: '点击节点查看详情。',
-  localHint: '点击节点可以终止或暂停它。',
+  localHint: '点击节点可以终止、暂停或隔离它。',
   load: '写入负载：',
   loads: { 0: '无', 20: '每秒 20 次', 500: '每秒 500 次' },
-  actions: { kill: '终止', pause: '暂停', resume: '继续运行', start: '重新启动' },
+  actions: {
+    kill: '终止',
+    pause: '暂停',
+    resume: '继续运行',
+    start: '重新启动',
+    isolate: '隔离',
+    reconnect: '重新连接',
+  },
 
   leads: (id, term) => `多数节点选出了 ${id}：它是任期 ${term} 的领导者。`,
   noLeaderAnyMore: (id) => `${id} 不再是领导者。在多数节点选出新的领导者之前，写入会等待。`,
@@ -40,6 +47,8 @@ export const words: LiveWords = {
   started: (id) => `${id} 重新启动，沿用磁盘上的任期、投票和日志。`,
   paused: (id) => `${id} 的进程停住了，它自己并不知道。`,
   resumed: (id) => `${id} 继续运行，仿佛时间没有过去。`,
+  isolated: (id) => `从现在起，${id} 与其他节点之间的消息全部丢失。客户端仍能访问它。`,
+  reconnected: (id) => `${id} 与其他节点恢复了通信。`,
   drops: (id, from, to) =>
     `${id} 丢弃条目 ${from === to ? count(from) : `${count(from)} 到 ${count(to)}`}：它们没有到达多数节点，所以没有客户端得到过成功的答复。`,
   snapshot: (id, index) => `${id} 为条目 ${count(index)} 之后的状态保存了快照。`,
@@ -53,6 +62,7 @@ export const words: LiveWords = {
   isSilent: (id) => `${id} 没有应答。`,
   isDown: (id) => `${id} 已停机。`,
   isPaused: (id) => `${id} 停住了。`,
+  isIsolated: (id) => `${id} 与其他节点隔离。`,
   isBehind: (id, entries, getsSnapshot) =>
     `${id} 落后 ${count(entries)} 个条目${getsSnapshot ? '；快照正在发送' : ''}。`,
   isRemoved: (id) => `${id} 已被移出集群，可以停止。`,

@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { DroppedEntries } from '../live/report.js';
 import { identify } from './process-identity.js';
 import type { ProcessIdentity } from './process-identity.js';
 import { dataFolder } from './layout.js';
@@ -11,8 +12,12 @@ import type { ClusterState, NodeState, TlsFlagValues } from './state.js';
 
 /** Both programs are bundled into the same folder. */
 const serverProgram = fileURLToPath(new URL('main.js', import.meta.url));
+const clusterProgram = fileURLToPath(new URL('cluster.js', import.meta.url));
 
-/** A raft-server process of this cluster. */
+/** In the foreground, `raft-cluster` starts itself with this word for each node: see `supervised-node.ts`. */
+export const supervisedCommand = 'supervised-node';
+
+/** A server process of this cluster. */
 export interface NodeProcess {
   readonly node: NodeState;
   readonly identity: ProcessIdentity;
@@ -20,6 +25,10 @@ export interface NodeProcess {
   /** Resolves with a description of its end: `exit code 1`, `SIGKILL`. */
   readonly ended: Promise<string>;
   kill(signal: NodeJS.Signals): void;
+  /** Cuts the node off from its peers, or ends that. Only in the foreground. */
+  setIsolated(isIsolated: boolean): void;
+  /** Returns the entries that a leader has last replaced in its log. Only in the foreground. */
+  dropped(): DroppedEntries | undefined;
   /** Allows this process to end before the server. */
   release(): void;
 }
@@ -39,7 +48,7 @@ export function startNode(
     // ends when this process ends for any reason, so no server is left behind unintentionally.
     const child = spawn(process.execPath, [...serverArguments(node, state, options), ...tlsArguments(tls)], {
       detached: true,
-      stdio: [options.detach ? 'ignore' : 'pipe', log, log],
+      stdio: options.detach ? ['ignore', log, log] : ['pipe', log, log, 'ipc'],
       env: cleanEnvironment(),
     });
     return watch(child, node, logFile);
@@ -51,7 +60,7 @@ export function startNode(
 function serverArguments(node: NodeState, state: ClusterState, options: ClusterOptions): string[] {
   const peers = state.nodes.map(({ id, address }) => `${id}=${address}`).join(',');
   return [
-    serverProgram,
+    ...(options.detach ? [serverProgram] : [clusterProgram, supervisedCommand]),
     ...['--id', node.id, '--peers', peers, '--cluster-id', state.clusterId, '--http', node.http],
     ...['--transport', state.transport, '--storage', state.storage],
     ...(options.durable ? ['--data', join(options.directory, dataFolder(options), `node-${node.id}`)] : []),
@@ -76,6 +85,8 @@ function watch(child: ChildProcess, node: NodeState, logFile: string): NodeProce
   });
   // The pipe breaks when the child ends. Nothing is written to it.
   child.stdin?.on('error', () => {});
+  let dropped: DroppedEntries | undefined;
+  child.on('message', (message: DroppedEntries) => (dropped = message));
   const identity = child.pid === undefined ? undefined : identify(child.pid);
   return {
     node,
@@ -84,6 +95,9 @@ function watch(child: ChildProcess, node: NodeState, logFile: string): NodeProce
     ended,
     // Signals through the handle of the child, which has no effect once it has ended.
     kill: (signal) => void child.kill(signal),
+    // The message fails only if the child has ended, which `ended` reports.
+    setIsolated: (isIsolated) => void child.send(isIsolated ? 'isolate' : 'reconnect', () => {}),
+    dropped: () => dropped,
     release: () => child.unref(),
   };
 }

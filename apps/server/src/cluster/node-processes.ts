@@ -3,7 +3,7 @@ import type { NodeProcess } from './node-process.js';
 import type { NodeState } from './state.js';
 
 /** What the page can do to a node. */
-export const nodeActions = ['kill', 'pause', 'resume', 'start'] as const;
+export const nodeActions = ['kill', 'pause', 'resume', 'start', 'isolate', 'reconnect'] as const;
 export type NodeAction = (typeof nodeActions)[number];
 
 interface Slot {
@@ -11,7 +11,17 @@ interface Slot {
   state: LocalReport['processes'][string];
   /** It was ended from the page, which may start it again. */
   wasKilled: boolean;
+  isIsolated: boolean;
 }
+
+const isPossible: Readonly<Record<NodeAction, (slot: Slot) => boolean>> = {
+  kill: ({ state }) => state !== 'ended',
+  pause: ({ state }) => state === 'running',
+  resume: ({ state }) => state === 'paused',
+  start: ({ state }) => state === 'ended',
+  isolate: ({ state, isIsolated }) => state === 'running' && !isIsolated,
+  reconnect: ({ state, isIsolated }) => state === 'running' && isIsolated,
+};
 
 interface Hooks {
   /** Throws if the process cannot be started. */
@@ -39,12 +49,21 @@ export class NodeProcesses {
     return Object.fromEntries([...this.#slots].map(([id, { state }]) => [id, state]));
   }
 
+  get isolated(): LocalReport['isolated'] {
+    return [...this.#slots].flatMap(([id, { isIsolated }]) => (isIsolated ? [id] : []));
+  }
+
+  get dropped(): LocalReport['dropped'] {
+    return Object.fromEntries([...this.#slots].map(([id, { process }]) => [id, process.dropped()]));
+  }
+
   start(node: NodeState): NodeProcess {
     const process = this.#hooks.start(node);
-    const slot: Slot = { process, state: 'running', wasKilled: false };
+    const slot: Slot = { process, state: 'running', wasKilled: false, isIsolated: false };
     this.#slots.set(node.id, slot);
     void process.ended.then((how) => {
       slot.state = 'ended';
+      slot.isIsolated = false;
       this.#hooks.onEnd(process, how);
       const slots = [...this.#slots.values()];
       if (slots.every(({ state, wasKilled }) => state === 'ended' && !wasKilled)) this.#hooks.onAllEnded();
@@ -55,13 +74,15 @@ export class NodeProcesses {
   /** Returns false if the node is unknown, or in no state for this. */
   act(id: string, action: NodeAction): boolean {
     const slot = this.#slots.get(id);
-    const from = { kill: ['running', 'paused'], pause: ['running'], resume: ['paused'], start: ['ended'] }[action];
-    if (slot === undefined || !from.includes(slot.state)) return false;
+    if (slot === undefined || !isPossible[action](slot)) return false;
     const { process } = slot;
     if (action === 'start') this.#hooks.onRestart(this.start(process.node));
     else if (action === 'kill') {
       slot.wasKilled = true;
       process.kill('SIGKILL');
+    } else if (action === 'isolate' || action === 'reconnect') {
+      slot.isIsolated = action === 'isolate';
+      process.setIsolated(slot.isIsolated);
     } else {
       slot.state = action === 'pause' ? 'paused' : 'running';
       process.kill(action === 'pause' ? 'SIGSTOP' : 'SIGCONT');

@@ -14,8 +14,8 @@ import type { NodeProcesses } from './node-processes.js';
 import type { ClusterState } from './state.js';
 
 /**
- * Serves the page of the whole cluster, which outlives each node, and what only it can do: end, pause and start nodes, and
- * write to them. No `raft-server` has these routes. Takes another port if `port` is in use.
+ * Serves the page of the whole cluster, which outlives each node, and what only it can do: end, pause, isolate and start
+ * nodes, and write to them. No `raft-server` has these routes. Takes another port if `port` is in use.
  */
 export async function servePage(layout: ClusterState, nodes: NodeProcesses, port: number): Promise<HttpServer> {
   const connector = await connectorFor(layout);
@@ -26,7 +26,7 @@ export async function servePage(layout: ClusterState, nodes: NodeProcesses, port
     look: () => ({
       clusterId: layout.clusterId,
       nodes: watch.look(addresses),
-      local: { processes: nodes.states, load: load.perSecond },
+      local: { processes: nodes.states, isolated: nodes.isolated, dropped: nodes.dropped, load: load.perSecond },
     }),
     rest: () => watch.close(),
   });

@@ -27,6 +27,16 @@ export interface LiveReport {
 
 export interface LocalReport {
   readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;
+  /** The nodes that are cut off from their peers. */
+  readonly isolated: readonly string[];
+  /** The entries that a leader has last replaced in each node's log. */
+  readonly dropped: Readonly<Record<string, DroppedEntries | undefined>>;
   /** Writes a second that the program makes. */
   readonly load: number;
+}
+
+/** Both indexes are included. */
+export interface DroppedEntries {
+  readonly from: number;
+  readonly to: number;
 }

@@ -1,4 +1,4 @@
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../usage-error.js';
 
 /** Returns the choice that `flag` names. Throws {@link UsageError} for an unknown name. */
 export function choose<T>(choices: Readonly<Record<string, T>>, name: string, flag: string): T {
