@@ -1,7 +1,7 @@
 // What three servers do under ten times the load that they can take, from clients that do not wait for answers. Everything is on loopback.
 //   pnpm bench:overload [--transport tcp,grpc] [--times 10] [--seconds 120] [--storage simplefile]
 // Fails when a leader changes, when a server takes more than a gibibyte, when the excess is not rejected within half of its time, or when writes
-// are not as quick as before within five seconds after the load has ended.
+// are not as quick as before within five seconds after the load has ended; also when less than the load that was asked for has reached the server.
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,12 +22,16 @@ const maxMebibytes = 1024;
 const recoveryMs = 5000;
 /** Half of what the callers wait for. */
 const rejectionMs = 2500;
+/** The last requests are still on their way when the time is over, so a little more is sent. */
+const margin = 1.02;
 const run = promisify(execFile);
 
 const results = [];
 for (const transport of flags.transport.split(',')) results.push(await measure(transport));
 console.log(JSON.stringify(results, undefined, 2));
-const isBad = ({ elections, mebibytes, recoveredMs, outcomes, rejectedWithinMs }) =>
+const isBad = ({ times, elections, mebibytes, recoveredMs, outcomes, rejectedWithinMs }) =>
+  times < Number(flags.times) ||
+  outcomes.unanswered > 0 ||
   elections > 0 ||
   mebibytes > maxMebibytes ||
   recoveredMs > recoveryMs ||
@@ -52,7 +56,7 @@ async function measure(transport) {
 
     let mebibytes = 0;
     const watch = setInterval(() => (mebibytes = Math.max(mebibytes, ...servers.memory())), 200);
-    const perSecond = Math.round(writesPerSecond * Number(flags.times));
+    const perSecond = Math.round(writesPerSecond * Number(flags.times) * margin);
     const load = [
       join(import.meta.dirname, 'bench/open-loop.mjs'),
       transport,
@@ -61,15 +65,17 @@ async function measure(transport) {
       flags.seconds,
     ];
     const { stdout } = await run(process.execPath, load);
-    const endedAt = performance.now();
+    const { drainedMs, ...offered } = JSON.parse(stdout);
+    const endedAt = performance.now() - drainedMs;
     clearInterval(watch);
     let again = await bench(8, 1);
     const isSlow = ({ writes, errors, p99Ms }) => writes === 0 || errors > 0 || p99Ms > 3 * usual.p99Ms;
     while (isSlow(again) && performance.now() - endedAt < 60_000) again = await bench(8, 1);
     const after = await servers.statuses();
     return {
-      ...{ transport, sustainablePerSecond: Math.round(writesPerSecond), offeredPerSecond: perSecond },
-      ...JSON.parse(stdout),
+      ...{ transport, sustainablePerSecond: Math.round(writesPerSecond) },
+      times: Math.floor((10 * offered.offeredPerSecond) / writesPerSecond) / 10,
+      ...offered,
       mebibytes: Math.round(mebibytes),
       elections: Math.max(...after.map(({ term }) => term)) - Math.max(...before.map(({ term }) => term)),
       ...{ p99BeforeMs: usual.p99Ms, p99AfterMs: again.p99Ms },

@@ -6,9 +6,9 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect, createServer } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { crc32 } from 'node:zlib';
+import { grpcMessage, pipelineHeaders, tcpFrame, tcpHello, tcpKinds } from './frames.mjs';
 
-const { encodeCalls, encodeHello, kvV1 } = await import('../../proto/dist/index.js');
+const { encodeCalls, kvV1 } = await import('../../proto/dist/index.js');
 
 // Strangers have machines of their own: here they must not take the processors from the servers.
 setPriority(constants.priority.PRIORITY_LOW);
@@ -16,12 +16,11 @@ setPriority(constants.priority.PRIORITY_LOW);
 const [kind, transport, count, ...addresses] = process.argv.slice(2);
 /** Connections that are opened at a time: a crowd that comes at once is as many. */
 const step = 100;
-const hello = { kind: 'client', clusterId: '', nodeId: '', targetId: '', address: '' };
 const request = kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from('long') } }).finish();
 const calls = encodeCalls(Array.from({ length: 20 }, (_, id) => ({ id, payload: request })));
 
-const greeting = transport === 'tcp' ? tcpFrame(1, encodeHello(hello)) : await recordHttp2();
-const message = transport === 'tcp' ? tcpFrame(4, calls) : http2Message(calls);
+const greeting = transport === 'tcp' ? tcpHello : await recordHttp2();
+const message = transport === 'tcp' ? tcpFrame(tcpKinds.calls, calls) : http2Message(calls);
 const said = { idle: [greeting], half: [greeting, message.subarray(0, -10)], reader: [greeting, message] }[kind];
 
 process.stdin.resume().on('end', () => process.exit());
@@ -48,14 +47,6 @@ async function enter(address) {
   socket.on('data', (chunk) => transport === 'grpc' && answerPings(socket, chunk));
 }
 
-function tcpFrame(kind, payload) {
-  const header = Buffer.alloc(9);
-  header.writeUInt32BE(payload.length, 0);
-  header[4] = kind;
-  header.writeUInt32BE(crc32(payload, kind), 5);
-  return Buffer.concat([header, payload]);
-}
-
 /** What a client of HTTP/2 sends when it opens a stream: every connection may begin with the same bytes. */
 async function recordHttp2() {
   const chunks = [];
@@ -63,8 +54,7 @@ async function recordHttp2() {
   await new Promise((resolve) => void server.listen(0, '127.0.0.1', resolve));
   const session = connectHttp2(`http://127.0.0.1:${server.address().port}`);
   session.on('error', () => {});
-  const headers = { 'content-type': 'application/grpc', te: 'trailers' };
-  session.request({ ':method': 'POST', ':path': '/kv.v1.KV/Pipeline', ...headers }).on('error', () => {});
+  session.request(pipelineHeaders).on('error', () => {});
   while (!hasHeaders(Buffer.concat(chunks))) await sleep(10);
   session.destroy();
   server.close();
@@ -83,11 +73,10 @@ function hasHeaders(bytes) {
 
 /** A DATA frame of the first stream with a message of gRPC. */
 function http2Message(payload) {
-  const head = Buffer.alloc(14);
+  const head = Buffer.alloc(9);
   head.writeUIntBE(payload.length + 5, 0, 3);
   head[8] = 1;
-  head.writeUInt32BE(payload.length, 10);
-  return Buffer.concat([head, payload]);
+  return Buffer.concat([head, grpcMessage(payload)]);
 }
 
 /** Pings are 17 bytes, and come in chunks of their own while nothing else is sent. */
