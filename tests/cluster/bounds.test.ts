@@ -23,7 +23,11 @@ const kinds = {
 };
 
 /** A server that answers with what it is sent, and its log. */
-async function serve(kind: keyof typeof kinds, limits: ConnectionLimits, tls?: MutualTls) {
+async function serve(
+  kind: keyof typeof kinds,
+  limits: ConnectionLimits & { maxHeaderBytes?: number },
+  tls?: MutualTls,
+) {
   const secure = tls === undefined ? {} : { tls };
   const log: string[] = [];
   const transport = kinds[kind].make({
@@ -74,6 +78,21 @@ describe.each(['tcp', 'grpc'] as const)('%s', (kind) => {
     const silent = [await stranger(), await stranger(), await stranger()];
     await until(() => silent[0]!.isClosed(), 'the oldest silent one is closed');
     expect(transport.stats().clients).toBe(1);
+  });
+
+  test('a connection that says nothing is closed when its handshake is overdue', async () => {
+    const { stranger, log } = await serve(kind, { handshakeTimeoutMs: 50, peerTimeoutMs: 200 });
+    await until((await stranger()).isClosed, 'it is closed');
+    expect(log).toEqual([expect.stringContaining('no handshake within 50 ms')]);
+  });
+
+  test('a handshake beyond the limit of headers closes its connection', async () => {
+    const { address, client, log } = await serve(kind, { maxHeaderBytes: 400 });
+    const long = kinds[kind].connector({ clusterId: 'test' }).connect(address, { token: 't'.repeat(400) });
+    ends.push(() => long.close());
+    await expect(ask(long)).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST' });
+    await ask(client());
+    expect(log).toEqual([expect.stringMatching(/^closed the connection .*: .*\b400\b/)]);
   });
 
   test('one address has a limit of its own where that is set', async () => {
@@ -137,6 +156,15 @@ test('tcp: a client that sends half a request and nothing more is disconnected; 
   await until(() => half.isClosed(), 'it is disconnected');
   expect(log).toEqual([expect.stringMatching(/a client.*the rest of a request did not come within 200 ms/)]);
   expect(idle.isClosed()).toBe(false);
+});
+
+test('tcp: a frame with too many calls closes its connection', async () => {
+  const { stranger, log } = await serve('tcp', {});
+  const { socket } = await stranger();
+  socket.write(helloFrame({ kind: 'client', nodeId: '', targetId: '' }));
+  socket.write(frame(4, Buffer.alloc(2 * 131_073, Uint8Array.of(0x0a, 0))));
+  await until(() => log.length > 0, 'a line');
+  expect(log).toEqual([expect.stringContaining('a batch has more than 131072 calls')]);
 });
 
 test('grpc: half a unary request is cancelled, and the connection lives on', async () => {

@@ -12,12 +12,12 @@ import {
   validateHello,
 } from '@raft/proto/transport';
 import type { CertificateNames, Self, ThrottledLog, VersionedHello } from '@raft/proto/transport';
+import type { AcceptedConnection } from './accepted-connection.js';
 import { asBuffer } from './bytes.js';
 import { helloFrom, replyMetadata, tokenFrom } from './handshake.js';
 import { endStream, InboundPeer } from './inbound-peer.js';
 import type { ServerStream } from './inbound-peer.js';
 import type { Limits } from './limits.js';
-import type { SendingCheck } from './listener.js';
 import { peerPath } from './method.js';
 import { ServedClient } from './served-client.js';
 import { plainStatus } from './status.js';
@@ -38,12 +38,8 @@ export interface InboundContext {
   readonly validateNode: (certificate: CertificateNames | undefined, nodeId: NodeId) => string | undefined;
   /** Receives an envelope from a peer. May throw `DecodeError`. */
   readonly receive: (peer: NodeId, envelope: Uint8Array) => void;
-  /** Closes the connection from `remote`. */
-  readonly cut: (remote: string) => void;
-  /** Calls `check` regularly with the state of the connection from `remote`, until the returned function is called. */
-  readonly observe: (remote: string, check: SendingCheck) => () => void;
-  /** Calls `report` regularly while something long arrives from `remote`. */
-  readonly reportReceiving: (remote: string, report: () => void) => void;
+  /** Returns the connection from `remote`, unless it has closed. */
+  readonly connection: (remote: string) => AcceptedConnection | undefined;
 }
 
 const nothing = new Uint8Array(0);
@@ -93,9 +89,12 @@ export class Inbound {
     if (hello === undefined) return;
     const { nodeId, bulk = false } = hello;
     const remote = stream.getPeer();
+    // A peer's connection is always in use: its silence has to be noticed.
+    const unobserve = this.#context.connection(remote)?.observe(() => true);
     const peer: InboundPeer = new InboundPeer(nodeId, stream, {
       receive: (envelope) => this.#context.receive(nodeId, envelope),
       closed: (fault) => {
+        unobserve?.();
         if (this.#peers.closed(nodeId, peer)) this.#context.peerLost(nodeId);
         if (fault !== undefined) this.#logFault(`peer ${nodeId}`, remote, fault);
       },
@@ -112,17 +111,19 @@ export class Inbound {
     const remote = stream.getPeer();
     const nodeId = provenNode(this.#context.self, hello, (id) => this.#validateCertificate(stream, id));
     const token = tokenFrom(stream.metadata);
-    const client: ServedClient = new ServedClient(stream, limits, {
+    const connection = this.#context.connection(remote);
+    const client: ServedClient = new ServedClient(stream, limits, this.#context.clock, {
       onCall,
       caller: new ConnectedCaller({ log: this.#context.log, remote, token, nodeId }),
-      cut: () => this.#context.cut(remote),
+      cut: () => connection?.socket.destroy(),
+      dismiss: () => connection?.dismiss(),
       closed: (fault) => {
-        unobserve();
+        unobserve?.();
         this.#clients.delete(client);
         if (fault !== undefined) this.#logFault('a client', remote, fault);
       },
     });
-    const unobserve = this.#context.observe(remote, (isSending, now) => client.checkReading(isSending, now));
+    const unobserve = connection?.observe((isSending, now) => client.checkReading(isSending, now));
     this.#clients.add(client);
   }
 
@@ -142,7 +143,8 @@ export class Inbound {
       stream.sendMetadata(replyMetadata({ ...acceptingReply(this.#context.self, hello), takesBulk: kind === 'peer' }));
       // An empty message shows that this side is alive: its answer to a ping may be delayed until a long message has
       // arrived.
-      this.#context.reportReceiving(stream.getPeer(), () => void (stream.writable && stream.write(nothing)));
+      const connection = this.#context.connection(stream.getPeer());
+      if (connection !== undefined) connection.report = () => void (stream.writable && stream.write(nothing));
       return hello;
     }
     this.#reject(stream, hello, rejection ?? 'malformed');
@@ -185,6 +187,7 @@ export class Inbound {
     // Discards what the other side still sends.
     stream.resume();
     endStream(stream, status);
+    this.#context.connection(remote)?.dismiss();
   }
 
   #logFault(who: string, remote: string, fault: string): void {

@@ -8,6 +8,8 @@ export interface GrpcLimits extends ConnectionLimits {
    * One gRPC message: an envelope of peers, a batch of requests or answers, a unary request or answer. Default 64 MiB.
    */
   readonly maxMessageBytes?: number;
+  /** Names and values of the headers of one call; beyond this the connection is closed. Default and most 65,535. */
+  readonly maxHeaderBytes?: number;
   /** Bytes of answers that one client has not read; beyond this its connection is closed. Default 64 MiB. */
   readonly maxClientReplyBytes?: number;
 }
@@ -18,7 +20,7 @@ const MiB = 1024 * 1024;
 
 /** Throws {@link InvalidArgumentError} for a limit that is not a positive number. */
 export function withDefaults(limits: GrpcLimits = {}): Limits {
-  const own = { maxMessageBytes: 64 * MiB, maxClientReplyBytes: 64 * MiB };
+  const own = { maxMessageBytes: 64 * MiB, maxHeaderBytes: 65_535, maxClientReplyBytes: 64 * MiB };
   const all: Limits = { ...connectionDefaults, ...own, ...limits };
   checkLimits({ ...all });
   // The length in a gRPC message's header has 32 bits, and Node.js has no larger buffer.

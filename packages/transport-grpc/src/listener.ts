@@ -1,3 +1,4 @@
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
@@ -5,33 +6,26 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ConnectionInjector } from '@grpc/grpc-js';
 import { TransportError } from '@raft/core';
 import type { Address, Clock, Timer } from '@raft/core';
-import { Admission, formatAddress, parseAddress, remoteName, tlsAcceptor } from '@raft/proto/transport';
+import { Admission, formatAddress, IdleClients, parseAddress, remoteName, tlsAcceptor } from '@raft/proto/transport';
 import type { ThrottledLog, TlsIdentity } from '@raft/proto/transport';
+import { AcceptedConnection } from './accepted-connection.js';
+import type { ConnectionContext } from './accepted-connection.js';
+import { windowBytes } from './flow-control.js';
+import { http2ServerOf, methodKind } from './internals.js';
 import type { Limits } from './limits.js';
-import { checksPerTimeout, neverMs, Liveness } from './liveness.js';
-import { widenWindows } from './flow-control.js';
-import { watchRequests } from './request-watch.js';
+import { checksPerTimeout, neverMs } from './liveness.js';
 
 /** Connections beyond those of pipelining clients and of handshakes: for peers, and for callers of unary methods. */
 const spareConnections = 1024;
 /** Concurrent streams of one connection; unary calls count too. */
 const maxStreams = 1024;
 /** Connections that are checked in one turn of the event loop, so that thousands do not hold up the others. */
-const checksPerTurn = 128;
+const checksPerTurn = 32;
 /** Milliseconds after which `close` destroys the connections that are still open. */
 const closeTimeoutMs = 500;
 
-interface Connection {
-  readonly socket: Socket;
-  readonly liveness: Liveness;
-  /** Sends a sign of life to the other side while something long arrives from it. */
-  report: (() => void) | undefined;
-  /** Called regularly with whether the other side accepts what is sent. */
-  readonly senders: Set<SendingCheck>;
-}
-
-/** `isSending`: the other side has accepted bytes since the last check. `now` is in milliseconds of the clock. */
-export type SendingCheck = (isSending: boolean, now: number) => void;
+/** An idle connection gets no pings. The system probes it after 15 s, and closes a dead one some ten seconds later. */
+const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 15_000 };
 
 /** A gRPC server behind a port that this class listens on itself, so that every socket is known and can be closed. */
 export class Listener {
@@ -41,7 +35,10 @@ export class Listener {
   /** Takes each accepted socket, and hands it on to the server once TLS is established. */
   readonly #accept: (socket: Socket) => void;
   /** The connections by remote address and port, in the format of grpc-js's `getPeer()`. */
-  readonly #connections = new Map<string, Connection>();
+  readonly #byName = new Map<string, AcceptedConnection>();
+  readonly #connections = new Set<AcceptedConnection>();
+  readonly #idle: IdleClients<AcceptedConnection>;
+  readonly #context: ConnectionContext;
   readonly #log: ThrottledLog;
   readonly #limits: Limits;
   readonly #clock: Clock;
@@ -52,25 +49,27 @@ export class Listener {
     this.#log = log;
     this.#limits = limits;
     this.#clock = clock;
+    const stepMs = Math.min(limits.peerTimeoutMs, limits.silenceTimeoutMs) / checksPerTimeout;
+    this.#context = { limits, clock, log, stepMs, inUse: new Set() };
+    this.#idle = new IdleClients(limits.idleTimeoutMs, clock);
     this.server = new Server({
       'grpc.max_receive_message_length': limits.maxMessageBytes,
       'grpc.max_send_message_length': limits.maxMessageBytes,
       'grpc.max_concurrent_streams': maxStreams,
-      'grpc.keepalive_time_ms': Math.ceil(limits.silenceTimeoutMs / 2),
-      'grpc.keepalive_timeout_ms': neverMs,
+      'grpc.keepalive_time_ms': neverMs,
       'grpc.enable_channelz': 0,
     });
     this.#injector = this.server.createConnectionInjector(ServerCredentials.createInsecure());
-    widenWindows(this.server);
+    const http2 = http2ServerOf(this.server);
+    // grpc-js applies its option `grpc-node.flow_control_window` to clients only.
+    http2.updateSettings({ initialWindowSize: windowBytes });
+    http2.on('session', (session: ServerHttp2Session) => this.#onSession(session));
     this.#admission = new Admission(limits, log);
-    watchRequests(this.server, limits.silenceTimeoutMs, (remote) => this.#admission.completed(remote));
     const accepted = (socket: Socket): void => this.#injector.injectConnection(socket);
     const { handshakeTimeoutMs } = limits;
     this.#accept =
       tls === undefined ? accepted : tlsAcceptor({ identity: tls, protocol: 'h2', handshakeTimeoutMs, log, accepted });
-    this.#net = createServer({ noDelay: true }, (socket) => this.#onSocket(socket));
-    this.#net.maxConnections = limits.maxClients + limits.maxHandshakes + spareConnections;
-    this.#net.on('drop', () => log('accept', 1, 'warn', `refused a connection: ${this.#net.maxConnections} are open`));
+    this.#net = createServer(socketOptions, (socket) => this.#onSocket(socket));
   }
 
   /** Resolves with the address that it listens on. Throws {@link TransportError}. */
@@ -91,22 +90,9 @@ export class Listener {
     return formatAddress({ host, port });
   }
 
-  /** Closes the connection from `peer`, as `getPeer()` of a call returns it. */
-  cut(peer: string): void {
-    this.#connections.get(peer)?.socket.destroy();
-  }
-
-  /** Calls `report` regularly while something long arrives from `peer`. */
-  reportReceiving(peer: string, report: () => void): void {
-    const connection = this.#connections.get(peer);
-    if (connection !== undefined) connection.report = report;
-  }
-
-  /** Calls `check` regularly, until the returned function is called. */
-  observe(peer: string, check: SendingCheck): () => void {
-    const senders = this.#connections.get(peer)?.senders;
-    senders?.add(check);
-    return () => void senders?.delete(check);
+  /** Returns the connection from `remote`, as `getPeer()` of a call returns it, unless it has closed. */
+  connection(remote: string): AcceptedConnection | undefined {
+    return this.#byName.get(remote);
   }
 
   /** Stops listening, gives the final messages half a second to reach the other sides, and closes every connection. */
@@ -117,7 +103,7 @@ export class Listener {
     this.#timer?.cancel();
     this.#injector.destroy();
     const deadline = setTimeout(() => {
-      for (const { socket } of this.#connections.values()) socket.destroy();
+      for (const { socket } of this.#connections) socket.destroy();
     }, closeTimeoutMs);
     // An error only means that the server was not listening.
     await closed;
@@ -126,12 +112,16 @@ export class Listener {
 
   #onSocket(socket: Socket): void {
     if (!this.#admission.admits(socket)) return;
+    if (!this.#makeRoom()) return void socket.destroy();
     const name = remoteName(socket);
-    const liveness = new Liveness(socket, this.#clock.now());
-    this.#connections.set(name, { socket, liveness, report: undefined, senders: new Set() });
+    const connection = new AcceptedConnection(socket, name, this.#context);
+    this.#byName.set(name, connection);
+    this.#connections.add(connection);
     if (this.#timer === undefined) this.#scheduleCheck();
     socket.on('close', () => {
-      if (this.#connections.get(name)?.socket === socket) this.#connections.delete(name);
+      this.#connections.delete(connection);
+      this.#context.inUse.delete(connection);
+      if (this.#byName.get(name) === connection) this.#byName.delete(name);
     });
     socket.on('error', (error: NodeJS.ErrnoException) => {
       // A client that ends before it has read everything resets its connection, which is no problem.
@@ -141,32 +131,53 @@ export class Listener {
     this.#accept(socket);
   }
 
-  /** Checks the connections regularly, as long as there are any. */
-  #scheduleCheck(): void {
-    const { peerTimeoutMs, silenceTimeoutMs } = this.#limits;
-    const stepMs = Math.min(peerTimeoutMs, silenceTimeoutMs) / checksPerTimeout;
-    const dueAt = this.#clock.now() + stepMs;
-    this.#timer = this.#clock.setTimer(dueAt, () => void this.#checkAll(dueAt, stepMs));
+  /** Returns whether one more connection may be open. Idle ones must not keep peers and other clients out. */
+  #makeRoom(): boolean {
+    const max = this.#limits.maxClients + this.#limits.maxHandshakes + spareConnections;
+    if (this.#connections.size < max) return true;
+    const idle = this.#idle.next(this.#connections);
+    if (idle === undefined) this.#log('accept', 1, 'warn', `refused a connection: ${max} are open`);
+    else idle.fail('it was idle, and another connection needs its place');
+    return idle !== undefined;
   }
 
-  async #checkAll(dueAt: number, stepMs: number): Promise<void> {
-    const now = this.#clock.now();
+  #onSession(session: ServerHttp2Session): void {
+    const name = remoteName(session.socket);
+    const connection = this.#byName.get(name);
+    if (connection === undefined) return session.destroy();
+    session.setLocalWindowSize(windowBytes);
+    session.once('remoteSettings', () => connection.established(session));
+    session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, raw: string[] = []) => {
+      this.#admission.completed(name);
+      const { maxHeaderBytes } = this.#limits;
+      const bytes = raw.reduce((sum, text) => sum + text.length, 0);
+      if (bytes > maxHeaderBytes) {
+        stream.destroy();
+        return connection.fail(`headers of ${bytes} bytes are too long: at most ${maxHeaderBytes} are allowed`);
+      }
+      const kind = methodKind(this.server, headers[':path'] ?? '');
+      if (kind !== undefined) connection.opened(stream, kind);
+    });
+  }
+
+  /** Checks the connections that are in use regularly, as long as any is open. */
+  #scheduleCheck(): void {
+    const dueAt = this.#clock.now() + this.#context.stepMs;
+    this.#timer = this.#clock.setTimer(dueAt, () => void this.#checkAll(dueAt));
+  }
+
+  async #checkAll(dueAt: number): Promise<void> {
+    const { inUse, stepMs } = this.#context;
     // This process was blocked: what has arrived in the meantime is read first.
-    const isLate = now - dueAt > stepMs;
+    const isLate = this.#clock.now() - dueAt > stepMs;
     let checked = 0;
-    for (const connection of this.#connections.values()) {
-      this.#check(connection, now, isLate, stepMs);
+    // A busy connection may leave the set and join it again during the pauses, and is checked once all the same.
+    for (const connection of Array.from(inUse)) {
+      if (!connection.socket.destroyed) connection.check(this.#clock.now(), isLate);
       if (++checked % checksPerTurn === 0) await setImmediate();
     }
     this.#timer = undefined;
-    if (this.#connections.size > 0) this.#scheduleCheck();
-  }
-
-  #check({ socket, liveness, report, senders }: Connection, now: number, isLate: boolean, stepMs: number): void {
-    const { silentMs, isReceiving, isSending } = liveness.check(now, isLate);
-    if (isReceiving) report?.();
-    for (const check of senders) check(isSending || isLate, now);
-    if (silentMs > this.#limits.silenceTimeoutMs - stepMs) socket.destroy();
+    if (this.#connections.size > 0 && this.#net.listening) this.#scheduleCheck();
   }
 }
 

@@ -6,10 +6,7 @@ export const checksPerTimeout = 4;
 /** Pings and their answers take less than this. */
 const longBytes = 1024;
 
-/**
- * Turns off the timeout of grpc-js's keepalive, which then only sends pings: {@link Liveness} decides whether the
- * connection is alive.
- */
+/** Turns off a timer of grpc-js's keepalive: {@link Liveness} decides whether the connection is alive. */
 export const neverMs: number = 2 ** 31 - 1;
 
 /**

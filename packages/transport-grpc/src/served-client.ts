@@ -1,8 +1,8 @@
 import { status as Status } from '@grpc/grpc-js';
-import type { Caller, CallHandler } from '@raft/core';
-import { DecodeError, decodeCalls, encodeReplies } from '@raft/proto';
+import type { Caller, CallHandler, Clock } from '@raft/core';
+import { DecodeError, encodeReplies } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
-import { ServedCalls, targetEnvelopeBytes } from '@raft/proto/transport';
+import { decodeCallBatch, ServedCalls, targetEnvelopeBytes } from '@raft/proto/transport';
 import { ownBytes } from './bytes.js';
 import { endStream } from './inbound-peer.js';
 import type { ServerStream } from './inbound-peer.js';
@@ -13,11 +13,16 @@ import { plainStatus } from './status.js';
 /** Approximate bytes of an answer beside its payload. */
 const replyHeaderBytes = 32;
 
+/** Bytes that are read from one client in a turn of the event loop, so that heartbeats do not wait behind requests. */
+const maxBytesPerTurn = 256 * 1024;
+
 export interface ServedClientEvents {
   readonly onCall: CallHandler;
   readonly caller: Caller;
   /** Closes the connection, because the client does not read. */
   readonly cut: () => void;
+  /** This side has ended the stream with an error, so the connection is of no more use to it. */
+  readonly dismiss: () => void;
   /** Called once. `fault` is set if the client broke the protocol or a limit. */
   readonly closed: (fault: string | undefined) => void;
 }
@@ -26,28 +31,29 @@ export interface ServedClientEvents {
 export class ServedClient {
   readonly #stream: ServerStream;
   readonly #limits: Limits;
+  readonly #clock: Clock;
   readonly #events: ServedClientEvents;
   readonly #writer: StreamWriter;
   readonly #calls: ServedCalls;
   #replies: EncodedReply[] = [];
   #replyBytes = 0;
   #paused = false;
-  /**
-   * When the client last made progress in reading, or had nothing to read, and the number of messages that it had
-   * accepted then.
-   */
+  /** Bytes of requests since this stream last let the event loop turn. */
+  #bytesInTurn = 0;
+  /** Since when answers have waited without progress, and the number of messages accepted at the last check. */
   #readAt: number | undefined;
   #accepted = 0;
-  /** When the client was last seen with a request in flight, or first seen; and the last check. */
-  #usedAt: number | undefined;
-  #checkedAt = 0;
+  /** When the client connected, or was last sent answers. */
+  #usedAt: number;
   /** The client has ended its side of the stream. */
   #halfClosed = false;
   /** Further requests are ignored. */
   #finishing = false;
   #ended = false;
 
-  constructor(stream: ServerStream, limits: Limits, events: ServedClientEvents) {
+  constructor(stream: ServerStream, limits: Limits, clock: Clock, events: ServedClientEvents) {
+    this.#clock = clock;
+    this.#usedAt = clock.now();
     this.#stream = stream;
     this.#limits = limits;
     this.#events = events;
@@ -71,20 +77,26 @@ export class ServedClient {
     return this.#calls.size;
   }
 
-  /** Milliseconds without a request, at the last check. */
+  /** Milliseconds without a request. */
   get idleMs(): number {
-    return this.requests > 0 || this.#usedAt === undefined ? 0 : this.#checkedAt - this.#usedAt;
+    return this.#isBusy ? 0 : this.#clock.now() - this.#usedAt;
   }
 
-  /** Closes the connection if the client accepts none of its answers for `silenceTimeoutMs`. To be called regularly. */
-  checkReading(isSending: boolean, now: number): void {
+  get #isBusy(): boolean {
+    return this.requests > 0 || this.#unsentBytes > 0;
+  }
+
+  /**
+   * Closes the connection if the client accepts none of its answers for `silenceTimeoutMs`. To be called regularly after
+   * a request, for as long as it returns true.
+   */
+  checkReading(isSending: boolean, now: number): boolean {
     const { unsentBytes, accepted } = this.#writer;
-    // An answer may have gone out since the last check, whose request this side has not seen in flight.
-    if (this.#usedAt === undefined || this.requests > 0 || accepted !== this.#accepted) this.#usedAt = now;
-    this.#checkedAt = now;
-    if (this.#readAt === undefined || isSending || unsentBytes === 0 || accepted !== this.#accepted) this.#readAt = now;
+    if (unsentBytes === 0) this.#readAt = undefined;
+    else if (this.#readAt === undefined || isSending || accepted !== this.#accepted) this.#readAt = now;
     else if (now - this.#readAt >= this.#limits.silenceTimeoutMs) this.#tooSlow();
     this.#accepted = accepted;
+    return this.#isBusy;
   }
 
   /** Sends the answers that are ready, then ends the stream with a reason. */
@@ -95,6 +107,7 @@ export class ServedClient {
     this.#writer.drain(() => {
       this.#close(undefined);
       endStream(this.#stream, plainStatus(Status.UNAVAILABLE, reason));
+      this.#events.dismiss();
     });
   }
 
@@ -110,7 +123,7 @@ export class ServedClient {
   #onData(bytes: Uint8Array): void {
     if (this.#ended || this.#finishing) return;
     try {
-      for (const { id, payload, cancel } of decodeCalls(ownBytes(bytes))) {
+      for (const { id, payload, cancel } of decodeCallBatch(ownBytes(bytes))) {
         if (cancel === true) this.#calls.cancel(id);
         else this.#calls.begin(id, payload);
         if (this.#ended) return;
@@ -119,6 +132,13 @@ export class ServedClient {
       if (!(error instanceof DecodeError)) throw error;
       return this.#fault(error.message);
     }
+    this.#bytesInTurn += bytes.length;
+    if (this.#bytesInTurn >= maxBytesPerTurn) {
+      setImmediate(() => {
+        this.#bytesInTurn = 0;
+        this.#throttle();
+      });
+    }
     this.#throttle();
   }
 
@@ -126,6 +146,7 @@ export class ServedClient {
   #throttle(): void {
     const { maxClientRequests, maxClientRequestBytes } = this.#limits;
     const full =
+      this.#bytesInTurn >= maxBytesPerTurn ||
       this.#calls.size >= maxClientRequests ||
       this.#calls.bytes >= maxClientRequestBytes ||
       this.#unsentBytes >= maxClientRequestBytes;
@@ -150,6 +171,7 @@ export class ServedClient {
 
   #nextBatch(): Uint8Array | undefined {
     const replies = this.#takeReplies();
+    this.#usedAt = this.#clock.now();
     // In the next tick the taken answers count as unsent.
     process.nextTick(() => this.#calls.grantRoom());
     this.#throttle();
@@ -190,6 +212,7 @@ export class ServedClient {
   #fault(reason: string): void {
     this.#close(reason);
     endStream(this.#stream, plainStatus(Status.INVALID_ARGUMENT, reason));
+    this.#events.dismiss();
   }
 
   #close(fault: string | undefined): void {

@@ -5,6 +5,7 @@ import type { HelloReply } from '@raft/proto';
 import type { FileDescriptor } from '@raft/proto/descriptors';
 import { inLanes, NetworkTransport, probe } from '@raft/proto/transport';
 import type { NetworkTransportOptions, PeerDial } from '@raft/proto/transport';
+import type { AcceptedConnection } from './accepted-connection.js';
 import { identityOf } from './tls.js';
 import type { GrpcTls } from './tls.js';
 import { DescriptorIndex } from './services/descriptor-index.js';
@@ -76,7 +77,8 @@ class Grpc extends NetworkTransport implements GrpcTransport {
     const peerLimits = { ...limits, maxEnvelopeBytes: limits.maxMessageBytes, maxEnvelopeName: 'maxMessageBytes' };
     super(options, peerLimits, dialPeer(dialling));
     this.#dialling = dialling;
-    this.#unary = new UnaryCalls(this.log);
+    const connection = (remote: string): AcceptedConnection | undefined => this.#listener.connection(remote);
+    this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, connection);
     this.#listener = new Listener(tls, limits, clock, this.log);
     this.#inbound = new Inbound({
       ...{ self: this.self, log: this.log, clock, limits, onCall: options.onCall, callPath },
@@ -84,9 +86,7 @@ class Grpc extends NetworkTransport implements GrpcTransport {
       peerConnected: (hello) => this.peers.connected(hello.nodeId, hello.address, hello.foundAt),
       peerLost: (peer) => this.peerLost(peer),
       receive: (peer, envelope) => this.receive(peer, envelope),
-      cut: (remote) => this.#listener.cut(remote),
-      observe: (remote, check) => this.#listener.observe(remote, check),
-      reportReceiving: (remote, report) => this.#listener.reportReceiving(remote, report),
+      connection,
     });
     this.#register(options);
   }

@@ -6,7 +6,7 @@ import { acceptingReply, ConnectedCaller, formatAddress, provenNode, validateHel
 import type { Self, ThrottledLog, VersionedHello } from '@raft/proto/transport';
 import { Connection } from './connection.js';
 import type { ConnectionEnd } from './connection.js';
-import { FrameError, FrameKind, maxHelloBytes } from './frame.js';
+import { FrameError, FrameKind } from './frame.js';
 import type { Limits } from './limits.js';
 import { receivingReporter } from './liveness.js';
 import { ServedClient } from './served-client.js';
@@ -75,7 +75,7 @@ export class Inbound {
     socket.once('data', (chunk: Uint8Array) => {
       this.#speaksTls = chunk[0] === tlsHandshake;
     });
-    this.#connection = new Connection(socket, maxHelloBytes, {
+    this.#connection = new Connection(socket, limits.maxHeaderBytes, {
       frame: (kind, payload) => {
         if (this.#peer !== undefined || this.#client !== undefined) return this.#onFrame(kind, payload);
         deadline.cancel();

@@ -1,11 +1,14 @@
 import { InvalidArgumentError } from '@raft/core';
 import { checkLimits, connectionDefaults } from '@raft/proto/transport';
 import type { ConnectionLimits } from '@raft/proto/transport';
+import { maxHelloBytes } from './frame.js';
 
 /** Sizes in bytes, times in milliseconds. */
 export interface TcpLimits extends ConnectionLimits {
   /** Payload of one frame, and therefore of one message and one request. Longer ones are rejected. Default 64 MiB. */
   readonly maxFrameBytes?: number;
+  /** The handshake that a server accepts; beyond this the connection is closed. Default 4096. */
+  readonly maxHeaderBytes?: number;
   /**
    * Bytes of answers that wait for one client to read them; further answers are replaced by an error. Default 256 MiB.
    */
@@ -18,7 +21,7 @@ const MiB = 1024 * 1024;
 
 /** Throws {@link InvalidArgumentError} for a limit that is not a positive number. */
 export function withDefaults(limits: TcpLimits = {}): Limits {
-  const own = { maxFrameBytes: 64 * MiB, maxClientReplyBytes: 256 * MiB };
+  const own = { maxFrameBytes: 64 * MiB, maxHeaderBytes: maxHelloBytes, maxClientReplyBytes: 256 * MiB };
   const all: Limits = { ...connectionDefaults, ...own, ...limits };
   checkLimits({ ...all });
   // The length in the frame's header has 32 bits.

@@ -1,7 +1,7 @@
 import type { Caller, CallHandler } from '@raft/core';
-import { decodeCalls, encodeReplies } from '@raft/proto';
+import { encodeReplies } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
-import { ServedCalls, targetEnvelopeBytes } from '@raft/proto/transport';
+import { decodeCallBatch, ServedCalls, targetEnvelopeBytes } from '@raft/proto/transport';
 import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
 import { ownBytes } from './bytes.js';
@@ -12,6 +12,9 @@ const targetRepliesBytes = targetEnvelopeBytes;
 
 /** An answer this short is always sent: an error in its place would be as long, and would hide a result. */
 const shortAnswerBytes = 4096;
+
+/** A waiting answer takes at least so much memory. */
+const minReplyBytes = 32;
 
 /** Requests are not read while more bytes of answers than this wait. */
 const pauseAtReplyBytes = 4 * 1024 * 1024;
@@ -53,7 +56,7 @@ export class ServedClient {
 
   /** Takes a CallBatch. Throws `DecodeError`. */
   receive(payload: Uint8Array): void {
-    for (const { id, payload: request, cancel } of decodeCalls(ownBytes(payload))) {
+    for (const { id, payload: request, cancel } of decodeCallBatch(ownBytes(payload))) {
       if (this.#isLost) return;
       if (cancel === true) this.#calls.cancel(id);
       else this.#calls.begin(id, request);
@@ -88,8 +91,9 @@ export class ServedClient {
     if (this.#paused) this.#adjustReading();
     if (this.#isLost) return;
     const rejection = payload === undefined ? error : this.#validateAnswer(payload.length);
-    if (rejection === undefined) this.#replyBytes += payload?.length ?? 0;
-    this.#replies.push({ id, payload: rejection === undefined ? payload : undefined, error: rejection });
+    const reply = { id, payload: rejection === undefined ? payload : undefined, error: rejection };
+    this.#replyBytes += bytesOf(reply);
+    this.#replies.push(reply);
     if (this.#flushing) return;
     this.#flushing = true;
     // The next tick comes after the microtasks of this turn, so their answers go in the same frame.
@@ -114,7 +118,7 @@ export class ServedClient {
     let bytes = 0;
     let to = from;
     while (to < this.#replies.length && bytes < targetRepliesBytes) {
-      bytes += this.#replies[to]?.payload?.length ?? 0;
+      bytes += bytesOf(this.#replies[to] as EncodedReply);
       to += 1;
     }
     this.#replyBytes -= bytes;
@@ -142,4 +146,9 @@ export class ServedClient {
         : `the rest of a request did not come within ${this.#limits.silenceTimeoutMs} ms`;
     this.#connection.destroy({ reason, fault: true });
   }
+}
+
+/** Errors and empty answers count too, or a client that reads nothing could pile them up without end. */
+function bytesOf({ payload, error }: EncodedReply): number {
+  return Math.max(minReplyBytes, payload?.length ?? error?.length ?? 0);
 }

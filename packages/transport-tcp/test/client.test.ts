@@ -182,6 +182,25 @@ describe('the server', () => {
     expect(log.at('warn').length).toBe(1);
   });
 
+  test('stops reading from a client that reads none of its errors', async () => {
+    let served = 0;
+    const error = 'e'.repeat(100_000);
+    const { address } = await world.start({
+      ...{ nodeId: '1', logger: log.logger, limits: { silenceTimeoutMs: 300 } },
+      onCall(call) {
+        served += 1;
+        call.fail(error);
+      },
+    });
+    const slow = await rawClient(address);
+    slow.socket.pause();
+    const payload = new Uint8Array(10_000);
+    for (let id = 1; id <= 1000; id += 1) slow.send(frame(FrameKind.calls, encodeCalls([{ id, payload }])));
+    await until(() => log.at('warn').length > 0, 'it is disconnected');
+    expect(served).toBeLessThan(300);
+    slow.socket.destroy();
+  });
+
   test('peers are served while a client is slow', async () => {
     const { transport, address } = await world.start({
       nodeId: '1',

@@ -38,6 +38,7 @@ export { probe } from './probe.js';
 export type { ProbeEvents } from './probe.js';
 export { Receivers } from './receivers.js';
 export { Requests } from './requests.js';
+export { decodeCallBatch } from './call-batch.js';
 export { ServedCalls } from './served-calls.js';
 export type { CallEnded } from './served-calls.js';
 export { throttledLog } from './throttled-log.js';

@@ -2,6 +2,7 @@ import { BusyMap, ChannelError, onAbort } from '@raft/core';
 import type { Address, ChannelErrorCode, Clock, RequestOptions, Timer } from '@raft/core';
 import type { EncodedCall } from '../batches.js';
 import { LateAnswers } from './late-answers.js';
+import { maxBatchCalls } from './call-batch.js';
 import { targetEnvelopeBytes } from './limits.js';
 
 const defaultTimeoutMs = 5000;
@@ -92,12 +93,11 @@ export class Requests {
 
   /** Takes the calls for the next message, which counts them as sent; undefined if there are none. */
   take(): EncodedCall[] | undefined {
-    const calls = this.#cancels;
-    this.#cancels = [];
+    const calls = this.#cancels.splice(0, maxBatchCalls);
     let bytes = 0;
     let taken = 0;
     for (const request of this.#queue) {
-      if (bytes >= targetEnvelopeBytes) break;
+      if (bytes >= targetEnvelopeBytes || calls.length === maxBatchCalls) break;
       taken++;
       if (!this.#requests.has(request.id)) continue;
       const { id, payload } = request;

@@ -11,6 +11,9 @@ export type CallEnded = (id: number, payload: Uint8Array | undefined, error: str
  */
 const answerRoomBytes = 256 * 1024;
 
+/** The room of a new client. It grows by what the client accepts, so one that never reads gets one long answer. */
+const firstRoomBytes = 32 * 1024;
+
 /** The calls of one client that are in flight. */
 export class ServedCalls {
   readonly #onCall: CallHandler;
@@ -18,16 +21,21 @@ export class ServedCalls {
   readonly #unsentBytes: () => number;
   readonly #caller: Caller | undefined;
   readonly #calls = new BusyMap<number, ServedCall>();
+  /** The call whose handler is running, unless it has ended already. */
+  #starting: ServedCall | undefined;
   #bytes = 0;
   /** The calls whose answers wait for room, in order. */
   readonly #waiting = new Set<ServedCall>();
   /** Bytes reserved for answers that are being encoded. */
   #roomBytes = 0;
+  /** Bytes of all answers so far. */
+  #answeredBytes = 0;
   #granting = false;
   /** Shared by all calls, since small requests are many. */
   readonly #events: CallEvents = {
     ended: (call, payload, error) => {
       this.#forget(call);
+      this.#answeredBytes += payload?.length ?? 0;
       this.#ended(call.id, payload, error);
       this.#releaseRoom(call);
     },
@@ -46,7 +54,7 @@ export class ServedCalls {
   }
 
   get size(): number {
-    return this.#calls.size;
+    return this.#calls.size + (this.#starting === undefined ? 0 : 1);
   }
 
   /** Bytes of their requests. */
@@ -58,9 +66,13 @@ export class ServedCalls {
   begin(id: number, request: Uint8Array): void {
     if (this.#calls.has(id)) throw new DecodeError(`call ${id} is in flight already`);
     const call = new ServedCall(id, request, this.#caller, this.#events);
+    // Under overload most calls are rejected at once, and never enter the table.
+    this.#starting = call;
+    this.#onCall(call);
+    if (this.#starting !== call) return;
+    this.#starting = undefined;
     this.#calls.set(id, call);
     this.#bytes += request.length;
-    this.#onCall(call);
   }
 
   /** The client has cancelled the call. */
@@ -78,7 +90,9 @@ export class ServedCalls {
     if (this.#granting || this.#waiting.size === 0) return;
     this.#granting = true;
     for (const call of this.#waiting) {
-      if (this.#roomBytes + this.#unsentBytes() >= answerRoomBytes) break;
+      const unsentBytes = this.#unsentBytes();
+      const acceptedBytes = Math.max(0, this.#answeredBytes - unsentBytes);
+      if (this.#roomBytes + unsentBytes >= Math.min(answerRoomBytes, firstRoomBytes + acceptedBytes)) break;
       this.#waiting.delete(call);
       this.#roomBytes += call.roomBytes;
       call.grantRoom();
@@ -88,6 +102,8 @@ export class ServedCalls {
 
   cancelAll(): void {
     const calls = [...this.#calls.values()];
+    if (this.#starting !== undefined) calls.push(this.#starting);
+    this.#starting = undefined;
     this.#calls.clear();
     this.#waiting.clear();
     this.#bytes = 0;
@@ -103,7 +119,8 @@ export class ServedCalls {
   }
 
   #forget(call: ServedCall): void {
-    if (this.#calls.delete(call.id)) this.#bytes -= call.payload.length;
+    if (call === this.#starting) this.#starting = undefined;
+    else if (this.#calls.delete(call.id)) this.#bytes -= call.payload.length;
   }
 }
 

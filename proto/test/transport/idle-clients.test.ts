@@ -15,7 +15,7 @@ const clientsOf = (idleMs: readonly number[], looked: () => void = () => {}) =>
 test('the clients that have been idle for longest make room, each once, and none that is gone or busy', () => {
   const clients = clientsOf([50, 1000, 0, 3000, 2000, 999]);
   const [, second, , fourth, fifth] = clients;
-  const idle = new IdleClients(1000, systemClock());
+  const idle = new IdleClients(1000, { ...systemClock(), now: () => 7 });
   expect(idle.next(clients)).toBe(fourth);
   clients.delete(fifth!);
   expect(idle.next(clients)).toBe(second);

@@ -111,7 +111,7 @@ describe('a certificate', () => {
   });
 });
 
-test('room for long answers is free again when a call ends or is cancelled', () => {
+test('room for long answers is free again when a call ends or is cancelled, and grows with what the client accepts', () => {
   const calls: Call[] = [];
   const ready: number[] = [];
   const served = new ServedCalls(
@@ -119,13 +119,13 @@ test('room for long answers is free again when a call ends or is cancelled', () 
     () => {},
     () => 0,
   );
-  for (const id of [0, 1, 2, 3]) {
+  for (const id of [0, 1, 2, 3, 4]) {
     served.begin(id, new Uint8Array(1));
     calls[id]!.whenRoom!(128 * 1024, () => void ready.push(id));
   }
-  expect(ready).toEqual([0, 1]);
+  expect(ready).toEqual([0]);
   served.cancel(0);
-  expect(ready).toEqual([0, 1, 2]);
-  calls[1]!.respond(new Uint8Array(1));
+  expect(ready).toEqual([0, 1]);
+  calls[1]!.respond(new Uint8Array(1024 * 1024));
   expect(ready).toEqual([0, 1, 2, 3]);
 });

@@ -3,6 +3,7 @@ import { AbortedError } from '@raft/core';
 import type { Caller } from '@raft/core';
 import { ConnectedCaller } from '@raft/proto/transport';
 import type { ThrottledLog } from '@raft/proto/transport';
+import type { AcceptedConnection } from '../accepted-connection.js';
 import { asBuffer, ownBytes } from '../bytes.js';
 import { tokenFrom } from '../handshake.js';
 import { interruptedStatus, statusFrom } from '../status.js';
@@ -22,13 +23,22 @@ export interface UnaryService {
 
 type Callback = sendUnaryData<Uint8Array>;
 
+type FindConnection = (remote: string) => AcceptedConnection | undefined;
+
+/** Answers up to this size are not counted: the limit of streams bounds them. */
+const shortAnswerBytes = 4096;
+
 /** The unary calls in flight. */
 export class UnaryCalls {
   /** Functions that end one call each. */
   readonly #inFlight = new Set<(reason: string) => void>();
   readonly #log: ThrottledLog;
+  readonly #maxReplyBytes: number;
+  readonly #connection: FindConnection;
 
-  constructor(log: ThrottledLog) {
+  constructor(log: ThrottledLog, maxReplyBytes: number, connection: FindConnection) {
+    this.#maxReplyBytes = maxReplyBytes;
+    this.#connection = connection;
     this.#log = log;
   }
 
@@ -61,7 +71,10 @@ export class UnaryCalls {
     const caller = new ConnectedCaller({ log: this.#log, remote: call.getPeer(), token: tokenFrom(call.metadata) });
     try {
       const answer = await run(call.request, abort.signal, caller);
-      if (this.#inFlight.delete(end)) callback(null, answer);
+      const unsentBytes = answer.length > shortAnswerBytes ? (this.#connection(call.getPeer())?.unsentBytes ?? 0) : 0;
+      if (unsentBytes > this.#maxReplyBytes)
+        end(`${unsentBytes} bytes of answers wait to be read: ask for less at a time`);
+      else if (this.#inFlight.delete(end)) callback(null, answer);
     } catch (error) {
       if (this.#inFlight.delete(end)) callback(statusFrom(error));
     }

@@ -1,0 +1,204 @@
+import { constants } from 'node:http2';
+import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import type { Socket } from 'node:net';
+import type { Clock } from '@raft/core';
+import type { ThrottledLog } from '@raft/proto/transport';
+import type { MethodKind } from './internals.js';
+import type { Limits } from './limits.js';
+import { checksPerTimeout, Liveness } from './liveness.js';
+import { RequestProgress } from './request-progress.js';
+
+/**
+ * `isSending`: the other side has accepted bytes since the last check. `now` is in milliseconds of the clock. Returns
+ * whether the connection is in use, and so has to be checked again.
+ */
+export type SendingCheck = (isSending: boolean, now: number) => boolean;
+
+export interface ConnectionContext {
+  readonly limits: Limits;
+  readonly clock: Clock;
+  readonly log: ThrottledLog;
+  /** Milliseconds between two checks. */
+  readonly stepMs: number;
+  /** The connections that are checked. An idle one leaves this set, so that thousands of them take no time. */
+  readonly inUse: Set<AcceptedConnection>;
+}
+
+interface OpenStream {
+  readonly stream: ServerHttp2Stream;
+  readonly kind: MethodKind;
+  readonly progress: RequestProgress;
+  /** Bytes of requests that grpc-js or a unary handler holds. */
+  heldBytes: number;
+  /** The first check since which the stream has waited for the other side in vain. */
+  stalledSince: number | undefined;
+}
+
+/** Holds a connection that another process has opened, and all its streams, to the limits of time and size. */
+export class AcceptedConnection {
+  readonly socket: Socket;
+  /** Sends a sign of life to the other side while something long arrives from it. */
+  report: (() => void) | undefined;
+  readonly #name: string;
+  readonly #context: ConnectionContext;
+  readonly #liveness: Liveness;
+  readonly #streams = new Set<OpenStream>();
+  readonly #checks = new Set<SendingCheck>();
+  /** Set once the other side has begun HTTP/2. */
+  #session: ServerHttp2Session | undefined;
+  /** When it was accepted, later when it was last checked. */
+  #usedAt: number;
+  #heldBytes = 0;
+  #isPinging = false;
+  #isDismissed = false;
+  #closesAt: number | undefined;
+
+  constructor(socket: Socket, name: string, context: ConnectionContext) {
+    this.socket = socket;
+    this.#name = name;
+    this.#context = context;
+    this.#usedAt = context.clock.now();
+    this.#liveness = new Liveness(socket, this.#usedAt);
+    this.#wake();
+  }
+
+  get idleMs(): number {
+    return this.#context.inUse.has(this) ? 0 : this.#context.clock.now() - this.#usedAt;
+  }
+
+  /** Bytes of answers that the other side has not accepted yet. */
+  get unsentBytes(): number {
+    let bytes = 0;
+    for (const { stream } of this.#streams) bytes += stream.writableLength;
+    return bytes;
+  }
+
+  established(session: ServerHttp2Session): void {
+    this.#session = session;
+  }
+
+  /** Takes a stream that grpc-js has just begun to serve. */
+  opened(stream: ServerHttp2Stream, kind: MethodKind): void {
+    const open: OpenStream = { stream, kind, progress: new RequestProgress(), heldBytes: 0, stalledSince: undefined };
+    this.#streams.add(open);
+    this.#wake();
+    stream.on('data', (chunk: Buffer) => this.#onData(open, chunk));
+    stream.on('close', () => {
+      this.#streams.delete(open);
+      this.#heldBytes -= open.heldBytes;
+    });
+  }
+
+  /** Calls `check` regularly while the connection is in use, until the returned function is called. */
+  observe(check: SendingCheck): () => void {
+    this.#checks.add(check);
+    return () => void this.#checks.delete(check);
+  }
+
+  /**
+   * This side has rejected or ended a stream. The connection is closed after that status unless it has other streams:
+   * it would keep a place that no limit of clients counts.
+   */
+  dismiss(): void {
+    this.#isDismissed = true;
+    this.#wake();
+  }
+
+  /** Closes at once, with a line in the log. */
+  fail(reason: string): void {
+    if (this.socket.destroyed) return;
+    this.#context.log('socket', 10, 'warn', `closed the connection from ${this.#name}: ${reason}`);
+    this.socket.destroy();
+  }
+
+  /** `isLate`: this process was blocked, so bytes may have arrived that it has not read. */
+  check(now: number, isLate: boolean): void {
+    const { limits, stepMs } = this.#context;
+    if (this.#session === undefined) {
+      // A handshake of TLS has the same deadline and a more exact line in the log, so it gets a step's lead.
+      const isOver = !isLate && now - this.#usedAt >= limits.handshakeTimeoutMs + stepMs;
+      if (isOver) this.fail(`no handshake within ${limits.handshakeTimeoutMs} ms`);
+      return;
+    }
+    this.#usedAt = now;
+    const { silentMs, isReceiving, isSending } = this.#liveness.check(now, isLate);
+    if (isReceiving) this.report?.();
+    let isServed = false;
+    for (const check of this.#checks) isServed = check(isSending || isLate, now) || isServed;
+    let isAwaited = false;
+    for (const open of this.#streams) {
+      // On a slow link a stream may wait for the bytes of the others.
+      isAwaited = this.#checkStream(open, now, isReceiving || isSending || isLate) || isAwaited;
+      isServed ||= open.kind === 'unary' && !open.stream.writableEnded;
+    }
+    // A stream that waits for the other side has a deadline of its own.
+    if (isAwaited) return;
+    if (!isServed) this.#onIdle(this.#session, now);
+    else if (this.#isPinging && silentMs > limits.silenceTimeoutMs - stepMs) this.socket.destroy();
+    else if (silentMs >= limits.silenceTimeoutMs / checksPerTimeout) this.#ping(this.#session);
+  }
+
+  #onIdle(session: ServerHttp2Session, now: number): void {
+    this.#isDismissed &&= [...this.#streams].every(({ stream }) => stream.writableEnded);
+    if (!this.#isDismissed) {
+      this.#context.inUse.delete(this);
+    } else if (this.#closesAt === undefined) {
+      // The other side gets a moment to read its status and to close by itself.
+      this.#closesAt = now + this.#context.stepMs;
+      session.close();
+    } else if (now >= this.#closesAt) {
+      this.socket.destroy();
+    }
+  }
+
+  /** Returns whether the stream waits for the other side: for the rest of a request, or for an answer to be read. */
+  #checkStream(open: OpenStream, now: number, isMoving: boolean): boolean {
+    const { stream, kind, progress } = open;
+    const isIncomplete = kind === 'bidi' ? progress.partialBytes > 0 : !stream.readableEnded;
+    const lacksRequest = isIncomplete && !stream.isPaused() && !stream.writableEnded;
+    // While a pipelined stream is open, its own check watches the answers.
+    const isUnread = (kind !== 'bidi' || stream.writableEnded) && stream.writableLength > 0;
+    const isAwaited = lacksRequest || isUnread;
+    open.stalledSince = isAwaited && !isMoving ? (open.stalledSince ?? now) : undefined;
+    const { silenceTimeoutMs } = this.#context.limits;
+    if (now - (open.stalledSince ?? now) < silenceTimeoutMs) return isAwaited;
+    if (isUnread) this.fail(`the client does not read its answers: ${this.unsentBytes} bytes wait`);
+    else if (kind === 'bidi') this.fail(`the rest of a request did not come within ${silenceTimeoutMs} ms`);
+    else reset(stream, constants.NGHTTP2_CANCEL);
+    return true;
+  }
+
+  #onData(open: OpenStream, chunk: Uint8Array): void {
+    if (open.stream.closed) return;
+    this.#wake();
+    open.stalledSince = undefined;
+    open.progress.push(chunk);
+    const heldBytes = open.kind === 'bidi' ? open.progress.partialBytes : open.heldBytes + chunk.length;
+    this.#heldBytes += heldBytes - open.heldBytes;
+    open.heldBytes = heldBytes;
+    const { limits, log } = this.#context;
+    const maxBytes = limits.maxClientRequestBytes + limits.maxMessageBytes;
+    if (this.#heldBytes <= maxBytes || heldBytes === 0) return;
+    log('socket', 10, 'warn', `refused a request from ${this.#name}: more than ${maxBytes} bytes are in flight`);
+    this.#heldBytes -= heldBytes;
+    open.heldBytes = 0;
+    // Clients of gRPC report this code as RESOURCE_EXHAUSTED.
+    reset(open.stream, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+  }
+
+  #ping(session: ServerHttp2Session): void {
+    if (this.#isPinging || session.destroyed) return;
+    this.#isPinging = true;
+    session.ping(() => (this.#isPinging = false));
+  }
+
+  #wake(): void {
+    if (!this.socket.destroyed) this.#context.inUse.add(this);
+  }
+}
+
+/** Ends a stream whose request must not reach its handler, even if the last bytes have arrived. */
+function reset(stream: ServerHttp2Stream, code: number): void {
+  stream.close(code);
+  stream.destroy();
+}

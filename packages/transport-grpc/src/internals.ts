@@ -1,0 +1,17 @@
+// What grpc-js keeps private and the limits of connections need. Its version is pinned, and the tests of the limits
+// fail if these fields change.
+import type { Http2Server } from 'node:http2';
+import type { Server } from '@grpc/grpc-js';
+
+/** Returns the HTTP/2 server behind the only injector of `server`. */
+export function http2ServerOf(server: Server): Http2Server {
+  const [only] = (Reflect.get(server, 'http2Servers') as ReadonlyMap<Http2Server, unknown>).keys();
+  return only as Http2Server;
+}
+
+/** Returns the kind of the method at `path`, or undefined if there is none. */
+export function methodKind(server: Server, path: string): MethodKind | undefined {
+  return (Reflect.get(server, 'handlers') as ReadonlyMap<string, { readonly type: MethodKind }>).get(path)?.type;
+}
+
+export type MethodKind = 'unary' | 'clientStream' | 'serverStream' | 'bidi';

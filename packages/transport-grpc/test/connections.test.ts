@@ -1,0 +1,131 @@
+import { once } from 'node:events';
+import { connect, constants } from 'node:http2';
+import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
+import { encodeCalls } from '@raft/proto';
+import { expect, onTestFinished, test } from 'vitest';
+import { RequestProgress } from '../src/request-progress.js';
+import { openChannel, startNode, until } from './support/nodes.js';
+import { callPath, peerPath } from './support/raw.js';
+
+const limits = { silenceTimeoutMs: 200 };
+const oneCall = message(encodeCalls([{ id: 1, payload: Uint8Array.of(1) }]));
+const unaryPath = '/test.Service/Run';
+
+/** A client of plain HTTP/2, which answers pings and closes nothing by itself. */
+function openSession(address: string): ClientHttp2Session {
+  const session = connect(`http://${address}`).on('error', () => {});
+  onTestFinished(() => session.destroy());
+  return session;
+}
+
+function open(session: ClientHttp2Session, path: string): ClientHttp2Stream {
+  return session
+    .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' })
+    .on('error', () => {});
+}
+
+function message(payload: Uint8Array): Buffer {
+  const bytes = Buffer.concat([Buffer.alloc(5), payload]);
+  bytes.writeUInt32BE(payload.length, 1);
+  return bytes;
+}
+
+test('the bytes of an incomplete message are known wherever the chunks end', () => {
+  const bytes = Buffer.concat([300, 0, 1].map((length) => message(Buffer.alloc(length, 0xff))));
+  for (let step = 1; step <= bytes.length; step++) {
+    const progress = new RequestProgress();
+    for (let at = 0; at < bytes.length; at += step) {
+      progress.push(bytes.subarray(at, at + step));
+      const end = Math.min(at + step, bytes.length);
+      expect(progress.partialBytes).toBe(end - [316, 310, 305, 0].find((start) => start <= end)!);
+    }
+  }
+});
+
+test('a client that stops within a request is disconnected; an idle one stays and gets no ping', async () => {
+  const node = await startNode({ limits, onCall: () => {} });
+  const [idle, half] = [openSession(node.address), openSession(node.address)];
+  let pings = 0;
+  idle.on('ping', () => pings++);
+  const later = open(idle, callPath);
+  open(half, callPath).write(oneCall.subarray(0, -1));
+  await until(() => half.destroyed, 'it is disconnected');
+  expect(node.log).toEqual([expect.stringContaining('the rest of a request did not come within 200 ms')]);
+  expect({ pings, isClosed: idle.destroyed }).toEqual({ pings: 0, isClosed: false });
+  later.write(oneCall);
+  await until(() => pings > 0, 'it is pinged while its request is in flight');
+});
+
+test('a rejected stream loses its connection, unless that has other streams', async () => {
+  const node = await startNode({ limits, onCall: () => {} });
+  const [shared, alone] = [openSession(node.address), openSession(node.address)];
+  open(shared, callPath);
+  await once(open(shared, peerPath), 'response');
+  open(alone, peerPath).resume();
+  await until(() => alone.destroyed, 'it is disconnected');
+  expect(shared.closed).toBe(false);
+});
+
+test('idle connections that are no pipelining clients make room too', async () => {
+  const small = { ...limits, maxClients: 1, maxHandshakes: 8, idleTimeoutMs: 1 };
+  const node = await startNode({ limits: small, onCall: (call) => call.respond(call.payload) });
+  for (let count = 0; count < 1 + 8 + 1024; count++)
+    await once(open(openSession(node.address), '/no/Such'), 'response');
+  expect([...(await openChannel(node.address).request(Uint8Array.of(7)))]).toEqual([7]);
+  expect(node.log[0]).toContain('another connection needs its place');
+});
+
+test('a message with too many calls ends its stream', async () => {
+  const node = await startNode({ onCall: (call) => call.respond(call.payload) });
+  open(openSession(node.address), callPath).write(message(Buffer.alloc(2 * 131_073, Uint8Array.of(0x0a, 0))));
+  await until(() => node.log.length > 0, 'a line');
+  expect(node.log).toEqual([expect.stringContaining('a batch has more than 131072 calls')]);
+});
+
+test('a client that sends without a pause lets the event loop turn', async () => {
+  let [served, inTurn, most] = [0, 0, 0];
+  const node = await startNode({
+    onCall() {
+      served++;
+      if (inTurn === 0) setImmediate(() => (inTurn = 0));
+      most = Math.max(most, ++inTurn);
+    },
+  });
+  const stream = open(openSession(node.address), callPath);
+  for (let id = 0; id < 100; id++) stream.write(message(encodeCalls([{ id, payload: new Uint8Array(65_536) }])));
+  await until(() => served === 100, 'all arrive');
+  // A turn as it is counted here may span two of the server's.
+  expect(most).toBeLessThanOrEqual(8);
+});
+
+test('the unary requests of a connection share a limit of bytes', async () => {
+  const answers: ((answer: Uint8Array) => void)[] = [];
+  const node = await startNode({
+    limits: { maxMessageBytes: 1500, maxClientRequestBytes: 1000 },
+    services: [{ name: 'test.Service', methods: { Run: () => new Promise((resolve) => void answers.push(resolve)) } }],
+  });
+  const session = openSession(node.address);
+  const call = (): ClientHttp2Stream =>
+    open(session, unaryPath)
+      .end(message(new Uint8Array(1000)))
+      .resume();
+  const [first, , third] = [call(), call(), call()];
+  await until(() => third.closed, 'the third is refused');
+  expect(third.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+  expect(answers).toHaveLength(2);
+  answers[0]!(new Uint8Array(1));
+  await once(first, 'close');
+  call();
+  await until(() => answers.length === 3, 'there is room again');
+});
+
+test('unary answers that are not read are bounded, and their client is disconnected', async () => {
+  const node = await startNode({
+    limits: { ...limits, maxClientReplyBytes: 1_500_000 },
+    services: [{ name: 'test.Service', methods: { Run: () => Promise.resolve(new Uint8Array(1_000_000)) } }],
+  });
+  const session = openSession(node.address);
+  for (let count = 0; count < 10; count++) open(session, unaryPath).end(oneCall);
+  await until(() => node.log.length > 0, 'a line');
+  expect(node.log).toEqual([expect.stringContaining('does not read its answers: 2000010 bytes wait')]);
+});
