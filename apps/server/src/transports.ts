@@ -42,7 +42,10 @@ export interface TransportOptions {
 const transports: Readonly<Record<string, TransportChoice>> = {
   grpc: {
     listens: true,
-    make: async (options) => (await import('@raft/transport-grpc')).grpcTransport({ ...options, reflection: [] }),
+    make: async ({ limits: { maxFrameBytes, ...shared }, ...options }) => {
+      const limits = maxFrameBytes === undefined ? shared : { ...shared, maxMessageBytes: maxFrameBytes };
+      return (await import('@raft/transport-grpc')).grpcTransport({ ...options, limits, reflection: [] });
+    },
     connector: async (options) => (await import('@raft/transport-grpc')).grpcConnector(options),
   },
   tcp: {

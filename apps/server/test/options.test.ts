@@ -104,6 +104,13 @@ describe('the command line of raft-server', () => {
       ...{ maxClients: 10, maxConnectionsPerAddress: 5, idleTimeoutMs: 7 },
       ...{ silenceTimeoutMs: 8, maxClientRequestBytes: 1024 },
     });
+    const sizes = ['--max-frame-bytes=9000001', '--max-queued-bytes=9000002', '--max-client-reply-bytes=9000003'];
+    const counts = ['--max-header-bytes=2000', '--max-handshakes=3', '--max-client-requests=4'];
+    expect((await parse([...good, ...sizes, ...counts, '--handshake-timeout=5', '--peer-timeout=6'])).limits).toEqual({
+      ...{ maxFrameBytes: 9_000_001, maxQueuedBytes: 9_000_002, maxClientReplyBytes: 9_000_003 },
+      ...{ maxHeaderBytes: 2000, maxHandshakes: 3, maxClientRequests: 4, handshakeTimeoutMs: 5, peerTimeoutMs: 6 },
+    });
+    await expect(parse([...good, '--max-frame-bytes', '1000'])).rejects.toThrow('bytes from 8388608');
     await expect(parse([...good, '--max-clients', '0'])).rejects.toThrow(
       '--max-clients is "0": give a whole number of connections from 1 to 1000000',
     );
