@@ -87,7 +87,7 @@ test(
       text += readAll();
     }
     expect(text).toMatch(
-      /^\{"level":"warn","time":"[^"]+","dropped":[1-9]\d*,"msg":"log lines were dropped: stderr was not read"\}$/m,
+      /^\{"level":"warn","time":"[^"]+","event":"log_dropped","dropped":[1-9]\d*,"msg":"log lines were dropped: stderr was not read"\}$/m,
     );
     closeSync(reader);
     await logMuch();

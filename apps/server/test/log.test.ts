@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { read, repositoryFiles } from '../../../tests/repo/files.js';
+import { logEvents } from '../src/node/log-events.js';
 import { createLog } from '../src/node/log.js';
 
 /** An output whose reader can stall and go. */
@@ -55,6 +57,35 @@ describe('the log', () => {
       port: 7,
       msg: 'hear, hear',
     });
+  });
+
+  it.each([
+    ['leader in term 2: won the election', 'role'],
+    ['lost the connection to peer 2 at host:1: closed; trying again', 'peer_unreachable'],
+    ['not ready yet: entry 3 of 10 is applied', 'replaying'],
+    ['a partial snapshot could not be removed', undefined],
+  ])('gives "%s" the event %s', (message, event) => {
+    const output = fakeOutput();
+    createLog('info', output, {}).logger('info', message);
+    expect((JSON.parse(output.lines[0] ?? '') as { event?: string }).event).toBe(event);
+  });
+
+  it('has events whose messages are in the sources, and whose names are in the manual', () => {
+    const files = repositoryFiles().filter((path) =>
+      /^(packages\/core|proto|apps\/server)\/src\/.*(?<!log-events)\.ts$/.test(path),
+    );
+    const sources = files
+      .map((path) => read(path))
+      .join('')
+      .replaceAll(/\$\{[\w.]+\}/g, '*')
+      .replaceAll('`', "'");
+    expect(
+      Object.values(logEvents)
+        .flat()
+        .filter((beginning) => !sources.includes(`'${beginning}`)),
+    ).toEqual([]);
+    const manual = read('apps/server/README.md');
+    expect(Object.keys(logEvents).filter((event) => !manual.includes(`| \`${event}\``))).toEqual([]);
   });
 
   it('leaves out what is below its level', () => {
