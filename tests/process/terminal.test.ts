@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -91,4 +91,34 @@ test.for(['bash', 'zsh'] as const)('%s completes the command lines of the three 
   expect(complete('raft-cluster --no')).toBe('--nodes');
   // The name of a file is up to the shell.
   expect(complete('raft-client import m')).toBe('');
+});
+
+test('zsh on a terminal completes commands, flags and files, set up as the manual says', async (context) => {
+  for (const tool of ['zsh', 'script'])
+    if (spawnSync(tool, ['--version']).error !== undefined) context.skip(`needs ${tool}`);
+  const home = mkdtempSync(join(directory, 'zsh-'));
+  const lines = ['autoload -U compinit', 'compinit -u -D', "PS1='ready> '"];
+  for (const name of ['client', 'server', 'cluster'] as const) {
+    writeFileSync(join(home, name), (await run(name, ['completion', 'zsh'])).stdout);
+    // In place of the program, a function shows what the line has become.
+    lines.push(`source ~/${name}`, `raft-${name}() { print "<$*>" }`);
+  }
+  writeFileSync(join(home, '.zshrc'), lines.join('\n'));
+  writeFileSync(join(home, 'map.jsonl'), '');
+  const env = { HOME: home, ZDOTDIR: home, TERM: 'xterm' };
+  const terminal = launch('script', ['-qec', 'zsh -d -i', '/dev/null'], { env, cwd: home });
+  onTestFinished(() => terminal.kill('SIGKILL'));
+  await terminal.says(/ready> /);
+  for (const [keys, completed] of [
+    ['raft-client tr\t', 'transfer-leader'],
+    ['raft-client members add-\t--pee\t', 'members add-learner --peers'],
+    ['raft-client import m\t', 'import map.jsonl'],
+    ['raft-server st\tver\t', 'storage verify'],
+    ['raft-cluster --no\t', '--nodes'],
+  ]) {
+    terminal.child.stdin?.write(`${keys}\r`);
+    await terminal.says(new RegExp(`<${completed}>[^]*ready> `));
+  }
+  terminal.child.stdin?.write('exit\r');
+  expect((await terminal.ended).code).toBe(0);
 });

@@ -46,3 +46,15 @@ test('the compose file starts three servers with flags that they have', async ()
   });
   expect(await Promise.all(nodes)).toMatchObject(['1', '2', '3'].map((id) => ({ id, directory: '/data' })));
 });
+
+test('Compose accepts its file', (context) => {
+  // These commands read files alone, and need no engine.
+  const compose = [['docker-compose'], ['docker', 'compose']].find(
+    ([program = '', ...args]) => spawnSync(program, [...args, 'version']).status === 0,
+  );
+  const [command, ...args] = compose ?? [];
+  if (command === undefined) return context.skip('needs docker compose or docker-compose');
+  const file = join(import.meta.dirname, '../deploy/compose.yaml');
+  const checked = spawnSync(command, [...args, '-f', file, 'config', '--quiet'], { encoding: 'utf8' });
+  expect([checked.status, checked.stderr]).toEqual([0, '']);
+});
