@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { createNode } from '@raft/core';
-import type { StateMachine } from '@raft/core';
+import type { Message, StateMachine } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Metrics } from '../src/node/metrics.js';
+import { RoundTrips } from '../src/node/round-trips.js';
 
 const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = {
   apply: (entries) => entries.map(() => undefined),
@@ -14,8 +15,11 @@ const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = 
 };
 const transport = memoryNetwork().transport({ nodeId: '1' });
 const node = createNode({
-  ...{ id: '1', transport, storage: memoryStorage(), stateMachine, bootstrap: { 1: '1' } },
-  ...{ heartbeatIntervalMs: 5, electionTimeoutMs: { min: 10, max: 20 } },
+  id: '1',
+  transport,
+  storage: memoryStorage(),
+  stateMachine,
+  bootstrap: { 1: '1' },
 });
 let text = '';
 
@@ -53,7 +57,28 @@ test('tell what the node did, with one change in 16 timed', () => {
 test('keep the conventions of Prometheus', (context) => {
   const checked = spawnSync('promtool', ['check', 'metrics'], { input: text, encoding: 'utf8' });
   if (checked.error !== undefined) return context.skip('needs promtool (Debian package prometheus)');
-  // Those of Node.js and its process are prom-client's.
-  expect(checked.stderr.split('\n').filter((line) => line.startsWith('raft_'))).toEqual([]);
-  expect(checked.stderr).not.toMatch(/error while linting/);
+  expect([checked.status, checked.stderr]).toEqual([0, '']);
+});
+
+test('time a round from its first message to its first answer, and no outage', () => {
+  const times: number[] = [];
+  const trips = new RoundTrips((_, ms) => times.push(ms));
+  const send = (round: number, now: number, term = 1): void =>
+    trips.sent([{ type: 'appendEntries', to: '2', term, round } as Message], now);
+  const answer = (round: number, now: number, term = 1): void =>
+    trips.received([{ type: 'appendEntriesResponse', from: '2', term, round } as Message], now);
+  send(1, 0);
+  send(1, 2);
+  answer(1, 5);
+  send(1, 6);
+  answer(1, 7);
+  // The second round is lost.
+  send(2, 100);
+  send(3, 200);
+  answer(3, 205);
+  send(4, 300);
+  send(1, 400, 2);
+  answer(4, 401);
+  answer(1, 403, 2);
+  expect(times).toEqual([5, 3]);
 });

@@ -17,6 +17,8 @@ test('each alert is raised by its fault, and none by a quiet cluster', (context)
   const tested = spawnSync('promtool', ['test', 'rules', 'alert-cases.yaml'], { cwd: deploy, encoding: 'utf8' });
   if (tested.error !== undefined) return context.skip(needed);
   expect([tested.status, tested.stderr]).toEqual([0, '']);
+  const checked = spawnSync('promtool', ['check', 'rules', 'alerts.yaml'], { cwd: deploy, encoding: 'utf8' });
+  expect([checked.status, checked.stderr]).toEqual([0, '']);
 });
 
 test('Prometheus finds data for every query of the dashboard', async (context) => {
@@ -38,17 +40,27 @@ test('Prometheus finds data for every query of the dashboard', async (context) =
     };
     const waiting = new Set(dashboard.panels.flatMap(({ targets }) => targets.map(({ expr }) => expr)));
     expect(waiting.size).toBeGreaterThan(10);
+    waiting.add('count(raft_term) == 3');
     const client = ['--peers', cluster.addresses.join(','), '--transport', 'tcp'];
     for (const deadline = Date.now() + 40_000; waiting.size > 0 && Date.now() < deadline; await sleep(200)) {
       await run('client', ['set', 'key', 'value', ...client]);
       for (const expr of waiting) {
         const answer = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(expr)}`).catch(() => {});
-        const { data } = ((await answer?.json()) ?? {}) as { data?: { result: { value: [number, string] }[] } };
+        const { data } = (answer?.ok === true ? await answer.json() : {}) as {
+          data?: { result: { value: [number, string] }[] };
+        };
         // A quantile of nothing is no number.
         if (data?.result.some(({ value }) => value[1] !== 'NaN')) waiting.delete(expr);
       }
     }
     expect([...waiting]).toEqual([]);
+    // Only a leader has the metrics of peers.
+    const leader = targets[cluster.ids.indexOf(await cluster.leader())];
+    const input = await (await fetch(`http://${leader}/metrics`)).text();
+    expect(spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' })).toMatchObject({
+      status: 0,
+      stderr: '',
+    });
   } finally {
     prometheus.kill('SIGKILL');
     await Promise.all([prometheus.ended, cluster.killAll()]);

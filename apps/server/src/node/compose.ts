@@ -10,6 +10,7 @@ import { serveHttp } from './http.js';
 import type { HttpServer } from './http-server.js';
 import type { ServerOptions } from './options.js';
 import { Readiness } from './readiness.js';
+import { measured } from './measured.js';
 import type { Metrics } from './metrics.js';
 import { checkSameCluster } from './other-cluster.js';
 import { openCertificates } from './tls-options.js';
@@ -76,11 +77,11 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     onCall: kvService(served, kv),
     services: [kvUnaryService(served, kv)],
   });
+  const parts = { transport, storage: await options.storage.make({ directory: options.directory, logger }) };
   const node = createNode({
     id,
     clusterId,
-    transport,
-    storage: await options.storage.make({ directory: options.directory, logger }),
+    ...(options.http === undefined ? parts : measured(parts, () => served.metrics)),
     stateMachine: new KvStateMachine({ memory, maxHistoryBytes: Math.min(maxHistoryBytes, memory.limitBytes / 16) }),
     ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
     heartbeatIntervalMs: options.heartbeatIntervalMs,

@@ -1,5 +1,6 @@
 import type { NodeStatus, RaftNode } from '@raft/core';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { RoundTrips } from './round-trips.js';
 
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
 
@@ -17,6 +18,8 @@ export class Metrics {
   readonly #lag: Gauge<'peer'>;
   readonly #inflight: Gauge<'peer'>;
   readonly #proposals: Histogram;
+  readonly #appends: Histogram;
+  readonly roundTrips: RoundTrips;
   #proposed = 0;
 
   constructor(node: ObservedNode, version: string) {
@@ -32,6 +35,16 @@ export class Metrics {
       gauge('applied_index', 'Last entry that the state machine shows', ({ appliedIndex }) => appliedIndex),
       gauge('last_index', 'Last entry of the log', ({ lastIndex }) => lastIndex),
       gauge('snapshot_index', 'Last entry that the snapshot covers', ({ snapshotIndex }) => snapshotIndex),
+      gauge(
+        'uncommitted_entries',
+        'Entries that wait for a majority',
+        ({ lastIndex, commitIndex }) => lastIndex - commitIndex,
+      ),
+      gauge(
+        'unapplied_entries',
+        'Committed entries that wait for the state machine',
+        ({ commitIndex, appliedIndex }) => commitIndex - appliedIndex,
+      ),
       gauge('healthy', '0 while the disk or the event loop is too slow to lead', ({ healthy }) => Number(healthy)),
       gauge('disk_full', '1 while the storage has no room', ({ diskFull }) => Number(diskFull)),
       gauge('sync_seconds', 'Time of a synced write, the latest counting most', ({ writeMs = 0 }) => writeMs / 1000),
@@ -44,9 +57,17 @@ export class Metrics {
     this.#inflight = new Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
     const proposals = `From the arrival of a change to its answer, of one change in ${sampling}`;
     this.#proposals = new Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
+    const appends = 'From the start of a write to the log until it is synced';
+    this.#appends = new Histogram({ name: 'raft_log_sync_seconds', help: appends, buckets, registers });
+    const trip = 'From a heartbeat to the answer of the peer, while this node leads';
+    const trips = new Histogram({ name: 'raft_peer_round_trip_seconds', help: trip, buckets, ...ofPeer });
+    this.roundTrips = new RoundTrips((peer, ms) => trips.observe({ peer }, ms / 1000));
     new Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers }).set({ version }, 1);
     this.#countEvents(registers);
     collectDefaultMetrics({ register: this.#metrics });
+    // These gauges are named like counters, which promtool rejects. Each is the sum of a gauge that stays.
+    for (const kind of ['handles', 'requests', 'resources'])
+      this.#metrics.removeSingleMetric(`nodejs_active_${kind}_total`);
   }
 
   #countEvents(registers: Registry[]): void {
@@ -82,6 +103,12 @@ export class Metrics {
     const end = this.#proposals.startTimer();
     const ended = (): void => void end();
     answer.then(ended, ended);
+  }
+
+  /** Times a write to the log, until the returned function is called. */
+  startAppend(): () => void {
+    const start = performance.now();
+    return () => this.#appends.observe((performance.now() - start) / 1000);
   }
 
   /** Resolves with the text format of Prometheus. */

@@ -1,0 +1,39 @@
+import type { Message, NodeId } from '@raft/core';
+
+interface Trip {
+  readonly term: number;
+  readonly round: number;
+  readonly sentAt: number;
+  isAnswered: boolean;
+}
+
+/** Times one heartbeat round at a time for each peer. A follower answers a new round at once, without its disk. */
+export class RoundTrips {
+  readonly #trips = new Map<NodeId, Trip>();
+  readonly #measured: (peer: NodeId, ms: number) => void;
+
+  constructor(measured: (peer: NodeId, ms: number) => void) {
+    this.#measured = measured;
+  }
+
+  sent(messages: readonly Message[], now: number): void {
+    for (const message of messages) {
+      if (message.type !== 'appendEntries') continue;
+      const { to, term, round } = message;
+      const last = this.#trips.get(to);
+      if (last?.term !== term || (last.isAnswered && round > last.round))
+        this.#trips.set(to, { term, round, sentAt: now, isAnswered: false });
+    }
+  }
+
+  received(messages: readonly Message[], now: number): void {
+    for (const message of messages) {
+      if (message.type !== 'appendEntriesResponse') continue;
+      const trip = this.#trips.get(message.from);
+      if (trip?.term !== message.term || trip.isAnswered || message.round < trip.round) continue;
+      trip.isAnswered = true;
+      // An answer to a later round may follow an outage, whose length is no round trip.
+      if (message.round === trip.round) this.#measured(message.from, now - trip.sentAt);
+    }
+  }
+}
