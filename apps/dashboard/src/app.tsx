@@ -35,18 +35,22 @@ export function App({ data, isServed }: AppProps): JSX.Element {
   const [speed, setSpeed] = useState(1);
   const [isMenuOpen, setMenuOpen] = useState(false);
   const [problem, setProblem] = useState('');
+  const [isLinkBroken, setLinkBroken] = useState(false);
   const [picture, width] = useWidth();
   const words = languages[language];
   const { ui } = words;
 
   const visit = (place: Place | undefined): void => {
-    setShow((place && open(place, data)) ?? (open(firstPlace, data) as Show));
+    const found = place && open(place, data);
+    setLinkBroken(found === undefined && location.hash !== '');
+    setShow(found ?? (open(firstPlace, data) as Show));
     setSelected(undefined);
     setPlaying(false);
     setProblem('');
   };
   const change = (how: (show: Show) => Show): void => {
     setProblem('');
+    setLinkBroken(false);
     setShow(how);
   };
   const take = (line: string): void => {
@@ -110,6 +114,11 @@ export function App({ data, isServed }: AppProps): JSX.Element {
           />
         </section>
         <aside>
+          {isLinkBroken && (
+            <p class="lesson" role="alert">
+              {ui.brokenLink}
+            </p>
+          )}
           {lesson !== undefined && (
             <LessonCard
               {...{ show, question, words }}

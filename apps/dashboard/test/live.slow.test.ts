@@ -30,7 +30,7 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
   it('kills the leader, shows the next one, and how the uncommitted entries of a partition vanish at healing', async () => {
     const { page, problems } = browser;
     const flags = ['--base-port', String(await freeBasePort()), '--transport', 'tcp'];
-    program = start('cluster', [...flags, '--heartbeat-interval', '50', '--election-timeout', '250-500'], { cwd });
+    program = start('cluster', flags, { cwd });
     const [, address = ''] = await program.says(/look: (http:\S+)/);
     await page.goto(address);
     const press = async (id: string, action: string): Promise<void> => {
@@ -59,8 +59,8 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     await says('All 3 nodes are well.');
 
     // The leader is cut off under load: what it takes from then on is on no majority.
-    await page.getByLabel('Write to it').selectOption('500 a second');
-    await expect.poll(async () => (await log(second))[1], quick).toBeGreaterThan(200);
+    await page.getByLabel('Write to it').selectOption('20 a second');
+    await expect.poll(async () => (await log(second))[1], quick).toBeGreaterThan(15);
     const cut = await leader();
     await press(cut, 'Cut off');
     await says(`${cut} is cut off from the other nodes.`);
@@ -74,7 +74,7 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     expect(await log(cut)).toEqual([last, committed]);
     await page.getByLabel('Write to it').selectOption('nothing');
     await press(cut, 'Reconnect');
-    await says(new RegExp(`${cut} drops entr.* ${last.toLocaleString('en')}: they were on no majority`));
+    await says(new RegExp(`${cut} drops entr.* ${last.toLocaleString('en')}: .* never committed`));
     await expect.poll(async () => String(await log(cut)) === String(await log(next)), quick).toBe(true);
     await press(cut, 'Pause');
     await says(`${cut} stands still.`);

@@ -75,7 +75,7 @@ describe('the page says what has happened:', () => {
       report({ 1: 'silent', 2: { role: 'leader', term: 3 } }),
     ],
     [
-      '2 drops entries 9,001 to 9,004: they were on no majority, so no client was told of a success.',
+      '2 drops entries 9,001 to 9,004: they were never committed, so no client was told of a success.',
       report({ 2: { lastIndex: 9004 } }),
       report(),
     ],

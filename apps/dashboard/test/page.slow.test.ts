@@ -108,6 +108,11 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     await other.close();
   });
 
+  it.each(['#s=constructor', '#lesson=commit-figure-8', '#p=cut-short'])('says that %s leads nowhere', async (link) => {
+    await visit(link);
+    expect(await page.getByRole('alert').innerText()).toContain('This link is incomplete');
+  });
+
   it('splits nine nodes from the menu, and says what one of them does next', async () => {
     await visit('');
     await press(/^Lesson 1/);

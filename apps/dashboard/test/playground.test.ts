@@ -77,6 +77,8 @@ describe('a lesson', () => {
       log.map(({ term }) => term).join(' '),
     );
     expect(terms).toEqual(['1 3 5', '1 3 5', '1 3 5', '1 3 5', '1 3 5']);
+    // That the entry was on a majority is the point of the lesson.
+    expect(wordsOf(track).find((text) => text.includes('3 drops'))).toContain('never committed');
   });
 });
 

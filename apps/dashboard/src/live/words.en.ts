@@ -52,7 +52,7 @@ export const words = {
     `All messages between ${id} and the other nodes are lost from now on. Clients still reach it.`,
   reconnected: (id: string) => `${id} and the other nodes reach each other again.`,
   drops: (id: string, from: number, to: number) =>
-    `${id} drops ${from === to ? `entry ${count(from)}` : `entries ${count(from)} to ${count(to)}`}: they were on no majority, so no client was told of a success.`,
+    `${id} drops ${from === to ? `entry ${count(from)}` : `entries ${count(from)} to ${count(to)}`}: ${from === to ? 'it was' : 'they were'} never committed, so no client was told of a success.`,
   snapshot: (id: string, index: number) => `${id} has taken a snapshot of its state after entry ${count(index)}.`,
   installed: (id: string, index: number) => `${id} has received a snapshot, and goes on after entry ${count(index)}.`,
   changing: (old: string, next: string) =>

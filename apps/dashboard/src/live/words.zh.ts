@@ -50,7 +50,7 @@ export const words: LiveWords = {
   isolated: (id) => `从现在起，${id} 与其他节点之间的消息全部丢失。客户端仍能访问它。`,
   reconnected: (id) => `${id} 与其他节点恢复了通信。`,
   drops: (id, from, to) =>
-    `${id} 丢弃条目 ${from === to ? count(from) : `${count(from)} 到 ${count(to)}`}：它们没有到达多数节点，所以没有客户端得到过成功的答复。`,
+    `${id} 丢弃条目 ${from === to ? count(from) : `${count(from)} 到 ${count(to)}`}：它们从未被提交，所以没有客户端得到过成功的答复。`,
   snapshot: (id, index) => `${id} 为条目 ${count(index)} 之后的状态保存了快照。`,
   installed: (id, index) => `${id} 收到了快照，从条目 ${count(index)} 之后继续。`,
   changing: (old, next) => `成员正从 ${old} 变更为 ${next}。变更完成之前，新旧两组都要有多数同意。`,

@@ -12,12 +12,15 @@ export interface Layout {
   readonly width: number;
   readonly height: number;
   readonly radius: number;
+  /** So many nodes on so narrow a screen that their words need a taller ring and smaller letters. */
+  readonly isCrowded: boolean;
   readonly nodes: ReadonlyMap<string, Point>;
 }
 
 export function layOut(ids: readonly string[], width: number): Layout {
   const isNarrow = width < 520;
-  const height = isNarrow ? Math.max(320, width * 0.95) : Math.min(440, Math.max(360, width * 0.6));
+  const isCrowded = isNarrow && ids.length > 6;
+  const height = isNarrow ? Math.max(isCrowded ? 460 : 320, width * 0.95) : Math.min(440, Math.max(360, width * 0.6));
   const radius = (isNarrow ? 21 : 26) * (ids.length > 6 ? 0.85 : 1);
   // Labels are as wide as this to either side, and stand below their nodes.
   const [rx, ry] = [Math.min(width / 2 - (isNarrow ? 54 : 80), 300), height / 2 - radius - 44];
@@ -26,7 +29,7 @@ export function layOut(ids: readonly string[], width: number): Layout {
     const angle = (place / ids.length) * 2 * Math.PI - Math.PI / 2;
     return [id, { x: center.x + rx * Math.cos(angle), y: center.y + ry * Math.sin(angle) }];
   });
-  return { width, height, radius, nodes: new Map(nodes) };
+  return { width, height, radius, isCrowded, nodes: new Map(nodes) };
 }
 
 /** Messages cross the middle: the words of the node at the top stand above it, those of the others below. */

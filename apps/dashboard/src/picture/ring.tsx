@@ -36,7 +36,7 @@ export function Ring({ view, event, electionMs, width, selected, onSelect, words
     JSON.stringify(selection) === JSON.stringify(selected) ? undefined : selection;
   return (
     <svg
-      class="ring"
+      class={layout.isCrowded ? 'ring crowded' : 'ring'}
       width={layout.width}
       height={layout.height + (isJoint ? 20 : 0)}
       role="group"

@@ -27,7 +27,8 @@ export function open(place: Place, { scenarios }: PageData): Show | undefined {
   if (source.type === 'seed') return openSeed(source, place.frame);
   const lesson = source.type === 'lesson' ? lessons.find(({ id }) => id === source.name) : undefined;
   const script = source.type === 'script' ? source.text : scenarios[lesson?.scenario ?? source.name];
-  if (script === undefined) return undefined;
+  // A name such as `constructor` finds something in every object.
+  if (typeof script !== 'string' || (source.type === 'lesson' && lesson === undefined)) return undefined;
   const track = new Track(script, interventions);
   track.playScript();
   const frame = place.frame ?? Math.max(0, track.frames.findIndex(isSplit));

@@ -59,7 +59,7 @@ export const events = {
   lacksPrevious: (node: string, leader: string) =>
     `${node} lacks the entry before those of ${leader}, or has another one there. It takes nothing and says where the two logs may still agree.`,
   drops: (node: string, from: number, to: number) =>
-    `${node} drops ${from === to ? `entry ${from}` : `entries ${from} to ${to}`}, which disagree with the leader's log. They were on no majority, so no client was ever told of a success.`,
+    `${node} drops ${from === to ? `entry ${from}` : `entries ${from} to ${to}`}, where the leader's log differs. ${from === to ? 'It was' : 'They were'} never committed, so no client was ever told of a success.`,
   appends: (node: string, from: number, to: number) =>
     `${node} has the entry before, so its log agrees with the leader's up to there. It writes ${from === to ? `entry ${from}` : `entries ${from} to ${to}`} to its disk and says so.`,
   learnsCommit: (node: string, index: number) =>

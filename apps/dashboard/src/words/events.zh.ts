@@ -56,7 +56,7 @@ export const events: EventWords = {
   lacksPrevious: (node, leader) =>
     `${node} 没有 ${leader} 所发条目的前一个条目，或者那里是另一个条目。它什么也不接受，只答复两份日志可能在哪里一致。`,
   drops: (node, from, to) =>
-    `${node} 删除与领导者日志冲突的${entries(from, to)}。它们从未到达多数节点，所以没有客户端被告知成功。`,
+    `${node} 删除与领导者日志冲突的${entries(from, to)}。它们从未被提交，所以没有客户端被告知成功。`,
   appends: (node, from, to) =>
     `${node} 有前一个条目，因此到那里为止与领导者的日志一致。它把${entries(from, to)}写入磁盘，然后答复。`,
   learnsCommit: (node, index) => `${node} 得知条目 ${index} 及之前的条目都已提交，并应用它们。`,

@@ -22,12 +22,12 @@ export const ui = {
   seed: 'Seed',
   playSeed: 'Play this run',
   seedHint:
-    'A storm of faults, then calm. The simulator plays thousands of such runs, and checks every step. The seed decides all of it.',
+    'A storm of faults, then calm. The simulator of the consensus plays thousands of such runs, and checks every step. The seed decides all of it.',
   seedTitle: (seed: number) => `Seed ${seed}`,
   seedDecides: 'The seed decides everything here: watch, go back, and look again.',
   seedBegins: (nodes: number) =>
     `A run of the simulator with ${nodes === 1 ? 'one node' : `${nodes} nodes`}: first a storm of faults, then calm, in which all have to agree. After each step the promises of Raft are checked.`,
-  seedEnds: 'The run is over. All nodes agree, and no check has found anything wrong.',
+  seedEnds: 'The run is over. All working members agree, and no check has found anything wrong.',
   check: 'A check speaks',
   promised: 'Raft promises:',
   stepBack: 'Go back to see how it came to this.',
@@ -52,6 +52,8 @@ export const ui = {
   asExpected: 'All went as the scenario expects.',
   goesOn: 'From here on the cluster goes on by itself, and you can take part.',
   failed: 'It stops here:',
+  brokenLink:
+    'This link is incomplete, or names nothing that this page has. Here is the first lesson; the menu has the rest.',
   impossible: (why: string) => `That does not work here: ${why}.`,
   paper: (section: string) =>
     section.startsWith('T') ? `thesis, ${section.slice(2)}` : section === '' ? '' : `paper, ${section}`,

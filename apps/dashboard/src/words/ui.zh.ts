@@ -22,12 +22,12 @@ export const ui: UiWords = {
   seeds: '风暴',
   seed: '种子',
   playSeed: '播放这次运行',
-  seedHint: '先是故障风暴，然后恢复平静。模拟器运行成千上万次这样的过程，并检查每一步。一切都由种子决定。',
+  seedHint: '先是故障风暴，然后恢复平静。共识模拟器运行成千上万次这样的过程，并检查每一步。一切都由种子决定。',
   seedTitle: (seed) => `种子 ${seed}`,
   seedDecides: '这里的一切由种子决定：观看，后退，再看一遍。',
   seedBegins: (nodes) =>
     `模拟器的一次运行，有 ${nodes} 个节点：先是故障风暴，然后恢复平静，所有节点必须达成一致。每一步之后都会检查 Raft 的承诺。`,
-  seedEnds: '运行结束。所有节点一致，检查没有发现任何问题。',
+  seedEnds: '运行结束。所有正常工作的成员已达成一致，检查没有发现任何问题。',
   check: '检查发现了问题',
   promised: 'Raft 的承诺：',
   stepBack: '后退，看看是怎么走到这一步的。',
@@ -52,6 +52,7 @@ export const ui: UiWords = {
   asExpected: '一切如场景所预期。',
   goesOn: '从这里开始，集群会继续自行运行，你可以参与其中。',
   failed: '到此为止：',
+  brokenLink: '此链接不完整，或者本页面没有它所指的内容。这里是第一课；其余内容见菜单。',
   impossible: (why) => `现在不能这样做：${why}。`,
   paper: (section) =>
     section.startsWith('T') ? `博士论文 ${section.slice(2)}` : section === '' ? '' : `论文 ${section}`,
