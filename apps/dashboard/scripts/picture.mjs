@@ -1,0 +1,111 @@
+// node apps/dashboard/scripts/picture.mjs [LINK]
+// Writes docs/page.svg, the picture in the README: the built page as Chromium lays it out, in shapes and text.
+import { existsSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { chromium } from 'playwright-core';
+
+const link = process.argv[2] ?? '#s=commit-figure-8&n=82';
+const places = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, 'chromium'));
+const executablePath = places.find((path) => existsSync(path));
+if (executablePath === undefined) {
+  console.error('there is no chromium on the PATH: install it');
+  process.exit(2);
+}
+
+const args = ['background-networking', 'component-update', 'sync', 'gpu', 'quic'].map((name) => `--disable-${name}`);
+const browser = await chromium.launch({ executablePath, args });
+try {
+  const page = await browser.newPage({ viewport: { width: 1200, height: 900 }, reducedMotion: 'reduce', locale: 'en' });
+  await page.goto(new URL(`../dist/index.html${link}`, import.meta.url).href);
+  // Nearly every reader has one of these fonts, and their letters are equally wide.
+  await page.addStyleTag({ content: ":root { font-family: Helvetica, Arial, 'Liberation Sans', sans-serif }" });
+  await page.locator('.fact').first().waitFor();
+  writeFileSync(new URL('../../../docs/page.svg', import.meta.url), await page.evaluate(trace));
+} finally {
+  await browser.close();
+}
+
+/** Runs in the page. Leaves out the footer, whose slider only the browser can draw. */
+function trace() {
+  const escape = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', "'");
+  const show = (value) => (typeof value === 'number' ? Number(value.toFixed(1)) : escape(value));
+  const tag = (name, attributes, content = '') => {
+    const written = Object.entries(attributes).map(([key, value]) => ` ${key}="${show(value)}"`);
+    return `<${name}${written.join('')}>${content}</${name}>\n`;
+  };
+  const pick = (style, names) => Object.fromEntries(names.map((name) => [name, style.getPropertyValue(name)]));
+  const font = ['font-family', 'font-size', 'font-weight', 'font-style'];
+  const paint = ['fill', 'stroke', 'stroke-width', 'stroke-dasharray', 'stroke-linejoin'];
+  const hatches = new Map();
+
+  function hatch(stroke) {
+    const id = `hatch-${stroke.match(/\d+/g).join('-')}`;
+    const tile = { id, width: 6, height: 6, patternUnits: 'userSpaceOnUse', patternTransform: 'rotate(45)' };
+    hatches.set(id, tag('pattern', tile, tag('path', { d: 'M3 0v6', stroke, 'stroke-width': 2, opacity: '0.28' })));
+    return `url(#${id})`;
+  }
+
+  function box({ x, y, width, height }, style) {
+    const [top, left, rx] = [style.borderTopWidth, style.borderLeftWidth, style.borderRadius].map(parseFloat);
+    const fill = style.backgroundImage === 'none' ? style.backgroundColor : hatch(style.borderTopColor);
+    const rect = (more) => tag('rect', { x, y, width, height, rx, fill, ...more });
+    const applied = style.boxShadow.includes('inset')
+      ? rect({ y: y + height - 4, height: 4, rx: 0, fill: style.color, opacity: '0.45' })
+      : '';
+    if (top > 0 && left > 0) return rect({ stroke: style.borderTopColor }) + applied;
+    if (top > 0) return rect({ height: top, fill: style.borderTopColor });
+    if (left > 0) return rect({ width: left, fill: style.borderLeftColor });
+    return fill === 'rgba(0, 0, 0, 0)' ? '' : rect({});
+  }
+
+  /** SVG does not wrap, so each line is a text of its own. */
+  function lines(node) {
+    const style = getComputedStyle(node.parentElement);
+    const words = [...node.data.matchAll(/\S+/g)].map(({ 0: word, index }) => {
+      const range = new Range();
+      range.setStart(node, index);
+      range.setEnd(node, index + word.length);
+      return { word, place: range.getClientRects()[0] };
+    });
+    return [...Map.groupBy(words, ({ place }) => place.y).values()]
+      .map((line) => {
+        const { x, y, height } = line[0].place;
+        const text = escape(line.map(({ word }) => word).join(' '));
+        return tag('text', { x, y: y + 0.8 * height, fill: style.color, ...pick(style, font) }, text);
+      })
+      .join('');
+  }
+
+  function shape(element, style) {
+    const isText = element.localName === 'text';
+    const { a, b, c, d, e, f } = element.getScreenCTM();
+    const own = [...element.attributes].filter(({ name }) => !/^(class|aria-)/.test(name));
+    const attributes = {
+      ...Object.fromEntries(own.map(({ name, value }) => [name, value])),
+      ...pick(style, isText ? [...paint, ...font, 'text-anchor', 'paint-order'] : paint),
+      transform: `matrix(${[a, b, c, d, e, f].map((each) => Number(each.toFixed(2))).join(' ')})`,
+    };
+    return tag(element.localName, attributes, escape(element.textContent.trim()));
+  }
+
+  function draw(node) {
+    if (node instanceof Text) return lines(node);
+    if (!node.checkVisibility({ opacityProperty: true }) || node.matches('footer, .touch, .reach')) return '';
+    const style = getComputedStyle(node);
+    const drawn = node.matches('svg :not(g)')
+      ? shape(node, style)
+      : box(node.getBoundingClientRect(), style) + [...node.childNodes].map(draw).join('');
+    return style.opacity === '1' ? drawn : tag('g', { opacity: style.opacity }, drawn);
+  }
+
+  const content = draw(document.querySelector('.app'));
+  const { width, top: height } = document.querySelector('footer').getBoundingClientRect();
+  const paper = tag('rect', {
+    width,
+    height,
+    rx: 12,
+    fill: getComputedStyle(document.documentElement).backgroundColor,
+  });
+  const parts = [tag('title', {}, escape(document.title)), ...hatches.values(), paper, content];
+  return tag('svg', { xmlns: 'http://www.w3.org/2000/svg', viewBox: `0 0 ${width} ${show(height)}` }, parts.join(''));
+}
