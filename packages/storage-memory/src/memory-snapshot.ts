@@ -22,8 +22,8 @@ export function memorySnapshotWriter(
   return {
     async write(chunk) {
       use();
-      // The caller may reuse its buffer.
-      chunks.push(chunk.slice());
+      // The caller may reuse its buffer, and `slice` copies nothing of a Buffer.
+      chunks.push(new Uint8Array(chunk));
       size += chunk.length;
     },
     async commit() {

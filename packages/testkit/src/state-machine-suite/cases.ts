@@ -61,7 +61,7 @@ async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const chunk of chunks) {
     assert.ok(chunk instanceof Uint8Array, 'a snapshot yields chunks that are Uint8Array');
-    parts.push(chunk.slice());
+    parts.push(new Uint8Array(chunk));
   }
   return Buffer.concat(parts);
 }
@@ -271,7 +271,7 @@ export const cases: readonly StateMachineCase[] = [
       const parts: Uint8Array[] = [];
       const rest = bench.entries.slice(half + 2);
       for (let next = await first; next.done !== true; next = await chunks.next()) {
-        parts.push(next.value.slice());
+        parts.push(new Uint8Array(next.value));
         await apply(machine, rest.splice(0, 1));
       }
       await apply(machine, rest);

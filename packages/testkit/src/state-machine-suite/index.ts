@@ -45,6 +45,6 @@ export function stateMachineSuite<Command, Result, Query, Answer>(
 
 /** Returns a copy of the command, encoded and decoded as in the log. */
 function travelled<Command>(command: Command, codec: Codec<Command> | undefined): unknown {
-  if (codec !== undefined) return codec.decode(codec.encode(command).slice());
-  return command instanceof Uint8Array ? command.slice() : command;
+  if (codec !== undefined) return codec.decode(new Uint8Array(codec.encode(command)));
+  return command instanceof Uint8Array ? new Uint8Array(command) : command;
 }

@@ -115,7 +115,8 @@ export const snapshotCases: readonly StorageCase[] = [
     async run(world) {
       const { storage } = await opened(world);
       const writer = await storage.createSnapshot(snapshotMeta(1));
-      const buffer = new Uint8Array(1000);
+      // A Buffer, of which `slice` copies nothing.
+      const buffer = Buffer.alloc(1000);
       for (let i = 0; i < 5; i++) {
         buffer.fill(i);
         await writer.write(buffer);
