@@ -2,9 +2,6 @@
 // take 0.6 of the memory that they take as byte arrays, and a full garbage collection a seventh of the time. Their
 // order is that of the bytes.
 
-import { crc32 as portableCrc32 } from '@raft/core';
-import { nodeModule } from './node-module.js';
-
 /** Bytes, or a string that is taken as UTF-8. */
 export type Bytes = Uint8Array | string;
 
@@ -55,9 +52,6 @@ export function concat(chunks: readonly Uint8Array[]): Uint8Array {
   }
   return whole;
 }
-
-/** Goes on from `previous`, the checksum of what came before. */
-export const crc32: (bytes: Uint8Array, previous?: number) => number = nodeModule?.('node:zlib').crc32 ?? portableCrc32;
 
 /** Returns memory with any content. Small ones come from Node's buffer pool, which costs a quarter of an allocation. */
 export function allocate(bytes: number): Uint8Array {

@@ -1,5 +1,5 @@
-import { type LogIndex, StorageError } from '@raft/core';
-import { asBuffer, concat, crc32, toBinary, writeBinary } from '../bytes.js';
+import { crc32, type LogIndex, StorageError } from '@raft/core';
+import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
 import { nextTurn } from '../turn.js';
 import type { Tree } from '../types.js';
 
