@@ -72,7 +72,7 @@ export class Snapshots {
         reserve: () => this.#writing.lock(),
         betweenBatches: (task) => host.applier.betweenBatches(task),
         appliedIndex: () => (this.#restoring === undefined ? host.applier.appliedIndex : 0),
-        firstShare: () => this.#firstShare,
+        shareUntilTurn: (from) => this.#shareUntilTurn(from),
         begin: () => this.#begin(),
         createSnapshot: (meta) => storage.createSnapshot(meta),
         taken: (meta) => this.#taken(meta),
@@ -186,12 +186,16 @@ export class Snapshots {
   }
 
   /**
-   * The members begin with snapshots at different sizes of the log, so that they never all write one at the same time: a
-   * majority without one commits as quickly as ever.
+   * The voters take their snapshots at different indexes, evenly spaced: a majority that writes none commits as quickly
+   * as ever. Learners have their turn between those of two voters.
    */
-  get #firstShare(): number {
-    const { voters } = this.#host.raft.configuration;
-    return (voters.length - Math.max(voters.indexOf(this.#host.id), 0)) / voters.length;
+  #shareUntilTurn(from: 'common' | 'leader'): number {
+    const { id, raft } = this.#host;
+    const { voters } = raft.configuration;
+    const place = voters.includes(id) ? voters.indexOf(id) : 0.5;
+    const origin = from === 'leader' ? Math.max(0, voters.indexOf(raft.leaderId ?? id)) : 0;
+    const turns = Math.max(1, voters.length);
+    return (turns - ((place - origin + turns) % turns)) / turns;
   }
 
   #take(damaged: boolean): Promise<unknown> {

@@ -34,8 +34,11 @@ export interface TakerHost {
   /** Runs `task` while the state machine has no batch. */
   betweenBatches(task: () => void): void;
   appliedIndex(): LogIndex;
-  /** Share of the thresholds, at most 1, that is enough for the first snapshot. */
-  firstShare(): number;
+  /**
+   * Share of the thresholds, at most 1, after which it is this member's turn: counted from the start or a requested
+   * snapshot, which all members may have at one index, or from the leader's snapshot.
+   */
+  shareUntilTurn(from: 'common' | 'leader'): number;
   /** Begins a snapshot of the applied state. Call it between two batches, and only once an entry is applied. */
   begin(): BegunSnapshot;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
@@ -66,6 +69,8 @@ export class SnapshotTaker {
   /** Applied since the latest snapshot, and their bytes. */
   #entries = 0;
   #bytes = 0;
+  /** What they are counted from, unless it is a snapshot that this member took in its turn. */
+  #countedFrom: 'common' | 'leader' | undefined;
   #failures = 0;
   #retry: Timer | undefined;
 
@@ -73,6 +78,7 @@ export class SnapshotTaker {
     this.#host = host;
     this.#options = options;
     this.#latest = latest;
+    this.#countedFrom = latest === undefined ? 'common' : undefined;
   }
 
   /** Why no snapshot could be taken since the latest. */
@@ -105,6 +111,7 @@ export class SnapshotTaker {
 
   installed(meta: SnapshotMeta): void {
     this.#latest = meta;
+    this.#countedFrom = 'leader';
     this.#error = undefined;
     this.#entries = 0;
     this.#bytes = 0;
@@ -121,7 +128,7 @@ export class SnapshotTaker {
 
   get #isDue(): boolean {
     const { thresholdEntries, thresholdBytes } = this.#options;
-    const share = this.#latest === undefined ? this.#host.firstShare() : 1;
+    const share = this.#countedFrom === undefined ? 1 : this.#host.shareUntilTurn(this.#countedFrom);
     return this.#entries >= thresholdEntries * share || this.#bytes >= thresholdBytes * share;
   }
 
@@ -188,6 +195,7 @@ export class SnapshotTaker {
     const outcome = await this.#write(begun);
     if (typeof outcome === 'string' || 'kind' in outcome) return outcome;
     this.#latest = outcome;
+    this.#countedFrom = this.#callers.length > 0 ? 'common' : undefined;
     this.#error = undefined;
     this.#entries -= entries;
     this.#bytes -= bytes;

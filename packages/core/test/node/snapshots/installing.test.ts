@@ -47,7 +47,11 @@ test('a follower that lags behind the compacted log gets a snapshot and then ent
   cluster.network.heal();
   await cluster.clock.advance(1000);
   expect(texts(follower)).toEqual(named(0, 25));
-  expect(events).toEqual([{ index: expect.any(Number), term: 2, source: 'installed' }]);
+  // Its own turn comes before the leader's next one, at 30.
+  expect(events).toEqual([
+    { index: 20, term: 2, source: 'installed' },
+    { index: 27, term: 2, source: 'taken' },
+  ]);
   // What follows the snapshot came as entries.
   expect(follower.machine.batches.reduce((sum, batch) => sum + batch, 0)).toBeLessThan(20);
   await propose(leader, ['more']);

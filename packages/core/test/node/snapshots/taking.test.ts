@@ -357,3 +357,27 @@ test('the members take their snapshots in turn, each after as many entries', asy
     [10, 40, 70],
   ]);
 });
+
+test('the members take turns again after all of them were asked for a snapshot', async () => {
+  cluster = testCluster({ options: { snapshotThresholdEntries: 30 } });
+  const leader = await cluster.elect();
+  await cluster.clock.advance(200);
+  const from = leader.node.status().appliedIndex;
+  const taken = ['1', '2', '3'].map((id) => {
+    const { node } = cluster.member(id);
+    const entries: number[] = [];
+    node.on('snapshot', ({ index }) => void entries.push(index - from));
+    watch(node.snapshot());
+    return entries;
+  });
+  await cluster.clock.settle();
+  for (let i = 0; i < 50; i += 1) {
+    await propose(leader, `c${i}`);
+    await cluster.clock.advance(50);
+  }
+  expect(taken).toEqual([
+    [0, 30],
+    [0, 20, 50],
+    [0, 10, 40],
+  ]);
+});
