@@ -8,20 +8,14 @@ import {
   TimeoutError,
 } from '@raft/core';
 import { checkTimeout } from '../limits.js';
-import { type Envelope, otherRequest } from '../wire/request.js';
+import { otherRequest } from '../wire/request.js';
 import type { KvResponse } from '../wire/response.js';
+import { Call } from './call.js';
 import { Discovery, reachTimeoutMs } from './discovery.js';
 import type { ResolvedClientOptions } from './options.js';
 import { Pauses } from './pauses.js';
-import {
-  type Answer,
-  type AnswerOf,
-  type PreparedRequest,
-  sendRequest,
-  type SendOptions,
-  statusRequest,
-} from './request.js';
-import { decideRetry, isMaybeDone, unknownOutcome } from './retry.js';
+import { type Answer, type AnswerOf, decodeAnswer, type PreparedRequest, statusRequest } from './request.js';
+import { decideRetry, isMaybeDone } from './retry.js';
 import type { Servers } from './servers.js';
 import { type CommandSlot, Sessions } from './sessions.js';
 
@@ -37,17 +31,6 @@ const canForward: ReadonlySet<Answer['type']> = new Set([
   ...(['openSession', 'keepSession', 'closeSession'] as const),
   ...(['members', 'previewMembers', 'changeMembers', 'transferLeadership'] as const),
 ]);
-
-/** A call with all its attempts. */
-interface Call {
-  readonly request: PreparedRequest;
-  readonly timeoutMs: number;
-  readonly deadline: number;
-  readonly signal: AbortSignal | undefined;
-  readonly slot: CommandSlot | undefined;
-  /** The call may be repeated although an earlier attempt may have succeeded. */
-  readonly mayRepeat: boolean;
-}
 
 /** Sends calls to the leader, and repeats them at other servers until their deadlines. */
 export class Caller {
@@ -70,7 +53,7 @@ export class Caller {
       this.callServer(address, statusRequest, callOptions),
     );
     const perform = async <Type extends Answer['type']>(request: PreparedRequest<Type>): Promise<AnswerOf<Type>> =>
-      (await this.#attempts(this.#newCall(request, timeoutMs, undefined))) as AnswerOf<Type>;
+      this.call(request, { timeoutMs }, 'own');
     this.#sessions = new Sessions({
       ...{ clock, keepAliveMs },
       open: async () => {
@@ -81,23 +64,47 @@ export class Caller {
     });
   }
 
-  /** Resolves with the answer. Rejects with a {@link RaftError}; {@link KvClient} lists which. */
+  /**
+   * Resolves with the answer. Rejects with a {@link RaftError}; {@link KvClient} lists which. The client's `own` calls,
+   * which others wait for, are not limited by `maxInFlight`.
+   *
+   * A call that succeeds at once awaits a single promise, that of the channel: each further one costs a tenth of a call.
+   */
   async call<Type extends Answer['type']>(
     request: PreparedRequest<Type>,
-    options: CallOptions,
+    { timeoutMs = this.#options.timeoutMs, signal }: CallOptions,
+    origin: 'user' | 'own' = 'user',
   ): Promise<AnswerOf<Type>> {
-    const { timeoutMs = this.#options.timeoutMs, signal } = options;
     checkTimeout(timeoutMs);
-    if (this.#inFlight >= this.#options.maxInFlight) {
-      throw new OverloadedError(`${this.#inFlight} calls are in flight: wait for some to end`);
-    }
-    this.#inFlight++;
+    if (origin === 'user') this.#admit();
+    const call = new Call(request, timeoutMs, this.#options.clock.now(), signal);
     try {
-      const call = this.#newCall(request, timeoutMs, signal);
-      const inSession = request.kind === 'command' && this.#options.sessions;
-      return (await (inSession ? this.#inSession(call) : this.#attempts(call))) as AnswerOf<Type>;
+      for (;;) {
+        while (request.kind === 'command' && this.#options.sessions && call.slot === undefined) {
+          call.slot = this.#sessions.takeSlot() ?? (await this.#waitForSlot(call));
+        }
+        const leftMs = this.#timeLeft(call);
+        const address = this.#servers.target;
+        let response: KvResponse;
+        try {
+          const attempt = this.#attempt(address, call, leftMs);
+          const answer = await (call.lateAnswer === undefined ? attempt : Promise.race([attempt, call.lateAnswer]));
+          response = decodeAnswer(answer, address, request);
+        } catch (error) {
+          if (!(error instanceof RaftError)) throw error;
+          response = { type: 'error', error, maybeDone: false };
+        }
+        if (response.type !== 'error') {
+          this.#discovery.onAnswer(address);
+          return response as AnswerOf<Type>;
+        }
+        const pause = this.#failed(address, call, response);
+        const lateAnswer = pause && (await pause);
+        if (lateAnswer !== undefined) return lateAnswer as AnswerOf<Type>;
+      }
     } finally {
-      this.#inFlight--;
+      call.slot?.release();
+      if (origin === 'user') this.#inFlight--;
     }
   }
 
@@ -110,7 +117,7 @@ export class Caller {
     const { timeoutMs = this.#options.timeoutMs, signal } = options;
     checkTimeout(timeoutMs);
     this.#checkOpen(signal);
-    const response = await this.#send(address, request, { timeoutMs }, { timeoutMs, signal });
+    const response = await this.#sendOnce(address, request, timeoutMs, signal);
     if (response.type === 'error') throw response.error;
     return response as AnswerOf<Type>;
   }
@@ -125,7 +132,7 @@ export class Caller {
     this.#sessions.close();
     if (id === undefined) return;
     const request = { type: 'closeSession', encode: otherRequest({ closeSession: { id } }), kind: 'read' } as const;
-    await this.#attempts(this.#newCall(request, timeoutMs, undefined));
+    await this.call(request, { timeoutMs }, 'own');
   }
 
   close(): void {
@@ -136,25 +143,11 @@ export class Caller {
     this.#pauses.endAll();
   }
 
-  #newCall(request: PreparedRequest, timeoutMs: number, signal: AbortSignal | undefined): Call {
-    const deadline = this.#options.clock.now() + timeoutMs;
-    return { request, timeoutMs, deadline, signal, slot: undefined, mayRepeat: request.kind === 'read' };
-  }
-
-  /** Repeats the command in a new session if its session had expired before any attempt may have succeeded. */
-  async #inSession(call: Call): Promise<Answer> {
-    for (let lost = 0; ;) {
-      const slot = this.#sessions.takeSlot() ?? (await this.#waitForSlot(call));
-      if (slot === undefined) continue;
-      try {
-        return await this.#attempts({ ...call, slot, mayRepeat: true });
-      } catch (error) {
-        const isExpired = error instanceof RaftError && error.code === 'RAFT_SESSION_EXPIRED';
-        if (!isExpired || ++lost === maxLostSessions) throw error;
-      } finally {
-        slot.release();
-      }
+  #admit(): void {
+    if (this.#inFlight >= this.#options.maxInFlight) {
+      throw new OverloadedError(`${this.#inFlight} calls are in flight: wait for some to end`);
     }
+    this.#inFlight++;
   }
 
   /** Waits for a slot until the call's deadline. Undefined when others were faster: the caller tries again. */
@@ -174,85 +167,77 @@ export class Caller {
     throw new TimeoutError(`not done within ${timeoutMs} ms: ${reason}`);
   }
 
-  async #attempts(call: Call): Promise<Answer> {
-    const { request, timeoutMs, deadline, signal, slot, mayRepeat } = call;
-    const { clock } = this.#options;
-    let failures = 0;
-    let reason = '';
-    /** An attempt of a change may have done it. */
-    let isUncertain = false;
-    /** An answer to an attempt that has timed out counts like any other, as the cluster does a command of a session once. */
-    let giveLateAnswer: ((answer: Answer) => void) | undefined;
-    let lateAnswer: Promise<Answer> | undefined;
-    const onLateAnswer = slot === undefined ? undefined : (answer: Answer): void => giveLateAnswer?.(answer);
-    const finalError = (error: RaftError): RaftError => (isUncertain ? unknownOutcome(error) : error);
-    for (;;) {
-      try {
-        this.#checkOpen(signal);
-      } catch (error) {
-        throw finalError(error as RaftError);
-      }
-      const left = deadline - clock.now();
-      if (left <= 0)
-        throw finalError(new TimeoutError(`not done within ${timeoutMs} ms: ${reason || 'no server was asked'}`));
-      const address = this.#servers.target;
-      // If no server has led so far, the leader may be reachable from one of them but not from here.
-      const mustForward = failures >= this.#servers.count || this.#servers.isRelay(address);
-      const forward = mustForward && canForward.has(request.type);
-      let response: KvResponse;
-      try {
-        const envelope = { timeoutMs: left, session: slot?.position, forward };
-        const attempt = this.#attempt(address, call, envelope, onLateAnswer);
-        response = await (lateAnswer === undefined ? attempt : Promise.race([attempt, lateAnswer]));
-      } catch (error) {
-        if (!(error instanceof RaftError)) throw error;
-        response = { type: 'error', error, maybeDone: false };
-      }
-      if (response.type !== 'error') {
-        this.#discovery.onAnswer(address);
-        return response;
-      }
-      if (response.error.code === 'RAFT_SESSION_EXPIRED') slot?.expireSession();
-      if (request.kind !== 'read') isUncertain ||= isMaybeDone(response.error, response.maybeDone);
-      const decision = decideRetry(response.error, isUncertain, mayRepeat);
-      if (decision.type === 'fail') throw finalError(decision.error);
-      reason = response.error.message;
-      if (request.type === 'openSession') this.#sessionError = reason;
-      lateAnswer ??= new Promise((resolve) => (giveLateAnswer = resolve));
-      if (decision.where === 'elsewhere') this.#servers.switchFrom(address, decision.hint);
-      const pauseMs = this.#pauseMs(failures++, decision.where);
-      // Closing and aborting end a pause only if they come after its start.
-      if (pauseMs > 0 && !this.#isClosed && signal?.aborted !== true) {
-        const pause = this.#pauses.wait(Math.min(pauseMs, deadline - clock.now()), signal, lateAnswer);
-        const answer = await Promise.race([lateAnswer, pause.then(() => undefined)]);
-        if (answer !== undefined) return answer;
-      }
+  /** Milliseconds for further attempts. Throws the call's error if it has to end. */
+  #timeLeft(call: Call): number {
+    try {
+      this.#checkOpen(call.signal);
+    } catch (error) {
+      throw call.finalError(error as RaftError);
     }
+    const leftMs = call.deadline - this.#options.clock.now();
+    if (leftMs > 0) return leftMs;
+    throw call.finalError(new TimeoutError(`not done within ${call.timeoutMs} ms: ${call.reason}`));
   }
 
-  /** Sends the request once, for a part of the time that is left. Every command comes this way, so it makes no promise of its own. */
-  #attempt(
+  /** Sends the request once, for a part of the time that is left. */
+  #attempt(address: string, call: Call, leftMs: number): Promise<Uint8Array> {
+    const timeoutMs = call.mayRepeat ? Math.min(leftMs, Math.max(minAttemptMs, leftMs / 2)) : leftMs;
+    const { request, signal, slot } = call;
+    if (this.#servers.isUntried(address)) {
+      return this.#reach(address, Math.min(reachTimeoutMs, timeoutMs), signal).then(() =>
+        this.#attempt(address, call, Math.max(1, call.deadline - this.#options.clock.now())),
+      );
+    }
+    // If no server has led so far, the leader may be reachable from one of them but not from here.
+    const mustForward = call.failures >= this.#servers.count || this.#servers.isRelay(address);
+    const forward = mustForward && canForward.has(request.type);
+    const payload = request.encode({ timeoutMs: leftMs, session: slot?.position, forward });
+    return this.#servers.channel(address).request(payload, {
+      timeoutMs,
+      // An answer that is arriving may take the whole time of the call: starting again at another server would take longer.
+      receivingTimeoutMs: leftMs,
+      signal,
+      onLateAnswer: slot && ((answer) => call.answeredLate(answer, address)),
+    });
+  }
+
+  /**
+   * Prepares the next attempt, or throws the call's error. Returns the pause before it, if there is one, which ends early
+   * with a late answer.
+   */
+  #failed(
     address: string,
     call: Call,
-    envelope: Envelope,
-    onLateAnswer: SendOptions['onLateAnswer'],
-  ): Promise<KvResponse> {
-    const left = envelope.timeoutMs;
-    const timeoutMs = call.mayRepeat ? Math.min(left, Math.max(minAttemptMs, left / 2)) : left;
-    const { request, signal } = call;
-    if (!this.#servers.isUntried(address)) {
-      return this.#send(address, request, envelope, { timeoutMs, signal, onLateAnswer });
+    { error, maybeDone }: Extract<KvResponse, { type: 'error' }>,
+  ): Promise<Answer | undefined> | undefined {
+    const { request, signal, slot } = call;
+    if (request.kind !== 'read') call.isUncertain ||= isMaybeDone(error, maybeDone);
+    if (error.code === 'RAFT_SESSION_EXPIRED' && slot !== undefined) {
+      slot.expireSession();
+      // A new session would do the command again, so no attempt in the old one may have succeeded.
+      if (call.isUncertain || ++call.lostSessions === maxLostSessions) throw call.finalError(error);
+      slot.release();
+      call.slot = undefined;
+      call.failures = 0;
+      return undefined;
     }
-    return this.#reach(address, Math.min(reachTimeoutMs, timeoutMs), signal).then(() => {
-      const stillLeft = Math.max(1, call.deadline - this.#options.clock.now());
-      return this.#attempt(address, call, { ...envelope, timeoutMs: stillLeft }, onLateAnswer);
-    });
+    const decision = decideRetry(error, call.isUncertain, call.mayRepeat);
+    if (decision.type === 'fail') throw call.finalError(decision.error);
+    call.reason = error.message;
+    if (request.type === 'openSession') this.#sessionError = error.message;
+    const lateAnswer = call.expectLateAnswer(address);
+    if (decision.where === 'elsewhere') this.#servers.switchFrom(address, decision.hint);
+    const pauseMs = this.#pauseMs(call.failures++, decision.where);
+    // Closing and aborting end a pause only if they come after its start.
+    if (pauseMs === 0 || this.#isClosed || signal?.aborted === true) return undefined;
+    const pause = this.#pauses.wait(Math.min(pauseMs, call.deadline - this.#options.clock.now()), signal, lateAnswer);
+    return Promise.race([lateAnswer, pause.then(() => undefined)]);
   }
 
   /** Makes sure that a server answers before a change is sent to it: without an answer the outcome of the change would be unknown. */
   async #reach(address: string, timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
     try {
-      await this.#send(address, statusRequest, { timeoutMs }, { timeoutMs, signal });
+      await this.#sendOnce(address, statusRequest, timeoutMs, signal);
       this.#servers.setReached(address);
     } catch (error) {
       if (!(error instanceof ChannelError) || error.code === 'RAFT_ABORTED') throw error;
@@ -260,8 +245,14 @@ export class Caller {
     }
   }
 
-  #send(address: string, request: PreparedRequest, envelope: Envelope, options: SendOptions): Promise<KvResponse> {
-    return sendRequest(this.#servers.channel(address), address, request, envelope, options);
+  async #sendOnce(
+    address: string,
+    request: PreparedRequest,
+    timeoutMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<KvResponse> {
+    const answer = await this.#servers.channel(address).request(request.encode({ timeoutMs }), { timeoutMs, signal });
+    return decodeAnswer(answer, address, request);
   }
 
   /** Tries every server once without a pause. Later attempts, and those at a server that is only busy, wait longer each time. */

@@ -1,6 +1,6 @@
-import { type Channel, RaftError } from '@raft/core';
+import { RaftError } from '@raft/core';
 import { DecodeError } from '@raft/proto';
-import { type EncodeRequest, type Envelope, otherRequest } from '../wire/request.js';
+import { type EncodeRequest, otherRequest } from '../wire/request.js';
 import { decodeResponse, type KvResponse } from '../wire/response.js';
 
 /** A request that can be sent any number of times. */
@@ -25,38 +25,8 @@ export const statusRequest: PreparedRequest<'status'> = {
   kind: 'read',
 };
 
-export interface SendOptions {
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal | undefined;
-  /** Gets the answer if it comes after `timeoutMs` and within the time of the call. */
-  readonly onLateAnswer?: ((answer: Answer) => void) | undefined;
-}
-
-/** Sends a request to one server, once. Rejects with the channel's errors; the server's own error is a response. */
-export function sendRequest(
-  channel: Channel,
-  address: string,
-  request: PreparedRequest,
-  envelope: Envelope,
-  { timeoutMs, signal, onLateAnswer }: SendOptions,
-): Promise<KvResponse> {
-  const decode = (bytes: Uint8Array): KvResponse => decodeAnswer(bytes, address, request);
-  const answer = channel.request(request.encode(envelope), {
-    timeoutMs,
-    // An answer that is arriving may take the whole time of the call: starting again at another server would take longer.
-    receivingTimeoutMs: Math.max(timeoutMs, envelope.timeoutMs),
-    signal,
-    onLateAnswer:
-      onLateAnswer &&
-      ((bytes) => {
-        const response = decode(bytes);
-        if (response.type !== 'error') onLateAnswer(response);
-      }),
-  });
-  return answer.then(decode);
-}
-
-function decodeAnswer(answer: Uint8Array, address: string, request: PreparedRequest): KvResponse {
+/** The server's own error is a response, and so is an answer that cannot be read. */
+export function decodeAnswer(answer: Uint8Array, address: string, request: PreparedRequest): KvResponse {
   try {
     const response = decodeResponse(answer);
     if (response.type === request.type || response.type === 'error') return response;

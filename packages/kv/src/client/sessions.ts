@@ -1,4 +1,4 @@
-import { BusyMap, type Clock, type LogIndex, RaftError, type SessionPosition } from '@raft/core';
+import { type Clock, type LogIndex, RaftError, type SessionPosition } from '@raft/core';
 
 export interface SessionsOptions {
   readonly clock: Clock;
@@ -77,8 +77,8 @@ class ClientSession {
   readonly #options: SessionsOptions;
   readonly #expired: () => void;
   #lastSequence = 0;
-  /** Sequence numbers of the commands in flight. */
-  readonly #inFlight = new BusyMap<number, true>();
+  /** 1 for the commands in flight, at their sequence numbers modulo {@link maxSlots}. */
+  readonly #inFlight = new Uint8Array(maxSlots);
   /** The first of them; without any, the next command's number. */
   firstInFlight = 1;
   /** Set while commands wait for a slot, so that no later command overtakes them. */
@@ -97,14 +97,15 @@ class ClientSession {
 
   takeSlot(): CommandSlot | undefined {
     if (this.#waiting !== undefined || this.#takenSlots === maxSlots) return undefined;
-    this.#inFlight.set(++this.#lastSequence, true);
+    this.#inFlight[++this.#lastSequence % maxSlots] = 1;
     return new Slot(this, this.#lastSequence);
   }
 
   /** The command with this number has ended. */
   release(sequence: number): void {
-    this.#inFlight.delete(sequence);
-    while (this.firstInFlight <= this.#lastSequence && !this.#inFlight.has(this.firstInFlight)) this.firstInFlight++;
+    this.#inFlight[sequence % maxSlots] = 0;
+    while (this.firstInFlight <= this.#lastSequence && this.#inFlight[this.firstInFlight % maxSlots] === 0)
+      this.firstInFlight++;
     this.#usedAt = this.#options.clock.now();
     // All waiting commands wake together, so half of the slots are free by then.
     if (this.#takenSlots <= maxSlots / 2) this.#wakeWaiting();

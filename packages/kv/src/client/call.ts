@@ -1,0 +1,49 @@
+import type { RaftError } from '@raft/core';
+import { type Answer, decodeAnswer, type PreparedRequest } from './request.js';
+import { unknownOutcome } from './retry.js';
+import type { CommandSlot } from './sessions.js';
+
+/** A call, and what its attempts have shown so far. */
+export class Call {
+  readonly request: PreparedRequest;
+  readonly timeoutMs: number;
+  readonly deadline: number;
+  readonly signal: AbortSignal | undefined;
+  /** Set while a command has a place in a session. */
+  slot: CommandSlot | undefined;
+  failures = 0;
+  lostSessions = 0;
+  /** Why the last attempt failed. */
+  reason = 'no server was asked';
+  /** An attempt of a change may have done it. */
+  isUncertain = false;
+  /** An answer to an attempt that has timed out counts like any other, as the cluster does a command of a session once. */
+  lateAnswer: Promise<Uint8Array> | undefined;
+  #giveLateAnswer: ((answer: Uint8Array) => void) | undefined;
+
+  constructor(request: PreparedRequest, timeoutMs: number, now: number, signal: AbortSignal | undefined) {
+    this.request = request;
+    this.timeoutMs = timeoutMs;
+    this.deadline = now + timeoutMs;
+    this.signal = signal;
+  }
+
+  /** The call may be repeated although an earlier attempt may have succeeded. */
+  get mayRepeat(): boolean {
+    return this.request.kind === 'read' || this.slot !== undefined;
+  }
+
+  /** The error that the caller gets when the call ends with this one. */
+  finalError(error: RaftError): RaftError {
+    return this.isUncertain ? unknownOutcome(error) : error;
+  }
+
+  async expectLateAnswer(address: string): Promise<Answer> {
+    this.lateAnswer ??= new Promise((resolve) => (this.#giveLateAnswer = resolve));
+    return decodeAnswer(await this.lateAnswer, address, this.request) as Answer;
+  }
+
+  answeredLate(answer: Uint8Array, address: string): void {
+    if (decodeAnswer(answer, address, this.request).type !== 'error') this.#giveLateAnswer?.(answer);
+  }
+}
