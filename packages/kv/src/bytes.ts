@@ -20,9 +20,14 @@ export function asBuffer(bytes: Uint8Array): Uint8Array {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** Reads the bytes from `start` to `end`, or all of them. Several calls for the same bytes cost less if they are from {@link asBuffer}. */
+/** What `toString('latin1')` calls. It takes any Uint8Array, and making a Buffer of one costs more than the conversion. */
+const { latin1Slice } = (Buffer?.prototype ?? {}) as {
+  latin1Slice?: (this: Uint8Array, start: number, end: number) => string;
+};
+
+/** Reads the bytes from `start` to `end`, or all of them. */
 export function toBinary(bytes: Uint8Array, start: number = 0, end: number = bytes.length): string {
-  if (Buffer !== undefined) return (asBuffer(bytes) as Buffer).toString('latin1', start, end);
+  if (latin1Slice !== undefined) return latin1Slice.call(bytes, start, end);
   let binary = '';
   // A call takes some ten thousand arguments at most.
   for (let at = start; at < end; at += 4096) {

@@ -1,10 +1,10 @@
 import type { LogIndex, NodeId, NodeStatus, PeerStatus } from '@raft/core';
 import type { BTree } from './state-machine/btree.js';
 
-/** A value in the tree. It is immutable, because snapshots share it. */
+/** A value in the tree. It changes in place only if no snapshot shares it. */
 export interface Stored {
-  readonly value: string;
-  readonly revision: LogIndex;
+  value: string;
+  revision: LogIndex;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Applied, Codec, LogIndex, StateMachine } from '@raft/core';
 import { BTree } from './btree.js';
-import { asBuffer, fromBinary, toBinary } from '../bytes.js';
+import { fromBinary, toBinary } from '../bytes.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
 import { changeOf, defaultHistoryLimits, History, type HistoryLimits } from './history.js';
 import type { KvMemory } from './memory.js';
@@ -52,6 +52,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   #bytes = 0;
   #tree: Tree = emptyTree();
   #history: History;
+  /** Values up to this revision may be shared with a snapshot that is being read. */
+  #sharedThrough: LogIndex = 0;
 
   constructor(options: KvStateMachineOptions = {}) {
     this.#historyLimits = {
@@ -88,6 +90,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
    * next written to.
    */
   snapshot(): AsyncIterable<Uint8Array> {
+    this.#sharedThrough = this.#history.latest;
     return writeSnapshot(this.#tree.clone(), this.#history.latest);
   }
 
@@ -120,8 +123,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
       // Every replica finds it malformed in the same way, so this is a result and not an error.
       return { type: 'malformed' };
     }
-    const buffer = asBuffer(bytes);
-    const key = toBinary(buffer, command.keyStart, command.keyEnd);
+    const key = toBinary(bytes, command.keyStart, command.keyEnd);
     const current = this.#tree.get(key);
     if (command.type === 'delete') {
       const existed = this.#tree.delete(key);
@@ -129,12 +131,18 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
       if (existed) this.#history.add({ revision: index, key, value: undefined });
       return { type: 'delete', existed, revision: index };
     }
-    if (command.type === 'compareAndSet' && !isExpected(current, command, buffer)) {
+    if (command.type === 'compareAndSet' && !isExpected(current, command, bytes)) {
       return { type: 'compareAndSet', swapped: false, current: current && valueOf(current) };
     }
-    const value = toBinary(buffer, command.valueStart, command.valueEnd);
-    this.#tree.set(key, { value, revision: index });
+    const value = toBinary(bytes, command.valueStart, command.valueEnd);
     this.#bytes += value.length - (current?.value.length ?? -key.length - overheadBytes);
+    if (current === undefined || current.revision <= this.#sharedThrough) {
+      this.#tree.set(key, { value, revision: index });
+    } else {
+      // This saves a second search of the tree.
+      current.value = value;
+      current.revision = index;
+    }
     this.#history.add({ revision: index, key, value });
     if (command.type === 'set') return { type: 'set', revision: index };
     return { type: 'compareAndSet', swapped: true, revision: index };

@@ -161,10 +161,12 @@ export function parseRequest(bytes: Uint8Array): ParsedRequest {
   return { timeoutMs, type, body, session, forward };
 }
 
+const noKey = new Uint8Array(0);
+
 /** Reads a serialized GetRequest. Throws {@link DecodeError}. */
 export function parseGet(body: Uint8Array): { readonly key: Uint8Array; readonly level: ReadLevel } {
   const reader = new WireReader(body);
-  let key = body.subarray(0, 0);
+  let key: Uint8Array = noKey;
   let level: ReadLevel = 'linearizable';
   while (!reader.done) {
     const tag = reader.varint();
