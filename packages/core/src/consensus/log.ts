@@ -1,10 +1,13 @@
 import type { Entry, LogIndex, Term, TermRun } from '../types.js';
-import { assert } from './assert.js';
+import { assert, broken } from './assert.js';
 import { RetainedSize } from './retained-size.js';
 import { TermRuns } from './term-runs.js';
 
 /** Approximate size of an entry beside its data: on a wire, on a disk or in memory. */
 const ENTRY_OVERHEAD_BYTES = 64;
+
+/** Bytes of released entries that stay in memory, for a follower that lags a little when this node is elected. */
+const RELEASED_TAIL_BYTES = 256 * 1024;
 
 export const sizeOf = (entry: Entry): number => entry.data.length + ENTRY_OVERHEAD_BYTES;
 
@@ -110,8 +113,8 @@ export class RaftLog {
   }
 
   append(entry: Entry): void {
-    assert(entry.index === this.lastIndex + 1, `entry ${entry.index} does not follow ${this.lastIndex}`);
-    assert(entry.term >= this.lastTerm, `term ${entry.term} follows term ${this.lastTerm} at index ${entry.index}`);
+    if (entry.index !== this.lastIndex + 1) broken(`entry ${entry.index} does not follow ${this.lastIndex}`);
+    if (entry.term < this.lastTerm) broken(`term ${entry.term} follows term ${this.lastTerm} at index ${entry.index}`);
     this.#cache.push(entry);
     this.#cacheBytes += sizeOf(entry);
     this.lastIndex = entry.index;
@@ -235,16 +238,24 @@ export class RaftLog {
   }
 
   commitTo(index: LogIndex): void {
-    assert(index <= this.lastIndex, `commit index ${index} is past the log's end ${this.lastIndex}`);
-    assert(index >= this.commitIndex, `commit index would go back from ${this.commitIndex} to ${index}`);
+    if (index > this.lastIndex) broken(`commit index ${index} is past the log's end ${this.lastIndex}`);
+    if (index < this.commitIndex) broken(`commit index would go back from ${this.commitIndex} to ${index}`);
     this.commitIndex = index;
     this.#evict();
   }
 
+  /**
+   * The entries up to `index` will hardly be read again. They leave the memory while they are young, which costs a
+   * garbage collector next to nothing.
+   */
+  release(index: LogIndex): void {
+    this.#evict(index, RELEASED_TAIL_BYTES);
+  }
+
   /** Only durable and committed entries leave the memory: others cannot be read back, or still count as uncommitted. */
-  #evict(): void {
+  #evict(through: LogIndex = this.lastIndex, limitBytes: number = this.#cacheLimitBytes): void {
     const upTo = Math.min(this.durableIndex, this.commitIndex);
-    while (this.#cacheBytes > this.#cacheLimitBytes && this.#cacheFirst <= upTo) {
+    while (this.#cacheBytes > limitBytes && this.#cacheFirst <= Math.min(upTo, through)) {
       this.#cacheBytes -= sizeOf(this.#cache[this.#head] as Entry);
       this.#cache[this.#head] = undefined as unknown as Entry;
       this.#head++;

@@ -22,6 +22,7 @@ import {
   entriesLoaded,
   receiveAppendEntries,
   receiveAppendEntriesResponse,
+  releaseApplied,
 } from './replication.js';
 import {
   chunkReceived,
@@ -112,6 +113,11 @@ export class Raft extends RaftStatus {
 
   entriesLoaded(request: LoadRequest, entries: readonly Entry[], now: number): void {
     entriesLoaded(this.#at(now), request.peer, request.term, entries);
+  }
+
+  /** The host has applied the entries up to `index`. Without this call they stay in memory up to `cacheBytes`. */
+  applied(index: LogIndex): void {
+    releaseApplied(this.state, index);
   }
 
   /** Returns the effects of all events since the last flush: one write, and at most a few messages for each peer. */

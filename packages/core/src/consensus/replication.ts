@@ -1,6 +1,6 @@
 import type { AppendEntries, AppendEntriesResponse, Rejection } from '../messages.js';
 import type { Entry, LogIndex, NodeId, Term } from '../types.js';
-import { assert } from './assert.js';
+import { assert, broken } from './assert.js';
 import { caughtUp, requestSnapshot } from './compaction.js';
 import { canCampaign, recognizeLeader } from './election.js';
 import { reportedPriority } from './extensions/priority.js';
@@ -63,8 +63,8 @@ function hasPrevious(log: RaftLog, { from, prevLogIndex, prevLogTerm }: AppendEn
 /** A leader without a committed entry was elected by nodes that lost their data: this node must not follow it. */
 function assertCommitted(log: RaftLog, leader: NodeId, index: LogIndex, term: Term): void {
   const own = log.termAt(index);
-  assert(
-    own === undefined || own === term,
+  if (own === undefined || own === term) return;
+  broken(
     `${leader} leads with entry ${index} of term ${term}, but that of term ${own} is committed: a majority has lost its data`,
   );
 }
@@ -235,6 +235,13 @@ function sendOvertakingHeartbeat(state: RaftState, to: NodeId, progress: Progres
   state.messagesNow.push({ type: 'appendEntries', from, to, term, round, ...nothing });
   progress.signOfLifeAt = state.now;
   progress.sentRound = round;
+}
+
+/** Applied entries stay in memory only for the followers that lack them. */
+export function releaseApplied({ log, progress, role }: RaftState, appliedIndex: LogIndex): void {
+  let index = appliedIndex;
+  if (role === 'leader') for (const { matchIndex } of progress.values()) index = Math.min(index, matchIndex);
+  log.release(index);
 }
 
 // AppendEntries RPC, results (figure 2, "Leaders")

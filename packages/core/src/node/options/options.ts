@@ -131,7 +131,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxPending?: number;
   /**
-   * Bytes of recent entries kept in memory; older ones are read from the storage.
+   * Most bytes of entries kept in memory for a follower or a state machine that lags; older ones are read from the storage.
    * @defaultValue 32 MiB: twice what is in flight to a follower, so one that is caught up costs no read.
    */
   readonly cacheBytes?: number;

@@ -244,6 +244,7 @@ export class Driver<Command, Result, Query, Answer> {
   #applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {
     this.proposals.applied(entries, outcomes, this.#host.options.clock.now());
     this.snapshots.applied(entries);
+    this.raft.applied(this.appliedIndex);
     this.#appliedIndexChanged();
   }
 
