@@ -30,6 +30,8 @@ export function packEntries(out: Uint8Array, at: number, entries: readonly Entry
 /** Reads the entries `first`, `first + 1`, …; their data are views on `packed`. Throws {@link DecodeError}. */
 export function unpackEntries(packed: Uint8Array, first: LogIndex): Entry[] {
   const entries: Entry[] = [];
+  // Reading `buffer` is a call into the engine.
+  const { buffer, byteOffset } = packed;
   let position = 0;
   while (position < packed.length) {
     if (packed.length - position < headerBytes) throw new DecodeError('truncated entries: an incomplete entry header');
@@ -44,7 +46,7 @@ export function unpackEntries(packed: Uint8Array, first: LogIndex): Entry[] {
     if (term > Number.MAX_SAFE_INTEGER) throw new DecodeError('the term of an entry is beyond 2^53 - 1');
     const index = first + entries.length;
     if (index > Number.MAX_SAFE_INTEGER) throw new DecodeError('the index of an entry is beyond 2^53 - 1');
-    const data = new Uint8Array(packed.buffer, packed.byteOffset + start, length);
+    const data = new Uint8Array(buffer, byteOffset + start, length);
     entries.push({ index, term, type: type as EntryType, data });
     position = start + length;
   }

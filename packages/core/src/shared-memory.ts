@@ -4,9 +4,9 @@ const BLOCK_BYTES = 64 * 1024;
 // A browser has none.
 const { Buffer } = globalThis as { Buffer?: { allocUnsafeSlow(bytes: number): Uint8Array } };
 
-const allocate = (bytes: number): Uint8Array => Buffer?.allocUnsafeSlow(bytes) ?? new Uint8Array(bytes);
+const allocate = (bytes: number): ArrayBufferLike => Buffer?.allocUnsafeSlow(bytes).buffer ?? new ArrayBuffer(bytes);
 
-let block = allocate(0);
+let block: ArrayBufferLike | undefined;
 let taken = 0;
 
 /**
@@ -15,11 +15,11 @@ let taken = 0;
  * of the log: a single array keeps its whole block.
  */
 export function allocateShared(bytes: number): Uint8Array {
-  if (bytes > BLOCK_BYTES / 16) return new Uint8Array(bytes);
-  if (taken + bytes > block.length) {
+  if (bytes > BLOCK_BYTES / 16) return new Uint8Array(allocate(bytes));
+  if (block === undefined || taken + bytes > BLOCK_BYTES) {
     block = allocate(BLOCK_BYTES);
     taken = 0;
   }
   taken += bytes;
-  return new Uint8Array(block.buffer, taken - bytes, bytes);
+  return new Uint8Array(block, taken - bytes, bytes);
 }

@@ -46,7 +46,9 @@ const isLearnerWithOtherStorage = (state: RaftState, id: NodeId): boolean =>
   state.progress.get(id)?.hasOtherStorage === true && !isVoter(state.configuration, id);
 
 export function wipedMembers(state: RaftState): NodeId[] {
-  return [...state.progress].filter(([, progress]) => progress.hasOtherStorage).map(([id]) => id);
+  const wiped: NodeId[] = [];
+  for (const [id, progress] of state.progress) if (progress.hasOtherStorage) wiped.push(id);
+  return wiped;
 }
 
 /** The next step to restore wiped voters: they become learners, and voters again once they have caught up. */

@@ -17,7 +17,7 @@ import { Backlog } from './backlog.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardingOptions } from './forwarding.js';
 import { LoggedProposals } from './logged-proposals.js';
-import type { Proposal } from './proposal.js';
+import { Proposal } from './proposal.js';
 
 export interface ProposalsOptions extends ForwardingOptions {
   readonly forward: boolean;
@@ -57,17 +57,7 @@ export class Proposals {
     if (this.#queuedBytes > 0 && this.#queuedBytes + data.length > maxUncommittedBytes) {
       return caller.reject(overloaded(`${this.#queuedBytes} bytes wait to be proposed`, maxUncommittedBytes));
     }
-    const { onAppended } = options;
-    const proposal = {
-      type,
-      data,
-      onAppended,
-      state: 'queued',
-      index: 0,
-      term: 0,
-      isOwn: false,
-    } as unknown as Proposal;
-    proposal.batch = undefined;
+    const proposal = new Proposal(type, data, options.onAppended);
     proposal.call = this.#calls.add(caller, options, (why) => this.#expired(proposal, why));
     this.#queue.add(proposal);
     this.#queuedBytes += data.length;

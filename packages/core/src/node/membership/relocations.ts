@@ -5,6 +5,8 @@ import type { AddressCheckHost } from './address-check.js';
 
 type AddressBook = Readonly<Record<NodeId, Address>>;
 
+const nowhere: AddressBook = {};
+
 export interface RelocationsOptions extends AddressCheckHost {
   /**
    * Milliseconds that a member must be connected from another address before it may have moved: connections lag after a
@@ -36,8 +38,8 @@ export class Relocations {
    */
   turn(raft: Raft, now: number, mayChange: boolean): number {
     const { settleMs } = this.#options;
-    const found = mayChange ? this.#findElsewhere(raft) : {};
-    const elsewhere = JSON.stringify(found);
+    const found = mayChange ? this.#findElsewhere(raft) : nowhere;
+    const elsewhere = found === nowhere ? '{}' : JSON.stringify(found);
     if (elsewhere !== this.#elsewhere) {
       this.#elsewhere = elsewhere;
       this.#since = elsewhere === '{}' ? Number.POSITIVE_INFINITY : now;
@@ -84,14 +86,15 @@ export class Relocations {
   #findElsewhere(raft: Raft): AddressBook {
     const { transport } = this.#options;
     const { addresses, stores } = raft.configuration;
-    const elsewhere: Record<NodeId, Address> = {};
+    let elsewhere = nowhere;
     if (transport.reachedAt === undefined) return elsewhere;
     for (const id of Object.keys(addresses)) {
       const found = transport.reachedAt(id);
       if (found === undefined || found === addresses[id] || (stores[id] ?? '') === '') continue;
       // Another process may use the member's id, but not its storage. The leader has no progress of itself.
       const progress = raft.progress.get(id);
-      if (progress === undefined || (progress.hasAnswered && progress.storeId === stores[id])) elsewhere[id] = found;
+      if (progress === undefined || (progress.hasAnswered && progress.storeId === stores[id]))
+        elsewhere = { ...elsewhere, [id]: found };
     }
     return elsewhere;
   }

@@ -28,14 +28,20 @@ export interface ReadsOptions {
   readonly retryDelayMs: number;
 }
 
-interface Read<Query, Answer> {
+/** A class for the same reason as a proposal is. */
+class Read<Query, Answer> {
   readonly query: Query;
-  call: PendingCall<Answer>;
+  /** Set as soon as the read is made. */
+  call!: PendingCall<Answer>;
   /** The request whose confirmation it waits for; undefined once it waits for its index, or for the state machine. */
   request: ReadRequest<Query, Answer> | undefined;
   /** The read index: the query may be answered once this entry is applied. 0 while it is not known. */
-  index: LogIndex;
-  isCancelled: boolean;
+  index: LogIndex = 0;
+  isCancelled = false;
+
+  constructor(query: Query) {
+    this.query = query;
+  }
 }
 
 type ConfirmedLevel = 'linearizable' | 'lease';
@@ -78,7 +84,7 @@ export class Reads<Query, Answer> {
   }
 
   add(query: Query, level: ReadLevel, options: CallOptions, caller: PendingCall<Answer>): void {
-    const read = { query, request: undefined, index: 0, isCancelled: false } as unknown as Read<Query, Answer>;
+    const read = new Read<Query, Answer>(query);
     read.call = this.#calls.add(caller, options, (why) => this.#expired(read, why));
     if (level === 'local') this.#answer(read);
     else if (level === 'linearizable' || level === 'lease') join(this.#nextRequest(level), read);

@@ -81,15 +81,9 @@ function readSessionEntry(reader: VarintReader): SessionEntry {
 }
 
 export function encodeSessionCommand({ id, sequence, firstUnacknowledged, command }: SessionCommand): Uint8Array {
-  const header = headerWriter
-    .restart()
-    .number(VERSION)
-    .number(id)
-    .number(sequence)
-    .number(firstUnacknowledged)
-    .finish();
+  const header = headerWriter.restart().number(VERSION).number(id).number(sequence).number(firstUnacknowledged);
   const data = allocateShared(header.length + command.length);
-  data.set(header);
+  header.copyTo(data);
   data.set(command, header.length);
   return data;
 }

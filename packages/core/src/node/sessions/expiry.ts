@@ -67,7 +67,8 @@ export class SessionExpiry {
       this.#term = term;
       this.#samples.length = 0;
       this.#nextAt = Number.NEGATIVE_INFINITY;
-      this.#proposed.clear();
+      // A follower comes here in each turn, and `clear` allocates.
+      if (this.#proposed.size > 0) this.#proposed.clear();
     }
     if (!isWatching || now < this.#nextAt) return none;
     const intervalMs = this.#timeoutMs / SAMPLES;

@@ -119,6 +119,8 @@ function placeOf(indexes: readonly LogIndex[], index: LogIndex): number {
 
 /** Returns the place of the last of ascending numbers that is at most `limit`, or −1 if there is none. */
 function lastUpTo(numbers: readonly number[], limit: number): number {
+  // Most items leave from the front.
+  if (numbers[0] === limit) return 0;
   let low = 0;
   let high = numbers.length;
   while (low < high) {

@@ -43,6 +43,11 @@ export class VarintWriter {
     return this.#bytes.subarray(0, this.#length);
   }
 
+  /** For a few bytes this is quicker than a view and `set`. */
+  copyTo(target: Uint8Array): void {
+    for (let at = 0; at < this.#length; at++) target[at] = this.#bytes[at] as number;
+  }
+
   #reserve(more: number): void {
     const needed = this.#length + more;
     if (needed <= this.#bytes.length) return;
