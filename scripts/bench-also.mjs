@@ -1,8 +1,8 @@
 // What `pnpm bench:table` leaves out, each line in a run of its own:
-//   pnpm bench:also [transport storage members reads latency values idle core restart] [--rounds 3] [--seconds 3] [--entries 1000000]
-// Without names: all but `restart`, which first writes --entries. Three servers and their load on this machine, over tcp with simplefile, unless
+//   pnpm bench:also [transport storage members reads latency values idle core start history restart snapshot] [--rounds 3] [--seconds 3] [--entries 1000000]
+// Without names: all but `restart` and `snapshot`, which first write --entries. Three servers and their load on this machine, over tcp with simplefile, unless
 // the line says otherwise. What is compared takes turns, and the ratio is the median of the rounds.
-// `pnpm soak:memory --writes 10000000` shows what memory does, and `pnpm soak:wiped --bytes 1GiB` what a large snapshot does to writes.
+// `pnpm soak:memory --writes 10000000` shows what memory does.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,9 +10,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { build } from './build.mjs';
-import { startRaft } from './bench/clusters.mjs';
+import { cpuMsOf, startRaft } from './bench/clusters.mjs';
 import { diskBytesPerSecond, loopbackBytesPerSecond } from './bench/machine.mjs';
-import { pacedWrites, read, write } from './bench/own-load.mjs';
 import { median } from './bench/report.mjs';
 
 const root = join(import.meta.dirname, '..');
@@ -27,6 +26,7 @@ const { values: flags, positionals } = parseArgs({
 });
 const [rounds, seconds, entries] = [flags.rounds, flags.seconds, flags.entries].map(Number);
 const usual = { transport: 'tcp', storage: 'simplefile' };
+const noSnapshots = ['--snapshot-threshold', '0', '--snapshot-threshold-bytes', '0'];
 const directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
 
 /** Each returns lines: what was measured, the target, the figure. */
@@ -53,9 +53,10 @@ const measurements = {
   },
   reads: () =>
     withCluster({ ...usual, flags: ['--lease-reads'] }, async ({ addresses }) => {
-      const rates = async (places, level) => read({ addresses: places, callers: 256, seconds, level });
-      const [lease, spread] = [[], []];
+      const rates = async (places, level, callers = 256) => read({ addresses: places, callers, seconds, level });
+      const [single, lease, spread] = [[], [], []];
       for (let round = 0; round < rounds; round++) {
+        single.push((await rates([addresses], 'lease', 1)) / (await rates([addresses], 'linearizable', 1)));
         const linearizable = await rates([addresses], 'linearizable');
         lease.push((await rates([addresses], 'lease')) / linearizable);
         spread.push(
@@ -66,6 +67,7 @@ const measurements = {
         );
       }
       return [
+        ['lease reads / linearizable reads, 1 caller', '≥ 1.5', median(single)],
         ['lease reads / linearizable reads, 256 callers', '≥ 1.5', median(lease)],
         [
           'linearizable reads from all three servers / from the leader',
@@ -111,20 +113,58 @@ const measurements = {
       return [`consensus alone, commands/s in batches of ${batch}`, `≥ ${target}`, Number.parseInt(output)];
     });
   },
-  restart: () =>
-    withCluster(
-      { ...usual, flags: ['--snapshot-threshold', '0', '--snapshot-threshold-bytes', '0'] },
-      async (cluster) => {
-        await write({ ...cluster, callers: 512, count: entries });
+  async start() {
+    const [server, client] = [[], []];
+    for (let round = 0; round < rounds; round++) {
+      const cluster = await startRaft({ ...usual, directory: join(directory, `start-${round}`) });
+      await cluster.restart();
+      server.push(cluster.cpuMs() / 3000);
+      const before = cpuMsOf('self', { children: true });
+      await cluster.ask('get', 'bench/00000000');
+      client.push((cpuMsOf('self', { children: true }) - before) / 1000);
+      await cluster.stop();
+    }
+    return [
+      ['processor time of `raft-client get`, seconds', '≤ 0.2', median(client)],
+      ['processor time of a server from its restart to the first write, seconds', '≤ 0.3', median(server)],
+    ];
+  },
+  history: () =>
+    withCluster(usual, async ({ addresses }) => {
+      const { checkLinearizable } = await import(join(root, 'packages/testkit/dist/index.js'));
+      const history = await recordHistory({ addresses, callers: 256, seconds: seconds * rounds });
+      const [anomaly] = checkLinearizable(history);
+      if (anomaly !== undefined) throw new Error(anomaly.report);
+      return [['calls of 256 callers at full load, found linearizable', 'all', history.length]];
+    }),
+  snapshot: () =>
+    withCluster({ ...usual, flags: noSnapshots }, async ({ addresses, measure }) => {
+      await write({ addresses, callers: 256, count: entries, valueBytes: 1074, keyOf: (at) => `kept/${at}` });
+      const perSecond = (await measure({ callers: 256, seconds, warmUp: 1, operation: 'writes' })).perSecond / 2;
+      const [ratios, took] = [[], []];
+      const during = async () => {
         const before = performance.now();
-        await cluster.restart();
-        const what = `seconds from a start with ${entries} entries and no snapshot to the first write`;
-        return [[what, '≤ 5', (performance.now() - before) / 1000]];
-      },
-    ),
+        await snapshotAtLeader(addresses);
+        took.push((performance.now() - before) / 1000);
+      };
+      for (let round = 0; round < rounds; round++) {
+        const { p99Ms } = await pacedWrites({ addresses, perSecond, during });
+        ratios.push(p99Ms / (await pacedWrites({ addresses, perSecond, seconds: took.at(-1) })).p99Ms);
+      }
+      const what = `${((entries * 1074) / 2 ** 30).toFixed(1)} GiB in ${median(took).toFixed(1)} s`;
+      return [[`p99 at half load while the leader takes a snapshot of ${what} / without`, '≤ 2', median(ratios)]];
+    }),
+  restart: () =>
+    withCluster({ ...usual, flags: noSnapshots }, async (cluster) => {
+      await write({ ...cluster, callers: 512, count: entries });
+      const before = performance.now();
+      await cluster.restart();
+      const what = `seconds from a start with ${entries} entries and no snapshot to the first write`;
+      return [[what, '≤ 5', (performance.now() - before) / 1000]];
+    }),
 };
 
-const { restart: _long, ...short } = measurements;
+const { restart: _long, snapshot: _large, ...short } = measurements;
 const names = positionals.length > 0 ? positionals : Object.keys(short);
 const unknown = names.find((name) => !Object.hasOwn(measurements, name));
 if (unknown !== undefined || ![rounds, seconds, entries].every((number) => number > 0)) {
@@ -134,6 +174,8 @@ if (unknown !== undefined || ![rounds, seconds, entries].every((number) => numbe
   process.exit(2);
 }
 if (!build({ quiet: true })) process.exit(1);
+// These need what was built.
+const { pacedWrites, read, recordHistory, snapshotAtLeader, write } = await import('./bench/own-load.mjs');
 try {
   console.log('| what | target | measured |\n| --- | --- | --- |');
   for (const name of names) {

@@ -1,7 +1,8 @@
 // Durable writes and linearizable reads against callers: three servers and their load on this machine, values of 256 bytes.
-//   pnpm bench:table [--quick] [--against COMMIT] [--etcd] [--tls] [--transport tcp] [--storage simplefile] [--callers 1,16,64,256,1000] [--rounds 3]
-//                    [--seconds 4] [--output reports/bench]
-// --against builds another commit in a temporary directory, --etcd takes etcd from the PATH, and --tls is this one with mutual TLS. All are
+//   pnpm bench:table [--quick] [--against COMMIT] [--etcd] [--bare] [--tls] [--transport tcp] [--storage simplefile] [--callers 1,16,64,256,1000] [--rounds 3]
+//                    [--seconds 4] [--warm-up 10] [--output reports/bench]
+// --against builds another commit in a temporary directory, --etcd takes etcd from the PATH, --bare is three processes without a
+// consensus, and --tls is this one with mutual TLS. All are
 // measured in turns, so that what else the machine does meets all of them; the tables have medians with the least and the most, and the ratio of
 // this one to each other, turn by turn.
 // Writes OUTPUT.md, OUTPUT.json and OUTPUT.svg. --quick takes half a minute, and is for a first look.
@@ -10,7 +11,7 @@ import { availableParallelism, cpus, release, tmpdir, type } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from './build.mjs';
-import { startEtcd, startRaft } from './bench/clusters.mjs';
+import { startBare, startEtcd, startRaft } from './bench/clusters.mjs';
 import { chart, table } from './bench/report.mjs';
 import { buildEarlier, knowsCommit } from './earlier.mjs';
 
@@ -20,23 +21,26 @@ const { values: flags } = parseArgs({
     quick: { type: 'boolean', default: false },
     against: { type: 'string' },
     etcd: { type: 'boolean', default: false },
+    bare: { type: 'boolean', default: false },
     tls: { type: 'boolean', default: false },
     transport: { type: 'string', default: 'tcp' },
     storage: { type: 'string', default: 'simplefile' },
     callers: { type: 'string' },
     rounds: { type: 'string' },
     seconds: { type: 'string' },
+    'warm-up': { type: 'string' },
     output: { type: 'string', default: 'reports/bench' },
   },
 });
 const callers = (flags.callers ?? (flags.quick ? '1,64,256' : '1,16,64,256,1000')).split(',').map(Number);
 const rounds = Number(flags.rounds ?? (flags.quick ? 1 : 3));
 const seconds = Number(flags.seconds ?? (flags.quick ? 1.5 : 4));
+const warmUpSeconds = Number(flags['warm-up'] ?? (flags.quick ? 1 : 10));
 const operations = ['writes', 'reads'];
 
 if (flags.against !== undefined && !knowsCommit(flags.against)) fail(`this clone has no commit ${flags.against}`);
-if (![...callers, rounds, seconds].every((number) => number > 0))
-  fail('--callers, --rounds and --seconds are numbers above 0');
+if (![...callers, rounds, seconds, warmUpSeconds].every((number) => number > 0))
+  fail('--callers, --rounds, --seconds and --warm-up are numbers above 0');
 if (!build({ quiet: true })) process.exit(1);
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
@@ -52,6 +56,7 @@ try {
   }
   if (flags.tls) clusters.set('with TLS', (place) => startRaft({ directory: place, transport, storage, tls: true }));
   if (flags.etcd) clusters.set('etcd', (place) => startEtcd({ directory: place }));
+  if (flags.bare) clusters.set('no consensus', (place) => startBare({ directory: place }));
   const results = [];
   for (let round = 1; round <= rounds; round++)
     // The machine may get faster or slower, so they take turns to be first.
@@ -71,8 +76,9 @@ async function measure(name, round, start) {
   const cluster = await start(place);
   const results = [];
   try {
-    // Programs are slow until the compiler has seen what they do often.
+    // Programs are slow until the compiler has seen what they do often: for each entry, and with few callers for each batch.
     for (const operation of operations) await cluster.measure({ callers: 64, seconds: 1, warmUp: 0, operation });
+    await cluster.measure({ callers: 4, seconds: warmUpSeconds, warmUp: 0, operation: 'writes' });
     for (const operation of operations)
       for (const count of callers) {
         const found = await cluster.measure({ callers: count, seconds, warmUp: flags.quick ? 0.5 : 1, operation });
@@ -90,7 +96,7 @@ async function measure(name, round, start) {
 function write(results) {
   const names = [...clusters.keys()];
   const machine = `${availableParallelism()} × ${cpus()[0]?.model.trim()}, ${type()} ${release()}, Node.js ${process.version}`;
-  const how = `${flags.transport} with ${flags.storage}, three servers and the load on one machine, values of 256 bytes, ${rounds} × ${seconds} s`;
+  const how = `${flags.transport} with ${flags.storage}, three servers and the load on one machine, values of 256 bytes, ${rounds} × ${seconds} s after ${warmUpSeconds} s of warm-up`;
   const tables = operations.map((operation) => table({ results, names, callers, operation }));
   const file = resolve(flags.output);
   mkdirSync(dirname(file), { recursive: true });

@@ -1,7 +1,7 @@
 // Clusters of server processes on this machine, on loopback and with directories of their own: of this repository, and of etcd.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -45,6 +45,8 @@ export async function startRaft({ root = here, directory, transport, storage, tl
   });
   return {
     ...cluster,
+    /** Runs `raft-client` with these arguments. */
+    ask,
     addresses: ports.map((port) => `127.0.0.1:${port}`),
     /** Kills all servers and starts them again; resolves when the cluster has done a write. */
     async restart() {
@@ -86,6 +88,21 @@ export async function startEtcd({ directory }) {
   });
 }
 
+/** Three processes without a consensus: the most that this machine and Node.js allow. */
+export async function startBare({ directory }) {
+  const program = join(import.meta.dirname, 'bare.mjs');
+  const ports = (await freePorts(3)).map(String);
+  mkdirSync(directory, { recursive: true });
+  const servers = ports.map((port, at) =>
+    start(process.execPath, [program, 'serve', join(directory, port), ...(at === 0 ? ports : [port])], 'pipe'),
+  );
+  const signal = AbortSignal.timeout(startTimeoutMs);
+  await Promise.all(servers.map(({ child }) => once(child.stdout, 'data', { signal })));
+  return running(servers, ({ callers, seconds, warmUp, operation }) =>
+    node(program, 'load', ...[ports[0], callers, seconds, warmUp, operation].map(String)),
+  );
+}
+
 /** The port of the leader, which answers soonest: our client finds it too. */
 async function leaderOf(ports) {
   const deadline = performance.now() + startTimeoutMs;
@@ -101,8 +118,8 @@ async function leaderOf(ports) {
   throw new Error(`etcd has no leader after ${startTimeoutMs / 1000} s`);
 }
 
-function start(program, args) {
-  const child = spawn(program, args, { stdio: ['pipe', 'ignore', 'inherit'] });
+function start(program, args, output = 'ignore') {
+  const child = spawn(program, args, { stdio: ['pipe', output, 'inherit'] });
   const ended = once(child, 'close');
   return { child, ended };
 }
@@ -126,10 +143,13 @@ function running(servers, load) {
   };
 }
 
-/** CPU time of a process; not a number where there is no /proc. */
-function cpuMsOf(pid) {
+/** CPU time of a process, or of its children that have ended; not a number where there is no /proc. */
+export function cpuMsOf(pid, { children = false } = {}) {
   try {
-    const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11, 13);
+    const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8')
+      .split(') ')[1]
+      .split(' ')
+      .slice(children ? 13 : 11);
     return 10 * (Number(user) + Number(system));
   } catch {
     return Number.NaN;

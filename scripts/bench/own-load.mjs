@@ -26,13 +26,15 @@ async function closedLoop(callers, { seconds = Number.POSITIVE_INFINITY, count =
   return (1000 * measured) / (performance.now() - from);
 }
 
-export async function write({ addresses, callers, seconds, count, valueBytes = 256 }) {
+export async function write({ addresses, callers, seconds, count, valueBytes = 256, keyOf }) {
   const client = connect(addresses);
   const value = Buffer.alloc(valueBytes, 'raft');
   // Large values share fewer keys, as the map is in memory.
   const shared = Math.ceil((keys * 256) / valueBytes);
   try {
-    return await closedLoop(callers, { seconds, count }, (at) => client.set(`key/${at % shared}`, value));
+    return await closedLoop(callers, { seconds, count }, (at) =>
+      client.set(keyOf?.(at) ?? `key/${at % shared}`, value),
+    );
   } finally {
     client.close();
   }
@@ -50,13 +52,49 @@ export async function read({ addresses, callers, seconds, level }) {
   }
 }
 
-/** Writes that begin at a steady rate, however long the earlier ones take. */
-export async function pacedWrites({ addresses, perSecond, seconds }) {
+/** Writes and reads of few keys, through a client for each server. Resolves with the history, in which each value is unique. */
+export async function recordHistory({ addresses, callers, seconds }) {
+  const clients = addresses.map((address) => connect([address]));
+  const writer = connect(addresses);
+  const history = [];
+  const now = () => Math.round(1e6 * performance.now());
+  try {
+    await closedLoop(callers, { seconds }, async (at, caller) => {
+      const [key, call] = [`history/${at % 101}`, now()];
+      const op = Math.floor(at / 7) % 2 === 0 ? 'set' : 'get';
+      let value = String(at);
+      if (op === 'set') await writer.set(key, value.padEnd(256));
+      else {
+        const found = await clients[caller % clients.length].get(key);
+        value = found === undefined ? null : Buffer.from(found.value).toString().trimEnd();
+      }
+      history.push({
+        client: String(caller),
+        op,
+        key,
+        [op === 'set' ? 'value' : 'output']: value,
+        call,
+        return: now(),
+      });
+    });
+    return history;
+  } finally {
+    for (const client of [writer, ...clients]) client.close();
+  }
+}
+
+/** Writes that begin at a steady rate, however long the earlier ones take: for `seconds`, or while `during` works. */
+export async function pacedWrites({ addresses, perSecond, seconds = Number.POSITIVE_INFINITY, during }) {
   const client = connect(addresses);
   const value = Buffer.alloc(256, 'raft');
   const latency = createHistogram();
   const started = performance.now();
-  const until = started + warmUpMs + 1000 * seconds;
+  let until = started + warmUpMs + 1000 * seconds;
+  const working =
+    during &&
+    sleep(warmUpMs)
+      .then(during)
+      .finally(() => (until = 0));
   const inFlight = new Set();
   for (let begun = 0, now = started; now < until; now = performance.now()) {
     for (; begun < ((now - started) * perSecond) / 1000; begun++) {
@@ -70,7 +108,17 @@ export async function pacedWrites({ addresses, perSecond, seconds }) {
     }
     await sleep(1);
   }
-  await Promise.all(inFlight);
+  await Promise.all([working, ...inFlight]);
   client.close();
   return { p50Ms: latency.percentile(50) / 1000, p99Ms: latency.percentile(99) / 1000 };
+}
+
+export async function snapshotAtLeader(addresses) {
+  const client = connect(addresses);
+  try {
+    const { leaderId, membership } = await client.status(addresses[0]);
+    await client.snapshot(membership.addresses[leaderId], { timeoutMs: 300_000 });
+  } finally {
+    client.close();
+  }
 }

@@ -40,7 +40,7 @@ export function table({ results, names, callers, operation }) {
   ].join('\n');
 }
 
-const colours = ['#1f6feb', '#d1242f', '#8250df'];
+const colours = ['#1f6feb', '#d1242f', '#8250df', '#1a7f37', '#9a6700'];
 const panel = { width: 380, height: 230, left: 72, top: 46 };
 
 /** For each operation the rate and the median latency against the number of callers, both axes logarithmic. */

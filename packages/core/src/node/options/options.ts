@@ -139,8 +139,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   // Snapshots (paper, section 7).
 
   /**
-   * Applied entries after which the node takes a snapshot; 0: it takes none for their number. The first one comes
-   * earlier on some members, so that they write theirs in turn.
+   * Applied entries after which the node takes a snapshot; 0: it takes none for their number. The first one, and
+   * the one after a requested or received one, comes earlier on some members, so that they write theirs in turn.
    * @defaultValue 100,000: limits what a restart applies again.
    */
   readonly snapshotThresholdEntries?: number;
