@@ -4,7 +4,7 @@ import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine
 import type { KvNode, KvQuery } from '@raft/kv';
 import { DecodeError, kvV1 } from '@raft/proto';
 import type { Dice } from '../../../packages/testkit/src/simulator/dice.js';
-import { crc32 } from '../../../packages/kv/src/bytes.js';
+import { crc32 } from 'node:zlib';
 import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js';
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
 import { parseRequest } from '../../../packages/kv/src/wire/request.js';

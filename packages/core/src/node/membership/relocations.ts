@@ -86,16 +86,16 @@ export class Relocations {
   #findElsewhere(raft: Raft): AddressBook {
     const { transport } = this.#options;
     const { addresses, stores } = raft.configuration;
-    let elsewhere = nowhere;
-    if (transport.reachedAt === undefined) return elsewhere;
+    let elsewhere: Record<NodeId, Address> | undefined;
+    if (transport.reachedAt === undefined) return nowhere;
     for (const id of Object.keys(addresses)) {
       const found = transport.reachedAt(id);
       if (found === undefined || found === addresses[id] || (stores[id] ?? '') === '') continue;
       // Another process may use the member's id, but not its storage. The leader has no progress of itself.
       const progress = raft.progress.get(id);
       if (progress === undefined || (progress.hasAnswered && progress.storeId === stores[id]))
-        elsewhere = { ...elsewhere, [id]: found };
+        (elsewhere ??= {})[id] = found;
     }
-    return elsewhere;
+    return elsewhere ?? nowhere;
   }
 }
