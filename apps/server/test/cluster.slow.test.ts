@@ -44,7 +44,9 @@ function inForeground(...args: string[]): RunningProgram {
 
 async function client(...args: string[]): Promise<[code: Outcome['code'], output: string]> {
   const { code, stdout, stderr } = await run('client', args, { cwd });
-  return [code, stdout + stderr];
+  // Tests that run beside these have servers on the usual ports, which the client mentions.
+  const note = /^raft-client: uses the cluster at \.raft-cluster.*; there is another at .*\n/;
+  return [code, stdout + stderr.replace(note, '')];
 }
 
 async function processes(): Promise<ProcessIdentity[]> {
