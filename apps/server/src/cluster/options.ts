@@ -6,7 +6,7 @@ import { chooseTransport } from '../transports.js';
 import type { Flag, FlagValues, Program } from '../flags/flags.js';
 import { readNumber } from '../flags/numbers.js';
 import { readDirectory } from '../flags/directory.js';
-import { readTlsFiles } from '../node/tls-options.js';
+import { readTlsFiles } from '../flags/tls-options.js';
 import { UsageError } from '../usage-error.js';
 
 /** The port of a node's status page is this much above the node's own. */

@@ -13,7 +13,7 @@ import { Readiness } from './readiness.js';
 import { measured } from './measured.js';
 import type { Metrics } from './metrics.js';
 import { checkSameCluster } from './other-cluster.js';
-import { openCertificates } from './tls-options.js';
+import { openCertificates } from '../flags/tls-options.js';
 import { UsageError } from '../usage-error.js';
 import { WriteTimes } from './write-times.js';
 

@@ -14,8 +14,8 @@ import { logFormats, logLevels } from './log.js';
 import type { LogFormat, LogLevelName } from './log.js';
 import { readNumber, readSpan } from '../flags/numbers.js';
 import { readDirectory } from '../flags/directory.js';
-import { readTls, tlsFlags } from './tls-options.js';
-import type { TlsOptions } from './tls-options.js';
+import { readTls, tlsFlags } from '../flags/tls-options.js';
+import type { TlsOptions } from '../flags/tls-options.js';
 import { UsageError } from '../usage-error.js';
 
 const flags = {

@@ -1,8 +1,8 @@
 import type { Logger } from '@raft/core';
 import { openTlsFiles, readTlsFlags, tlsFlags as files } from '@raft/kv/program';
 import type { NamedFile, TlsFileNames, TlsFiles, TlsFlag } from '@raft/kv/program';
-import { parseAddress } from '../flags/addresses.js';
-import type { Flag, FlagValues } from '../flags/flags.js';
+import { parseAddress } from './addresses.js';
+import type { Flag, FlagValues } from './flags.js';
 import { UsageError } from '../usage-error.js';
 
 export const tlsFlags: Readonly<Record<TlsFlag | 'tls-optional', Flag>> = {
