@@ -1,10 +1,10 @@
+import { crc32 } from 'node:zlib';
 import { RaftError, StorageError, TransferError } from '@raft/core';
 import type { Applied } from '@raft/core';
 import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '@raft/kv';
 import type { KvNode, KvQuery } from '@raft/kv';
 import { DecodeError, kvV1 } from '@raft/proto';
 import type { Dice } from '../../../packages/testkit/src/simulator/dice.js';
-import { crc32 } from 'node:zlib';
 import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js';
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
 import { parseRequest } from '../../../packages/kv/src/wire/request.js';
