@@ -3,6 +3,9 @@ import { outputTo, progressOn } from '@raft/kv/program';
 import { runClient } from './cli.js';
 import type { ProgramContext } from './cli.js';
 
+// Node.js cannot end while the system looks a name up, which takes ten seconds or more if a name server is silent.
+process.env['RES_OPTIONS'] ??= 'timeout:2 attempts:2';
+
 const stdout = outputTo(process.stdout);
 const progress = progressOn(process.stderr);
 // A broken stderr is ignored: there is nowhere left to report it.

@@ -1,15 +1,16 @@
 import { ADDRCONFIG } from 'node:dns';
 import type { LookupAddress } from 'node:dns';
-import { lookup, Resolver } from 'node:dns/promises';
+import { lookup } from 'node:dns/promises';
 import type { LookupFunction } from 'node:net';
 import { systemClock } from '@raft/core';
 import type { Clock } from '@raft/core';
+import { resolveWithoutThread } from './resolver.js';
 
 /**
- * Look-ups of the system at a time. Each takes a thread of the pool that the disk needs too (four in all unless
- * UV_THREADPOOL_SIZE says more), and cannot be cancelled. Two names that hang, as of the minority of five members, leave one for the others.
+ * Look-ups of the system at a time. Each takes a thread of the pool that the disk needs too, and cannot be cancelled.
+ * libuv gives them two of its four.
  */
-const maxLookups = 3;
+const maxLookups = 2;
 /** Milliseconds without an answer after which other sources of an address are tried. */
 const timeoutMs = 500;
 /** Most names in the cache. */
@@ -20,7 +21,7 @@ type Addresses = readonly LookupAddress[];
 export interface LookupSources {
   /** Looks a name up as the system does: with its hosts file and search domains, in a thread. */
   readonly system: (name: string) => Promise<Addresses>;
-  /** Asks name servers only, which takes no thread. */
+  /** Asks the hosts file and name servers itself, which blocks no thread. */
   readonly servers: (name: string) => Promise<Addresses>;
   readonly clock: Clock;
 }
@@ -89,14 +90,7 @@ export class HostLookup {
 const hosts = new HostLookup({
   // The same options as in the look-ups of sockets.
   system: (name) => lookup(name, { all: true, hints: ADDRCONFIG }),
-  servers: async (name) => {
-    const resolver = new Resolver({ timeout: 1000, tries: 2 });
-    const both = [
-      resolver.resolve4(name).then((addresses) => addresses.map((address) => ({ address, family: 4 }))),
-      resolver.resolve6(name).then((addresses) => addresses.map((address) => ({ address, family: 6 }))),
-    ];
-    return Promise.any(both);
-  },
+  servers: resolveWithoutThread,
   clock: systemClock(),
 });
 

@@ -1,0 +1,45 @@
+import type { LookupAddress } from 'node:dns';
+import { Resolver } from 'node:dns/promises';
+import { readFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
+
+const hostsFile =
+  process.platform === 'win32' ? `${process.env['SystemRoot']}/System32/drivers/etc/hosts` : '/etc/hosts';
+
+/**
+ * Finds a name where the system usually does, for the time in which other names block the system's look-ups: in the
+ * hosts file, then at the name servers, with each search domain.
+ */
+export async function resolveWithoutThread(name: string): Promise<readonly LookupAddress[]> {
+  const listed = (await linesOf(hostsFile))
+    .filter((words) => words.includes(name.toLowerCase(), 1))
+    .map(([address = '']) => ({ address, family: isIP(address) }))
+    .filter(({ family }) => family !== 0);
+  if (listed.length > 0) return listed;
+  const [, ...domains] = (await linesOf('/etc/resolv.conf')).findLast(([key]) => key === 'search') ?? [];
+  const searched = domains.map((domain) => `${name}.${domain}`);
+  for (const candidate of name.includes('.') ? [name, ...searched] : [...searched, name]) {
+    const found = await askNameServers(candidate);
+    if (found !== undefined) return found;
+  }
+  throw new Error(`no name server knows ${name}`);
+}
+
+/** Undefined if they know no such name. Rejects if they are silent. */
+async function askNameServers(name: string): Promise<LookupAddress[] | undefined> {
+  const resolver = new Resolver({ timeout: 1000, tries: 2 });
+  return Promise.any([
+    resolver.resolve4(name).then((addresses) => addresses.map((address) => ({ address, family: 4 }))),
+    resolver.resolve6(name).then((addresses) => addresses.map((address) => ({ address, family: 6 }))),
+  ]).catch((error: AggregateError) => {
+    const errors = error.errors as NodeJS.ErrnoException[];
+    if (errors.every(({ code }) => code === 'ENOTFOUND' || code === 'ENODATA')) return undefined;
+    throw error;
+  });
+}
+
+/** The words of each line, without comments. The system too takes a file that it cannot read for an empty one. */
+async function linesOf(file: string): Promise<string[][]> {
+  const text = await readFile(file, 'utf8').catch(() => '');
+  return text.split('\n').map((line) => line.replace(/#.*/s, '').trim().toLowerCase().split(/\s+/));
+}

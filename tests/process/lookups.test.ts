@@ -1,0 +1,40 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+
+/** The name server knows near.example, denies other names, and is silent about the dead ones. */
+const program = `
+  import { createSocket } from 'node:dgram';
+  import { once } from 'node:events';
+  import { promisify } from 'node:util';
+  import { lookupHost } from ${JSON.stringify(new URL('../../proto/dist/transport/index.js', import.meta.url).href)};
+  const server = createSocket('udp4', (query, { port, address }) => {
+    if (query.includes('dead')) return;
+    const end = query.indexOf(0, 12) + 5;
+    const isKnown = query.includes('near\\x07example') && query[end - 3] === 1;
+    const head = [query[0], query[1], 0x81, isKnown ? 0x80 : 0x83, 0, 1, 0, Number(isKnown), 0, 0, 0, 0];
+    const record = isKnown ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 1, 0, 4, 127, 0, 0, 9] : [];
+    server.send(Buffer.from([...head, ...query.subarray(12, end), ...record]), port, address);
+  });
+  await once(server.bind(53, '127.0.0.1'), 'listening');
+  const find = (name) => promisify(lookupHost)(name, {});
+  const dead = ['dead-1.test', 'dead-2.test', 'dead-3.test'].map(find);
+  console.log(String(await Promise.race([Promise.all(['listed.test', 'near'].map(find)), ...dead])));
+  // An exit would wait for the threads.
+  process.kill(process.pid, 'SIGKILL');`;
+
+test("while dead names block the system's look-ups, those of the hosts file and of search domains are found", (context) => {
+  if (spawnSync('unshare', ['-nm', 'ip', 'link', 'set', 'lo', 'up']).status !== 0) {
+    context.skip('needs root, unshare and iproute2, for a network and files of its own');
+  }
+  const cwd = mkdtempSync(join(tmpdir(), 'raft-lookups-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, 'hosts'), '# 127.0.0.7 listed.test\n127.0.0.8\tother Listed.test # a comment\r\n');
+  writeFileSync(join(cwd, 'resolv'), 'nameserver 127.0.0.1\nsearch test example\noptions timeout:30\n');
+  const setUp = 'ip link set lo up && mount --bind hosts /etc/hosts && mount --bind resolv /etc/resolv.conf';
+  const args = ['-nm', 'sh', '-c', `${setUp} && exec "$0" --input-type=module --eval "$1"`, process.execPath, program];
+  const { stdout, stderr } = spawnSync('unshare', args, { cwd, encoding: 'utf8', timeout: 15_000 });
+  expect({ stdout, stderr }).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
+});
