@@ -59,6 +59,21 @@ describe('the memory limit of the map', () => {
     expect({ status, stdout }).toEqual({ status: 0, stdout: 'true\n' });
   });
 
+  it('does not take deleted values that a collection has missed for what the process needs besides', () => {
+    const script = `
+      import { KvMemory } from ${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)};
+      let [heap, reads] = [10, 0];
+      const memory = new KvMemory({ limitBytes: 100, heapBytes: () => (reads++, heap) });
+      heap = 86;
+      memory.hold(76);
+      memory.hold(50);
+      for (gc(), reads = 0; reads === 0; ) await new Promise(setImmediate);
+      memory.close();
+      console.log(String(memory.usedBytes));`;
+    const args = ['--expose-gc', '--input-type=module', '--eval', script];
+    expect(spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 20_000 }).stdout).toBe('60\n');
+  });
+
   it('when nearly reached permits deletions and rejects additions, until memory is free again', async () => {
     const { memory, machine, fill } = heap();
     const node = new FakeNode();

@@ -35,6 +35,8 @@ export class KvMemory {
   readonly #logger: Logger;
   /** Bytes of the map and its history, approximately. */
   #heldBytes = 0;
+  /** The most that they were since the last full garbage collection. */
+  #peakHeldBytes = 0;
   /** Bytes of the commands that are not applied yet. */
   #pendingBytes = 0;
   /** Bytes that the process needs for everything else; corrected after each full garbage collection. */
@@ -57,15 +59,25 @@ export class KvMemory {
     this.#otherBytes = this.#heapBytes();
     // Otherwise V8 ends a process that still has room: as soon as four collections in a row free little in a heap that is 80 % full.
     v8.setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
-    // After a full collection the heap holds no garbage.
     this.#observer = new hooks.PerformanceObserver((list) => {
       const isFull = list.getEntries().some((entry) => {
         const { kind } = (entry as unknown as { readonly detail: { readonly kind: number } }).detail;
         return kind === hooks.constants.NODE_PERFORMANCE_GC_MAJOR;
       });
-      if (isFull) this.#otherBytes = this.#heapBytes() - this.#heldBytes;
+      if (isFull) this.#collected();
     });
     this.#observer.observe({ entryTypes: ['gc'] });
+  }
+
+  /**
+   * After a full collection the heap holds no garbage, except what was deleted while it ran. That must not count as
+   * needed: while writes are rejected, no further collection may come to correct it.
+   */
+  #collected(): void {
+    const heapBytes = this.#heapBytes();
+    const [least, most] = [heapBytes - this.#peakHeldBytes, heapBytes - this.#heldBytes];
+    this.#otherBytes = Math.max(least, Math.min(this.#otherBytes, most));
+    this.#peakHeldBytes = this.#heldBytes;
   }
 
   /** Bytes of heap that are needed now, approximately. */
@@ -86,6 +98,7 @@ export class KvMemory {
    */
   hold(bytes: number): void {
     this.#heldBytes = bytes;
+    this.#peakHeldBytes = Math.max(this.#peakHeldBytes, bytes);
     const share = this.usedBytes / this.limitBytes;
     if (share > failAt) throw this.#full('the map does not fit the memory of this node', this.limitBytes, 'start it');
     if (share > warnAt === this.#isWarned) return;
