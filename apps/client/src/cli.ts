@@ -130,6 +130,9 @@ async function perform(
     const result = await Promise.race([done, attempts.allSpeakOther]);
     // A status fails by server, so it ends before it is known what the servers speak.
     if (request.command === 'status') await Promise.race([attempts.checked(), attempts.allSpeakOther]);
+    if (request.command === 'bench' && result.exitCode === exitCodes.failed) {
+      context.note(await attempts.explain('no operation succeeded in the time of the measurement'));
+    }
     return result;
   } catch (error) {
     if (!(error instanceof TimeoutError)) throw error;

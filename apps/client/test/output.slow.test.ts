@@ -159,6 +159,22 @@ describe('the output of the program', () => {
     expect([code, stderr]).toEqual([6, 'raft-client: the output cannot be written (EFBIG)\n']);
   });
 
+  it('is what a benchmark has measured so far, after Ctrl-C', async () => {
+    const program = start('client', ['bench', '--duration', '600', '--warm-up', '0', '--clients', '1'], { env });
+    const around = { env, directory, stdout: () => {}, stderr: () => {} };
+    await expect.poll(async () => runClient(['get', 'bench/00000001'], around), { timeout: 20_000 }).toBe(0);
+    program.child.kill('SIGINT');
+    const { code, stdout } = await program.ended;
+    expect([code, String(stdout)]).toEqual([0, expect.stringMatching(/^writes {2}[\d.]+\/s/m)]);
+  });
+
+  it('names what a benchmark has tried when no server answers', async () => {
+    const address = `127.0.0.1:${await freeBasePort()}`;
+    const args = ['bench', '--peers', address, '--duration', '0.3', '--warm-up', '0', '--timeout', '300'];
+    const { code, stderr } = await start('client', args, { env }).ended;
+    expect([code, stderr]).toEqual([1, expect.stringContaining(`over tcp: ${address} (connection refused); see that`)]);
+  });
+
   it('may lose its reader, as before head: nothing is said, but by the exit code', async () => {
     const program = start('client', ['get', 'large'], { env, input: '' });
     program.child.stdout?.once('data', () => program.child.stdout?.destroy());

@@ -9,6 +9,7 @@ import { openTokenFile } from '../src/auth/token-file.js';
 import { makeToken, parseTokens, tokenLine } from '../src/auth/tokens.js';
 import { readFlags } from '../src/flags/flags.js';
 import type { FlagValues } from '../src/flags/flags.js';
+import { startCommand } from '../src/flags/start-command.js';
 import { describeRisks, program, readOptions } from '../src/node/options.js';
 
 let directory: string;
@@ -69,7 +70,7 @@ describe('the file of tokens', () => {
     expect(tokens(reader)).toEqual({ name: 'app', role: 'admin' });
     expect(log).toEqual([
       `info read ${path} again`,
-      `error --auth-tokens ${path} has no token: make one with raft-server token; the tokens from before stay valid`,
+      `error --auth-tokens ${path} has no token: make one with ${startCommand('raft-server')} token; the tokens from before stay valid`,
     ]);
     close();
   });
@@ -81,9 +82,9 @@ describe('the file of tokens', () => {
     ['a password', 'hunter2hunter2'],
   ])('is rejected with %s, whose line is named and not shown', (_, line) => {
     const parse = (): unknown => parseTokens(`\n${line}`, 'FILE');
-    expect(parse).toThrow(
-      /^FILE: line 2 is not "name role hash", as `raft-server token --name NAME --role read\|write\|admin` prints it$/,
-    );
+    const command = `${startCommand('raft-server')} token --name NAME --role read|write|admin`;
+    const message = `FILE: line 2 is not "name role hash", as \`${command}\` prints it`;
+    expect(parse).toThrow(expect.objectContaining({ message }));
   });
 });
 

@@ -12,6 +12,7 @@ const lastAnswersMs = 500;
 const tooSlow = 'reached, but gave no answer in time';
 
 const remedies: readonly (readonly [RegExp, string])[] = [
+  [/clients are connected, more/, 'close other clients, or start the servers with a higher --max-clients'],
   [/^reached, but gave no answer/, 'the servers may be busy, or the link slow: give more time with --timeout'],
   [
     /wrong version number|before secure TLS connection/,

@@ -1,5 +1,6 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { KvGrant, KvRole, KvTokens } from '@raft/kv';
+import { startCommand } from '../flags/start-command.js';
 import { UsageError } from '../usage-error.js';
 
 export const roles: readonly KvRole[] = ['read', 'write', 'admin'];
@@ -34,12 +35,13 @@ export function parseTokens(text: string, source: string): readonly Entry[] {
     if (name === undefined || name === '') continue;
     const known = roles.find((one) => one === role);
     if (known === undefined || !/^[0-9a-f]{64}$/i.test(hash ?? '') || more.length > 0) {
-      const wanted = '"name role hash", as `raft-server token --name NAME --role read|write|admin` prints it';
+      const wanted = `"name role hash", as \`${startCommand('raft-server')} token --name NAME --role read|write|admin\` prints it`;
       throw new UsageError(`${source}: line ${at + 1} is not ${wanted}`);
     }
     entries.push({ name, role: known, hash: Buffer.from(hash!, 'hex') });
   }
-  if (entries.length === 0) throw new UsageError(`${source} has no token: make one with raft-server token`);
+  if (entries.length === 0)
+    throw new UsageError(`${source} has no token: make one with ${startCommand('raft-server')} token`);
   if (entries.length > maxTokens) throw new UsageError(`${source} has more than ${maxTokens} tokens: remove some`);
   return entries;
 }

@@ -1,5 +1,6 @@
 import { decodeConfiguration, EntryType } from '@raft/core';
 import type { Configuration, RecoverPlan, RepairPlan, SnapshotMeta, StorageInspector, StoreIdentity } from '@raft/core';
+import { startCommand } from '../flags/start-command.js';
 import { exitCodes, UsageError } from '../usage-error.js';
 import { describeRange, onlyGroup } from './inspect.js';
 import type { Print, StorageOptions } from './options.js';
@@ -95,7 +96,7 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
     `what other nodes had acknowledged after entry ${lastIndex} IS LOST, and its amount is unknown: ` +
       'compare with the other directories that are left (`storage diff`), and recover the one whose last entry has the ' +
       'latest term, and of several such the one that goes furthest',
-    `nodes of cluster ${before.clusterId} can never come back to it: let them join empty, with --join, and \`raft-client members add\``,
+    `nodes of cluster ${before.clusterId} can never come back to it: let them join empty, with --join, and \`${startCommand('raft-client')} members add\``,
     `start this one with ${startFlags(after, configuration)}`,
   );
   return [...lines, ...ending(applied)];
