@@ -155,8 +155,8 @@ export interface RequestOptions {
   /** Milliseconds until the request rejects with `RAFT_TIMEOUT`. Default 5000. */
   readonly timeoutMs?: number | undefined;
   /**
-   * The same once the answer has begun to arrive, which may take long on a slow link. A channel may ignore it. Default
-   * `timeoutMs`.
+   * The same once the answer, or a long request, has begun to arrive, which may take long on a slow link. A channel may
+   * ignore it. Default `timeoutMs`.
    */
   readonly receivingTimeoutMs?: number | undefined;
   /**

@@ -46,6 +46,7 @@ export class GrpcChannel implements Channel {
     this.#requests = new Requests({
       ...{ address, clock: context.clock, headerBytes: requestHeaderBytes },
       isReceiving: () => this.#dialled?.isReceiving === true,
+      receivedBytes: () => this.#dialled?.receivedBytes,
       wake: () => this.#writer?.wake(),
     });
   }

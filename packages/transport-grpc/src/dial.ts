@@ -93,7 +93,11 @@ class Dialled implements DialledLink {
 
   /** A long message is arriving. */
   get isReceiving(): boolean {
-    return (this.#credentials.socket?.bytesRead ?? 0) - this.#readBytes > longMessageBytes;
+    return this.receivedBytes - this.#readBytes > longMessageBytes;
+  }
+
+  get receivedBytes(): number {
+    return this.#credentials.socket?.bytesRead ?? 0;
   }
 
   /** Ends the stream; the other side closes it once it has read everything. */

@@ -50,6 +50,7 @@ export class TcpChannel implements Channel {
     this.#requests = new Requests({
       ...{ address, clock: context.clock, headerBytes: 0 },
       isReceiving: () => this.#dialled?.isReceiving === true,
+      receivedBytes: () => this.#dialled?.receivedBytes,
       wake: () => this.#flushSoon(),
     });
   }

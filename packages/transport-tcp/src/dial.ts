@@ -39,6 +39,7 @@ export interface DialEnd extends ConnectionEnd, LinkEnd {}
 export interface Dialled {
   /** The last received frame is incomplete. */
   readonly isReceiving: boolean;
+  readonly receivedBytes: number;
   /** To be called after a write, so that a missing answer is noticed. */
   wrote(): void;
   /** Sends what was written, then closes. */
@@ -109,6 +110,9 @@ function dialOnce(options: DialOptions): Dialled {
   return {
     get isReceiving() {
       return connection.isReceiving;
+    },
+    get receivedBytes() {
+      return socket.bytesRead;
     },
     wrote: () => liveness.wrote(),
     finish: (reason) => connection.finish({ reason, fault: false }),

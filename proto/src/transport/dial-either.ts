@@ -4,6 +4,8 @@ import type { LinkEnd } from './peer.js';
 export interface DialledLink {
   /** Something long is arriving. */
   readonly isReceiving: boolean;
+  /** Bytes that have arrived, signs of life included. */
+  readonly receivedBytes?: number;
   /** To be called after a write, where the transport watches for answers. */
   wrote?(): void;
   finish(reason: string): void;
@@ -27,6 +29,9 @@ export function dialEither<End extends LinkEnd>(
   return {
     get isReceiving() {
       return link.isReceiving;
+    },
+    get receivedBytes() {
+      return link.receivedBytes ?? 0;
     },
     wrote: () => link.wrote?.(),
     finish(reason) {

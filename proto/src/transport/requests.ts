@@ -10,6 +10,8 @@ const defaultTimeoutMs = 5000;
 const deadlineStepMs = 5;
 /** While an answer is arriving after its request's deadline, it is checked this often whether it still is. */
 const receivingStepMs = 100;
+/** A request of so many bytes may take much of its time to cross a slow link. */
+const longRequestBytes = 32 * 1024;
 const noPayload = new Uint8Array(0);
 
 interface Request {
@@ -17,7 +19,7 @@ interface Request {
   /** Emptied once the request is taken, to free its memory. */
   payload: Uint8Array;
   deadline: number;
-  /** The final deadline, which applies while an answer is arriving. */
+  /** The final deadline, which applies while something long crosses the link. */
   readonly lastDeadline: number;
   readonly timeoutMs: number;
   readonly onLateAnswer: RequestOptions['onLateAnswer'];
@@ -27,6 +29,8 @@ interface Request {
   stopListening: (() => void) | undefined;
   /** Whether the server may have received the request. */
   delivered: 'no' | 'maybe';
+  /** Of a long request: the bytes that the connection had received when it was sent. */
+  receivedBefore: number | undefined;
 }
 
 export interface RequestsContext {
@@ -36,6 +40,8 @@ export interface RequestsContext {
   readonly headerBytes: number;
   /** Whether an answer is arriving. */
   readonly isReceiving: () => boolean;
+  /** Bytes that the connection has received. A server sends some regularly while a long request arrives. */
+  readonly receivedBytes?: (() => number | undefined) | undefined;
   /** There is a cancellation to send. */
   readonly wake: () => void;
 }
@@ -81,6 +87,7 @@ export class Requests {
         reject,
         stopListening: undefined,
         delivered: 'no',
+        receivedBefore: undefined,
       };
       if (signal !== undefined)
         request.stopListening = onAbort(signal, () => this.#fail(request, 'RAFT_ABORTED', 'the request was aborted'));
@@ -105,6 +112,7 @@ export class Requests {
       calls.push({ id, payload });
       request.payload = noPayload;
       request.delivered = 'maybe';
+      if (payload.length >= longRequestBytes) request.receivedBefore = this.#context.receivedBytes?.();
     }
     this.#queuedBytes -= bytes;
     this.#queue = taken === this.#queue.length ? [] : this.#queue.slice(taken);
@@ -164,9 +172,12 @@ export class Requests {
     this.#timer = undefined;
     const { address, clock, isReceiving } = this.#context;
     const now = clock.now();
-    const mayWait = isReceiving();
+    const received = this.#context.receivedBytes?.() ?? 0;
+    let mayWait = isReceiving();
     let next = Infinity;
     for (const request of this.#requests.values()) {
+      // To repeat a long request while its server is alive would only fill the link. Later ones wait behind it.
+      mayWait ||= received > (request.receivedBefore ?? Infinity);
       if (mayWait && request.deadline <= now) request.deadline = Math.min(request.lastDeadline, now + receivingStepMs);
       if (request.deadline > now) next = Math.min(next, request.deadline);
       else this.#fail(request, 'RAFT_TIMEOUT', `${address} gave no answer within ${Math.round(request.timeoutMs)} ms`);

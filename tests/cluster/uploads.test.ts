@@ -1,0 +1,44 @@
+import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
+import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
+import type { Call } from '@raft/core';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { startLink } from '../../scripts/link.mjs';
+import { freeBasePort } from '../support/ports.js';
+
+const limits = { silenceTimeoutMs: 1000, peerTimeoutMs: 1000 };
+const megabyte = new Uint8Array(1_000_000);
+
+describe.each([
+  ['tcp', tcpTransport, tcpConnector],
+  ['grpc', grpcTransport, grpcConnector],
+] as const)('a long request over %s', (_, makeTransport, makeConnector) => {
+  async function connect() {
+    const listen = `127.0.0.1:${await freeBasePort()}`;
+    const onCall = (call: Call): void => call.respond(call.payload.subarray(0, 1));
+    const transport = makeTransport({ nodeId: '1', clusterId: 'raft', listen, limits, onCall });
+    await transport.start();
+    const link = await startLink({ target: listen, bitsPerSecond: 5_000_000 });
+    const channel = makeConnector({ limits }).connect(link.address);
+    onTestFinished(async () => {
+      channel.close();
+      await link.close();
+      await transport.close();
+    });
+    await channel.request(new Uint8Array(1));
+    return { channel, link };
+  }
+
+  test('has all its time while the server reports that it arrives, and so has a request after it', async () => {
+    const { channel } = await connect();
+    const options = { timeoutMs: 1200, receivingTimeoutMs: 30_000 };
+    const answers = [channel.request(megabyte, options), channel.request(Uint8Array.of(7), options)];
+    expect((await Promise.all(answers)).map(([first]) => first)).toEqual([0, 7]);
+  });
+
+  test('ends at its first deadline when the server is silent', async () => {
+    const { channel, link } = await connect();
+    link.set({ roundTripMs: 60_000, bitsPerSecond: 5_000_000 });
+    const answer = channel.request(megabyte, { timeoutMs: 100, receivingTimeoutMs: 30_000 });
+    await expect(answer).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+  });
+});
