@@ -165,7 +165,7 @@ describe('the output of the program', () => {
     await expect.poll(async () => runClient(['get', 'bench/00000001'], around), { timeout: 20_000 }).toBe(0);
     program.child.kill('SIGINT');
     const { code, stdout } = await program.ended;
-    expect([code, String(stdout)]).toEqual([0, expect.stringMatching(/^writes {2}[\d.]+\/s/m)]);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^writes {2}[\d.]+\/s/m)]);
   });
 
   it('names what a benchmark has tried when no server answers', async () => {
