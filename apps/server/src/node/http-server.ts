@@ -18,7 +18,9 @@ export async function openHttpServer(
   answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
 ): Promise<HttpServer> {
   const { host, port } = parseAddress(address, '--http', true);
-  const server = createServer({ requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 });
+  const timeouts = { requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 };
+  // By default Node.js looks for overdue requests only twice a minute.
+  const server = createServer({ ...timeouts, connectionsCheckingInterval: 1000 });
   limitConnections(server);
   server.on('request', (request, response) => {
     // An error in one answer must not end the process.
