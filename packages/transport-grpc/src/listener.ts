@@ -10,6 +10,7 @@ import { Admission, formatAddress, IdleClients, parseAddress, remoteName, tlsAcc
 import type { ThrottledLog, TlsIdentity } from '@raft/proto/transport';
 import { AcceptedConnection } from './accepted-connection.js';
 import type { ConnectionContext } from './accepted-connection.js';
+import { afterFirstFrames } from './first-frames.js';
 import { windowBytes } from './flow-control.js';
 import { http2ServerOf, methodKind } from './internals.js';
 import type { Limits } from './limits.js';
@@ -65,7 +66,11 @@ export class Listener {
     http2.updateSettings({ initialWindowSize: windowBytes });
     http2.on('session', (session: ServerHttp2Session) => this.#onSession(session));
     this.#admission = new Admission(limits, log);
-    const accepted = (socket: Socket): void => this.#injector.injectConnection(socket);
+    const accepted = (socket: Socket): void =>
+      afterFirstFrames(socket, () => {
+        if (this.#net.listening) this.#injector.injectConnection(socket);
+        else socket.destroy();
+      });
     const { handshakeTimeoutMs } = limits;
     this.#accept =
       tls === undefined ? accepted : tlsAcceptor({ identity: tls, protocol: 'h2', handshakeTimeoutMs, log, accepted });

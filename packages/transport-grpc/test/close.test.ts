@@ -132,7 +132,8 @@ test('a client that resets its connection causes no log line', async () => {
   const node = await startNode();
   const at = node.address.lastIndexOf(':');
   const socket = connect(Number(node.address.slice(at + 1)), node.address.slice(0, at));
-  // What the server says first tells that it has the connection.
+  // The server's answer shows that it has the connection.
+  socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
   await once(socket, 'data');
   socket.resetAndDestroy();
   await until(() => node.log.some((line) => line.includes('ECONNRESET')), 'the reset is seen');

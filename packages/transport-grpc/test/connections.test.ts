@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { connect, constants } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
+import { connect as connectSocket } from 'node:net';
 import { encodeCalls } from '@raft/proto';
+import { parseAddress } from '@raft/proto/transport';
 import { expect, onTestFinished, test } from 'vitest';
 import { RequestProgress } from '../src/request-progress.js';
 import { openChannel, startNode, until } from './support/nodes.js';
@@ -54,6 +56,25 @@ test('a client that stops within a request is disconnected; an idle one stays an
   expect({ pings, isClosed: idle.destroyed }).toEqual({ pings: 0, isClosed: false });
   later.write(oneCall);
   await until(() => pings > 0, 'it is pinged while its request is in flight');
+});
+
+test('a connection gets no session of HTTP/2 until its first frames are complete', async () => {
+  const node = await startNode({
+    limits: { handshakeTimeoutMs: 60_000 },
+    onCall: (call) => call.respond(call.payload),
+  });
+  const settings = (flags: number): Buffer => Buffer.of(0, 0, 0, 4, flags, 0, 0, 0, 0);
+  const bytes = Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), settings(0)]);
+  const received: Buffer[] = [];
+  const socket = connectSocket(parseAddress(node.address)).on('data', (chunk: Buffer) => received.push(chunk));
+  onTestFinished(() => void socket.destroy());
+  for (const part of [bytes.subarray(0, 10), bytes.subarray(10, -1)]) {
+    socket.write(part);
+    await openChannel(node.address).request(Uint8Array.of(7));
+    expect(received).toEqual([]);
+  }
+  socket.write(bytes.subarray(-1));
+  await until(() => Buffer.concat(received).includes(settings(1)), 'its settings are acknowledged');
 });
 
 test('a rejected stream loses its connection, unless that has other streams', async () => {
