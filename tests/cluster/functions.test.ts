@@ -1,3 +1,4 @@
+import { deserialize, serialize } from 'node:v8';
 import { defineStateMachine, startNode } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
@@ -187,4 +188,56 @@ test('why a node does not start is reported, also when its transport cannot be c
   const options = { id: '1', bootstrap: { 1: 'a' }, stateMachine: bank(), storage, transport };
   await expect(startNode({ ...options, logger: (_, message) => void logged.push(message) })).rejects.toThrow('no disk');
   expect(logged).toContain('closing the transport failed');
+});
+
+const alone = () => ({
+  id: '1',
+  bootstrap: { 1: 'a' },
+  transport: memoryNetwork().transport,
+  storage: memoryStorage(),
+});
+
+test.each(['touch', undefined, { type: 'touch' }])(
+  'the call %j is rejected with the form that calls have',
+  async (call) => {
+    await using node = await startNode({ ...alone(), stateMachine: bank() });
+    await expect(node.propose(call as never)).rejects.toThrow(/must be an array/);
+    await expect(node.read(call as never)).rejects.toThrow(/must be an array/);
+  },
+);
+
+test('a codec takes the place of JSON in the log, in results and in snapshots', async () => {
+  const visits = defineStateMachine({
+    codec: { encode: serialize, decode: deserialize },
+    initial: { last: new Map<bigint, Date>(), count: new Uint8Array(1) },
+    commands: {
+      visit({ last, count }, user: bigint, at: Date) {
+        count[0] = last.set(user, at).size;
+        return last;
+      },
+    },
+    queries: { last: ({ last }) => [...last], count: ({ count }) => count[0] },
+  });
+  const options = { ...alone(), retainedEntries: 0 };
+  await using node = await startNode({ ...options, stateMachine: visits() });
+  const session = await node.openSession();
+  const result = await session.propose(['visit', 1n, new Date(1)]);
+  expect(result).toEqual(new Map([[1n, new Date(1)]]));
+  result.clear();
+  await session.close();
+  await node.snapshot();
+  await node.propose(['visit', 2n, new Date(2)]);
+  await node.stop();
+
+  await using again = await startNode({ ...options, stateMachine: visits() });
+  expect(await again.read(['last'])).toEqual([1, 2].map((n) => [BigInt(n), new Date(n)]));
+  // This codec returns views of the bytes from which every new machine starts.
+  expect(visits().query?.(['count'])).toBe(0);
+});
+
+test('a definition with a wrong part is rejected by the name of that part', () => {
+  const define = (part: object) => () => defineStateMachine({ initial: {}, commands: {}, queries: {}, ...part });
+  expect(define({ commands: null })).toThrow(/commands is missing/);
+  expect(define({ codec: JSON })).toThrow(/codec needs the functions/);
+  expect(define({ codec: { encode: JSON.stringify, decode: JSON.parse } })).toThrow(/must return a Uint8Array/);
 });

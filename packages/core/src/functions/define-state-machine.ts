@@ -1,10 +1,10 @@
 import { CommandRejectedError, InvalidArgumentError } from '../errors.js';
 import { joined } from '../node/snapshots/chunks.js';
-import type { StateMachine } from '../state-machine.js';
-import { copyJson, decodeJson, encodeJson, encodeState } from './json.js';
-import { readOnly } from './read-only.js';
+import type { Codec, StateMachine } from '../state-machine.js';
+import { codecFormat, jsonFormat } from './format.js';
+import type { Format } from './format.js';
 
-/** Functions by name. Each gets the state and whatever else the caller gives; all of that is JSON. */
+/** Functions by name. Each gets the state and whatever else the caller gives; by default all of that is JSON. */
 // eslint-disable-next-line typescript/no-explicit-any -- `any` lets each function say what it takes.
 export type StateFunctions<State> = Readonly<Record<string, (state: State, ...args: any[]) => unknown>>;
 
@@ -34,7 +34,8 @@ export interface FunctionsStateMachine<Commands, Queries> extends StateMachine<
 
 export interface StateMachineDefinition<State, Commands, Queries> {
   /**
-   * The state before the first command: plain JSON. Never change it once a cluster has started, not even by a new field: nodes with a snapshot
+   * The state before the first command: an object or array of plain JSON, which commands change in place.
+   * Never change it once a cluster has started, not even by a new field: nodes with a snapshot
    * go on without the field, others replay the log with it, and their states differ without any error. Make the field optional, and let a new
    * command create it: `state.bids ??= []`.
    */
@@ -49,6 +50,11 @@ export interface StateMachineDefinition<State, Commands, Queries> {
   readonly commands: Commands;
   /** Each answers from the state. One that would change it fails with {@link InvalidArgumentError}: only one node runs it. */
   readonly queries: Queries;
+  /**
+   * Encodes commands, results and the state in place of JSON, so that they may hold whatever it can. Then nothing checks what it loses, or
+   * that queries leave the state alone. It must always decode what the cluster has stored.
+   */
+  readonly codec?: Codec<unknown>;
 }
 
 /**
@@ -61,29 +67,32 @@ export function defineStateMachine<
   Commands extends StateFunctions<State>,
   Queries extends StateFunctions<State>,
 >(definition: StateMachineDefinition<State, Commands, Queries>): () => FunctionsStateMachine<Commands, Queries> {
-  const initial = encodeState(definition.initial, 'initial', 'initial');
+  const format = definition.codec === undefined ? jsonFormat : codecFormat(definition.codec);
+  const initial = format.encodeState(definition.initial, 'initial');
   for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
-    if (typeof functions !== 'object') throw new InvalidArgumentError(`${kind} is missing: functions by name, or {}`);
+    if (typeof functions !== 'object' || functions === null)
+      throw new InvalidArgumentError(`${kind} is missing: functions by name, or {}`);
     const wrong = Object.keys(functions).find((name) => typeof functions[name] !== 'function');
     if (wrong !== undefined) throw new InvalidArgumentError(`${kind}.${wrong} is no function`);
     const late = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
     if (late !== undefined)
       throw new InvalidArgumentError(`${kind}.${late} is async: give it what it would wait for as an argument`);
   }
-  return () => makeStateMachine<State, Commands, Queries>(initial, definition.commands, definition.queries);
+  return () => makeStateMachine<State, Commands, Queries>(format, initial, definition.commands, definition.queries);
 }
 
 function makeStateMachine<State, Commands extends StateFunctions<State>, Queries extends StateFunctions<State>>(
+  format: Format,
   initial: Uint8Array,
   commands: Commands,
   queries: Queries,
 ): FunctionsStateMachine<Commands, Queries> {
-  let state = decodeJson(initial) as State;
+  let state = format.decode(initial) as State;
 
   function call(functions: StateFunctions<State>, [name, ...args]: readonly unknown[], given: State): unknown {
     const result = functionOf(functions, name)(given, ...args);
     // The caller may change its result, but never the state.
-    return copyJson(result, `the result of ${String(name)}`);
+    return format.copy(result, `the result of ${String(name)}`);
   }
 
   function execute(command: FunctionCall<Commands>): FunctionResult<Commands> {
@@ -98,33 +107,40 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
 
   return {
     codec: {
-      encode([name, ...args]) {
+      encode(command) {
+        const [name, ...args] = asCall(command);
         functionOf(commands, name);
-        return encodeJson([name, ...args], `the command ${String(name)}`);
+        return format.encode([name, ...args], `the command ${String(name)}`);
       },
-      decode: (bytes) => decodeJson(bytes) as FunctionCall<Commands>,
+      decode: (bytes) => format.decode(bytes) as FunctionCall<Commands>,
     },
     resultCodec: {
       encode(result) {
-        if (result instanceof CommandRejectedError) return encodeJson({ error: result.message }, 'error');
-        return encodeJson(result === undefined ? {} : { result }, 'result');
+        if (result instanceof CommandRejectedError) return format.encode({ error: result.message }, 'error');
+        return format.encode(result === undefined ? {} : { result }, 'result');
       },
       decode(bytes) {
-        const { result, error } = decodeJson(bytes) as { result?: FunctionResult<Commands>; error?: string };
+        const { result, error } = format.decode(bytes) as { result?: FunctionResult<Commands>; error?: string };
         return (error === undefined ? result : new CommandRejectedError(error)) as FunctionResult<Commands>;
       },
     },
     apply: (entries) => entries.map(({ command }) => execute(command)),
-    query: (query) => call(queries, query, readOnly(state)) as FunctionResult<Queries>,
+    query: (query) => call(queries, asCall(query), format.view(state)) as FunctionResult<Queries>,
     async *snapshot() {
-      yield encodeState(state, 'state', 'state');
+      yield format.encodeState(state, 'state');
     },
     async restore(chunks) {
       const parts: Uint8Array[] = [];
       for await (const chunk of chunks) parts.push(chunk);
-      state = decodeJson(joined(parts)) as State;
+      state = format.decode(joined(parts)) as State;
     },
   };
+}
+
+/** A string would be taken apart into its letters. */
+function asCall(call: unknown): readonly unknown[] {
+  if (Array.isArray(call)) return call;
+  throw new InvalidArgumentError(`a command or query must be an array, not ${typeof call}: ['name', ...arguments]`);
 }
 
 function functionOf<State>(functions: StateFunctions<State>, name: unknown): StateFunctions<State>[string] {
