@@ -4,6 +4,8 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
+pnpmfileChecksum: sha256-09452jmIp3j2QOYXzwUv8567OjClhkjoaGyZkCpbReg=
+
 importers:
 
   .:

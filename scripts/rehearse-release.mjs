@@ -24,17 +24,18 @@ try {
   await registryIsUp();
   execFileSync('git', ['clone', '--quiet', root, clone]);
   run(clone, 'pnpm', 'install', '--frozen-lockfile', '--prefer-offline');
-  say(`published ${publishAll()}`);
+  const first = publishAll();
   writeFileSync(join(clone, '.changeset/rehearsal.md'), "---\n'@raft/core': patch\n---\n\nA rehearsal.\n");
   run(clone, 'pnpm', 'changeset', 'version');
-  say(`published ${publishAll()}`);
+  publishAll();
   for (const [name, storage, transport] of [
     ['memory', 'storage-memory', 'transport-memory'],
     ['files', 'storage-file', 'transport-tcp'],
     ['level', 'storage-level', 'transport-grpc'],
   ])
     await useLibrary(name, storage, transport);
-  await usePrograms();
+  await upgradeCore(first);
+  await usePrograms('raft-server, raft-client', emptyFolder('programs', ['raft-server', 'raft-client']));
   await runByName();
   for (const manager of ['npm', 'pnpm']) await useRepository(`from Git by ${manager}`, manager, `git+file://${root}`);
   execFileSync('git', ['clone', '--quiet', root, join(folder, 'bare-clone')]);
@@ -94,7 +95,9 @@ function publishAll() {
   run(clone, 'pnpm', 'pack:all', packed);
   const tarballs = readdirSync(packed);
   for (const name of tarballs) publish(join(packed, name), registry);
-  return `${tarballs.length} packages of version ${/-(\d+\.\d+\.\d+)\.tgz$/.exec(tarballs[0])[1]}`;
+  const [, version] = /-(\d+\.\d+\.\d+)\.tgz$/.exec(tarballs[0]);
+  say(`published ${tarballs.length} packages of version ${version}`);
+  return version;
 }
 
 function emptyFolder(name, packages) {
@@ -113,6 +116,14 @@ async function useLibrary(name, storage, transport) {
   expectOutput(`@raft/core, ${storage}, ${transport}`, run(place, 'node', 'counter.js'), '3 3 3');
 }
 
+/** The new core under the storage and the transport of the version before, which must not bring a core of their own. */
+async function upgradeCore(before) {
+  const parts = ['storage-file', 'transport-tcp'];
+  const place = emptyFolder('mixed', ['@raft/core', ...parts.map((name) => `@raft/${name}@${before}`)]);
+  writeFileSync(join(place, 'counter.js'), counterProgram(...parts, await freeBasePort()));
+  expectOutput(`one new @raft/core with the others of ${before}`, run(place, 'node', 'counter.js'), '3 3 3');
+}
+
 /** The repository as one package, which npm and pnpm build while they install it. */
 async function useRepository(what, manager, address) {
   const place = join(folder, what.replaceAll(' ', '-'));
@@ -123,18 +134,20 @@ async function useRepository(what, manager, address) {
   const program = counterProgram('storage-file', 'transport-tcp', await freeBasePort(), 'raft-for-typescript');
   writeFileSync(join(place, 'counter.js'), program);
   expectOutput(what, run(place, 'node', 'counter.js'), '3 3 3');
+  await usePrograms(`the programs ${what}`, place);
 }
 
-async function usePrograms() {
-  const place = emptyFolder('programs', ['raft-server', 'raft-client']);
-  run(place, 'npx', 'raft-cluster', '--detach', '--base-port', String(await freeBasePort()));
+async function usePrograms(what, place) {
+  // A program that is missing must not be fetched from a registry by its name.
+  const npx = (...args) => run(place, 'npx', '--no', '--offline', '--', ...args);
+  npx('raft-cluster', '--detach', '--base-port', String(await freeBasePort()));
   try {
     // Whether it works is the question here, not how fast: the machine may be busy.
-    const client = (...args) => run(place, 'npx', 'raft-client', ...args, '--timeout', '120000');
+    const client = (...args) => npx('raft-client', ...args, '--timeout', '120000');
     client('set', 'key', 'a value');
-    expectOutput('raft-server, raft-client', client('get', 'key'), 'a value');
+    expectOutput(what, client('get', 'key'), 'a value');
   } finally {
-    run(place, 'npx', 'raft-cluster', 'stop');
+    npx('raft-cluster', 'stop');
   }
 }
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -42,8 +42,9 @@ test('the repository is a package whose libraries and programs work without the 
 test('packed files, installed as `pnpm pack:all` says, are all that three nodes need', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-packed-'));
   const { packageManager } = JSON.parse(read('package.json')) as { packageManager: string };
+  const workflow = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'owner/raft' };
   const run = (cwd: string, command: string): string =>
-    execFileSync(command, { cwd, shell: true, encoding: 'utf8', env: environment }).trim();
+    execFileSync(command, { cwd, shell: true, encoding: 'utf8', env: { ...environment, ...workflow } }).trim();
   try {
     const advice = run(root, `npx -y ${packageManager} --silent pack:all "${folder}"`);
     for (const [storage, transport] of [
@@ -59,7 +60,13 @@ test('packed files, installed as `pnpm pack:all` says, are all that three nodes 
       const install = lines.toSorted((a, b) => a.length - b.length)[0];
       run(place, `${install} --prefer-offline --no-audit --no-fund`);
       expect(run(place, 'node counter.js')).toBe('3 3 3');
-      // As after an upgrade of the core alone: the storage has a copy of its own.
+      const packed = JSON.parse(readFileSync(join(place, `node_modules/@raft/${storage}/package.json`), 'utf8'));
+      expect(packed.dependencies).not.toHaveProperty('@raft/core');
+      expect(packed).toMatchObject({
+        peerDependencies: { '@raft/core': expect.stringContaining(`>=${packed.version} <`) },
+        repository: { url: 'git+https://git.example/owner/raft.git', directory: `packages/${storage}` },
+      });
+      // A bundler or a linked folder can still give the storage a copy of its own.
       const copy = `node_modules/@raft/${storage}/node_modules/@raft/core`;
       cpSync(join(place, 'node_modules/@raft/core'), join(place, copy), { recursive: true });
       writeFileSync(join(place, 'twice.js'), twoCopies(`./${copy}/dist/index.js`));

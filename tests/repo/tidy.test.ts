@@ -92,6 +92,7 @@ describe('packages', () => {
       license: 'Apache-2.0',
       type: 'module',
       sideEffects: false,
+      repository: { directory: folder },
       engines: manifests.get('package.json')?.['engines'],
       publishConfig: { access: 'public' },
     });
