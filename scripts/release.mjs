@@ -16,7 +16,7 @@ const flags = destination(registry);
 const folder = mkdtempSync(join(tmpdir(), 'raft-release-'));
 try {
   packAll(folder);
-  for (const { manifest } of packages) {
+  for (const manifest of new Set(packages.flatMap(afterDependencies))) {
     const version = `${manifest.name}@${manifest.version}`;
     // Fails for a package that is new there.
     const { stdout } = spawnSync('npm', ['view', version, 'version', ...flags], { encoding: 'utf8', env: environment });
@@ -27,4 +27,10 @@ try {
   execFileSync('pnpm', ['changeset', 'tag'], { cwd: root, stdio: 'inherit' });
 } finally {
   rmSync(folder, { recursive: true });
+}
+
+/** In this order every published package can be installed, also when a release stops half-way. */
+function afterDependencies({ manifest }) {
+  const needed = packages.filter((other) => other.manifest.name in (manifest.dependencies ?? {}));
+  return [...needed.flatMap(afterDependencies), manifest];
 }

@@ -42,6 +42,8 @@ test('a release publishes what the registry lacks, and names that registry to np
     expect([status, stderr]).toEqual([0, '']);
     expect(stdout).toContain('published @raft/kv@');
     expect(stdout).not.toContain('published @raft/core@');
+    expect(stdout).toMatch(/@raft\/proto@.*@raft\/kv@.*@raft\/testkit@/s);
+    expect(stdout).toMatch(/raft-server@.*raft-cluster@/s);
     const lines = readFileSync(calls, 'utf8').trim().split('\n');
     expect(lines.filter((line) => line.startsWith('publish ')).length).toBe(stdout.trim().split('\n').length);
     const named = '--registry=http://127.0.0.1:9/ --@raft:registry=http://127.0.0.1:9/';
