@@ -92,3 +92,16 @@ it('the programs of the manual run to their end, and print what their comments s
   expect(promised.length).toBeGreaterThan(0);
   expect(stdout.trimEnd().split('\n')).toEqual(promised.flat());
 });
+
+it('the first example of each library runs, also where it prints nothing', async () => {
+  const imports = manual
+    .filter((path) => path.startsWith('packages/'))
+    .map((readme) => blocks.find(({ path }) => path === readme) ?? expect.unreachable(`${readme} has no example`))
+    .filter(({ runs }) => !runs)
+    .map(({ path, line, file = `line-${line}.ts` }) => `import './${path}/${file}';\n`);
+  // That of the testkit needs a test runner.
+  await save('first.test.js', imports.join(''));
+  const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--no-cache', 'first.test.js'];
+  const { stdout } = await execute(process.execPath, vitest, { cwd: folder, timeout: 50_000 });
+  expect(stdout).toContain('1 passed');
+});
