@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,6 @@ import { startServers } from '../../tests/support/examples.js';
 const sources = '/usr/share/gocode';
 /** Files of the Debian packages that the client is built with. */
 const needed = {
-  'golang-go': '/usr/bin/go',
   'protobuf-compiler': '/usr/bin/protoc',
   'protoc-gen-go': '/usr/bin/protoc-gen-go',
   'protoc-gen-go-grpc': '/usr/bin/protoc-gen-go-grpc',
@@ -18,6 +18,7 @@ const needed = {
   'golang-github-golang-protobuf-1-5-dev': `${sources}/src/github.com/golang/protobuf/proto/buffer.go`,
 };
 const missing = Object.entries(needed).flatMap(([name, path]) => (existsSync(path) ? [] : [name]));
+if (spawnSync('go', ['version']).status !== 0) missing.push('go');
 
 test('a client in Go writes and reads, also when a server is gone', { timeout: 600_000 }, async (context) => {
   if (missing.length > 0) return context.skip(`needs ${missing.join(', ')}`);
