@@ -1,13 +1,15 @@
 # A node of the replicated map, built from this repository:
 #   docker build -t raft-server -f apps/server/deploy/Dockerfile .
-FROM node:22-bookworm-slim AS build
+ARG BASE=node:22-bookworm-slim
+
+FROM $BASE AS build
 WORKDIR /source
 COPY . .
-RUN npx -y pnpm@10.34.9 install --frozen-lockfile && npx -y pnpm@10.34.9 pack:all /packed
+RUN npx -y pnpm@10.34.9 install --frozen-lockfile --ignore-scripts && npx -y pnpm@10.34.9 pack:all /packed
 
-FROM node:22-bookworm-slim
+FROM $BASE
 COPY --from=build /packed/raft-server-*.tgz /packed/raft-client-*.tgz /packed/
-RUN npm install --global --omit=dev /packed/*.tgz && rm -r /packed && install -d -o node -g node /data
+RUN npm install --global --omit=dev --cache /packed/cache /packed/*.tgz && rm -r /packed && install -d -o node -g node /data
 USER node
 VOLUME /data
 ENV RAFT_DATA=/data RAFT_STORAGE=simplefile

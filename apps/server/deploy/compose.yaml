@@ -5,7 +5,6 @@ x-node: &node
   build:
     context: ../../..
     dockerfile: apps/server/deploy/Dockerfile
-  image: raft-server
   restart: unless-stopped
 
 services:

@@ -1,0 +1,58 @@
+import { execFileSync } from 'node:child_process';
+import { onTestFinished } from 'vitest';
+import { launch } from './programs.js';
+import type { RunningProgram } from './programs.js';
+
+export interface Host {
+  readonly address: string;
+  /** Starts a program in the host's network. It ends with the test at the latest, and so does all that it has started. */
+  start(...command: string[]): RunningProgram;
+}
+
+export const buildah = (...args: string[]): string => execFileSync('buildah', args, { encoding: 'utf8' }).trim();
+
+const ip = (line: string): void => void execFileSync('ip', line.split(' '));
+
+/** Returns a function that adds a host to a network which has no route to this machine or beyond. It lasts as long as the test. */
+export function isolatedNetwork(): () => Host {
+  const hub = addNamespace('hub');
+  ip(`-n ${hub} link add name hub up type bridge`);
+  let count = 0;
+  return () => {
+    const link = `host${++count}`;
+    const address = `10.0.0.${count}`;
+    const namespace = addNamespace(link);
+    ip(`-n ${hub} link add name ${link} up master hub type veth peer name eth0 netns ${namespace}`);
+    ip(`-n ${namespace} address add ${address}/24 dev eth0`);
+    for (const device of ['lo', 'eth0']) ip(`-n ${namespace} link set ${device} up`);
+    return { address, start: (...command) => startIn(namespace, command) };
+  };
+}
+
+function addNamespace(name: string): string {
+  const namespace = `raft-${process.pid}-${name}`;
+  ip(`netns add ${namespace}`);
+  onTestFinished(() => ip(`netns delete ${namespace}`));
+  return namespace;
+}
+
+function startIn(namespace: string, command: readonly string[]): RunningProgram {
+  // The kernel ends all processes of a PID namespace with its first one.
+  const contained = ['unshare', '--pid', '--kill-child', '--mount-proc', 'timeout', '600', ...command];
+  const program = launch('nsenter', [`--net=/run/netns/${namespace}`, ...contained], { input: '' });
+  onTestFinished(async () => {
+    program.kill('SIGKILL');
+    await program.ended;
+  });
+  return program;
+}
+
+/** Makes a container for the time of the test, and returns the start of a command line that runs a program in it. */
+export function container(image: string, volumes: readonly string[]): string[] {
+  const name = buildah('from', '--pull-never', image);
+  onTestFinished(() => void buildah('rm', name));
+  // Of two mounts on one path buildah takes either, so its own have to go: the image's volume, and /etc/hosts.
+  buildah('config', '--volume=/data-', name);
+  const flags = volumes.map((volume) => `--volume=${volume}`);
+  return ['buildah', 'run', '--isolation=chroot', '--no-hosts', ...flags, name, '--'];
+}
