@@ -101,6 +101,8 @@ it('the first example of each library runs, also where it prints nothing', async
     .map(({ path, line, file = `line-${line}.ts` }) => `import './${path}/${file}';\n`);
   // That of the testkit needs a test runner.
   await save('first.test.js', imports.join(''));
+  // The packages are links here, which the runner would take for sources and transform.
+  await save('vitest.config.js', 'export default { test: { server: { deps: { external: [/[/]dist[/]/] } } } };');
   const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--no-cache', 'first.test.js'];
   const { stdout } = await execute(process.execPath, vitest, { cwd: folder, timeout: 50_000 });
   expect(stdout).toContain('1 passed');
