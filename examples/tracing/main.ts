@@ -2,10 +2,9 @@
 import { trace } from '@opentelemetry/api';
 import type { HrTime } from '@opentelemetry/api';
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
-import { defineStateMachine, startNode } from '@raft/core';
+import { defineStateMachine, proposeTraced, startNode } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { proposeTraced } from './trace.ts';
 
 const exporter = new InMemorySpanExporter();
 trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }));
@@ -21,7 +20,7 @@ const start = (id: string) =>
   startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: counter() });
 const nodes = await Promise.all([start('1'), start('2'), start('3')]);
 
-await proposeTraced(nodes[0], ['increment']);
+await proposeTraced(trace.getTracer('raft'), nodes[0], ['increment']);
 
 const afterMs = (from: HrTime, to: HrTime): string =>
   `after ${((to[0] - from[0]) * 1000 + (to[1] - from[1]) / 1_000_000).toFixed(1)} ms`;

@@ -1,11 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { createNode } from '@raft/core';
-import type { Message, StateMachine } from '@raft/core';
+import { createNode, Observer, startNode } from '@raft/core';
+import type { StateMachine } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Metrics } from '../src/node/metrics.js';
-import { RoundTrips } from '../src/node/round-trips.js';
 
 const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = {
   apply: (entries) => entries.map(() => undefined),
@@ -13,21 +12,24 @@ const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = 
   async *snapshot() {},
   async restore() {},
 };
-const transport = memoryNetwork().transport({ nodeId: '1' });
+const network = memoryNetwork();
+const observer = new Observer();
+const transport = observer.transport(network.transport({ nodeId: '1' }));
 const node = createNode({
   id: '1',
   transport,
-  storage: memoryStorage(),
+  storage: observer.storage(memoryStorage()),
   stateMachine,
   bootstrap: { 1: '1' },
 });
+let metrics: Metrics;
 let text = '';
 
 beforeAll(async () => {
   await transport.start();
   await node.start();
   await node.read(undefined, { timeoutMs: 5000 });
-  const metrics = new Metrics(node, '1.2.3');
+  metrics = new Metrics(node, observer, '1.2.3');
   for (let i = 0; i < 32; i++) {
     const answer = node.propose(new Uint8Array(1));
     metrics.proposed(answer);
@@ -60,25 +62,18 @@ test('keep the conventions of Prometheus', (context) => {
   expect([checked.status, checked.stderr]).toEqual([0, '']);
 });
 
-test('time a round from its first message to its first answer, and no outage', () => {
-  const times: number[] = [];
-  const trips = new RoundTrips((_, ms) => times.push(ms));
-  const send = (round: number, now: number, term = 1): void =>
-    trips.sent([{ type: 'appendEntries', to: '2', term, round } as Message], now);
-  const answer = (round: number, now: number, term = 1): void =>
-    trips.received([{ type: 'appendEntriesResponse', from: '2', term, round } as Message], now);
-  send(1, 0);
-  send(1, 2);
-  answer(1, 5);
-  send(1, 6);
-  answer(1, 7);
-  // The second round is lost.
-  send(2, 100);
-  send(3, 200);
-  answer(3, 205);
-  send(4, 300);
-  send(1, 400, 2);
-  answer(4, 401);
-  answer(1, 403, 2);
-  expect(times).toEqual([5, 3]);
+test('forget the round trips of a member that has left', async () => {
+  await using other = await startNode({
+    id: '2',
+    listen: '2',
+    transport: network.transport,
+    storage: memoryStorage(),
+    stateMachine,
+  });
+  await node.changeMembership({ learners: [other.id], addresses: { 2: '2' } });
+  await expect
+    .poll(async () => metrics.render(), { timeout: 5000 })
+    .toContain('raft_peer_round_trip_seconds_count{peer="2"}');
+  await node.changeMembership({ remove: [other.id] });
+  expect(await metrics.render()).not.toContain('raft_peer_round_trip_seconds_count');
 });

@@ -66,6 +66,12 @@ export { silent } from './logger.js';
 export { warnOfMisspeltOptions } from './misspelt-options.js';
 export type { Logger, LogLevel } from './logger.js';
 
+// For metrics and traces.
+export { Observer } from './observe/observer.js';
+export type { ObserverListeners, ObserverOptions } from './observe/observer.js';
+export { proposeTraced } from './observe/trace.js';
+export type { Tracer } from './observe/trace.js';
+
 // For storages, transports and simulators.
 export { onAbort } from './abort.js';
 export { BusyMap } from './busy-map.js';

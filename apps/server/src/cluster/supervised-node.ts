@@ -1,11 +1,11 @@
 import type { Storage, Transport } from '@raft/core';
 import { readFlags } from '../flags/flags.js';
 import type { DroppedEntries } from '../live/report.js';
-import { delegate } from '../node/delegate.js';
 import { describeRisks, program, readOptions } from '../node/options.js';
 import { runServer } from '../node/run.js';
 import { UsageError } from '../usage-error.js';
 import { version } from '../version.js';
+import { delegate } from './delegate.js';
 
 /**
  * Runs a server that its parent can cut off from its peers, and that reports to it which entries it drops. This file is

@@ -1,4 +1,4 @@
-import { createNode, RaftError, StorageError, TransportError } from '@raft/core';
+import { createNode, Observer, RaftError, StorageError, TransportError } from '@raft/core';
 import type { Logger, NodeStatus, RaftNode } from '@raft/core';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvNode, KvQuery, KvResult } from '@raft/kv';
@@ -10,7 +10,6 @@ import { serveHttp } from './http.js';
 import type { HttpServer } from './http-server.js';
 import type { ServerOptions } from './options.js';
 import { Readiness } from './readiness.js';
-import { measured } from './measured.js';
 import type { Metrics } from './metrics.js';
 import { checkSameCluster } from './other-cluster.js';
 import { openCertificates } from '../flags/tls-options.js';
@@ -21,6 +20,8 @@ export interface RunningServer {
   /** The address of `/status` with the actual port. */
   readonly http: string | undefined;
   status(): NodeStatus;
+  /** Logs the progress of the start, and calls `up` at its end: see {@link Readiness.announce}. */
+  announce(up: (waitsFor: string | undefined) => void): void;
   /** Transfers leadership to another node if this one leads. Takes at most some seconds, and never rejects. */
   transferLeadership(): Promise<void>;
   /** Stops the HTTP server, then the node, then the transport. */
@@ -67,6 +68,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const tokenFile = options.authTokens === undefined ? undefined : await openTokenFile(options.authTokens, logger);
   const tokens = tokenFile?.tokens;
   const memory = new KvMemory({ logger, remedy: '--max-memory MEBIBYTES' });
+  const observer = new Observer({ logger });
   const writeTimes = new WriteTimes();
   const writeP99Ms = (): number => writeTimes.p99();
   const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms };
@@ -77,11 +79,11 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     onCall: kvService(served, kv),
     services: [kvUnaryService(served, kv)],
   });
-  const parts = { transport, storage: await options.storage.make({ directory: options.directory, logger }) };
   const node = createNode({
     id,
     clusterId,
-    ...(options.http === undefined ? parts : measured(parts, () => served.metrics)),
+    transport: observer.transport(transport),
+    storage: observer.storage(await options.storage.make({ directory: options.directory, logger })),
     stateMachine: new KvStateMachine({ memory, maxHistoryBytes: Math.min(maxHistoryBytes, memory.limitBytes / 16) }),
     ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
     heartbeatIntervalMs: options.heartbeatIntervalMs,
@@ -123,7 +125,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       const notReady = async (): Promise<string | undefined> => readiness.check();
       const metrics = async (): Promise<string> => {
         const module = await import('./metrics.js');
-        return (served.metrics ??= new module.Metrics(node, version)).render();
+        return (served.metrics ??= new module.Metrics(node, observer, version)).render();
       };
       const live = async (): Promise<LiveSource> => {
         const { memberSource } = await import('../live/member.js');
@@ -133,7 +135,6 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       http = await serveHttp({ address: options.http, hosts, tokens, version, ...answers });
     }
     await node.start();
-    readiness.announce(logger);
     const { directory, electionTimeoutMs } = options;
     await checkSameCluster(transport, node.status(), { id, directory, peers, timeoutMs: electionTimeoutMs.min });
     if (connector !== undefined) stopLearningMemory = learnMemory(node, connector, memory);
@@ -144,6 +145,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   return {
     http: http?.address,
     status: () => node.status(),
+    announce: (up) => readiness.announce(logger, options.electionTimeoutMs.max, up),
     transferLeadership: async () => transferLeadership(node, options.electionTimeoutMs.max, logger),
     close,
   };

@@ -3,6 +3,7 @@
  * may be reworded: a test finds each beginning in the sources.
  */
 export const logEvents: Readonly<Record<string, readonly string[]>> = {
+  starting: ['starting, '],
   up: ['up, '],
   replaying: ['not ready yet: '],
   ready: ['ready: '],

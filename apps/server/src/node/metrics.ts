@@ -1,6 +1,5 @@
-import type { NodeStatus, RaftNode } from '@raft/core';
+import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { RoundTrips } from './round-trips.js';
 
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
 
@@ -18,11 +17,9 @@ export class Metrics {
   readonly #lag: Gauge<'peer'>;
   readonly #inflight: Gauge<'peer'>;
   readonly #proposals: Histogram;
-  readonly #appends: Histogram;
-  readonly roundTrips: RoundTrips;
   #proposed = 0;
 
-  constructor(node: ObservedNode, version: string) {
+  constructor(node: ObservedNode, observer: Observer, version: string) {
     this.#node = node;
     const registers = [this.#metrics];
     const gauge = (name: string, help: string, read: (status: NodeStatus) => number) =>
@@ -57,13 +54,9 @@ export class Metrics {
     this.#inflight = new Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
     const proposals = `From the arrival of a change to its answer, of one change in ${sampling}`;
     this.#proposals = new Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
-    const appends = 'From the start of a write to the log until it is synced';
-    this.#appends = new Histogram({ name: 'raft_log_sync_seconds', help: appends, buckets, registers });
-    const trip = 'From a heartbeat to the answer of the peer, while this node leads';
-    const trips = new Histogram({ name: 'raft_peer_round_trip_seconds', help: trip, buckets, ...ofPeer });
-    this.roundTrips = new RoundTrips((peer, ms) => trips.observe({ peer }, ms / 1000));
     new Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers }).set({ version }, 1);
     this.#countEvents(registers);
+    this.#time(observer, registers);
     collectDefaultMetrics({ register: this.#metrics });
     // These gauges are named like counters, which promtool rejects. Each is the sum of a gauge that stays.
     for (const kind of ['handles', 'requests', 'resources'])
@@ -83,17 +76,29 @@ export class Metrics {
     this.#node.on('snapshot', ({ source }) => (source === 'taken' ? taken : installed).inc());
     const failures = counter('snapshot_failures_total', 'Snapshots that could not be taken');
     this.#node.on('snapshotFailed', () => failures.inc());
-    const apply = new Histogram({
-      ...{ name: 'raft_apply_seconds', help: 'From the commit of entries until the state machine shows them' },
-      ...{ buckets, registers },
+  }
+
+  #time(observer: Observer, registers: Registry[]): void {
+    const histogram = (name: string, help: string, labelNames: string[] = []): Histogram =>
+      new Histogram({ name: `raft_${name}_seconds`, help, labelNames, buckets, registers });
+    const syncs = histogram('log_sync', 'From the start of a write to the log until it is synced');
+    const applies = histogram('apply', 'From the commit of entries until the state machine shows them');
+    const trip = 'From a heartbeat to the answer of the peer, while this node leads';
+    const trips = histogram('peer_round_trip', trip, ['peer']);
+    let { addresses } = this.#node.status().membership;
+    const isMember = (id: NodeId): boolean => Object.hasOwn(addresses, id);
+    observer.watch(this.#node, {
+      synced: (ms) => syncs.observe(ms / 1000),
+      applied: (ms) => applies.observe(ms / 1000),
+      roundTrip(peer, ms) {
+        if (isMember(peer)) trips.observe({ peer }, ms / 1000);
+      },
     });
-    /** The oldest commit that is not applied yet. */
-    let waiting: { readonly index: number; readonly at: number } | undefined;
-    this.#node.on('commit', ({ index }) => (waiting ??= { index, at: performance.now() }));
-    this.#node.on('applied', ({ index }) => {
-      if (waiting === undefined || index < waiting.index) return;
-      apply.observe((performance.now() - waiting.at) / 1000);
-      waiting = undefined;
+    // Otherwise each replaced machine would leave its series behind.
+    this.#node.on('membership', (membership) => {
+      const before = Object.keys(addresses);
+      ({ addresses } = membership);
+      for (const peer of before) if (!isMember(peer)) trips.remove({ peer });
     });
   }
 
@@ -103,12 +108,6 @@ export class Metrics {
     const end = this.#proposals.startTimer();
     const ended = (): void => void end();
     answer.then(ended, ended);
-  }
-
-  /** Times a write to the log, until the returned function is called. */
-  startAppend(): () => void {
-    const start = performance.now();
-    return () => this.#appends.observe((performance.now() - start) / 1000);
   }
 
   /** Resolves with the text format of Prometheus. */

@@ -4,6 +4,8 @@ import type { CallOptions, Logger, NodeStatus } from '@raft/core';
 const readTimeoutMs = 900;
 /** Milliseconds between two lines about the progress of a start. */
 const progressEveryMs = 5000;
+/** Most milliseconds that a start waits for a leader before the server counts as up without one. */
+const maxLeaderlessMs = 10_000;
 
 export interface ReadinessHost {
   status(): NodeStatus;
@@ -42,21 +44,40 @@ export class Readiness {
     }
   }
 
-  /** Logs once when reads are answered, and until then how far the log is applied. */
-  announce(logger: Logger): void {
+  /**
+   * Logs once when reads are answered, and until then how far the log is applied. Calls `up` once: at the first answered
+   * read, or with what the node waits for if only others can help it. A script that adds this node, or starts the next
+   * one, only after `up` would otherwise wait for ever.
+   */
+  announce(logger: Logger, electionTimeoutMs: number, up: (waitsFor: string | undefined) => void): void {
     const start = performance.now();
-    let saidAt = start;
+    const leaderlessMs = Math.min(3 * electionTimeoutMs, maxLeaderlessMs);
+    let [saidAt, busyAt, isUp] = [start, start, false];
+    const upOnce = (waitsFor?: string): void => {
+      if (!isUp) up(waitsFor);
+      isUp = true;
+    };
     const look = async (): Promise<void> => {
       const reason = await this.check();
+      if (this.#timer === undefined) return;
       const now = performance.now();
-      if (reason === undefined)
+      if (reason === undefined) {
+        upOnce();
         return logger('info', 'ready: reads are answered', { afterMs: Math.round(now - start) });
-      if (now >= saidAt + progressEveryMs) {
-        saidAt = now;
-        const { appliedIndex, commitIndex } = this.#host.status();
-        if (appliedIndex < commitIndex) logger('info', `not ready yet: ${reason}`);
       }
-      if (this.#timer !== undefined) this.#timer.refresh();
+      const { appliedIndex, commitIndex, leaderId, membership } = this.#host.status();
+      const isReplaying = appliedIndex < commitIndex;
+      if (isReplaying || leaderId !== undefined) busyAt = now;
+      else if (membership.voters.length === 0) upOnce('a cluster to add it');
+      else if (now >= busyAt + leaderlessMs) upOnce('a leader');
+      if (isReplaying && now >= saidAt + progressEveryMs) {
+        saidAt = now;
+        logger('info', `not ready yet: entry ${appliedIndex} of ${commitIndex} is applied`, {
+          appliedIndex,
+          commitIndex,
+        });
+      }
+      this.#timer.refresh();
     };
     this.#timer = setTimeout(() => void look(), 200).unref();
   }

@@ -70,19 +70,21 @@ function watchProcess(options: ServerOptions, log: Log, end: (ending: Ending) =>
 
 function announce(server: RunningServer, options: ServerOptions, log: Log): void {
   const { transport, transportName, storageName, directory, listen, tls } = options;
-  log.logger(
-    'info',
-    transport.listens ? `up, on ${listen}` : `up, without a port: ${transportName} stays in this process`,
-    {
-      version,
-      transport: transportName,
-      storage: storageName,
-      ...(transport.listens ? { listen } : {}),
-      ...(tls === undefined ? {} : { tls: tls.optional ? 'optional' : 'required' }),
-      ...(directory === '' ? {} : { data: directory }),
-      ...(server.http === undefined ? {} : { http: server.http }),
-    },
-  );
+  const where = transport.listens ? `on ${listen}` : `without a port: ${transportName} stays in this process`;
+  const fields = {
+    version,
+    transport: transportName,
+    storage: storageName,
+    ...(transport.listens ? { listen } : {}),
+    ...(tls === undefined ? {} : { tls: tls.optional ? 'optional' : 'required' }),
+    ...(directory === '' ? {} : { data: directory }),
+    ...(server.http === undefined ? {} : { http: server.http }),
+  };
+  log.logger('info', `starting, ${where}`, fields);
+  server.announce((waitsFor) => {
+    const caveat = waitsFor === undefined ? '' : ` (no reads yet: it waits for ${waitsFor})`;
+    log.logger('info', `up, ${where}${caveat}`, { ...fields, ready: waitsFor === undefined });
+  });
   const needsTls = tls?.optional === false;
   const exposure = transport.listens ? describeExposure({ ...options, needsTls }) : undefined;
   if (exposure !== undefined) log.logger('warn', exposure);

@@ -1,4 +1,5 @@
-import type { Message, NodeId } from '@raft/core';
+import type { Message } from '../messages.js';
+import type { NodeId } from '../types.js';
 
 interface Trip {
   readonly term: number;

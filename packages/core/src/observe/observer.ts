@@ -1,0 +1,160 @@
+import { systemClock } from '../clock.js';
+import type { Clock } from '../clock.js';
+import { silent } from '../logger.js';
+import type { Logger } from '../logger.js';
+import type { Message } from '../messages.js';
+import type { RaftNode } from '../node/api.js';
+import type { Storage, StorageIdentity } from '../storage.js';
+import type { Receiver, Transport } from '../transport.js';
+import type { GroupId, LogIndex, NodeId } from '../types.js';
+import { RoundTrips } from './round-trips.js';
+
+/** Each is called within the work of the node, so it should be quick. Times are in milliseconds. */
+export interface ObserverListeners {
+  /** A write to the log is durable. */
+  readonly synced?: ((ms: number) => void) | undefined;
+  /** The state machine shows entries, the first of which was committed so long ago. */
+  readonly applied?: ((ms: number) => void) | undefined;
+  /** A peer has answered a heartbeat of this leader. */
+  readonly roundTrip?: ((peer: NodeId, ms: number) => void) | undefined;
+  /** The node has given messages to its transport, which may lose them. Do not change them. */
+  readonly sent?: ((messages: readonly Message[]) => void) | undefined;
+}
+
+export interface ObserverOptions {
+  /** Default: that of the system. */
+  readonly clock?: Clock | undefined;
+  /** Receives the errors that listeners throw, which never reach a node. Default: none. */
+  readonly logger?: Logger | undefined;
+}
+
+type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
+
+interface Watch extends Pick<ObserverListeners, 'synced' | 'sent'> {
+  readonly id: NodeId;
+  readonly trips: RoundTrips | undefined;
+}
+
+const none: readonly Watch[] = [];
+
+/**
+ * Measures what the status and the events of a node do not show. Give a node its storage and its transport through the
+ * observer, and watch it at any time. One observer serves any nodes and groups of a cluster.
+ */
+export class Observer {
+  readonly #watches = new Map<GroupId | undefined, readonly Watch[]>();
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+
+  constructor({ clock = systemClock(), logger = silent }: ObserverOptions = {}) {
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  /** Measures what the listeners ask for, until the returned function is called. */
+  watch(node: ObservedNode, { synced, applied, roundTrip, sent }: ObserverListeners): () => void {
+    const { id, groupId } = node.status();
+    const watch: Watch = {
+      id,
+      synced: synced && this.#guarded(synced),
+      sent: sent && this.#guarded(sent),
+      trips: roundTrip && new RoundTrips(this.#guarded(roundTrip)),
+    };
+    this.#watches.set(groupId, [...this.#of(groupId), watch]);
+    const stops = applied === undefined ? [] : this.#timeApplies(node, this.#guarded(applied));
+    return () => {
+      for (const stop of stops) stop();
+      const others = this.#of(groupId).filter((other) => other !== watch);
+      if (others.length > 0) this.#watches.set(groupId, others);
+      else this.#watches.delete(groupId);
+    };
+  }
+
+  /** Returns the storage to give to a node, for `synced`. */
+  storage(storage: Storage): Storage {
+    let owner: StorageIdentity | undefined;
+    return {
+      open: (identity) => storage.open((owner = identity)),
+      append: (batch) => {
+        const watches = this.#of(owner?.groupId);
+        if (watches.length === 0) return storage.append(batch);
+        const start = this.#clock.now();
+        const written = storage.append(batch);
+        const report = (): void => {
+          const ms = this.#clock.now() - start;
+          for (const { id, synced } of this.#of(owner?.groupId)) if (id === owner?.nodeId) synced?.(ms);
+        };
+        written.then(report, () => 'the node handles it');
+        return written;
+      },
+      entries: (from, to, maxBytes) => storage.entries(from, to, maxBytes),
+      compact: (through) => storage.compact(through),
+      createSnapshot: (meta) => storage.createSnapshot(meta),
+      openSnapshot: () => storage.openSnapshot(),
+      close: () => storage.close(),
+    };
+  }
+
+  /** Returns the transport to give to a node, for `roundTrip` and `sent`. Groups that share a transport share this too. */
+  transport(transport: Transport): Transport {
+    return {
+      send: (group, messages) => {
+        for (const { id, trips, sent } of this.#of(group)) {
+          if (id !== messages[0]?.from) continue;
+          trips?.sent(messages, this.#clock.now());
+          sent?.(messages);
+        }
+        transport.send(group, messages);
+      },
+      attach: (group, receiver) => transport.attach(group, this.#receiver(group, receiver)),
+      start: () => transport.start(),
+      detach: (group) => transport.detach(group),
+      setPeers: (group, addresses, others) => transport.setPeers(group, addresses, others),
+      close: () => transport.close(),
+      ...(transport.reachedAt === undefined ? {} : { reachedAt: transport.reachedAt.bind(transport) }),
+      ...(transport.probe === undefined ? {} : { probe: transport.probe.bind(transport) }),
+    };
+  }
+
+  #receiver(group: GroupId, receiver: Receiver): Receiver {
+    return {
+      receive: (messages) => {
+        for (const { id, trips } of this.#of(group))
+          if (id === messages[0]?.to) trips?.received(messages, this.#clock.now());
+        receiver.receive(messages);
+      },
+      peerDown: (peer) => receiver.peerDown?.(peer),
+      peerUp: (peer) => receiver.peerUp?.(peer),
+      ...(receiver.identity === undefined ? {} : { identity: receiver.identity.bind(receiver) }),
+    };
+  }
+
+  #timeApplies(node: ObservedNode, applied: (ms: number) => void): (() => void)[] {
+    /** The oldest commit that is not applied yet. */
+    let waiting: { readonly index: LogIndex; readonly at: number } | undefined;
+    return [
+      node.on('commit', ({ index }) => (waiting ??= { index, at: this.#clock.now() })),
+      node.on('applied', ({ index }) => {
+        if (waiting === undefined || index < waiting.index) return;
+        applied(this.#clock.now() - waiting.at);
+        waiting = undefined;
+      }),
+    ];
+  }
+
+  #of(group: GroupId | undefined): readonly Watch[] {
+    return this.#watches.get(group) ?? none;
+  }
+
+  #guarded<Values extends unknown[]>(listener: (...values: Values) => unknown): (...values: Values) => void {
+    const threw = (error: unknown): void => this.#logger('error', 'a listener of an observer threw', { error });
+    return (...values) => {
+      try {
+        const result = listener(...values);
+        if (result instanceof Promise) result.catch(threw);
+      } catch (error) {
+        threw(error);
+      }
+    };
+  }
+}

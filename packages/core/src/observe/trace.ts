@@ -1,0 +1,57 @@
+import type { ProposeOptions, RaftNode } from '../node/api.js';
+import type { LogIndex } from '../types.js';
+
+/** The part of a `Tracer` of `@opentelemetry/api` that {@link proposeTraced} uses. */
+export interface Tracer {
+  startSpan(name: string): {
+    setAttribute(key: string, value: string): unknown;
+    addEvent(name: string, attributes?: Record<string, number>): unknown;
+    recordException(error: Error | string): unknown;
+    setStatus(status: { code: number }): unknown;
+    end(): unknown;
+  };
+}
+
+/** `SpanStatusCode.ERROR` of OpenTelemetry. */
+const errorStatus = 2;
+
+/**
+ * Like {@link RaftNode.propose}, within a span `propose` that has the events `appended` and `committed`, and ends when
+ * the command is applied. After a change of the leader, `committed` may be that of an entry that replaced the command.
+ */
+export async function proposeTraced<Command, Result>(
+  tracer: Tracer,
+  node: Pick<RaftNode<Command, Result, never, unknown>, 'id' | 'on' | 'propose'>,
+  command: Command,
+  options: ProposeOptions = {},
+): Promise<Result> {
+  const span = tracer.startSpan('propose');
+  span.setAttribute('raft.node', node.id);
+  let [index, committed] = [Number.POSITIVE_INFINITY, 0];
+  // A follower may learn of the commit before it learns the index of its command.
+  const check = (): void => {
+    if (committed < index) return;
+    span.addEvent('committed');
+    index = Number.POSITIVE_INFINITY;
+  };
+  const stopListening = node.on('commit', (event) => {
+    committed = event.index;
+    check();
+  });
+  const onAppended = (appended: LogIndex): void => {
+    span.addEvent('appended', { 'raft.index': appended });
+    index = appended;
+    check();
+    options.onAppended?.(appended);
+  };
+  try {
+    return await node.propose(command, { ...options, onAppended });
+  } catch (error) {
+    span.recordException(error instanceof Error ? error : String(error));
+    span.setStatus({ code: errorStatus });
+    throw error;
+  } finally {
+    stopListening();
+    span.end();
+  }
+}
