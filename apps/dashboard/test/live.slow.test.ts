@@ -44,7 +44,7 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     };
     const log = async (id: string): Promise<number[]> => {
       const text = await page.getByRole('img', { name: `Log of ${id}:` }).getAttribute('aria-label');
-      return (text ?? '').replaceAll(',', '').match(/\d+/g)?.slice(2).map(Number) ?? [];
+      return (text ?? '').replaceAll(',', '').match(/\d+/g)?.slice(2, 4).map(Number) ?? [];
     };
 
     const first = await leader();
@@ -54,6 +54,11 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     const second = await leader();
     expect(second).not.toBe(first);
     await says(`${first} is down.`);
+    await node(new RegExp(`follower.* voted.* ${second}$`)).waitFor(quick);
+    await page
+      .getByRole('img', { name: new RegExp(`Log of ${second}:.*(; term \\d+ from entry \\d+){3}`) })
+      .waitFor(quick);
+    for (const glyph of ['♥', '✓']) await page.locator('.flow', { hasText: glyph }).first().waitFor(quick);
 
     await press(first, 'Start again');
     await says('All 3 nodes are well.');

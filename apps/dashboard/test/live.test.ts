@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { follow } from '../src/live/flows.js';
 import { remember } from '../src/live/history.js';
 import type { Sample } from '../src/live/history.js';
 import { changes, complaints } from '../src/live/news.js';
@@ -103,4 +104,12 @@ it('remembers the figures of ten minutes, and no writes over a gap', () => {
   expect(history.at(-1)).toMatchObject({ writes: 40, p99: undefined, lag: 0 });
   const later = remember(history, report({ 1: { ...leading, commitIndex: 99_000 } }), 800_000);
   expect(later.at(-1)?.writes).toBeUndefined();
+});
+
+it('shows messages only for a second after their count has risen', () => {
+  const sent = (count: number): LiveReport => report({ 1: { sent: [{ to: '2', kind: 'heartbeat', count }] } });
+  expect(follow([], undefined, sent(5), 0)).toEqual([]);
+  const flows = follow([], sent(5), sent(6), 0);
+  expect(follow(flows, sent(6), sent(6), 900)).toMatchObject([{ from: '1', to: '2', kind: 'heartbeat' }]);
+  expect(follow(flows, sent(6), sent(6), 1000)).toEqual([]);
 });

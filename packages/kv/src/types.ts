@@ -156,6 +156,12 @@ export interface KvStatus {
    * if the server does not time them.
    */
   readonly writeP99Ms?: number;
+  /** The candidate that has the node's vote in this term. */
+  readonly votedFor?: NodeId | undefined;
+  /** The first entry in the log of each of its last 16 terms, the oldest first. */
+  readonly terms?: NodeStatus['terms'];
+  /** Messages that the node has sent. A server may count only while its status is in demand: compare two answers. */
+  readonly sent?: readonly { readonly to: NodeId; readonly kind: string; readonly count: number }[] | undefined;
   /** The node was removed from the cluster. */
   readonly removed: boolean;
   /** Bytes of heap that the server's process may use; undefined if it does not report them. */

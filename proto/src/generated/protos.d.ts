@@ -4743,6 +4743,15 @@ export namespace kv {
             /** StatusResponse writeP99Ms. */
             writeP99Ms: number;
 
+            /** StatusResponse votedFor. */
+            votedFor: string;
+
+            /** StatusResponse terms. */
+            terms: kv.v1.TermStart.$Properties[];
+
+            /** StatusResponse sent. */
+            sent: kv.v1.SentMessages.$Properties[];
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link kv.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -4827,12 +4836,153 @@ export namespace kv {
                 /** StatusResponse writeP99Ms */
                 writeP99Ms?: (number|null);
 
+                /** StatusResponse votedFor */
+                votedFor?: (string|null);
+
+                /** StatusResponse terms */
+                terms?: (kv.v1.TermStart.$Properties[]|null);
+
+                /** StatusResponse sent */
+                sent?: (kv.v1.SentMessages.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusResponse. */
             type $Shape = kv.v1.StatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a TermStart.
+         * @deprecated Use kv.v1.TermStart.$Properties instead.
+         */
+        interface ITermStart extends kv.v1.TermStart.$Properties {
+        }
+
+        /** Represents a TermStart. */
+        class TermStart {
+
+            /**
+             * Constructs a new TermStart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.TermStart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TermStart index. */
+            index: number;
+
+            /** TermStart term. */
+            term: number;
+
+            /**
+             * Encodes the specified TermStart message. Does not implicitly {@link kv.v1.TermStart.verify|verify} messages.
+             * @param message TermStart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.TermStart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TermStart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.TermStart & kv.v1.TermStart.$Shape} TermStart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.TermStart & kv.v1.TermStart.$Shape;
+        }
+
+        namespace TermStart {
+
+            /** Properties of a TermStart. */
+            interface $Properties {
+
+                /** TermStart index */
+                index?: (number|null);
+
+                /** TermStart term */
+                term?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TermStart. */
+            type $Shape = kv.v1.TermStart.$Properties;
+        }
+
+        /**
+         * Properties of a SentMessages.
+         * @deprecated Use kv.v1.SentMessages.$Properties instead.
+         */
+        interface ISentMessages extends kv.v1.SentMessages.$Properties {
+        }
+
+        /** Represents a SentMessages. */
+        class SentMessages {
+
+            /**
+             * Constructs a new SentMessages.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.SentMessages.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SentMessages to. */
+            to: string;
+
+            /** SentMessages kind. */
+            kind: string;
+
+            /** SentMessages count. */
+            count: number;
+
+            /**
+             * Encodes the specified SentMessages message. Does not implicitly {@link kv.v1.SentMessages.verify|verify} messages.
+             * @param message SentMessages message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.SentMessages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SentMessages message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.SentMessages & kv.v1.SentMessages.$Shape} SentMessages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.SentMessages & kv.v1.SentMessages.$Shape;
+        }
+
+        namespace SentMessages {
+
+            /** Properties of a SentMessages. */
+            interface $Properties {
+
+                /** SentMessages to */
+                to?: (string|null);
+
+                /** SentMessages kind */
+                kind?: (string|null);
+
+                /** SentMessages count */
+                count?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SentMessages. */
+            type $Shape = kv.v1.SentMessages.$Properties;
         }
 
         /**

@@ -9,8 +9,11 @@ import { Controls } from './controls.js';
 import { useFeed } from './feed.js';
 import type { Feed } from './feed.js';
 import { Figures } from './figures.js';
+import { follow } from './flows.js';
+import type { Flow } from './flows.js';
 import { remember } from './history.js';
 import type { Sample } from './history.js';
+import { Marks } from './marks.js';
 import { changes, complaints } from './news.js';
 import type { Say } from './news.js';
 import type { LiveReport } from './report.js';
@@ -33,9 +36,9 @@ export function Live(): JSX.Element {
   const [language, setLanguage] = useLanguage();
   const [selected, setSelected] = useState<string>();
   const [picture, width] = useWidth();
-  const seen = useRef<Seen>({ report: undefined, history: [], news: [] });
+  const seen = useRef<Seen>({ report: undefined, history: [], news: [], flows: [] });
   const feed = useFeed((report) => void (seen.current = see(seen.current, report)));
-  const { report, history, news } = seen.current;
+  const { report, history, news, flows } = seen.current;
   const { ui } = languages[language];
   const words = { en, zh }[language];
   const select = (selection: Selection | undefined): void =>
@@ -63,8 +66,10 @@ export function Live(): JSX.Element {
               onSelect={select}
               {...{ width }}
               electionMs={1}
+              overlay={(layout) => <Marks {...{ flows, layout }} view={viewOf(report)} />}
             />
           )}
+          {report !== undefined && report.nodes.length > 1 && <p class="hint flows">{words.flows}</p>}
           {report !== undefined && <Controls {...{ report, selected, ui, words }} />}
         </section>
         {report !== undefined && (
@@ -94,16 +99,18 @@ export function Live(): JSX.Element {
 interface Seen {
   readonly report: LiveReport | undefined;
   readonly history: readonly Sample[];
+  readonly flows: readonly Flow[];
   /** The latest first. */
   readonly news: readonly News[];
 }
 
-function see({ report: before, history, news }: Seen, report: LiveReport): Seen {
+function see({ report: before, history, news, flows }: Seen, report: LiveReport): Seen {
   const at = new Date();
   const latest = before === undefined ? [] : changes(before, report).map((say) => ({ at, say }));
   return {
     report,
     history: remember(history, report, performance.now()),
+    flows: follow(flows, before, report, performance.now()),
     news: [...latest.toReversed(), ...news].slice(0, maxNews),
   };
 }

@@ -57,14 +57,34 @@ function Strip({ node: { id, status, isSilent }, last, span, words }: StripProps
     const begin = Math.max(0, from - start);
     return { left: `${(begin / span) * 100}%`, width: `${(Math.max(0, to - start - begin) / span) * 100}%` };
   };
+  const terms = status?.terms ?? [];
+  // Entries whose term the node has not reported have the colour of no term.
+  const runs = [{ index: firstIndex, term: 0 }, ...terms]
+    .map((run, place) => ({ term: run.term, from: run.index - 1, to: (terms[place]?.index ?? lastIndex + 1) - 1 }))
+    .filter(({ from, to }) => to > Math.max(from, start));
+  const said = runs.flatMap((run) => (run.term === 0 ? [] : words.termFrom(run.term, run.from + 1)));
+  const label = [words.logOf(id, firstIndex, lastIndex, commitIndex), ...said].join('; ');
+  const states = [
+    ['committed applied', 0, appliedIndex],
+    ['committed', appliedIndex, commitIndex],
+    ['', commitIndex, lastIndex],
+  ] as const;
   return (
     <div class={`strip-line ${isSilent ? 'down' : ''}`} style={colorOf(term)}>
       <b>{id}</b>
-      <div class="bar" role="img" aria-label={words.logOf(id, firstIndex, lastIndex, commitIndex)}>
+      <div class="bar" role="img" aria-label={label} title={label}>
         <span class="compacted" style={part(0, firstIndex - 1)} />
-        <span class="entry committed applied" style={part(firstIndex - 1, appliedIndex)} />
-        <span class="entry committed" style={part(appliedIndex, Math.min(commitIndex, lastIndex))} />
-        <span class="entry" style={part(Math.min(commitIndex, lastIndex), lastIndex)} />
+        {runs.flatMap((run) =>
+          states.map(([state, after, upTo]) => {
+            const within = (index: number): number => Math.min(run.to, Math.max(run.from, index));
+            const style = { ...colorOf(run.term), ...part(within(after), within(upTo)) };
+            return (
+              <span key={`${run.term} ${state}`} class={`entry ${state}`} style={style}>
+                {run.term > 0 && <b>{run.term}</b>}
+              </span>
+            );
+          }),
+        )}
       </div>
       <span class="reach">
         {status === undefined ? words.noAnswer : words.count(lastIndex)}

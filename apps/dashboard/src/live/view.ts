@@ -2,7 +2,7 @@ import type { ClusterView, NodeView } from '@raft/testkit';
 import { membershipOf } from './report.js';
 import type { LiveNode, LiveReport } from './report.js';
 
-/** The cluster as the pictures of the playground show one. The messages of a real cluster are unknown. */
+/** The cluster as the pictures of the playground show one. Its messages are too many to show singly: see `flows.ts`. */
 export function viewOf(report: LiveReport): ClusterView {
   const { voters = [], outgoing = [], learners = [] } = membershipOf(report) ?? {};
   const cuts = (report.local?.isolated ?? []).flatMap((one) =>
@@ -27,7 +27,7 @@ function viewNode(
     state: process === 'paused' ? 'paused' : isSilent || process === 'ended' ? 'down' : 'up',
     disk: diskFull === true ? 'full' : 'works',
     role: role === 'learner' ? 'follower' : role,
-    ...{ term, votedFor: undefined, leaderId: status?.leaderId, commitIndex, appliedIndex, configuration },
+    ...{ term, votedFor: status?.votedFor, leaderId: status?.leaderId, commitIndex, appliedIndex, configuration },
     ...{ compactedTo: firstIndex - 1, log: [], followers: [], deadline: undefined },
   };
 }

@@ -25,6 +25,8 @@ export const words = {
   compacted: 'only in the snapshot',
   logOf: (id: string, first: number, last: number, commit: number) =>
     `Log of ${id}: entries ${count(first)} to ${count(last)}; committed up to ${count(commit)}`,
+  termFrom: (term: number, index: number) => `term ${term} from entry ${count(index)}`,
+  flows: 'Sent in the last second: ♥ heartbeats, + entries, ? vote requests, ✓ ✕ answers',
   details: (address: string, ms: string) => `${address} · a write to its disk takes ${ms}`,
   hint: 'Click a node to see more.',
   localHint: 'Click a node to kill it, pause it or cut it off.',

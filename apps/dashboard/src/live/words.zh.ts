@@ -24,6 +24,8 @@ export const words: LiveWords = {
   applied: (index) => `已应用到 ${count(index)}`,
   compacted: '仅在快照中',
   logOf: (id, first, last, commit) => `${id} 的日志：条目 ${count(first)} 到 ${count(last)}；已提交到 ${count(commit)}`,
+  termFrom: (term, index) => `任期 ${term} 从条目 ${count(index)} 开始`,
+  flows: '最近一秒发出的消息：♥ 心跳，+ 条目，? 投票请求，✓ ✕ 应答',
   details: (address, ms) => `${address} · 磁盘写入一次需要 ${ms}`,
   hint: '点击节点查看详情。',
   localHint: '点击节点可以终止、暂停或隔离它。',

@@ -19,10 +19,12 @@ interface RingProps {
   readonly selected: Selection | undefined;
   readonly onSelect: (selection: Selection | undefined) => void;
   readonly words: UiWords;
+  /** Draws more on top. */
+  readonly overlay?: (layout: Layout) => JSX.Element;
 }
 
 /** The nodes, the links between them, and the messages on their way. */
-export function Ring({ view, event, electionMs, width, selected, onSelect, words }: RingProps): JSX.Element {
+export function Ring({ view, event, electionMs, width, selected, onSelect, words, overlay }: RingProps): JSX.Element {
   const layout = layOut(
     view.nodes.map(({ id }) => id),
     width,
@@ -91,6 +93,7 @@ export function Ring({ view, event, electionMs, width, selected, onSelect, words
           onSelect={() => onSelect(pick({ type: 'message', id: one.id }))}
         />
       ))}
+      {overlay?.(layout)}
     </svg>
   );
 }

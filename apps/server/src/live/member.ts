@@ -5,7 +5,7 @@ import { ClusterWatch, pick } from './watch.js';
 
 /** What a member knows of its cluster: its own status, and what the others answer. */
 export function memberSource(
-  status: () => NodeStatus & Pick<LiveStatus, 'writeP99Ms'>,
+  status: () => NodeStatus & Pick<LiveStatus, 'writeP99Ms' | 'sent'>,
   connector: Connector | undefined,
 ): LiveSource {
   const watch = new ClusterWatch(connector);

@@ -5,6 +5,7 @@ export type LiveStatus = Pick<
   KvStatus,
   | ('role' | 'term' | 'leaderId' | 'commitIndex' | 'appliedIndex' | 'firstIndex' | 'lastIndex' | 'snapshotIndex')
   | ('membership' | 'peers' | 'diskFull' | 'healthy' | 'writeMs' | 'writeP99Ms' | 'removed')
+  | ('votedFor' | 'terms' | 'sent')
 >;
 
 export interface LiveNode {

@@ -1,7 +1,7 @@
 import { createNode, Observer, RaftError, StorageError, TransportError } from '@raft/core';
 import type { Logger, NodeStatus, RaftNode } from '@raft/core';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
-import type { KvAnswer, KvNode, KvQuery, KvResult } from '@raft/kv';
+import type { KvAnswer, KvNode, KvQuery, KvResult, KvStatus } from '@raft/kv';
 import { openTokenFile } from '../auth/token-file.js';
 import type { LiveSource } from '../live/stream.js';
 import { prepareDirectory } from './data-directory.js';
@@ -10,6 +10,7 @@ import { serveHttp } from './http.js';
 import type { HttpServer } from './http-server.js';
 import type { ServerOptions } from './options.js';
 import { Readiness } from './readiness.js';
+import { SentMessages } from './sent-messages.js';
 import type { Metrics } from './metrics.js';
 import { checkSameCluster } from './other-cluster.js';
 import { openCertificates } from '../flags/tls-options.js';
@@ -71,7 +72,9 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const observer = new Observer({ logger });
   const writeTimes = new WriteTimes();
   const writeP99Ms = (): number => writeTimes.p99();
-  const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms };
+  const messages = new SentMessages((listener) => observer.watch(served, { sent: listener }));
+  const sent = (): KvStatus['sent'] => messages.counts();
+  const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms, sent };
   const served = lateBoundNode(writeTimes);
   const transport = await options.transport.make({
     ...{ nodeId: id, clusterId, clusterToken, listen, advertise, logger, ...tls },
@@ -129,7 +132,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
       };
       const live = async (): Promise<LiveSource> => {
         const { memberSource } = await import('../live/member.js');
-        return memberSource(() => ({ ...node.status(), writeP99Ms: writeP99Ms() }), connector);
+        return memberSource(() => ({ ...node.status(), writeP99Ms: writeP99Ms(), sent: sent() }), connector);
       };
       const answers = { status: () => node.status(), notReady, metrics, live };
       http = await serveHttp({ address: options.http, hosts, tokens, version, ...answers });
@@ -172,7 +175,7 @@ async function transferLeadership(node: Server, electionTimeoutMs: number, logge
  */
 function lateBoundNode(
   writeTimes: WriteTimes,
-): KvNode & { bind(node: Required<KvNode>): void; metrics: Metrics | undefined } {
+): Required<KvNode> & { bind(node: Required<KvNode>): void; metrics: Metrics | undefined } {
   let bound: Required<KvNode> | undefined;
   const node = (): Required<KvNode> => {
     if (bound === undefined) throw new Error('a request came before the transport was started');

@@ -1,5 +1,5 @@
 import type { RaftError } from '../errors.js';
-import type { Address, GroupId, LogIndex, NodeId, Term } from '../types.js';
+import type { Address, GroupId, LogIndex, NodeId, Term, TermRun } from '../types.js';
 import type { NodeSettings } from './options/options.js';
 
 /**
@@ -270,10 +270,14 @@ export interface NodeStatus {
   readonly role: Role;
   readonly term: Term;
   readonly leaderId: NodeId | undefined;
+  /** The candidate that has this node's vote in this term. */
+  readonly votedFor?: NodeId | undefined;
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
+  /** The first entry in the log of each of its last 16 terms, the oldest first. */
+  readonly terms?: readonly TermRun[] | undefined;
   /** The last entry that the snapshot covers; 0 without one. */
   readonly snapshotIndex: LogIndex;
   /**

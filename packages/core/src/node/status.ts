@@ -1,5 +1,6 @@
 import { emptyConfiguration } from '../consensus/configuration.js';
 import type { Raft } from '../consensus/raft.js';
+import { latestTerms } from '../observe/latest-terms.js';
 import type { Restored } from '../storage.js';
 import type { LogIndex, NodeId } from '../types.js';
 import type { Membership, NodeStatus, PeerStatus, Role } from './api.js';
@@ -31,10 +32,12 @@ export function statusOf(source: Source): NodeStatus {
     role: isRunning ? roleOf(raft, id) : 'follower',
     term: raft?.term ?? 0,
     leaderId: isRunning ? raft?.leaderId : undefined,
+    votedFor: raft?.votedFor,
     commitIndex: raft?.commitIndex ?? 0,
     appliedIndex,
     firstIndex: raft?.firstIndex ?? 1,
     lastIndex: raft?.lastIndex ?? 0,
+    terms: raft === undefined ? [] : latestTerms(raft),
     snapshotIndex: snapshots?.latestIndex ?? restored?.snapshot?.index ?? 0,
     snapshotError: snapshots?.error,
     membership: membershipOf(raft),

@@ -68,6 +68,7 @@ export class KvOperations {
   readonly #memory: KvMemory | undefined;
   readonly #version: string;
   readonly #writeP99Ms: () => number;
+  readonly #sent: KvServiceOptions['sent'];
 
   constructor(node: KvNode, options: KvServiceOptions) {
     this.#node = node;
@@ -88,6 +89,7 @@ export class KvOperations {
     this.#memory = options.memory;
     this.#version = options.version ?? '';
     this.#writeP99Ms = options.writeP99Ms ?? (() => 0);
+    this.#sent = options.sent;
     this.logger = options.logger ?? silent;
   }
 
@@ -195,6 +197,7 @@ export class KvOperations {
       ...{ commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed },
       ...(this.#memory === undefined ? {} : { memoryLimitBytes: this.#memory.limitBytes }),
       ...{ writeMs: rest.writeMs ?? 0, writeP99Ms: this.#writeP99Ms() },
+      ...{ votedFor: rest.votedFor, terms: rest.terms, sent: this.#sent?.() },
     };
   }
 

@@ -1,5 +1,6 @@
 import type { Connector, Logger } from '@raft/core';
 import type { KvLimitOptions } from '../limits.js';
+import type { KvStatus } from '../types.js';
 import type { KvTokens } from './access.js';
 import type { KvMemory } from '../state-machine/memory.js';
 
@@ -29,6 +30,8 @@ export interface KvServiceOptions extends KvLimitOptions {
   readonly version?: string | undefined;
   /** Returns the time within which 99 of 100 recent writes were answered, in milliseconds. Default: they are not timed. */
   readonly writeP99Ms?: (() => number) | undefined;
+  /** Returns the counts of sent messages for the status. Default: they are not counted. */
+  readonly sent?: (() => KvStatus['sent']) | undefined;
   /** Receives errors that are a mistake in the service or the node. Default: none. */
   readonly logger?: Logger | undefined;
 }

@@ -86,8 +86,9 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
 
 export function statusBody(status: KvStatus): Body {
   const membership = membershipToProto(status.membership);
-  const { memoryLimitBytes = 0, leaderId = '', peers } = status;
-  return { status: { ...status, leaderId, membership, peers: [...peers], memoryLimitBytes } };
+  const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [] } = status;
+  const lists = { peers: [...peers], terms: [...terms], sent: [...sent] };
+  return { status: { ...status, ...lists, leaderId, votedFor, membership, memoryLimitBytes } };
 }
 
 export function encodeResult(result: KvResult): Uint8Array {
@@ -245,6 +246,8 @@ function itemFrom({ key, value, revision }: kvV1.KeyValue.$Properties): KvItem {
 function statusFrom(properties: kvV1.StatusResponse.$Properties): KvStatus {
   // The generated class fills missing fields with 0 or empty values.
   const status = new kvV1.StatusResponse(properties);
+  const terms = status.terms.map(({ index, term }) => ({ index: index ?? 0, term: term ?? 0 }));
+  const sent = status.sent.map(({ to, kind, count }) => ({ to: to ?? '', kind: kind ?? '', count: count ?? 0 }));
   return {
     id: status.id,
     clusterId: status.clusterId,
@@ -264,6 +267,9 @@ function statusFrom(properties: kvV1.StatusResponse.$Properties): KvStatus {
     healthy: status.healthy,
     ...{ writeMs: status.writeMs, writeP99Ms: status.writeP99Ms },
     removed: status.removed,
+    ...(status.votedFor === '' ? {} : { votedFor: status.votedFor }),
+    ...(terms.length === 0 ? {} : { terms }),
+    ...(sent.length === 0 ? {} : { sent }),
     ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
   };
 }

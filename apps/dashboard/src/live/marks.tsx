@@ -1,0 +1,49 @@
+import type { ClusterView } from '@raft/testkit';
+import type { JSX } from 'preact';
+import { between } from '../picture/layout.js';
+import type { Layout } from '../picture/layout.js';
+import { colorOf } from '../picture/terms.js';
+import type { Flow } from './flows.js';
+
+/** As in the playground. A kind that a later server may report is not drawn. */
+const glyphs: Readonly<Record<string, string>> = {
+  ...{ heartbeat: '♥', appendEntries: '+', preVote: '??', requestVote: '?', installSnapshot: '▤', timeoutNow: '!' },
+  ...{ appendEntriesResponse: '✓', requestVoteResponse: '✓', installSnapshotResponse: '✓', rejection: '✕' },
+  ...{ readIndex: 'R', readIndexResponse: 'R', propose: '>', proposeResponse: '>' },
+};
+
+interface MarksProps {
+  readonly flows: readonly Flow[];
+  readonly view: ClusterView;
+  readonly layout: Layout;
+}
+
+/** A moving mark for each flow, in the colour of its sender. On a link that is cut it ends half-way. */
+export function Marks({ flows, view, layout }: MarksProps): JSX.Element {
+  const shown = flows.filter(({ from, to, kind }) => layout.nodes.has(from) && layout.nodes.has(to) && kind in glyphs);
+  return (
+    <g aria-hidden="true">
+      {shown.map((flow) => {
+        const { key, from, to, kind } = flow;
+        const link = shown.filter((one) => one.from === from && one.to === to);
+        const reach = view.cuts.includes(`${from}->${to}`) ? 0.5 : 1;
+        // The flows of a link each have a stretch of it, so that none hides another.
+        const at = (part: number): string => {
+          const { x, y } = between(layout, from, to, (reach * (link.indexOf(flow) + part)) / link.length);
+          return `${x}px, ${y}px`;
+        };
+        const color = colorOf(view.nodes.find(({ id }) => id === from)?.term ?? 0);
+        return (
+          <g
+            key={key}
+            class={`message flow ${kind === 'rejection' || kind.endsWith('Response') ? 'answer' : 'request'}`}
+            style={{ ...color, transform: `translate(${at(0.5)})`, '--from': at(0), '--to': at(1) }}
+          >
+            <rect class="shape" x="-10" y="-9" width="20" height="18" rx="9" />
+            <text dy="0.35em">{glyphs[kind]}</text>
+          </g>
+        );
+      })}
+    </g>
+  );
+}

@@ -1,0 +1,20 @@
+import type { Raft } from '../consensus/raft.js';
+import type { TermRun } from '../types.js';
+
+/** A status stays small, however many elections the log has seen. */
+const maxRuns = 16;
+
+/** Finds where the latest terms begin in a log, by bisection, as terms never decrease. */
+export function latestTerms(log: Pick<Raft, 'firstIndex' | 'lastIndex' | 'termAt'>): TermRun[] {
+  const runs: TermRun[] = [];
+  for (let index = log.lastIndex; index >= log.firstIndex && runs.length < maxRuns; index--) {
+    const term = log.termAt(index) ?? 0;
+    for (let low = log.firstIndex; low < index;) {
+      const middle = Math.floor((low + index) / 2);
+      if (log.termAt(middle) === term) index = middle;
+      else low = middle + 1;
+    }
+    runs.unshift({ index, term });
+  }
+  return runs;
+}
