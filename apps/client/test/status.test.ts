@@ -42,3 +42,12 @@ test('where nothing could be done, the servers tell whether they lack a leader o
   expect(await why(alone, status)).toBeUndefined();
   expect(await why(undefined)).toBeUndefined();
 });
+
+test('a server that has answered is not asked again at the address that its cluster knows it by', async () => {
+  const membership = { ...status.membership, addresses: { [status.id]: 'inside:1', other: 'inside:2' } };
+  const lost = new RaftError('RAFT_CHANNEL_LOST', 'no such name');
+  const client = {
+    status: async (at: string) => (at === 'outside:1' ? { ...status, membership } : Promise.reject(lost)),
+  };
+  expect((await askAll(['outside:1'], client)).map(({ address }) => address)).toEqual(['outside:1', 'inside:2']);
+});

@@ -10,12 +10,12 @@ export type Answer =
 /** Fetches the status of the named servers, and then of the other members that they report. */
 export async function askAll(addresses: readonly string[], client: Pick<KvClient, 'status'>): Promise<Answer[]> {
   const named = await Promise.all(addresses.map(async (address) => ask(address, client)));
-  const reported = named.flatMap((answer) =>
-    'status' in answer ? Object.values(answer.status.membership.addresses) : [],
-  );
-  const others = [...new Set(reported)].filter((address) => !addresses.includes(address));
   // A server may have another address in the membership than the one in `--peers`.
   const known = new Set(named.map((answer) => ('status' in answer ? answer.status.id : undefined)));
+  const reported = named
+    .flatMap((answer) => ('status' in answer ? Object.entries(answer.status.membership.addresses) : []))
+    .flatMap(([id, address]) => (known.has(id) ? [] : [address]));
+  const others = [...new Set(reported)].filter((address) => !addresses.includes(address));
   const more = await Promise.all(others.map(async (address) => ask(address, client)));
   return [...named, ...more.filter((answer) => !('status' in answer) || !known.has(answer.status.id))];
 }
