@@ -17,7 +17,7 @@ import { Pauses } from './pauses.js';
 import { type Answer, type AnswerOf, decodeAnswer, type PreparedRequest, statusRequest } from './request.js';
 import { decideRetry, isMaybeDone } from './retry.js';
 import type { Servers } from './servers.js';
-import { type CommandSlot, Sessions } from './sessions.js';
+import { Sessions } from './sessions.js';
 
 /** A repeatable request goes to another server after half of the time that is left without an answer, but not sooner than this: milliseconds. */
 const minAttemptMs = 100;
@@ -81,7 +81,8 @@ export class Caller {
     try {
       for (;;) {
         while (request.kind === 'command' && this.#options.sessions && call.slot === undefined) {
-          call.slot = this.#sessions.takeSlot() ?? (await this.#waitForSlot(call));
+          call.slot = this.#sessions.takeSlot();
+          if (call.slot === undefined) await this.#waitForSlot(call);
         }
         const leftMs = this.#timeLeft(call);
         const address = this.#servers.target;
@@ -150,17 +151,19 @@ export class Caller {
     this.#inFlight++;
   }
 
-  /** Waits for a slot until the call's deadline. Undefined when others were faster: the caller tries again. */
-  async #waitForSlot({ deadline, timeoutMs, signal }: Call): Promise<CommandSlot | undefined> {
+  /** Waits for a slot until the call's deadline. If the call has none afterwards, it tries again. */
+  async #waitForSlot(call: Call): Promise<void> {
+    const { deadline, timeoutMs, signal } = call;
     this.#checkOpen(signal);
     let reason = '';
-    const slotFree = this.#sessions.slotFree().catch((error: unknown) => {
+    const slotFree = this.#sessions.wait(call).catch((error: unknown) => {
       if (!(error instanceof RaftError) || error.code !== 'RAFT_TIMEOUT') throw error;
       reason = error.message;
     });
     await this.#pauses.wait(deadline - this.#options.clock.now(), signal, slotFree);
+    this.#sessions.stopWaiting(call);
     this.#checkOpen(signal);
-    if (this.#options.clock.now() < deadline) return this.#sessions.takeSlot();
+    if (this.#options.clock.now() < deadline) return;
     const isOpen = this.#sessions.id !== undefined;
     if (isOpen) reason = 'one of the 1024 commands for which the cluster keeps results has not ended';
     reason ||= ['no server has opened a session', this.#sessionError].filter(Boolean).join(': ');

@@ -19,6 +19,11 @@ export interface CommandSlot {
   release(): void;
 }
 
+/** A command that waits for a slot, and finds it here. */
+interface Waiter {
+  slot: CommandSlot | undefined;
+}
+
 /**
  * The cluster keeps the results of this many commands, counted from the first one that is in flight. It would reject more only after they had
  * been through its log.
@@ -41,18 +46,25 @@ export class Sessions {
     return this.#current?.id;
   }
 
-  /** Undefined if no session is open or none of its slots is free: wait for {@link slotFree}. */
+  /** Undefined if no session is open or none of its slots is free: then {@link wait}. */
   takeSlot(): CommandSlot | undefined {
     return this.#current?.takeSlot();
   }
 
-  /** Resolves when slots have become free, and rejects when no session could be opened. All callers share one attempt. */
-  slotFree(): Promise<void> {
-    if (this.#current !== undefined) return this.#current.slotFree();
+  /**
+   * Resolves when the waiter has its slot, or has to try again because a session has opened or ended. Rejects when no session could be opened:
+   * all waiters share one attempt.
+   */
+  wait(waiter: Waiter): Promise<void> {
+    if (this.#current !== undefined) return this.#current.wait(waiter);
     this.#opening ??= this.#open().finally(() => {
       this.#opening = undefined;
     });
     return this.#opening;
+  }
+
+  stopWaiting(waiter: Waiter): void {
+    this.#current?.stopWaiting(waiter);
   }
 
   close(): void {
@@ -81,8 +93,8 @@ class ClientSession {
   readonly #inFlight = new Uint8Array(maxSlots);
   /** The first of them; without any, the next command's number. */
   firstInFlight = 1;
-  /** Set while commands wait for a slot, so that no later command overtakes them. */
-  #waiting: { readonly slotFree: Promise<void>; readonly wake: () => void } | undefined;
+  /** In the order of their calls, each with the function that wakes it. No later command overtakes them. */
+  readonly #waiting = new Map<Waiter, () => void>();
   #usedAt: number;
   #timer: ReturnType<Clock['setTimer']>;
 
@@ -96,7 +108,10 @@ class ClientSession {
   }
 
   takeSlot(): CommandSlot | undefined {
-    if (this.#waiting !== undefined || this.#takenSlots === maxSlots) return undefined;
+    return this.#waiting.size > 0 || this.#takenSlots === maxSlots ? undefined : this.#nextSlot();
+  }
+
+  #nextSlot(): CommandSlot {
     this.#inFlight[++this.#lastSequence % maxSlots] = 1;
     return new Slot(this, this.#lastSequence);
   }
@@ -107,8 +122,8 @@ class ClientSession {
     while (this.firstInFlight <= this.#lastSequence && this.#inFlight[this.firstInFlight % maxSlots] === 0)
       this.firstInFlight++;
     this.#usedAt = this.#options.clock.now();
-    // All waiting commands wake together, so half of the slots are free by then.
-    if (this.#takenSlots <= maxSlots / 2) this.#wakeWaiting();
+    // Waiting commands go on in large batches.
+    if (this.#waiting.size > 0 && this.#takenSlots <= maxSlots / 2) this.#grantSlots();
   }
 
   expire(): void {
@@ -120,24 +135,28 @@ class ClientSession {
     return this.#lastSequence - this.firstInFlight + 1;
   }
 
-  /** Resolves when slots are free, or the session has ended. */
-  slotFree(): Promise<void> {
-    if (this.#waiting === undefined) {
-      let wake = (): void => {};
-      const slotFree = new Promise<void>((resolve) => (wake = resolve));
-      this.#waiting = { slotFree, wake };
-    }
-    return this.#waiting.slotFree;
+  wait(waiter: Waiter): Promise<void> {
+    return new Promise((wake) => this.#waiting.set(waiter, wake));
   }
 
-  #wakeWaiting(): void {
-    this.#waiting?.wake();
-    this.#waiting = undefined;
+  stopWaiting(waiter: Waiter): void {
+    this.#waiting.delete(waiter);
+  }
+
+  /** Wakes only the commands that get a slot: otherwise a client would become slower the more of them wait, and never catch up. */
+  #grantSlots(): void {
+    for (const [waiter, wake] of this.#waiting) {
+      if (this.#takenSlots === maxSlots) return;
+      this.#waiting.delete(waiter);
+      waiter.slot = this.#nextSlot();
+      wake();
+    }
   }
 
   end(): void {
     this.#timer.cancel();
-    this.#wakeWaiting();
+    for (const wake of this.#waiting.values()) wake();
+    this.#waiting.clear();
   }
 
   #scheduleKeepAlive(): ReturnType<Clock['setTimer']> {

@@ -7,7 +7,8 @@ import {
   UnknownOutcomeError,
 } from '@raft/core';
 import * as fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { Pauses } from '../../src/client/pauses.js';
 import { type Outcome, watch } from '../support/outcome.js';
 import { type Asked, leads, type Script, silent } from '../support/servers.js';
 import { world, type World } from '../support/world.js';
@@ -182,6 +183,20 @@ describe('changes in a session', () => {
     const numbers = places(made).map((place) => place.split('/').map(Number) as [number, number, number]);
     expect(numbers.every(([, sequence, acknowledged]) => sequence < acknowledged + 1024)).toBe(true);
     expect(made.servers.asked.filter(({ request }) => request.openSession).length).toBe(1);
+    made.client.close();
+  });
+
+  it('that wait for a place are woken once each and in order, however many they are', async () => {
+    const made = inSessions();
+    made.servers.on('a', opens(leads));
+    await made.client.set('k', 'v');
+    const wait = vi.spyOn(Pauses.prototype, 'wait');
+    const keys = Array.from({ length: 4000 }, (_, at) => String(at));
+    await Promise.all(keys.map(async (key) => made.client.set(key, 'v')));
+    const waits = wait.mock.calls.length;
+    wait.mockRestore();
+    expect(waits).toBe(4000 - 1024);
+    expect(made.servers.asked.filter(({ request }) => request.set).map(({ key }) => key)).toEqual(['k', ...keys]);
     made.client.close();
   });
 
