@@ -10,10 +10,10 @@ const scenarios = resolve(here, '../../packages/testkit/scenarios');
 /** A script ends at the first `</script`, wherever it stands. */
 const inline = (text) => text.replaceAll('</script', String.raw`<\/script`).replaceAll('<!--', String.raw`<\!--`);
 
-/** `plugins` of rolldown may change the sources: a test breaks a rule of the consensus with one. */
-export async function makePage(plugins = []) {
+/** Bundles a source with all that it imports into one classic script. */
+export async function makeScript(source, { plugins = [], keepNames = false }) {
   const bundle = await rolldown({
-    input: join(here, 'src/main.tsx'),
+    input: join(here, 'src', source),
     plugins,
     cwd: here,
     platform: 'browser',
@@ -23,10 +23,15 @@ export async function makePage(plugins = []) {
       extensionAlias: { '.js': ['.ts', '.tsx', '.js'] },
     },
   });
-  const { output } = await bundle.generate({ format: 'iife', minify: true });
+  const { output } = await bundle.generate({ format: 'iife', minify: true, keepNames });
   const { code, imports } = output[0];
   if (imports.length > 0) throw new Error(`a page has no ${imports.join(', ')}: see which source imports it`);
+  return code;
+}
 
+/** `plugins` of rolldown may change the sources: a test breaks a rule of the consensus with one. */
+export async function makePage(plugins = []) {
+  const code = await makeScript('main.tsx', { plugins });
   const data = {
     scenarios: Object.fromEntries(
       readdirSync(scenarios).map((file) => [file.replace(/\.txt$/, ''), readFileSync(join(scenarios, file), 'utf8')]),

@@ -13,8 +13,9 @@ import { Toolbox } from './toolbox.js';
 import { lessons } from './playground/lessons.js';
 import { readLink, writeLink } from './playground/link.js';
 import type { Place } from './playground/link.js';
-import { act, firstPlace, go, next, open, openQuestion, previous } from './playground/show.js';
+import { act, firstPlace, go, next, open, openQuestion, openRecording, previous } from './playground/show.js';
 import type { Show } from './playground/show.js';
+import { loadSimulator, recordWholeNodes } from './playground/whole-nodes.js';
 import { PreferenceButtons, useLanguage } from './preferences.js';
 import { languages } from './words/language.js';
 
@@ -36,12 +37,29 @@ export function App({ data, isServed }: AppProps): JSX.Element {
   const [isMenuOpen, setMenuOpen] = useState(false);
   const [problem, setProblem] = useState('');
   const [isLinkBroken, setLinkBroken] = useState(false);
+  const [notice, setNotice] = useState<'simulating' | 'noSimulator'>();
+  const visiting = useRef<AbortController | undefined>(undefined);
   const [picture, width] = useWidth();
   const words = languages[language];
   const { ui } = words;
 
   const visit = (place: Place | undefined): void => {
-    const found = place && open(place, data);
+    visiting.current?.abort();
+    const source = place?.source;
+    if (place === undefined || source?.type !== 'seed' || source.isWhole !== true)
+      return arrive(place && open(place, data));
+    const { signal } = (visiting.current = new AbortController());
+    setPlaying(false);
+    setNotice('simulating');
+    void loadSimulator().then(async (simulate) => {
+      const recording = simulate && (await recordWholeNodes(simulate, source, signal));
+      if (signal.aborted) return;
+      if (recording === undefined) setNotice('noSimulator');
+      else arrive(openRecording(place, recording));
+    });
+  };
+  const arrive = (found: Show | undefined): void => {
+    setNotice(undefined);
     setLinkBroken(found === undefined && location.hash !== '');
     setShow(found ?? (open(firstPlace, data) as Show));
     setSelected(undefined);
@@ -109,11 +127,17 @@ export function App({ data, isServed }: AppProps): JSX.Element {
           <Toolbox
             view={now.view}
             {...{ selected, problem }}
+            knowsTimers={now.event.type !== 'change'}
             words={ui}
             onAct={show.source.type === 'seed' ? undefined : take}
           />
         </section>
         <aside>
+          {notice !== undefined && (
+            <p class="lesson" role="alert">
+              {ui[notice]}
+            </p>
+          )}
           {isLinkBroken && (
             <p class="lesson" role="alert">
               {ui.brokenLink}
@@ -162,7 +186,7 @@ export function App({ data, isServed }: AppProps): JSX.Element {
 
 function titleOf({ source, lesson }: Show, { ui, lessons: texts }: (typeof languages)['en']): string {
   if (lesson !== undefined) return `${ui.lesson(lessons.indexOf(lesson) + 1)} · ${texts[lesson.id].title}`;
-  if (source.type === 'seed') return ui.seedTitle(source.seed);
+  if (source.type === 'seed') return ui.seedTitle(source.seed) + (source.isWhole === true ? ` · ${ui.wholeNodes}` : '');
   return source.type === 'scenario' ? source.name.replaceAll('-', ' ') : ui.ownTitle;
 }
 

@@ -62,6 +62,7 @@ export function Menu({ scenarios, words, onClose, onChoose }: MenuProps): JSX.El
 /** A run of the simulator: the reader's number, or another one each time. */
 function SeedForm({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onChoose'>): JSX.Element {
   const [seed, setSeed] = useState(() => Math.floor(Math.random() * 10_000));
+  const [isWhole, setWhole] = useState(false);
   return (
     <div class="own">
       <h2>{ui.seeds}</h2>
@@ -69,7 +70,7 @@ function SeedForm({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onChoo
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          onChoose({ type: 'seed', seed, nodes: undefined });
+          onChoose({ type: 'seed', seed, nodes: undefined, isWhole });
         }}
       >
         <label>
@@ -82,6 +83,9 @@ function SeedForm({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onChoo
             value={seed}
             onInput={(event) => setSeed(event.currentTarget.valueAsNumber)}
           />
+        </label>
+        <label>
+          <input type="checkbox" checked={isWhole} onChange={() => setWhole(!isWhole)} /> {ui.wholeNodes}
         </label>
         <button type="submit">{ui.playSeed}</button>
       </form>

@@ -12,16 +12,18 @@ interface ToolboxProps {
   /** Why the last attempt has failed. */
   readonly problem: string;
   readonly words: UiWords;
+  /** Without them, what a node does next is unknown. */
+  readonly knowsTimers: boolean;
   /** Undefined where the reader can only watch. */
   readonly onAct: ((line: string) => void) | undefined;
 }
 
 /** What can be done with the part of the cluster that is selected, and what a node does next. */
-export function Toolbox({ view, selected, problem, words, onAct }: ToolboxProps): JSX.Element {
+export function Toolbox({ view, selected, problem, words, knowsTimers, onAct }: ToolboxProps): JSX.Element {
   const actions = onAct === undefined ? [] : actionsFor(view, selected);
   const hint = onAct === undefined ? words.seedDecides : words.hint;
   const name = nameOf(selected, view, words);
-  const next = selected?.type === 'node' ? nextOf(selected.id, view, words) : '';
+  const next = knowsTimers && selected?.type === 'node' ? nextOf(selected.id, view, words) : '';
   return (
     <div class="toolbox" role="group" aria-label={name ?? hint}>
       <span class={name === undefined ? 'hint' : 'name'}>{name ?? hint}</span>

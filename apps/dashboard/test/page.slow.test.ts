@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { simulate } from '@raft/testkit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { simulateMany } from '../../../packages/core/test/sim/simulate.js';
@@ -67,6 +68,17 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     expect(lines).toEqual(printed.slice(0, lines.length));
   });
 
+  it('plays a seed of whole nodes with the log that it has in Node.js', async () => {
+    // This run restores snapshots, which takes turns of the event loop, and logs errors by their names.
+    await visit('#simulate=6&n=99999');
+    await page.getByText('no check has found anything wrong').waitFor();
+    await page.getByText('All events, as').click();
+    const lines = (await page.locator('.journal pre').innerText()).trimEnd().split('\n');
+    expect(lines).toEqual((await simulate({ seed: 6, log: true })).log);
+    await page.getByRole('button', { name: /^Node \d+ leader/ }).waitFor();
+    expect(page.url()).toContain('#simulate=6&n=');
+  }, 30_000);
+
   it('stops where a check finds a broken rule, and goes back to the moment before', async () => {
     const broken = join(folder, 'broken.html');
     writeFileSync(broken, await makePage([mutation('commit by counting an entry of an old term')]));
@@ -116,7 +128,7 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
   it('splits nine nodes from the menu, and says what one of them does next', async () => {
     await visit('');
     await press(/^Lesson 1/);
-    await page.getByLabel('Nodes').fill('3-3-3');
+    await page.getByLabel(/^Nodes/).fill('3-3-3');
     await press('Start a cluster');
     await page.getByText('1 2 3 | 4 5 6 | 7 8 9').waitFor();
     await press(/^Node \d follower/);

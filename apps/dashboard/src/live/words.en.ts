@@ -26,7 +26,7 @@ export const words = {
   logOf: (id: string, first: number, last: number, commit: number) =>
     `Log of ${id}: entries ${count(first)} to ${count(last)}; committed up to ${count(commit)}`,
   termFrom: (term: number, index: number) => `term ${term} from entry ${count(index)}`,
-  flows: 'Sent in the last second: ♥ heartbeats, + entries, ? vote requests, ✓ ✕ answers',
+  flows: 'Sent in the last second: ♥\u00A0heartbeats, +\u00A0entries, ?\u00A0vote requests, ✓✕\u00A0answers',
   details: (address: string, ms: string) => `${address} · a write to its disk takes ${ms}`,
   hint: 'Click a node to see more.',
   localHint: 'Click a node to kill it, pause it or cut it off.',

@@ -17,12 +17,13 @@ export interface Place {
 /** As many as the ring has room for. */
 export const MAX_NODES = 9;
 
-/** `#s=commit-figure-8&n=42&do=17:crash+1~25:mend`, `#seed=8123&n=42` */
+/** `#s=commit-figure-8&n=42&do=17:crash+1~25:mend`, `#seed=8123&n=42`, `#simulate=7&faults=0,3` */
 export async function writeLink({ source, frame, interventions }: Place): Promise<string> {
   const fields = new URLSearchParams();
   if (source.type === 'script') fields.set('p', await compress(source.text));
   else if (source.type === 'seed') {
-    fields.set('seed', String(source.seed));
+    fields.set(source.isWhole === true ? 'simulate' : 'seed', String(source.seed));
+    if (source.faults !== undefined) fields.set('faults', source.faults.join() || 'none');
     if (source.nodes !== undefined) fields.set('nodes', String(source.nodes));
   } else fields.set(source.type === 'lesson' ? 'lesson' : 's', source.name);
   if (frame !== undefined && (frame > 0 || source.type === 'seed')) fields.set('n', String(frame));
@@ -54,6 +55,13 @@ async function readSource(fields: URLSearchParams): Promise<Place['source'] | un
   if (scenario) return { type: 'scenario', name: scenario };
   const seed = wholeNumber(fields.get('seed'));
   if (seed !== undefined) return { type: 'seed', seed, nodes: nodesIn(fields.get('nodes')) };
+  const whole = wholeNumber(fields.get('simulate'));
+  if (whole !== undefined) {
+    const list = fields.get('faults');
+    if (list !== null && !/^(none|\d+(,\d+)*)$/.test(list)) return undefined;
+    const faults = list === 'none' ? [] : list?.split(',').map(Number);
+    return { type: 'seed', seed: whole, nodes: nodesIn(fields.get('nodes')), isWhole: true, faults };
+  }
   if (!script) return undefined;
   const text = await decompress(script).catch(() => undefined);
   return text === undefined ? undefined : { type: 'script', text };

@@ -13,25 +13,43 @@ export interface Seed {
   readonly seed: number;
   /** Undefined: as many as the seed says. */
   readonly nodes: number | undefined;
+  /** Whether the seed is one of `pnpm simulate`, which runs whole nodes, and not of the simulator of the consensus. */
+  readonly isWhole?: boolean;
+  /** With whole nodes: the numbers of the faults to inject. Undefined: all. */
+  readonly faults?: readonly number[] | undefined;
 }
 
-/** Plays what the simulator of the consensus does with a seed, until a check fails or the run is over. */
+/** A run of a simulator, until a check failed or it was over. */
+export interface Recording {
+  readonly steps: readonly Step[];
+  readonly failure: Error | undefined;
+  readonly electionMs: number;
+}
+
+/** Records what the simulator of the consensus does with a seed. */
+export function recordConsensus({ seed, nodes }: Seed): Recording {
+  const recorder = new Recorder();
+  let failure: Error | undefined;
+  try {
+    simulate({ seed, nodes, journal: recorder, spectator: recorder });
+  } catch (error) {
+    failure = error instanceof Error ? error : new Error(String(error));
+  }
+  recorder.end();
+  return { steps: recorder.steps, failure, electionMs: recorder.electionMs };
+}
+
+/** Plays a recording. */
 export class SeedPlayer implements Player {
   readonly electionMs: number;
   readonly #steps: readonly Step[];
   readonly #failure: Error | undefined;
   #next = 0;
 
-  constructor({ seed, nodes }: Seed) {
-    const recorder = new Recorder();
-    try {
-      simulate({ seed, nodes, journal: recorder, spectator: recorder });
-    } catch (error) {
-      this.#failure = error instanceof Error ? error : new Error(String(error));
-    }
-    recorder.end();
-    this.#steps = recorder.steps;
-    this.electionMs = recorder.electionMs;
+  constructor({ steps, failure, electionMs }: Recording) {
+    this.#steps = steps;
+    this.#failure = failure;
+    this.electionMs = electionMs;
   }
 
   get isFree(): boolean {

@@ -2,7 +2,8 @@ import type { PageData } from '../data.js';
 import { lessons } from './lessons.js';
 import type { Lesson } from './lessons.js';
 import type { Place } from './link.js';
-import { SeedPlayer } from './seed-player.js';
+import { recordConsensus, SeedPlayer } from './seed-player.js';
+import type { Recording } from './seed-player.js';
 import { questionFrames } from './story.js';
 import { Track } from './track.js';
 import type { Frame } from './track.js';
@@ -24,7 +25,7 @@ export const firstPlace: Place = { source: { type: 'lesson', name: 'election' },
 /** Undefined if there is no such lesson or scenario. */
 export function open(place: Place, { scenarios }: PageData): Show | undefined {
   const { source, interventions } = place;
-  if (source.type === 'seed') return openSeed(source, place.frame);
+  if (source.type === 'seed') return openRecording(place, recordConsensus(source));
   const lesson = source.type === 'lesson' ? lessons.find(({ id }) => id === source.name) : undefined;
   const script = source.type === 'script' ? source.text : scenarios[lesson?.scenario ?? source.name];
   // A name such as `constructor` finds something in every object.
@@ -38,8 +39,8 @@ export function open(place: Place, { scenarios }: PageData): Show | undefined {
   return go({ source, track, frame, lesson, questions, answers }, frame);
 }
 
-function openSeed(source: Extract<Place['source'], { readonly type: 'seed' }>, frame: number | undefined): Show {
-  const track = new Track('', [], new SeedPlayer(source));
+export function openRecording({ source, frame }: Place, recording: Recording): Show {
+  const track = new Track('', [], new SeedPlayer(recording));
   const end = track.playScript();
   const show = { source, track, frame: 0, lesson: undefined, questions: [], answers: [] };
   return go(show, frame ?? (track.error === undefined ? 0 : end));

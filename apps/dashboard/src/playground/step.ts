@@ -21,7 +21,8 @@ export interface FaultEvent {
 
 /** An event, and the cluster after it. */
 export interface Step extends Omit<PlayedStep, 'event'> {
-  readonly event: PlayedStep['event'] | TurnEvent | FaultEvent;
+  /** A `change` is an event among whole nodes, of which only the view and the text are known. */
+  readonly event: PlayedStep['event'] | TurnEvent | FaultEvent | { readonly type: 'change' };
 }
 
 /** Where the events of a track come from. */

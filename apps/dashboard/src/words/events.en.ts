@@ -113,6 +113,21 @@ export const events = {
   handsOn: (node: string, leader: string) => `A client gives a command to ${node}, which hands it on to ${leader}.`,
   restartsAtOnce: (node: string) =>
     `${node} crashes and starts again at once. Only what was not on its disk yet is lost.`,
+  injects: (what: string) => `A fault begins: ${what}.`,
+  hasEnded: (id: string) => `The process of ${id} has ended.`,
+  hasRole: (id: string, role: 'leader' | 'follower' | 'candidate' | 'preCandidate', term: number) =>
+    ({
+      leader: `${id} leads in term ${term}.`,
+      follower: `${id} is a follower in term ${term}.`,
+      candidate: `${id} campaigns in term ${term}.`,
+      preCandidate: `${id} starts a pre-vote for term ${term + 1}.`,
+    })[role],
+  hasVoted: (id: string, candidate: string, term: number) => `${id} votes for ${candidate} in term ${term}.`,
+  logEnds: (id: string, index: number, term: number) =>
+    `The log of ${id} now ends with entry ${index} of term ${term}.`,
+  knowsCommitted: (id: string, index: number) => `${id} knows that the entries up to ${index} are committed.`,
+  isCompacted: (id: string, index: number) => `${id} has the entries up to ${index} only in its snapshot.`,
+  inFlight: (count: number) => `Messages on their way: ${count}.`,
   calm: () => 'The storm is over. The faults end, and the nodes have to agree soon.',
   getsLost: (from: string, to: string) => `A message from ${from} to ${to} gets lost.`,
   works: (node: string) => `${node} looks after its timers.`,

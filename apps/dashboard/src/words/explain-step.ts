@@ -2,6 +2,7 @@ import type { ClusterView, NodeView } from '@raft/testkit';
 import type { Envelope, Step, TurnEvent } from '../playground/step.js';
 import { events } from './events.en.js';
 import type { EventWords } from './events.en.js';
+import { explainChange } from './explain-change.js';
 import { arrival, deadline, explain, fact, loss, nodeOf, quiet } from './explain.js';
 import type { Fact } from './explain.js';
 
@@ -10,6 +11,7 @@ type SilentMs = (id: string) => number;
 /** What an event has changed, and why: one of a scenario, or one of the simulator. */
 export function explainStep(before: ClusterView | undefined, step: Step, silentMs: SilentMs): Fact[] {
   const { event, view } = step;
+  if (event.type === 'change') return change(before ?? view, step);
   if (before === undefined || (event.type !== 'turn' && event.type !== 'fault'))
     return explain(
       before,
@@ -25,6 +27,18 @@ export function explainStep(before: ClusterView | undefined, step: Step, silentM
   const news = facts.filter(({ isQuiet }) => isQuiet !== true);
   if (facts.length > 0) return unique(news.length > 0 ? news : facts).slice(0, MOST_FACTS);
   return [quiet((say) => (event.type === 'turn' ? say.works(event.node) : say.stops()))];
+}
+
+function change(before: ClusterView, step: Step): Fact[] {
+  const { view } = step;
+  const facts = [
+    ...explainChange(before, step),
+    // A whole node may also have stopped cleanly.
+    ...conditions(before, view, 'hasEnded'),
+    ...links(before, view),
+    ...view.nodes.flatMap((node) => members(nodeOf(before, node.id), node)),
+  ];
+  return facts.length > 0 ? facts.slice(0, MOST_FACTS) : [quiet((say) => say.inFlight(view.messages.length))];
 }
 
 /** A leader may handle the answers of many followers in one turn. */
@@ -43,14 +57,14 @@ function suddenFault(text: string): Fact[] {
   return name === 'wipe' ? [fact((say) => say.wipe(node))] : [];
 }
 
-type Condition = 'crash' | 'restart' | 'pause' | 'wake' | 'freeze' | 'thaw' | 'fill' | 'free';
+type Condition = 'crash' | 'hasEnded' | 'restart' | 'pause' | 'wake' | 'freeze' | 'thaw' | 'fill' | 'free';
 
 /** What has become of processes and disks. */
-function conditions(before: ClusterView, { nodes }: ClusterView): Fact[] {
+function conditions(before: ClusterView, { nodes }: ClusterView, down: Condition = 'crash'): Fact[] {
   const found = nodes.flatMap((node): { id: string; what: Condition }[] => {
     const { state, disk } = nodeOf(before, node.id);
     const { id } = node;
-    const states = { down: 'crash', paused: 'pause', up: state === 'down' ? 'restart' : 'wake' } as const;
+    const states = { down, paused: 'pause', up: state === 'down' ? 'restart' : 'wake' } as const;
     const disks = { stalled: 'freeze', full: 'fill', works: disk === 'full' ? 'free' : 'thaw' } as const;
     return [
       ...(state === node.state ? [] : [{ id, what: states[node.state] }]),

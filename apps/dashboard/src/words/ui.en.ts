@@ -21,6 +21,9 @@ export const ui = {
   seeds: 'Storms',
   seed: 'Seed',
   playSeed: 'Play this run',
+  wholeNodes: 'Whole nodes',
+  simulating: 'Simulating the run …',
+  noSimulator: 'Whole nodes need the file simulator.js beside this page: open the link with pnpm playground.',
   seedHint:
     'A storm of faults, then calm. The simulator of the consensus plays thousands of such runs, and checks every step. The seed decides all of it.',
   seedTitle: (seed: number) => `Seed ${seed}`,

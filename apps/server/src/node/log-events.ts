@@ -9,6 +9,7 @@ export const logEvents: Readonly<Record<string, readonly string[]>> = {
   ready: ['ready: '],
   stopping: ['stopping: '],
   role: ['* in term *: '],
+  no_leader: ['no leader is elected: '],
   configured: ['configured until the next start'],
   removed: ['entry * removed this node'],
   peer_connected: ['connected to peer '],

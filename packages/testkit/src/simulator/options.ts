@@ -1,4 +1,5 @@
 import type { Operation } from '../checker/history.js';
+import type { ClusterView } from '../scenario/view.js';
 import type { Counts, Strikes } from './batch/coverage.js';
 import { Dice } from './dice.js';
 import type { OwnStorage } from './cluster/mirror.js';
@@ -27,6 +28,8 @@ export interface SimulationOptions {
   readonly storage?: OwnStorage | undefined;
   /** Whether to keep a log of all events, or a function that gets each line at once. Logging is slow. Default: false. */
   readonly log?: boolean | ((line: string) => void) | undefined;
+  /** Gets the cluster after each event that changes it, without timers, reads and lost messages. The run stays the same. */
+  readonly onView?: ((view: ClusterView) => void) | undefined;
   /** Numbers of the planned faults to inject, counted from 0. Default: all. */
   readonly onlyFaults?: readonly number[] | undefined;
 }

@@ -28,6 +28,7 @@ import { drawProfile } from './profile.js';
 import type { Profile } from './profile.js';
 import { Strangers } from './cluster/stranger.js';
 import { digest, Trace } from './trace.js';
+import { Views } from './views.js';
 import { Traffic } from './checks/traffic.js';
 import { messageOf, must, Violation } from './checks/violation.js';
 
@@ -63,6 +64,7 @@ class Simulation implements World, FaultScene, LoadScene {
   readonly stateOnDisk: boolean;
   readonly #options: SimulationOptions;
   readonly #dice: Dice;
+  readonly #views: Views | undefined;
   readonly #ran = new Set<Member>();
   votersAsked: number | undefined;
   #violation: unknown;
@@ -102,6 +104,7 @@ class Simulation implements World, FaultScene, LoadScene {
       for (const [id, disk] of disks) disk.mirror = new Mirror(id, options.storage, (error) => this.violated(error));
     this.invariants = new Invariants(disks, (result) => this.application.describe(result));
     this.members = [...disks].map(([id, disk]) => new Member(id, disk, dice.fork(), this));
+    this.#views = options.onView && new Views(this.members, this.network, options.onView);
   }
 
   async run(): Promise<SimulationResult> {
@@ -204,6 +207,7 @@ class Simulation implements World, FaultScene, LoadScene {
       this.agenda.keepNext();
       await turn();
       await this.#settleMirrors();
+      this.#views?.look(this.agenda.now);
       for (const member of this.#ran) this.#check(member);
       this.#ran.clear();
       this.#throwViolation();

@@ -34,6 +34,11 @@ export interface NetworkWatcher {
   losing(node: NodeId, peer: NodeId): void;
 }
 
+/** One copy of a frame on its way. */
+export interface Flight {
+  readonly messages: readonly Message[];
+}
+
 interface Link {
   /** Number of active faults that cut the link. */
   cuts: number;
@@ -70,6 +75,8 @@ export class Network {
   /** Pairs of nodes that are disconnected from each other. */
   readonly #lost = new Set<string>();
   profile: NetworkProfile;
+  /** Holds the frames in flight, if it is set. */
+  flights: Set<Flight> | undefined;
 
   constructor(profile: NetworkProfile, parts: { agenda: Agenda; dice: Dice; watcher: NetworkWatcher }) {
     this.profile = profile;
@@ -172,6 +179,11 @@ export class Network {
         return respond(backMs, () => resolve(new Map(identities)));
       });
     });
+  }
+
+  /** The links that are cut, such as `1->2`. */
+  get cuts(): string[] {
+    return [...this.#links].flatMap(([key, { cuts }]) => (cuts > 0 ? key.replace('>', '->') : []));
   }
 
   /** Cuts the link in one direction. It takes as many calls of `mend` to restore it. */
@@ -297,7 +309,10 @@ export class Network {
     }
     link.lastArrival = Math.max(link.lastArrival, arrival);
     const { connection } = link;
+    const flight = { messages: frame.messages };
+    this.flights?.add(flight);
     this.#agenda.at(arrival, () => {
+      this.flights?.delete(flight);
       if (link.cuts > 0 || connection !== link.connection) this.#watcher.fate('cut', frame.messages);
       else this.#deliver(frame);
     });

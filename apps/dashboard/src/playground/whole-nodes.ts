@@ -1,0 +1,42 @@
+import type { ClusterView, simulate } from '@raft/testkit';
+import type { Recording, Seed } from './seed-player.js';
+import type { Step } from './step.js';
+
+type Simulate = typeof simulate;
+
+/** Loads `simulator.ts` as a classic script, as a page from a file may load no module. Undefined if it is not there. */
+export async function loadSimulator(): Promise<Simulate | undefined> {
+  const scope = globalThis as { raftSimulate?: Simulate };
+  if (scope.raftSimulate !== undefined) return scope.raftSimulate;
+  const script = Object.assign(document.createElement('script'), { src: 'simulator.js' });
+  await new Promise((resolve) => {
+    for (const event of ['load', 'error']) script.addEventListener(event, resolve);
+    document.head.append(script);
+  });
+  script.remove();
+  return scope.raftSimulate;
+}
+
+/** Records the run of `pnpm simulate` with this seed. `signal` ends it early. */
+export async function recordWholeNodes(
+  run: Simulate,
+  { seed, nodes, faults }: Seed,
+  signal?: AbortSignal,
+): Promise<Recording> {
+  const steps: Step[] = [];
+  const lines: string[] = [];
+  const keep = (view: ClusterView): void =>
+    void steps.push({ line: undefined, event: { type: 'change' }, view, text: lines.splice(0).join('\n') });
+  const { failure } = await run({
+    ...{ seed, nodes, onlyFaults: faults },
+    log: (line) => void lines.push(line),
+    onView(view) {
+      signal?.throwIfAborted();
+      keep(view);
+    },
+  }).catch((error: unknown) => ({ failure: error as Error }));
+  const last = steps.at(-1);
+  if (last !== undefined && lines.length > 0) keep(last.view);
+  // The timers of whole nodes are not shown.
+  return { steps, failure, electionMs: 1 };
+}
