@@ -436,6 +436,24 @@ describe('the service', () => {
     }
   });
 
+  it.each([
+    [10, undefined],
+    [50, 'RAFT_OVERLOADED'],
+  ])('judges a long queue by its pace: with turns of %i ms a new request gets the error %s', async (turnMs, code) => {
+    const handler = kvService(new FakeNode());
+    const start = performance.now();
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
+    try {
+      for (let n = 0; n < 20 * 1024; n++) ask(handler, set);
+      await settled();
+      clock.mockReturnValue(start + turnMs);
+      await settled();
+      expect(ask(handler, set).response?.error?.code).toBe(code);
+    } finally {
+      clock.mockRestore();
+    }
+  });
+
   it('rejects new requests on arrival while earlier ones have waited for long, so that those are done in time', async () => {
     const node = new FakeNode();
     const handler = kvService(node);
@@ -451,7 +469,10 @@ describe('the service', () => {
       clock.mockReturnValue(start + 251);
       const late = askMany(1000);
       expect([early, inTime, late].map(rejected)).toEqual([0, 0, 1000]);
-      for (let turn = 0; turn < 4; turn++) await settled();
+      await settled();
+      // A short turn leaves more time for the rejections that may follow.
+      expect(node.proposed.length).toBe(1024 + 256);
+      for (let turn = 0; turn < 3; turn++) await settled();
       expect(node.proposed.length).toBe(4000);
       expect(rejected(askMany(1000))).toBe(0);
     } finally {
