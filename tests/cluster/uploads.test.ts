@@ -12,9 +12,11 @@ describe.each([
   ['tcp', tcpTransport, tcpConnector],
   ['grpc', grpcTransport, grpcConnector],
 ] as const)('a long request over %s', (_, makeTransport, makeConnector) => {
-  async function connect() {
+  async function connect(maxAnsweredBytes = Infinity) {
     const listen = `127.0.0.1:${await freeBasePort()}`;
-    const onCall = (call: Call): void => call.respond(call.payload.subarray(0, 1));
+    const onCall = (call: Call): void => {
+      if (call.payload.length <= maxAnsweredBytes) call.respond(call.payload.subarray(0, 1));
+    };
     const transport = makeTransport({ nodeId: '1', clusterId: 'raft', listen, limits, onCall });
     await transport.start();
     const link = await startLink({ target: listen, bitsPerSecond: 5_000_000 });
@@ -34,6 +36,12 @@ describe.each([
     const answers = [channel.request(megabyte, options), channel.request(Uint8Array.of(7), options)];
     expect((await Promise.all(answers)).map(([first]) => first)).toEqual([0, 7]);
   });
+
+  test('ends once any link would have carried it, when the server is alive and does not answer', async () => {
+    const { channel } = await connect(1);
+    const answer = channel.request(new Uint8Array(33_000), { timeoutMs: 800, receivingTimeoutMs: 3_600_000 });
+    await expect(answer).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+  }, 8000);
 
   test('ends at its first deadline when the server is silent', async () => {
     const { channel, link } = await connect();

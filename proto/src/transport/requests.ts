@@ -12,6 +12,8 @@ const deadlineStepMs = 5;
 const receivingStepMs = 100;
 /** A request of so many bytes may take much of its time to cross a slow link. */
 const longRequestBytes = 32 * 1024;
+/** Signs of life do not show whether a request still arrives, so it gets no more time than a link of 256 kbit/s needs. */
+const slowestBytesPerMs = 32;
 const noPayload = new Uint8Array(0);
 
 interface Request {
@@ -29,8 +31,8 @@ interface Request {
   stopListening: (() => void) | undefined;
   /** Whether the server may have received the request. */
   delivered: 'no' | 'maybe';
-  /** Of a long request: the bytes that the connection had received when it was sent. */
-  receivedBefore: number | undefined;
+  /** Of a long request: the bytes that the connection had received when it was sent, and when it has surely arrived. */
+  upload: { readonly receivedBefore: number; readonly endsAt: number } | undefined;
 }
 
 export interface RequestsContext {
@@ -87,7 +89,7 @@ export class Requests {
         reject,
         stopListening: undefined,
         delivered: 'no',
-        receivedBefore: undefined,
+        upload: undefined,
       };
       if (signal !== undefined)
         request.stopListening = onAbort(signal, () => this.#fail(request, 'RAFT_ABORTED', 'the request was aborted'));
@@ -112,7 +114,11 @@ export class Requests {
       calls.push({ id, payload });
       request.payload = noPayload;
       request.delivered = 'maybe';
-      if (payload.length >= longRequestBytes) request.receivedBefore = this.#context.receivedBytes?.();
+      if (payload.length >= longRequestBytes) {
+        const { clock, receivedBytes } = this.#context;
+        const endsAt = clock.now() + payload.length / slowestBytesPerMs;
+        request.upload = { receivedBefore: receivedBytes?.() ?? Infinity, endsAt };
+      }
     }
     this.#queuedBytes -= bytes;
     this.#queue = taken === this.#queue.length ? [] : this.#queue.slice(taken);
@@ -177,7 +183,8 @@ export class Requests {
     let next = Infinity;
     for (const request of this.#requests.values()) {
       // To repeat a long request while its server is alive would only fill the link. Later ones wait behind it.
-      mayWait ||= received > (request.receivedBefore ?? Infinity);
+      const { upload } = request;
+      mayWait ||= upload !== undefined && received > upload.receivedBefore && now < upload.endsAt;
       if (mayWait && request.deadline <= now) request.deadline = Math.min(request.lastDeadline, now + receivingStepMs);
       if (request.deadline > now) next = Math.min(next, request.deadline);
       else this.#fail(request, 'RAFT_TIMEOUT', `${address} gave no answer within ${Math.round(request.timeoutMs)} ms`);
