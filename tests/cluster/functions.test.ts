@@ -241,3 +241,11 @@ test('a definition with a wrong part is rejected by the name of that part', () =
   expect(define({ codec: JSON })).toThrow(/codec needs the functions/);
   expect(define({ codec: { encode: JSON.stringify, decode: JSON.parse } })).toThrow(/must return a Uint8Array/);
 });
+
+test('a codec may reuse its buffer', () => {
+  const buffer = Buffer.alloc(100);
+  const encode = (value: unknown): Uint8Array => buffer.subarray(0, serialize(value).copy(buffer));
+  const codec = { encode, decode: deserialize };
+  const make = defineStateMachine({ codec, initial: { n: 1 }, commands: {}, queries: { next: ({ n }) => n + 1 } });
+  expect([make().query(['next']), make().query(['next'])]).toEqual([2, 2]);
+});

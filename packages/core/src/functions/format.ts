@@ -26,7 +26,8 @@ export function codecFormat(codec: Codec<unknown>): Format {
     throw new InvalidArgumentError('codec needs the functions encode and decode: leave it out for JSON');
   const encode = (value: unknown, what: string): Uint8Array => {
     const bytes = codec.encode(value);
-    if (ArrayBuffer.isView(bytes)) return bytes;
+    // A codec may reuse its buffer.
+    if (ArrayBuffer.isView(bytes)) return new Uint8Array(bytes);
     throw new InvalidArgumentError(`codec.encode must return a Uint8Array for ${what}, not ${typeof bytes}`);
   };
   // A codec may return views of its input, through which a command would change the log or the initial state.
