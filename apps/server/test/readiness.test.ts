@@ -80,3 +80,17 @@ it.each([
   await vi.advanceTimersByTimeAsync(1000);
   expect([ups.length, lines.at(-1)]).toEqual([1, 'ready: reads are answered']);
 });
+
+it('is up in the end when every read is too slow', async () => {
+  const status = { ...replayingNode().status, appliedIndex: 10 };
+  const readiness = new Readiness({ status: () => status, read: () => Promise.reject(new Error('not in time')) });
+  const ups: unknown[] = [];
+  readiness.announce(
+    () => {},
+    1000,
+    (waitsFor) => void ups.push(waitsFor),
+  );
+  await vi.advanceTimersByTimeAsync(11_000);
+  readiness.close();
+  expect(ups).toEqual(['a leader that confirms reads in time']);
+});

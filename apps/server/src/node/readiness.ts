@@ -67,8 +67,10 @@ export class Readiness {
       }
       const { appliedIndex, commitIndex, leaderId, membership } = this.#host.status();
       const isReplaying = appliedIndex < commitIndex;
-      if (isReplaying || leaderId !== undefined) busyAt = now;
-      else if (membership.voters.length === 0) upOnce('a cluster to add it');
+      if (isReplaying) busyAt = now;
+      else if (leaderId !== undefined) {
+        if (now >= busyAt + maxLeaderlessMs) upOnce('a leader that confirms reads in time');
+      } else if (membership.voters.length === 0) upOnce('a cluster to add it');
       else if (now >= busyAt + leaderlessMs) upOnce('a leader');
       if (isReplaying && now >= saidAt + progressEveryMs) {
         saidAt = now;
