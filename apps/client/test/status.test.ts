@@ -51,3 +51,14 @@ test('a server that has answered is not asked again at the address that its clus
   };
   expect((await askAll(['outside:1'], client)).map(({ address }) => address)).toEqual(['outside:1', 'inside:2']);
 });
+
+test('a former member that only an outdated server remembers is not asked', async () => {
+  const outdated = { ...status, id: '1', membership: { ...status.membership, index: 7, addresses: { 5: 'gone:1' } } };
+  const current = { ...status, id: '2', membership: { ...status.membership, index: 9, addresses: { 4: 'new:1' } } };
+  const statuses = new Map([
+    ['a:1', outdated],
+    ['b:1', current],
+  ]);
+  const client = { status: async (at: string) => statuses.get(at) ?? Promise.reject(new Error('unreachable')) };
+  expect((await askAll(['a:1', 'b:1'], client)).map(({ address }) => address)).toEqual(['a:1', 'b:1', 'new:1']);
+});

@@ -12,8 +12,11 @@ export async function askAll(addresses: readonly string[], client: Pick<KvClient
   const named = await Promise.all(addresses.map(async (address) => ask(address, client)));
   // A server may have another address in the membership than the one in `--peers`.
   const known = new Set(named.map((answer) => ('status' in answer ? answer.status.id : undefined)));
-  const reported = named
-    .flatMap((answer) => ('status' in answer ? Object.entries(answer.status.membership.addresses) : []))
+  // A server that was removed, or lags, may remember members that have left since.
+  const memberships = named.flatMap((answer) => ('status' in answer ? [answer.status.membership] : []));
+  const latestIndex = Math.max(...memberships.map(({ index }) => index));
+  const reported = memberships
+    .flatMap(({ index, addresses: members }) => (index === latestIndex ? Object.entries(members) : []))
     .flatMap(([id, address]) => (known.has(id) ? [] : [address]));
   const others = [...new Set(reported)].filter((address) => !addresses.includes(address));
   const more = await Promise.all(others.map(async (address) => ask(address, client)));
