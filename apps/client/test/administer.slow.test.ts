@@ -120,8 +120,7 @@ describe('raft-client looks after a cluster', () => {
     expect(changed.stdout).toMatch(/\nuntil a server restarts: then its flags hold\n$/);
     expect(await settingsOf(id)).toEqual([5000]);
     expect(await settingsOf(others[0] ?? '')).toEqual([100_000]);
-    const all = await client('configure', '--all', 'max-pending=6000');
-    expect(all.code, all.stdout + all.stderr).toBe(0);
+    expect((await client('configure', '--all', 'max-pending=6000')).code).toBe(0);
     expect(new Set((await settingsOf()) as number[])).toEqual(new Set([6000]));
   });
 

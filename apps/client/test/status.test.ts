@@ -55,7 +55,7 @@ test('a server that has answered is not asked again at the address that its clus
 test('a former member that only an outdated server remembers is not asked', async () => {
   const outdated = { ...status, id: '1', membership: { ...status.membership, index: 7, addresses: { 5: 'gone:1' } } };
   const current = { ...status, id: '2', membership: { ...status.membership, index: 9, addresses: { 4: 'new:1' } } };
-  const statuses = new Map([
+  const statuses = new Map<string, typeof status>([
     ['a:1', outdated],
     ['b:1', current],
   ]);
