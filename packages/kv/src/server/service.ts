@@ -89,17 +89,22 @@ function serveOther(
   hadTurn = false,
 ): void {
   let isCancelled = false;
-  call.oncancel = () => {
+  // V8 puts a function that is written into a property in the old generation, where it would keep each call alive.
+  const oncancel = (): void => {
     isCancelled = true;
     cancel();
   };
-  performing
-    .then((body) => {
-      if (isCancelled) return;
+  call.oncancel = oncancel;
+  const fail = (error: unknown): void => respondError(call, error, operations);
+  performing.then((body) => {
+    if (isCancelled) return;
+    try {
       if (hadTurn) call.respond(encodeBody(body));
       else respond(call, body, operations, () => isCancelled);
-    })
-    .catch((error: unknown) => respondError(call, error, operations));
+    } catch (error) {
+      fail(error);
+    }
+  }, fail);
 }
 
 function respond(call: Call, body: Body, operations: KvOperations, isCancelled = (): boolean => false): void {

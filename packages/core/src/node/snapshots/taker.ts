@@ -265,7 +265,9 @@ export class SnapshotTaker {
    */
   #nextOf(bytes: BegunSnapshot['bytes']): Promise<IteratorResult<Uint8Array, undefined> | undefined> {
     return new Promise((resolve, reject) => {
-      this.#interrupt = () => resolve(undefined);
+      // V8 puts a function that is written into a property in the old generation, where it would keep each chunk alive.
+      const interrupt = (): void => resolve(undefined);
+      this.#interrupt = interrupt;
       bytes.next().then(resolve, reject);
     });
   }

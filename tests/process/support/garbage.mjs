@@ -1,0 +1,39 @@
+// Prints how many of 32 MiB that pass through a node are left after collections of the young generation alone.
+//   node --expose-gc --no-concurrent-array-buffer-sweeping garbage.mjs snapshot|reads
+import { createNode } from '@raft/core';
+import { encodeSet, kvService, KvStateMachine } from '@raft/kv';
+import { kvV1 } from '@raft/proto';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+
+const collect = () => globalThis.gc({ type: 'minor' });
+
+async function* pieces() {
+  for (let count = 1; count <= 512; count++) {
+    yield new Uint8Array(64 * 1024);
+    if (count % 64 === 0) collect();
+  }
+}
+
+const discard = async () => {};
+const storage = Object.assign(memoryStorage(), {
+  createSnapshot: async () => ({ write: discard, commit: discard, abort: discard }),
+});
+const stateMachine = Object.assign(new KvStateMachine(), { snapshot: pieces });
+const transport = memoryNetwork().transport({ nodeId: '1', address: '1' });
+const node = createNode({ id: '1', bootstrap: { 1: '1' }, storage, transport, stateMachine });
+await node.start();
+await node.propose(encodeSet('key', 'value'));
+
+globalThis.gc();
+const before = process.memoryUsage().arrayBuffers;
+if (process.argv[2] === 'snapshot') {
+  await node.snapshot();
+} else {
+  const serve = kvService(node);
+  const payload = kvV1.Request.encode({ get: { key: Buffer.from('key') } }).finish();
+  for await (const piece of pieces()) await new Promise((respond, fail) => serve({ payload, piece, respond, fail }));
+}
+collect();
+console.log(String((process.memoryUsage().arrayBuffers - before) / 2 ** 20));
+await node.stop();
