@@ -4,8 +4,6 @@ import { diskFull, storageError, withContext } from '../errors.js';
 import { segmentPath, temporarySuffix } from '../format/layout.js';
 
 const zeros: Buffer = Buffer.alloc(1024 * 1024);
-/** Bytes between two syncs. Appends share the disk, so a sync must be short. */
-const syncEveryBytes = 4 * 1024 * 1024;
 /** On a full disk, the shortest time between two attempts in the background. Each attempt takes the last space from other programs. */
 const retryMs = 1000;
 
@@ -41,6 +39,7 @@ export class SegmentSupply {
   #making: Promise<void> | undefined;
   #error: StorageError | undefined;
   #failedAt = Number.NEGATIVE_INFINITY;
+  #isAwaited = false;
   #stopped = false;
 
   constructor(options: SupplyOptions) {
@@ -63,12 +62,14 @@ export class SegmentSupply {
 
   /** Opens the next segment, of at least `bytes` bytes. Throws `RAFT_STORAGE_FULL` when there is no space to make it. */
   async take(bytes: number): Promise<ActiveSegment> {
+    this.#isAwaited = true;
     await this.#making;
     if (this.#readyBytes < bytes) {
       if (this.#readyBytes > 0) await this.#discard();
       this.#making = this.#make(Math.max(this.#options.segmentBytes, Math.ceil(bytes / 4096) * 4096));
       await this.#making;
     }
+    this.#isAwaited = false;
     if (this.#error) throw this.#error;
     const id = this.#nextId;
     const path = segmentPath(this.#options.directory, id);
@@ -122,7 +123,8 @@ export class SegmentSupply {
       if (this.#stopped) throw diskFull(`make ${path}`, { cause: new Error('the storage was closed') });
       const part = at + zeros.length <= bytes ? zeros : zeros.subarray(0, bytes - at);
       if ((await file.write(part, at)) < part.length) throw diskFull(`write ${path}`);
-      if ((at + part.length) % syncEveryBytes === 0 || at + part.length === bytes) await file.sync();
+      // Appends wait behind a sync, so it must be short. Once they wait for this segment, fewer syncs serve them sooner.
+      if (!this.#isAwaited || at + part.length === bytes) await file.sync();
     }
   }
 

@@ -13,7 +13,7 @@ import { placeInSnapshot } from '../format/snapshot.js';
 const chunkBytes = 256 * 1024;
 const chunkFrameBytes = frameBytes(chunkBytes);
 /** Bytes between two syncs. Appends share the disk, so a sync must be short. */
-const syncEveryBytes = 4 * 1024 * 1024;
+const syncEveryBytes = 1024 * 1024;
 
 interface Frame {
   readonly payloadBytes: number;
