@@ -52,13 +52,14 @@ const measurements = {
     ];
   },
   reads: () =>
-    withCluster({ ...usual, flags: ['--lease-reads'] }, async ({ addresses }) => {
+    withCluster({ ...usual, flags: ['--lease-reads'] }, async ({ addresses, leader }) => {
+      const atLeader = [[await leader()]];
       const rates = async (places, level, callers = 256) => read({ addresses: places, callers, seconds, level });
       const [single, lease, spread] = [[], [], []];
       for (let round = 0; round < rounds; round++) {
-        single.push((await rates([addresses], 'lease', 1)) / (await rates([addresses], 'linearizable', 1)));
-        const linearizable = await rates([addresses], 'linearizable');
-        lease.push((await rates([addresses], 'lease')) / linearizable);
+        single.push((await rates(atLeader, 'lease', 1)) / (await rates(atLeader, 'linearizable', 1)));
+        const linearizable = await rates(atLeader, 'linearizable');
+        lease.push((await rates(atLeader, 'lease')) / linearizable);
         spread.push(
           (await rates(
             addresses.map((one) => [one]),

@@ -33,13 +33,16 @@ export async function startRaft({ root = here, directory, transport, storage, tl
     return start(process.execPath, [program, ...given, '--log-level', 'error', '--stop-on-stdin-end']);
   };
   const servers = ports.map(startServer);
-  const common = ['--peers', peers, '--transport', transport, '--output', 'json', ...filesOf('client')];
-  const ask = async (...args) => node(client, ...args, ...common);
+  const common = ['--transport', transport, '--output', 'json', ...filesOf('client')];
+  const ask = async (...args) => node(client, ...args, '--peers', peers, ...common);
+  // Whichever server is asked first answers reads, and a follower needs another round trip for them.
+  const leader = async () => (await ask('status')).nodes.find(({ role }) => role === 'leader').address;
   const write = async () => ask('set', 'bench/00000000', 'first', '--timeout', String(startTimeoutMs));
   await write();
   const cluster = running(servers, async ({ callers, seconds, warmUp, operation }) => {
     const load = ['--clients', callers, '--duration', seconds, '--warm-up', warmUp].map(String);
-    const report = await ask('bench', ...load, '--reads', operation === 'reads' ? '1' : '0');
+    const reads = ['--reads', operation === 'reads' ? '1' : '0'];
+    const report = await node(client, 'bench', ...load, ...reads, '--peers', await leader(), ...common);
     const { writesPerSecond: perSecond, p50Ms, p99Ms, errors } = report;
     return { ...(operation === 'reads' ? report.reads : { perSecond, p50Ms, p99Ms }), errors };
   });
@@ -47,6 +50,8 @@ export async function startRaft({ root = here, directory, transport, storage, tl
     ...cluster,
     /** Runs `raft-client` with these arguments. */
     ask,
+    /** Resolves with the address of the leader. */
+    leader,
     addresses: ports.map((port) => `127.0.0.1:${port}`),
     /** Kills all servers and starts them again; resolves when the cluster has done a write. */
     async restart() {
