@@ -82,10 +82,12 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
   const measuredFrom = performance.now();
   const measuredMs = (): number => performance.now() - measuredFrom;
   const isRunning = (): boolean => measuredMs() < request.durationMs && signal?.aborted !== true;
-  while (isRunning()) {
-    await pause(Math.min(1000 - (measuredMs() % 1000), request.durationMs - measuredMs()), signal);
-    if (measuredMs() < request.durationMs && signal?.aborted !== true)
-      everySecond?.(report(request, tally, measuredMs() / 1000));
+  for (let dueMs = 1000; isRunning();) {
+    await pause(Math.min(dueMs, request.durationMs) - measuredMs(), signal);
+    // A timer may fire a little early.
+    if (!isRunning() || measuredMs() < dueMs) continue;
+    everySecond?.(report(request, tally, measuredMs() / 1000));
+    dueMs = 1000 * (Math.floor(measuredMs() / 1000) + 1);
   }
   const seconds = measuredMs() / 1000;
   tally.measuring = false;

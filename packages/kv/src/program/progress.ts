@@ -20,7 +20,8 @@ export function progressOn(output: ProgressOutput): Progress | undefined {
     show(line) {
       isShown = true;
       // A line that wraps could not be replaced.
-      output.write(`\r\u001b[K${line.slice(0, (output.columns ?? 80) - 1)}`);
+      // A terminal that does not know its width has 0 columns.
+      output.write(`\r\u001b[K${line.slice(0, (output.columns || 80) - 1)}`);
     },
     clear() {
       if (isShown) output.write('\r\u001b[K');

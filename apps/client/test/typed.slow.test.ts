@@ -1,0 +1,93 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { launch, run, start, version } from '../../../tests/process/support/programs.js';
+import type { RunningProgram } from '../../../tests/process/support/programs.js';
+import { freeBasePort } from '../../../tests/support/ports.js';
+
+const clientFile = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+
+function untilTestEnds(program: RunningProgram): RunningProgram {
+  onTestFinished(async () => {
+    program.kill('SIGKILL');
+    await program.ended;
+  });
+  return program;
+}
+
+async function startServer(...flags: string[]) {
+  const address = `127.0.0.1:${await freeBasePort()}`;
+  const place = ['--id', '1', '--peers', `1=${address}`, '--transport', 'tcp', '--election-timeout', '200-300'];
+  const server = untilTestEnds(start('server', [...place, '--stop-on-stdin-end', ...flags]));
+  await server.says(/leader in term/);
+  return { server, address, env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp' } };
+}
+
+describe('the built programs', () => {
+  it.each(['client', 'server', 'cluster'] as const)('raft-%s has help in English, and a version', async (name) => {
+    const options = { env: { LC_ALL: 'de_DE.UTF-8' } };
+    const [h, help, v, word] = await Promise.all(
+      ['-h', 'help', '-v', 'version'].map(async (argument) => run(name, [argument], options)),
+    );
+    expect(h).toEqual({ code: 0, stdout: expect.stringContaining('Options:'), stderr: '' });
+    expect(v).toEqual({ code: 0, stdout: `${version}\n`, stderr: '' });
+    expect([help, word]).toEqual([h, v]);
+  });
+
+  it('raft-cluster names commands in the form that started it, and stops its nodes in another time zone', async () => {
+    const cwd = mkdtempSync(join(tmpdir(), 'raft-typed-'));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const env = {
+      npm_package_name: 'raft-for-typescript',
+      npm_config_user_agent: 'pnpm/10.34.9 node/v20',
+      npm_execpath: '/cache/_npx/1/pnpm.cjs',
+      TZ: 'Asia/Tokyo',
+    };
+    const flags = ['--nodes', '1', '--base-port', String(await freeBasePort()), '--transport', 'tcp'];
+    const cluster = untilTestEnds(start('cluster', flags, { cwd, env }));
+    await cluster.says(/npx -y pnpm@10\.34\.9 raft-client /);
+    expect(await run('cluster', ['stop'], { cwd, env: { TZ: 'America/New_York' } })).toMatchObject({ code: 0 });
+    expect((await cluster.ended).code).toBe(0);
+  });
+
+  it('raft-client names the other transport, and what it has tried when the server is gone', async () => {
+    const { server, address, env } = await startServer();
+    expect(await run('client', ['get', 'k', '--transport', 'grpc'], { env })).toMatchObject({
+      code: 1,
+      stderr: `raft-client: ${address} speaks tcp, not grpc: add --transport tcp\n`,
+    });
+    server.kill('SIGKILL');
+    await server.ended;
+    expect(await run('client', ['get', 'k', '--timeout', '500'], { env })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(`no server answers over tcp: ${address} (connection refused); see that they run`),
+    });
+  });
+
+  it('raft-client says what to do about a server that has all its clients', async () => {
+    const { env } = await startServer('--max-clients', '1');
+    await run('client', ['set', 'key', 'seen'], { env });
+    await untilTestEnds(start('client', ['watch', 'key', '--from-revision', '1'], { env })).says(/seen/);
+    expect(await run('client', ['get', 'key', '--timeout', '1000'], { env })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('close other clients, or start the servers with a higher --max-clients'),
+    });
+  });
+
+  it('bench shows its progress on a terminal, and fails when outcomes are unknown', async (context) => {
+    if (spawnSync('script', ['--version']).error !== undefined) context.skip('needs script (Debian package bsdutils)');
+    const { server, env } = await startServer();
+    const line = `exec '${process.execPath}' '${clientFile}' bench --clients 1 --duration 60 --warm-up 0 --timeout 500`;
+    const terminal = untilTestEnds(launch('script', ['-qec', line, '/dev/null'], { env: { ...env, TERM: 'xterm' } }));
+    const [, errors] = await terminal.says(/\d of 60 s: [1-9]\d* writes\/s, p99 [\d.]+ ms, (\d+) errors/);
+    server.kill('SIGSTOP');
+    await terminal.says(new RegExp(`ms, ${errors} errors[^]*ms, (?!${errors} )\\d+ errors`));
+    terminal.child.stdin?.write('\u0003');
+    expect(await terminal.ended).toMatchObject({ code: 3, stdout: expect.stringContaining('RAFT_UNKNOWN_OUTCOME') });
+    const seconds = terminal.output().match(/\d+ of 60 s/g);
+    expect(seconds).toEqual([...new Set(seconds)]);
+  });
+});
