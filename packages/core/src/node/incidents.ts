@@ -82,7 +82,7 @@ export class Incidents {
     if (stretchedTimeoutMs === undefined) return this.#logger('info', 'the disk is fast enough again');
     this.#logger(
       'warn',
-      `the disk is slow: a synced write takes ${Math.round(writeMs)} ms, so elections may wait for ${Math.round(stretchedTimeoutMs)} ms`,
+      `the disk is slow: a synced write takes ${Math.round(writeMs)} ms, so elections may wait for ${Math.round(stretchedTimeoutMs)} ms; an overloaded processor has the same effect`,
     );
   }
 
