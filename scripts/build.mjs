@@ -1,7 +1,11 @@
 // Builds the packages that have changed, in the order of their dependencies.
 import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { removeStaleChunks } from './chunks.mjs';
+
+const apps = join(import.meta.dirname, '../apps');
 
 /** @returns {boolean} whether all went well. When quiet, only what went wrong is shown. */
 export function build({ quiet }) {
@@ -13,6 +17,8 @@ export function build({ quiet }) {
     env: { ...process.env, TURBO_TELEMETRY_DISABLED: '1' },
   });
   if (status !== 0) console.error(`${stdout ?? ''}${stderr ?? ''}The build failed; its messages are above.`);
+  // Turbo lays what it restores from its cache over what is there.
+  for (const name of readdirSync(apps)) removeStaleChunks(join(apps, name, 'dist'));
   return status === 0;
 }
 

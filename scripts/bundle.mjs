@@ -1,8 +1,9 @@
 // Run in the folder of an app, whose package.json names its programs. Writes each to dist/ with all that it imports in a few files: to find,
 // read and link hundreds of them takes a program longer than most commands do. What others wrote brings its licence along.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
+import { listFile, removeStaleChunks } from './chunks.mjs';
 
 const { bin, dependencies = {} } = JSON.parse(readFileSync('package.json', 'utf8'));
 const input = Object.fromEntries(
@@ -37,12 +38,13 @@ const files = new Map(
   output.map((file) => [file.fileName, file.type === 'chunk' ? inAscii(file.code) : String(file.source)]),
 );
 files.set('LICENSES.txt', licenses(output.flatMap(({ moduleIds = [] }) => moduleIds)));
+files.set(listFile, [...files.keys()].join('\n'));
 mkdirSync('dist', { recursive: true });
 // Programs may be running from here: what stays the same is not touched.
 for (const [name, text] of files)
   if (!existsSync(join('dist', name)) || readFileSync(join('dist', name), 'utf8') !== text)
     writeFileSync(join('dist', name), text);
-for (const name of readdirSync('dist')) if (/\.js(\.map)?$/.test(name) && !files.has(name)) rmSync(join('dist', name));
+removeStaleChunks('dist');
 
 /** A transport, a storage or whatever else is loaded on demand is named after its package. */
 function chunkFileNames({ name, facadeModuleId }) {

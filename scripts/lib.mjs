@@ -55,7 +55,10 @@ function run(cwd, ...command) {
 
 function copy(folder) {
   const target = join(lib, basename(folder));
-  cpSync(join(folder, 'dist'), target, { recursive: true, filter: (path) => !/\.(map|tsbuildinfo)$/.test(path) });
+  cpSync(join(folder, 'dist'), target, {
+    recursive: true,
+    filter: (path) => !/\.(map|tsbuildinfo|bundle)$/.test(path),
+  });
   for (const name of readdirSync(target, { recursive: true }).filter((path) => /\.(js|d\.ts)$/.test(path))) {
     const file = join(target, name);
     const text = readFileSync(file, 'utf8')
