@@ -19,8 +19,8 @@ export const logEvents: Readonly<Record<string, readonly string[]>> = {
   snapshot: ['snapshot *'],
   disk_full: ['the disk is full: '],
   disk_free: ['the disk has room again'],
-  disk_slow: ['the disk is slow: '],
-  disk_fast: ['the disk is fast enough again'],
+  disk_slow: ['the disk is slow or the processor is busy: '],
+  disk_fast: ['writes are fast enough again'],
   log_dropped: ['log lines were dropped'],
 };
 

@@ -79,10 +79,10 @@ export class Incidents {
   #reportDiskSpeed({ stretchedTimeoutMs, writeMs = 0 }: Pick<Raft, 'stretchedTimeoutMs' | 'writeMs'>): void {
     if (this.#isDiskSlow === (stretchedTimeoutMs !== undefined)) return;
     this.#isDiskSlow = stretchedTimeoutMs !== undefined;
-    if (stretchedTimeoutMs === undefined) return this.#logger('info', 'the disk is fast enough again');
+    if (stretchedTimeoutMs === undefined) return this.#logger('info', 'writes are fast enough again');
     this.#logger(
       'warn',
-      `the disk is slow: a synced write takes ${Math.round(writeMs)} ms, so elections may wait for ${Math.round(stretchedTimeoutMs)} ms; an overloaded processor has the same effect`,
+      `the disk is slow or the processor is busy: a synced write takes ${Math.round(writeMs)} ms, so elections may wait for ${Math.round(stretchedTimeoutMs)} ms`,
     );
   }
 

@@ -43,7 +43,9 @@ test.each([
   }
   for (const { id, node, log } of cluster.members) {
     expect(node.status()).toMatchObject({ term, leaderId: leader.id, healthy: true });
-    const said = log.filter(({ message }) => message.startsWith('the disk is slow: a synced write takes'));
+    const said = log.filter(({ message }) =>
+      message.startsWith('the disk is slow or the processor is busy: a synced write takes'),
+    );
     expect([id, said.length]).toEqual([id, slow.includes(id) ? 1 : 0]);
     const writeMs = node.status().writeMs ?? 0;
     expect(slow.includes(id) ? Math.abs(writeMs - ms) < ms / 10 : writeMs < 2).toBe(true);
