@@ -30,7 +30,7 @@ interface OpenStream {
   readonly progress: RequestProgress;
   /** Bytes of requests that grpc-js or a unary handler holds. */
   heldBytes: number;
-  /** The first check since which the stream has waited for the other side in vain. */
+  /** The first check since which the stream has waited for the other side without progress. */
   stalledSince: number | undefined;
 }
 

@@ -14,7 +14,7 @@ const clock = {
   setTimer: (at: number, task: () => void) => real.setTimer(at / 10, task),
 };
 
-test('names that nobody answers for take no more than two threads, and delay no other name', async () => {
+test('names whose look-ups hang take no more than two threads, and delay no other name', async () => {
   const asked: string[] = [];
   const hosts = new HostLookup({
     clock,
