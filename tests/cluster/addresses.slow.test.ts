@@ -188,7 +188,7 @@ test('an unreachable member is reported with all addresses tried and the remedy'
   await town.stop('1', '2', '3');
   await town.start('1', at(0, 6, 2));
   const line = new RegExp(
-    `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* nor at 127.0.0.1:${port + 6} .*: raft-client members move 2=HOST:PORT$`,
+    `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* nor at 127.0.0.1:${port + 6} .*: members move 2=HOST:PORT\\)$`,
   );
   const told = (): number => town.log.filter((each) => line.test(each)).length;
   await eventually(() => told() > 0, 'it is told of', 10_000);

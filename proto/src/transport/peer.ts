@@ -265,7 +265,7 @@ export class Peer {
     const failures = [...this.#failed].map(([address, reason]) => `${address} (${reason})`).join(' nor at ');
     const warning =
       this.#failed.size > 1
-        ? `cannot reach peer ${this.id} at ${failures}; trying again; if it has moved: raft-client members move ${this.id}=HOST:PORT`
+        ? `cannot reach peer ${this.id} at ${failures}; trying again; if it has moved, enter its new address (in raft-client: members move ${this.id}=HOST:PORT)`
         : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; trying again`;
     if (warning === this.#lastWarning) return;
     this.#lastWarning = warning;

@@ -278,7 +278,7 @@ describe('a peer that may be elsewhere', () => {
     for (let i = 0; i < 3; i += 1) fail(links.at(-1)!);
     expect(tried()).toEqual(['log:2', 'flag:2', 'own:2']);
     expect(lines).toEqual([
-      'cannot reach peer 2 at log:2 (nobody) nor at flag:2 (nobody) nor at own:2 (nobody); trying again; if it has moved: raft-client members move 2=HOST:PORT',
+      'cannot reach peer 2 at log:2 (nobody) nor at flag:2 (nobody) nor at own:2 (nobody); trying again; if it has moved, enter its new address (in raft-client: members move 2=HOST:PORT)',
     ]);
     advance(20);
     for (let i = 0; i < 3; i += 1) fail(links.at(-1)!);
