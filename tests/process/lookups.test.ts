@@ -2,7 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
+import type { TestContext } from 'vitest';
 
 /** The name server knows near.example, denies other names, and is silent about the dead ones. */
 const program = `
@@ -25,7 +27,8 @@ const program = `
   // An exit would wait for the threads.
   process.kill(process.pid, 'SIGKILL');`;
 
-test("while dead names block the system's look-ups, those of the hosts file and of search domains are found", (context) => {
+/** Runs a module in a network of its own, where the system waits half a minute for the name server on loopback. */
+function runInOwnNetwork(context: TestContext, source: string): { stdout: string; stderr: string } {
   if (spawnSync('unshare', ['-nm', 'ip', 'link', 'set', 'lo', 'up']).status !== 0) {
     context.skip('needs root, unshare and iproute2, for a network and files of its own');
   }
@@ -34,7 +37,24 @@ test("while dead names block the system's look-ups, those of the hosts file and 
   writeFileSync(join(cwd, 'hosts'), '# 127.0.0.7 listed.test\n127.0.0.8\tother Listed.test # a comment\r\n');
   writeFileSync(join(cwd, 'resolv'), 'nameserver 127.0.0.1\nsearch test example\noptions timeout:30\n');
   const setUp = 'ip link set lo up && mount --bind hosts /etc/hosts && mount --bind resolv /etc/resolv.conf';
-  const args = ['-nm', 'sh', '-c', `${setUp} && exec "$0" --input-type=module --eval "$1"`, process.execPath, program];
+  const args = ['-nm', 'sh', '-c', `${setUp} && exec "$0" --input-type=module --eval "$1"`, process.execPath, source];
   const { stdout, stderr } = spawnSync('unshare', args, { cwd, encoding: 'utf8', timeout: 15_000 });
-  expect({ stdout, stderr }).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
+  return { stdout, stderr };
+}
+
+test("while dead names block the system's look-ups, those of the hosts file and of search domains are found", (context) => {
+  expect(runInOwnNetwork(context, program)).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
+});
+
+test('raft-client ends within seconds although the name server is silent', (context) => {
+  const client = fileURLToPath(new URL('../../apps/client/dist/main.js', import.meta.url));
+  const source = `
+    import { spawnSync } from 'node:child_process';
+    import { createSocket } from 'node:dgram';
+    import { once } from 'node:events';
+    await once(createSocket('udp4').bind(53, '127.0.0.1').unref(), 'listening');
+    const args = [${JSON.stringify(client)}, 'get', 'k', '--peers', 'dead.test.:1', '--transport', 'tcp', '--timeout', '300'];
+    const { status, stderr } = spawnSync(process.execPath, args, { env: {}, timeout: 12_000, killSignal: 'SIGKILL' });
+    console.log(status, String(stderr));`;
+  expect(runInOwnNetwork(context, source).stdout).toMatch(/^1 raft-client: .*dead\.test/);
 });

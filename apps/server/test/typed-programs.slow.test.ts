@@ -1,15 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { chmod, chown, cp, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
-import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
 import { startedByPs } from '../src/cluster/process-identity.js';
-import { waitForLeader } from '../src/cluster/leader.js';
+import { httpPortOffset } from '../src/cluster/options.js';
 import { hasData } from '../src/node/earlier-data.js';
 import { run, startLine } from '../../../tests/process/support/programs.js';
 import type { Outcome, RunningProgram, RunOptions } from '../../../tests/process/support/programs.js';
@@ -211,22 +209,18 @@ describe('what the programs say', () => {
 });
 
 describe('raft-cluster', () => {
-  it('finds the leader where a browser would not look', async (context) => {
-    const server = createHttpServer((_request, response) => response.end('{"id":"1","leaderId":"1"}'));
+  it('finds the leader where a browser would not look, and names the commands of installed packages', async (context) => {
     // fetch refuses them all.
-    for (const port of [6666, 6667, 6668, 6669, 10080]) {
-      if (await isFree(port)) {
-        await once(server.listen(port, '127.0.0.1'), 'listening');
-        const http = `127.0.0.1:${port}`;
-        try {
-          await expect(fetch(`http://${http}`)).rejects.toThrow('fetch failed');
-          const found = await waitForLeader([{ id: '1', address: 'a:1', http }], 10_000, new AbortController().signal);
-          expect(found).toEqual([{ id: '1', leaderId: '1' }]);
-        } finally {
-          server.close();
-        }
-        return;
-      }
+    for (const httpPort of [6666, 6667, 6668, 6669, 10080]) {
+      const basePort = httpPort - httpPortOffset;
+      if (!(await isFree(httpPort)) || !(await isFree(basePort))) continue;
+      const cluster = typed(`raft-cluster --nodes 1 --base-port ${basePort} --transport tcp`, {
+        env: { npm_config_user_agent: 'npm/10.8.2 node/v20' },
+      });
+      await cluster.says(/npx raft-client /);
+      await expect(fetch(`http://127.0.0.1:${httpPort}`)).rejects.toMatchObject({ cause: { message: 'bad port' } });
+      expect(await stop(cluster)).toMatchObject({ code: 0, stdout: expect.not.stringContaining('pnpm') });
+      return;
     }
     context.skip('every port of this kind is in use');
   });
