@@ -2,10 +2,11 @@
 //   pnpm bench:micro [--json] [--build DIRECTORY]     --build measures the packages of another checkout
 // Time is given as a multiple of that of a fixed loop, which takes turns with them, so that a slow or busy machine changes little. Of many short
 // samples the shortest counts: other work only ever makes one longer. Beside it stands how much memory an entry takes for a moment, which no machine
-// changes. tests/process/micro.test.ts holds both.
+// changes. tests/process/micro.test.ts compares both with those of an earlier commit.
 import { crc32 } from 'node:zlib';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { measure } from 'mitata';
 import { startCluster } from '../packages/core/bench/cluster.mjs';
 
 const { values: flags } = parseArgs({
@@ -15,13 +16,15 @@ const { values: flags } = parseArgs({
     build: { type: 'string', default: join(import.meta.dirname, '..') },
   },
 });
-const load = async (path) => import(join(flags.build, path));
+const load = async (path) => import(resolve(flags.build, path));
 const { Raft } = await load('packages/core/dist/consensus/index.js');
 const { decodeEnvelope, encodeEnvelope } = await load('proto/dist/index.js');
 const { batchBytesBound, WriteEncoder } = await load('packages/storage-file/dist/append/write-encoder.js');
 
 const batch = 64;
-const rounds = 3000;
+const rounds = 30;
+/** Single calls, so that some are not disturbed. */
+const sampling = { min_samples: 100, max_samples: 100, batch_threshold: 0, gc: false };
 /** Calls of each function before the first that counts, so that V8 has compiled it. */
 const warmUps = 3000;
 
@@ -60,11 +63,8 @@ const all = { reference, ...subjects };
 const shortest = Object.fromEntries(Object.keys(all).map((name) => [name, Number.POSITIVE_INFINITY]));
 for (const run of Object.values(all)) for (let i = 0; i < warmUps; i++) run();
 for (let round = 0; round < rounds; round++)
-  for (const [name, run] of Object.entries(all)) {
-    const before = performance.now();
-    run();
-    shortest[name] = Math.min(shortest[name], performance.now() - before);
-  }
+  for (const [name, run] of Object.entries(all))
+    shortest[name] = Math.min(shortest[name], (await measure(run, { ...sampling })).min);
 
 const results = Object.entries(subjects).map(([name, run]) => ({
   name,
@@ -74,7 +74,7 @@ const results = Object.entries(subjects).map(([name, run]) => ({
 if (flags.json) console.log(JSON.stringify(results));
 else
   for (const { name, ratio, bytes } of results) {
-    const us = ((1000 * shortest[name]) / batch).toFixed(2);
+    const us = (shortest[name] / 1000 / batch).toFixed(2);
     console.log(`${name.padEnd(5)} ${String(ratio).padStart(5)} × the reference, ${us} µs and ${bytes} bytes an entry`);
   }
 

@@ -1,6 +1,9 @@
 import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { buildEarlier, knowsCommit } from '../../scripts/earlier.mjs';
 import { root } from '../repo/files.js';
 
 interface Measured {
@@ -11,21 +14,28 @@ interface Measured {
   readonly bytes: number;
 }
 
-// What scripts/bench-micro.mjs finds with Node.js 20. Write new figures here when a change makes something faster, or is worth its price.
-const expected: readonly Measured[] = [
-  { name: 'core', ratio: 2, bytes: 610 },
-  { name: 'codec', ratio: 0.9, bytes: 215 },
-  { name: 'log', ratio: 1, bytes: 15 },
-];
-// Other versions of V8 differ by up to a quarter.
-const margin = process.versions.node.startsWith('20.') ? 1.3 : 1.6;
+// Ratios differ by half between processors, so this commit is measured on the same one. Name a later one when a change makes
+// something faster, or is worth its price.
+const baseline = '4223ae3';
+const margin = 1.3;
+/** The log takes 10 to 12 bytes from run to run. */
+const noise = { ratio: 0, bytes: 2 };
 
-it('the consensus, the codec and the log take no third more time or memory for an entry than they did', () => {
-  const script = join(root, 'scripts/bench-micro.mjs');
-  const found = JSON.parse(execFileSync(process.execPath, [script, '--json'], { encoding: 'utf8' })) as Measured[];
-  expect(found.map(({ name }) => name)).toEqual(expected.map(({ name }) => name));
-  for (const [at, { name, ratio, bytes }] of expected.entries()) {
-    expect(found[at]?.ratio, `time of ${name}`).toBeLessThan(margin * ratio);
-    expect(found[at]?.bytes, `memory of ${name}`).toBeLessThan(margin * bytes);
-  }
-});
+function measure(build: string): Measured[] {
+  const args = [join(root, 'scripts/bench-micro.mjs'), '--json', '--build', build];
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as Measured[];
+}
+
+it('the consensus, the codec and the log take no third more time or memory than they did', (context) => {
+  if (!knowsCommit(baseline)) context.skip(`this clone does not reach back to ${baseline}`);
+  const directory = mkdtempSync(join(tmpdir(), 'raft-micro-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const earlier = join(directory, baseline);
+  buildEarlier(baseline, earlier);
+  const rounds = [1, 2, 3].map(() => ({ before: measure(earlier), now: measure(root) }));
+  for (const [at, name] of ['core', 'codec', 'log'].entries())
+    for (const figure of ['ratio', 'bytes'] as const) {
+      const growth = rounds.map(({ before, now }) => now[at]![figure] / (before[at]![figure] + noise[figure]));
+      expect(growth.toSorted((a, b) => a - b)[1], `${figure} of ${name}`).toBeLessThan(margin);
+    }
+}, 120_000);

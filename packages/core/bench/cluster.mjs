@@ -38,7 +38,7 @@ function members(Raft) {
 /** `turn` gives each of them a turn, and the leader `commandsPerTurn` commands. There is a leader from the start. */
 export function startCluster(Raft, commandsPerTurn) {
   const all = members(Raft);
-  const data = new Uint8Array(100);
+  const data = new Uint8Array(256);
   let now = 0;
   const turnOf = (member) => {
     const { raft } = member;

@@ -15,19 +15,19 @@ const ROUNDS = Math.ceil(12_000 / (3 + COMMANDS_PER_TURN));
 
 const load = async (dist) => (await import(pathToFileURL(resolve(dist, 'consensus/index.js')).href)).Raft;
 
-/** Milliseconds for TURNS turns of a leader under load. */
+/** Milliseconds for each committed command, over TURNS turns of a leader under load. */
 function measure(Raft) {
   const { turn, commitIndex } = startCluster(Raft, COMMANDS_PER_TURN);
+  const committedBefore = commitIndex();
   const before = performance.now();
   for (let i = 0; i < TURNS; i++) turn();
   const took = performance.now() - before;
-  const committed = commitIndex();
+  const committed = commitIndex() - committedBefore;
   if (committed < (TURNS - 10) * COMMANDS_PER_TURN) throw new Error(`only ${committed} commands were committed`);
-  return took;
+  return took / committed;
 }
 
-/** Other work on the machine only ever slows a round down, so the fastest tenth counts. */
-const typical = (times) => times.toSorted((a, b) => a - b)[Math.floor(times.length / 10)];
+const median = (times) => times.toSorted((a, b) => a - b)[times.length >> 1];
 
 const versions = [resolve(import.meta.dirname, '../dist'), ...positionals.slice(0, 1)];
 const rafts = await Promise.all(versions.map(load));
@@ -37,6 +37,6 @@ for (let round = 0; round < ROUNDS; round++) {
   const order = round % 2 === 0 ? rafts : rafts.toReversed();
   for (const Raft of order) times[rafts.indexOf(Raft)].push(measure(Raft));
 }
-const [present, other] = times.map(typical);
-console.log(`${Math.round((TURNS * COMMANDS_PER_TURN) / (present / 1000))} commands a second`);
+const [present, other] = times.map(median);
+console.log(`${Math.round(1000 / present)} commands a second`);
 if (other !== undefined) console.log(`speed compared with the other commit: ${(other / present).toFixed(3)}`);
