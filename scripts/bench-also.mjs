@@ -8,15 +8,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { build } from './build.mjs';
-import { cpuMsOf, startRaft } from './bench/clusters.mjs';
+import { startRaft } from './bench/clusters.mjs';
+import { fail, isCount, readFlags } from './bench/flags.mjs';
 import { diskBytesPerSecond, loopbackBytesPerSecond } from './bench/machine.mjs';
 import { median } from './bench/report.mjs';
 
 const root = join(import.meta.dirname, '..');
-const { values: flags, positionals } = parseArgs({
-  args: process.argv.slice(2).filter((argument) => argument !== '--'),
+const { values: flags, positionals } = readFlags({
   allowPositionals: true,
   options: {
     rounds: { type: 'string', default: '3' },
@@ -27,7 +26,6 @@ const { values: flags, positionals } = parseArgs({
 const [rounds, seconds, entries] = [flags.rounds, flags.seconds, flags.entries].map(Number);
 const usual = { transport: 'tcp', storage: 'simplefile' };
 const noSnapshots = ['--snapshot-threshold', '0', '--snapshot-threshold-bytes', '0'];
-const directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
 
 /** Each returns lines: what was measured, the target, the figure. */
 const measurements = {
@@ -53,6 +51,7 @@ const measurements = {
   },
   reads: () =>
     withCluster({ ...usual, flags: ['--lease-reads'] }, async ({ addresses, leader }) => {
+      await write({ addresses, callers: 256, count: 10_000 });
       const atLeader = [[await leader()]];
       const rates = async (places, level, callers = 256) => read({ addresses: places, callers, seconds, level });
       const [single, lease, spread] = [[], [], []];
@@ -120,9 +119,7 @@ const measurements = {
       const cluster = await startRaft({ ...usual, directory: join(directory, `start-${round}`) });
       await cluster.restart();
       server.push(cluster.cpuMs() / 3000);
-      const before = cpuMsOf('self', { children: true });
-      await cluster.ask('get', 'bench/00000000');
-      client.push((cpuMsOf('self', { children: true }) - before) / 1000);
+      client.push((await cluster.ask('get', 'bench/00000000')).cpuMs / 1000);
       await cluster.stop();
     }
     return [
@@ -168,15 +165,13 @@ const measurements = {
 const { restart: _long, snapshot: _large, ...short } = measurements;
 const names = positionals.length > 0 ? positionals : Object.keys(short);
 const unknown = names.find((name) => !Object.hasOwn(measurements, name));
-if (unknown !== undefined || ![rounds, seconds, entries].every((number) => number > 0)) {
-  const why =
-    unknown === undefined ? 'the numbers are above 0' : `${unknown} is none of ${Object.keys(measurements).join(', ')}`;
-  console.error(`bench:also: ${why}`);
-  process.exit(2);
-}
+if (unknown !== undefined) fail(`${unknown} is none of ${Object.keys(measurements).join(', ')}`);
+if (![rounds, entries].every(isCount)) fail('--rounds and --entries are whole numbers above 0');
+if (!(seconds > 0)) fail('--seconds is a number above 0');
 if (!build({ quiet: true })) process.exit(1);
 // These need what was built.
 const { pacedWrites, read, recordHistory, snapshotAtLeader, write } = await import('./bench/own-load.mjs');
+const directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
 try {
   console.log('| what | target | measured |\n| --- | --- | --- |');
   for (const name of names) {

@@ -6,17 +6,17 @@
 // measured in turns, so that what else the machine does meets all of them; the tables have medians with the least and the most, and the ratio of
 // this one to each other, turn by turn.
 // Writes OUTPUT.md, OUTPUT.json and OUTPUT.svg. --quick takes half a minute, and is for a first look.
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, tmpdir, type } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import { build } from './build.mjs';
 import { startBare, startEtcd, startRaft } from './bench/clusters.mjs';
+import { fail, isCount, readFlags } from './bench/flags.mjs';
 import { chart, table } from './bench/report.mjs';
 import { buildEarlier, knowsCommit } from './earlier.mjs';
 
-const { values: flags } = parseArgs({
-  args: process.argv.slice(2).filter((argument) => argument !== '--'),
+const { values: flags } = readFlags({
   options: {
     quick: { type: 'boolean', default: false },
     against: { type: 'string' },
@@ -39,8 +39,12 @@ const warmUpSeconds = Number(flags['warm-up'] ?? (flags.quick ? 1 : 10));
 const operations = ['writes', 'reads'];
 
 if (flags.against !== undefined && !knowsCommit(flags.against)) fail(`this clone has no commit ${flags.against}`);
-if (![...callers, rounds, seconds, warmUpSeconds].every((number) => number > 0))
-  fail('--callers, --rounds, --seconds and --warm-up are numbers above 0');
+if (![...callers, rounds].every(isCount)) fail('--callers and --rounds are whole numbers above 0');
+if (!(seconds > 0 && warmUpSeconds > 0)) fail('--seconds and --warm-up are numbers above 0');
+if (!['tcp', 'grpc'].includes(flags.transport)) fail('--transport is tcp or grpc');
+if (!['simplefile', 'level', 'inmemory'].includes(flags.storage)) fail('--storage is simplefile, level or inmemory');
+if (flags.etcd && spawnSync('etcd', ['--version']).error !== undefined)
+  fail('--etcd needs etcd on the PATH (Debian package etcd-server)');
 if (!build({ quiet: true })) process.exit(1);
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
@@ -78,14 +82,15 @@ async function measure(name, round, start) {
   try {
     // Programs are slow until the compiler has seen what they do often: for each entry, and with few callers for each batch.
     for (const operation of operations) await cluster.measure({ callers: 64, seconds: 1, warmUp: 0, operation });
-    await cluster.measure({ callers: 4, seconds: warmUpSeconds, warmUp: 0, operation: 'writes' });
-    for (const operation of operations)
+    for (const operation of operations) {
+      await cluster.measure({ callers: 4, seconds: warmUpSeconds, warmUp: 0, operation });
       for (const count of callers) {
         const found = await cluster.measure({ callers: count, seconds, warmUp: flags.quick ? 0.5 : 1, operation });
         results.push({ name, operation, callers: count, round, ...found });
         const rate = `${Math.round(found.perSecond)} ${operation}/s`;
         console.error(`round ${round} of ${rounds}, ${count} callers: ${name} ${rate}, p99 ${found.p99Ms} ms`);
       }
+    }
     return results;
   } finally {
     await cluster.stop();
@@ -100,14 +105,10 @@ function write(results) {
   const tables = operations.map((operation) => table({ results, names, callers, operation }));
   const file = resolve(flags.output);
   mkdirSync(dirname(file), { recursive: true });
-  const text = `${how}; medians (least–most).\n${machine}.\n\n${tables.join('\n\n')}\n`;
+  const command = ['pnpm bench:table', ...process.argv.slice(2)].join(' ');
+  const text = `\`${command}\`: ${how}; medians (least–most).\n${machine}.\n\n${tables.join('\n\n')}\n`;
   writeFileSync(`${file}.md`, text);
-  writeFileSync(`${file}.json`, `${JSON.stringify({ machine, how, results }, undefined, 2)}\n`);
+  writeFileSync(`${file}.json`, `${JSON.stringify({ command, machine, how, results }, undefined, 2)}\n`);
   writeFileSync(`${file}.svg`, chart({ results, names, callers, operations }));
   console.log(`${text}\nThe same is in ${flags.output}.md, .json and .svg.`);
-}
-
-function fail(message) {
-  console.error(`bench:table: ${message}`);
-  process.exit(2);
 }

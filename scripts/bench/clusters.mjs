@@ -43,8 +43,8 @@ export async function startRaft({ root = here, directory, transport, storage, tl
     const load = ['--clients', callers, '--duration', seconds, '--warm-up', warmUp].map(String);
     const reads = ['--reads', operation === 'reads' ? '1' : '0'];
     const report = await node(client, 'bench', ...load, ...reads, '--peers', await leader(), ...common);
-    const { writesPerSecond: perSecond, p50Ms, p99Ms, errors } = report;
-    return { ...(operation === 'reads' ? report.reads : { perSecond, p50Ms, p99Ms }), errors };
+    const { writesPerSecond: perSecond, p50Ms, p99Ms, errors, cpuMs } = report;
+    return { ...(operation === 'reads' ? report.reads : { perSecond, p50Ms, p99Ms }), errors, cpuMs };
   });
   return {
     ...cluster,
@@ -129,17 +129,18 @@ function start(program, args, output = 'ignore') {
   return { child, ended };
 }
 
-/** `measure` also says how much CPU time the servers took for an operation. */
+/** `measure` also says how much CPU time the servers and the load, with its start, took for an operation. */
 function running(servers, load) {
   const cpuMs = () => servers.reduce((sum, { child }) => sum + cpuMsOf(child.pid), 0);
   return {
     cpuMs,
     async measure(how) {
       const before = cpuMs();
-      const result = await load(how);
+      const { cpuMs: loadMs, ...result } = await load(how);
+      if (result.errors > 0) throw new Error(`${result.errors} ${how.operation} of ${how.callers} callers failed`);
       // The warm-up takes its part too.
       const operations = result.perSecond * (how.seconds + how.warmUp);
-      return { ...result, cpuUs: (1000 * (cpuMs() - before)) / operations };
+      return { ...result, cpuUs: (1000 * (cpuMs() - before)) / operations, loadCpuUs: (1000 * loadMs) / operations };
     },
     async stop() {
       for (const { child } of servers) child.kill('SIGKILL');
@@ -161,11 +162,13 @@ export function cpuMsOf(pid, { children = false } = {}) {
   }
 }
 
+/** Resolves with the JSON that a program prints, and its CPU time. */
 async function node(...args) {
+  const before = cpuMsOf('self', { children: true });
   // `raft-client bench` reports, and fails, also when nothing was done in time.
   const { stdout } = await promisify(execFile)(process.execPath, args).catch((error) => {
     if (error.stdout?.startsWith('{')) return error;
     throw error;
   });
-  return JSON.parse(stdout);
+  return { ...JSON.parse(stdout), cpuMs: cpuMsOf('self', { children: true }) - before };
 }

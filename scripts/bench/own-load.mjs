@@ -44,9 +44,10 @@ export async function write({ addresses, callers, seconds, count, valueBytes = 2
 export async function read({ addresses, callers, seconds, level }) {
   const clients = addresses.map(connect);
   try {
-    return await closedLoop(callers, { seconds }, (at, caller) =>
-      clients[caller % clients.length].get(`key/${at % keys}`, { level }),
-    );
+    return await closedLoop(callers, { seconds }, async (at, caller) => {
+      const found = await clients[caller % clients.length].get(`key/${at % keys}`, { level });
+      if (found === undefined) throw new Error(`write ${keys} keys before they are read`);
+    });
   } finally {
     for (const client of clients) client.close();
   }

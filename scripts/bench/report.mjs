@@ -14,6 +14,12 @@ function spread(values, show) {
   return `${show(median(values))}${least === most ? '' : ` (${least}–${most})`}`;
 }
 
+/** The rates that this project aims at, as multiples of etcd's, by the number of callers. */
+const targets = {
+  writes: { 1: 3, 16: 6, 64: 12, 256: 12, 1000: 12 },
+  reads: { 1: 4, 16: 12, 64: 15, 256: 18, 1000: 20 },
+};
+
 /** Rows of one operation: rate, latency and CPU time of each cluster, and the first one's rate over each other's. */
 export function table({ results, names, callers, operation }) {
   const of = (name, count, key) =>
@@ -29,13 +35,16 @@ export function table({ results, names, callers, operation }) {
     `|${' --- |'.repeat(callers.length + 1)}`,
     ...names.map((name) => row(`${name}: ${operation}/s`, (count) => spread(of(name, count, 'perSecond'), whole))),
     ...others.map((other) => row(`${first} / ${other}`, (count) => spread(ratios(other, count), precise))),
+    ...(others.includes('etcd') ? [row('target / etcd', (count) => targets[operation][count] ?? '')] : []),
     ...names.map((name) =>
       row(`${name}: p50 · p99 ms`, (count) =>
         ['p50Ms', 'p99Ms'].map((key) => precise(median(of(name, count, key)))).join(' · '),
       ),
     ),
     ...names.map((name) =>
-      row(`${name}: CPU time of the servers, µs each`, (count) => precise(median(of(name, count, 'cpuUs')))),
+      row(`${name}: CPU time of the servers · the load, µs each`, (count) =>
+        ['cpuUs', 'loadCpuUs'].map((key) => precise(median(of(name, count, key)))).join(' · '),
+      ),
     ),
   ].join('\n');
 }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { chart, median, table } from '../../scripts/bench/report.mjs';
 
 const result = (name: string, round: number, perSecond: number): Record<string, unknown> => ({
-  ...{ name, round, perSecond, operation: 'writes', callers: 4, p50Ms: 1.234, p99Ms: round, cpuUs: 71.4 },
+  ...{ name, round, perSecond, operation: 'writes', callers: 4, p50Ms: 1.234, p99Ms: round, cpuUs: 71.4, loadCpuUs: 9 },
 });
 // The second round met a busy machine, which is no merit of the other cluster.
 const results = [result('this', 1, 3000), result('old', 1, 1000), result('this', 2, 1500), result('old', 2, 500)];
@@ -18,8 +18,8 @@ it('has the median with the least and the most, and ratios turn by turn', () => 
     '| this / old | 3 |',
     '| this: p50 · p99 ms | 1.2 · 1.5 |',
     '| old: p50 · p99 ms | 1.2 · 1.5 |',
-    '| this: CPU time of the servers, µs each | 71 |',
-    '| old: CPU time of the servers, µs each | 71 |',
+    '| this: CPU time of the servers · the load, µs each | 71 · 9 |',
+    '| old: CPU time of the servers · the load, µs each | 71 · 9 |',
   ]);
 });
 
@@ -27,4 +27,11 @@ it('draws a line for each cluster in each panel, and only numbers', () => {
   const svg = chart({ ...measured, operations: ['writes'] });
   expect(svg.match(/<polyline/g)).toHaveLength(4);
   expect(svg).not.toMatch(/NaN|undefined|Infinity/);
+});
+
+it('has the target beside the ratio to etcd', () => {
+  const pair = [result('this', 1, 3000), result('etcd', 1, 1000)].map((one) => ({ ...one, callers: 16 }));
+  expect(table({ results: pair, names: ['this', 'etcd'], callers: [16], operation: 'writes' })).toContain(
+    '| this / etcd | 3 |\n| target / etcd | 6 |',
+  );
 });
