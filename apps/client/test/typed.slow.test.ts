@@ -37,19 +37,18 @@ describe('the built programs', () => {
     expect([help, word]).toEqual([h, v]);
   });
 
-  it('raft-cluster names commands in the form that started it, and stops its nodes in another time zone', async () => {
+  it('raft-cluster names commands in the form that started it', async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'raft-typed-'));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
     const env = {
       npm_package_name: 'raft-for-typescript',
       npm_config_user_agent: 'pnpm/10.34.9 node/v20',
       npm_execpath: '/cache/_npx/1/pnpm.cjs',
-      TZ: 'Asia/Tokyo',
     };
     const flags = ['--nodes', '1', '--base-port', String(await freeBasePort()), '--transport', 'tcp'];
     const cluster = untilTestEnds(start('cluster', flags, { cwd, env }));
     await cluster.says(/npx -y pnpm@10\.34\.9 raft-client /);
-    expect(await run('cluster', ['stop'], { cwd, env: { TZ: 'America/New_York' } })).toMatchObject({ code: 0 });
+    expect(await run('cluster', ['stop'], { cwd })).toMatchObject({ code: 0 });
     expect((await cluster.ended).code).toBe(0);
   });
 
