@@ -10,7 +10,7 @@ import { launch, start } from './support/programs.js';
 import type { RunningProgram } from './support/programs.js';
 import { residentMiB } from './support/wiped.js';
 
-/** Seconds of each state of the reader; CONTRIBUTING.md names the long run. */
+/** Seconds for which the reader stands still; CONTRIBUTING.md names the long run. */
 const seconds = Number(process.env['RAFT_STALLED_SECONDS'] ?? 1);
 const maxGrowthMiB = 50;
 
@@ -44,16 +44,18 @@ afterEach(async () => {
 });
 
 /** Lets the server log a line for each change of a setting, and serve beside that. */
-async function logMuch(): Promise<void> {
-  const until = performance.now() + seconds * 1000;
+async function logMuch(forSeconds = Math.min(seconds, 30)): Promise<void> {
+  const until = performance.now() + forSeconds * 1000;
   // Several times what the pipe and the buffer hold.
   const least = logged + 3000;
   while (performance.now() < until || logged < least) {
     const changes = Array.from({ length: 50 }, async () =>
       client.configure('1', { heartbeatIntervalMs: 100 + (++logged % 2) }),
     );
-    await Promise.all([...changes, client.set('key', `${logged}`)]);
+    await Promise.all([...changes, client.get('key')]);
   }
+  // Only once: writes stay in the log and in the history of watches, and V8 lets the heap grow to four times what stays.
+  await client.set('key', `${logged}`);
 }
 
 function readAll(): string {
@@ -77,7 +79,7 @@ test(
     await logMuch();
     clearInterval(reading);
     const before = residentMiB(server.pid);
-    await logMuch();
+    await logMuch(seconds);
     const stalled = residentMiB(server.pid);
     // The reader goes on, and learns what it has missed.
     const deadline = performance.now() + 10_000;
