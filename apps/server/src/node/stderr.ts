@@ -24,7 +24,7 @@ export function openStderr(): Output {
   }
 }
 
-class NonBlockingOutput implements Output {
+export class NonBlockingOutput implements Output {
   readonly #fd: number;
   /** What the reader has not taken yet. */
   #waiting: Uint8Array[] = [];
@@ -50,6 +50,9 @@ class NonBlockingOutput implements Output {
     return this.writableLength === 0;
   }
 
+  /** A function that is made within `catch` would keep the error, its stack the timer before, and so every attempt. */
+  readonly #retry = (): void => this.#flush();
+
   #flush(): void {
     this.#timer = undefined;
     try {
@@ -61,7 +64,7 @@ class NonBlockingOutput implements Output {
       }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EAGAIN') {
-        this.#timer = setTimeout(() => this.#flush(), retryMs).unref();
+        this.#timer = setTimeout(this.#retry, retryMs).unref();
         return;
       }
       this.#waiting = [];

@@ -1,0 +1,34 @@
+import { execFileSync } from 'node:child_process';
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { queryObjects } from 'node:v8';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { NonBlockingOutput } from '../src/node/stderr.js';
+
+test('attempts to write to a stalled reader leave nothing in memory', async (context) => {
+  if (process.platform !== 'linux') context.skip('only Linux writes the log in this way');
+  const directory = mkdtempSync(join(tmpdir(), 'raft-stderr-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  execFileSync('mkfifo', [join(directory, 'pipe')]);
+  const pipe = openSync(join(directory, 'pipe'), constants.O_RDWR | constants.O_NONBLOCK);
+  // A spy would keep its arguments alive.
+  const attempts = { count: 0 };
+  const original = setTimeout;
+  vi.stubGlobal('setTimeout', (task: () => void, ms: number) => (attempts.count++, original(task, ms)));
+  onTestFinished(() => void vi.unstubAllGlobals());
+
+  const before = queryObjects(Error, { format: 'count' });
+  const output = new NonBlockingOutput(pipe);
+  output.write('x'.repeat(2 ** 20 + 1));
+  while (attempts.count < 20) await sleep(20);
+  expect(queryObjects(Error, { format: 'count' }) - before).toBeLessThan(5);
+
+  while (output.writableLength > 0) {
+    const { count } = attempts;
+    readSync(pipe, Buffer.alloc(2 ** 20));
+    while (attempts.count === count && output.writableLength > 0) await sleep(5);
+  }
+  closeSync(pipe);
+});
