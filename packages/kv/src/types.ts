@@ -3,6 +3,7 @@ import type { BTree } from './state-machine/btree.js';
 
 /** A value in the tree. It changes in place only if no snapshot shares it. */
 export interface Stored {
+  readonly key: string;
   value: string;
   revision: LogIndex;
 }

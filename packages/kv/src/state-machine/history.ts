@@ -10,7 +10,7 @@ export interface HistoryLimits {
 
 export const defaultHistoryLimits: HistoryLimits = { maxChanges: 100_000, maxBytes: 64 * 1024 * 1024 };
 
-/** Bytes for the array element, its object, and the headers of its strings. */
+/** Bytes for the elements of the arrays and the headers of the strings. */
 const overheadBytes = 100;
 
 /**
@@ -19,8 +19,13 @@ const overheadBytes = 100;
  */
 export class History {
   readonly #limits: HistoryLimits;
-  /** The changes are from position {@link #first} on; the elements before it are dropped already. */
-  #changes: (StoredChange | undefined)[] = [];
+  /**
+   * A change has one position in these arrays, from {@link #first} on: those before it are dropped already. An object for
+   * each would live just long enough for the garbage collector to copy it twice.
+   */
+  #revisions: LogIndex[] = [];
+  #keys: string[] = [];
+  #values: (string | undefined)[] = [];
   #first = 0;
   #bytes = 0;
   #droppedTo: LogIndex;
@@ -48,30 +53,38 @@ export class History {
     return this.#bytes;
   }
 
-  add(change: StoredChange): void {
-    this.#changes.push(change);
-    this.#bytes += bytesOf(change);
-    this.#latest = change.revision;
-    while (this.#changes.length - this.#first > this.#limits.maxChanges || this.#bytes > this.#limits.maxBytes) {
+  /** `value` is undefined for a deletion. */
+  add(revision: LogIndex, key: string, value: string | undefined): void {
+    this.#revisions.push(revision);
+    this.#keys.push(key);
+    this.#values.push(value);
+    this.#bytes += bytesOf(key, value);
+    this.#latest = revision;
+    while (this.#revisions.length - this.#first > this.#limits.maxChanges || this.#bytes > this.#limits.maxBytes) {
       this.#dropOldest();
     }
   }
 
   /** Yields the changes from `revision` on, which must be at least {@link oldest}. */
   *from(revision: LogIndex): Generator<StoredChange, void, void> {
-    for (let at = this.#find(revision); at < this.#changes.length; at++) yield this.#changes[at]!;
+    for (let at = this.#find(revision); at < this.#revisions.length; at++) {
+      yield { revision: this.#revisions[at]!, key: this.#keys[at]!, value: this.#values[at] };
+    }
   }
 
   #dropOldest(): void {
-    const { revision } = this.#changes[this.#first]!;
-    while (this.#changes[this.#first]?.revision === revision) {
-      this.#bytes -= bytesOf(this.#changes[this.#first]!);
-      this.#changes[this.#first++] = undefined;
+    const revision = this.#revisions[this.#first]!;
+    for (; this.#revisions[this.#first] === revision; this.#first++) {
+      this.#bytes -= bytesOf(this.#keys[this.#first]!, this.#values[this.#first]);
+      this.#keys[this.#first] = '';
+      this.#values[this.#first] = undefined;
     }
     this.#droppedTo = revision;
-    // Half of the array is empty by then, so each change is moved once on average.
-    if (this.#first > 1024 && this.#first * 2 > this.#changes.length) {
-      this.#changes = this.#changes.slice(this.#first);
+    // Half of each array is empty by then, so each change is moved once on average.
+    if (this.#first > 1024 && this.#first * 2 > this.#revisions.length) {
+      this.#revisions = this.#revisions.slice(this.#first);
+      this.#keys = this.#keys.slice(this.#first);
+      this.#values = this.#values.slice(this.#first);
       this.#first = 0;
     }
   }
@@ -79,17 +92,17 @@ export class History {
   /** Binary search for the first change of at least this revision. */
   #find(revision: LogIndex): number {
     let low = this.#first;
-    let high = this.#changes.length;
+    let high = this.#revisions.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.#changes[middle]!.revision < revision) low = middle + 1;
+      if (this.#revisions[middle]! < revision) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 }
 
-function bytesOf({ key, value }: StoredChange): number {
+function bytesOf(key: string, value: string | undefined): number {
   return key.length + (value?.length ?? 0) + overheadBytes;
 }
 

@@ -1,8 +1,8 @@
 import type { Applied, Codec, LogIndex, StateMachine } from '@raft/core';
-import { BTree } from './btree.js';
 import { fromBinary, toBinary } from '../bytes.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
 import { changeOf, defaultHistoryLimits, History, type HistoryLimits } from './history.js';
+import { KvMap } from './map.js';
 import type { KvMemory } from './memory.js';
 import { resultCodec } from './result-codec.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
@@ -17,7 +17,6 @@ import type {
   KvValue,
   Stored,
   StoredChange,
-  Tree,
 } from '../types.js';
 
 /**
@@ -36,9 +35,6 @@ export interface KvStateMachineOptions {
   readonly memory?: KvMemory | undefined;
 }
 
-/** Bytes of heap for each key beside the key and its value: two strings, an object, and a place in the tree. */
-const overheadBytes = 115;
-
 /**
  * The replicated map. Commands are bytes (kv.proto's Command, made by `encodeSet`, `encodeDelete`,
  * `encodeCompareAndSet`). The whole map lives in the JavaScript heap, so Node needs a heap (`--max-old-space-size`)
@@ -48,12 +44,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   readonly resultCodec: Codec<KvResult> = resultCodec;
   readonly #historyLimits: HistoryLimits;
   readonly #memory: KvMemory | undefined;
-  /** Bytes of memory that the tree takes, approximately. */
-  #bytes = 0;
-  #tree: Tree = emptyTree();
+  #map = new KvMap();
   #history: History;
-  /** Values up to this revision may be shared with a snapshot that is being read. */
-  #sharedThrough: LogIndex = 0;
 
   constructor(options: KvStateMachineOptions = {}) {
     this.#historyLimits = {
@@ -66,19 +58,19 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
 
   /** Number of keys in the map. */
   get size(): number {
-    return this.#tree.size;
+    return this.#map.size;
   }
 
   apply(entries: readonly Applied<Uint8Array>[]): readonly KvResult[] {
     const results = entries.map((entry) => this.#applyOne(entry.command, entry.index));
-    this.#memory?.hold(this.#bytes + this.#history.bytes);
+    this.#memory?.hold(this.#map.bytes + this.#history.bytes);
     return results;
   }
 
   query(query: KvQuery): KvAnswer {
     if (query.type === 'list') return { type: 'list', ...this.#list(query) };
     if (query.type === 'changes') return this.#changes(query);
-    const stored = this.#tree.get(toBinary(query.key));
+    const stored = this.#map.find(query.key, 0, query.key.length);
     if (stored !== undefined && query.maxBytes !== undefined && stored.value.length > query.maxBytes) {
       return { type: 'get', found: undefined, leftOutBytes: stored.value.length };
     }
@@ -90,8 +82,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
    * next written to.
    */
   snapshot(): AsyncIterable<Uint8Array> {
-    this.#sharedThrough = this.#history.latest;
-    return writeSnapshot(this.#tree.clone(), this.#history.latest);
+    const { latest } = this.#history;
+    return writeSnapshot(this.#map.view(latest), latest);
   }
 
   /**
@@ -101,17 +93,15 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     // The old map is dropped first: there may be no memory for two, and the node reads neither before this has
     // succeeded.
-    this.#tree = emptyTree();
+    this.#map = new KvMap();
     this.#history = new History(0, this.#historyLimits);
-    this.#bytes = 0;
-    const tree = emptyTree();
+    const map = new KvMap();
     const latest = await readSnapshot(chunks, (key, value, revision) => {
-      tree.set(key, { value, revision });
-      this.#bytes += key.length + value.length + overheadBytes;
-      if (tree.size % 1024 === 0 || value.length > 64 * 1024) this.#memory?.hold(this.#bytes);
+      map.add(key, value, revision);
+      if (map.size % 1024 === 0 || value.length > 64 * 1024) this.#memory?.hold(map.bytes);
     });
-    this.#memory?.hold(this.#bytes);
-    this.#tree = tree;
+    this.#memory?.hold(map.bytes);
+    this.#map = map;
     this.#history = new History(latest, this.#historyLimits);
   }
 
@@ -123,27 +113,22 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
       // Every replica finds it malformed in the same way, so this is a result and not an error.
       return { type: 'malformed' };
     }
-    const key = toBinary(bytes, command.keyStart, command.keyEnd);
-    const current = this.#tree.get(key);
+    const current = this.#map.find(bytes, command.keyStart, command.keyEnd);
     if (command.type === 'delete') {
-      const existed = this.#tree.delete(key);
-      if (current !== undefined) this.#bytes -= key.length + current.value.length + overheadBytes;
-      if (existed) this.#history.add({ revision: index, key, value: undefined });
-      return { type: 'delete', existed, revision: index };
+      if (current !== undefined) {
+        this.#map.delete(current);
+        this.#history.add(index, current.key, undefined);
+      }
+      return { type: 'delete', existed: current !== undefined, revision: index };
     }
     if (command.type === 'compareAndSet' && !isExpected(current, command, bytes)) {
       return { type: 'compareAndSet', swapped: false, current: current && valueOf(current) };
     }
+    const key = current?.key ?? toBinary(bytes, command.keyStart, command.keyEnd);
     const value = toBinary(bytes, command.valueStart, command.valueEnd);
-    this.#bytes += value.length - (current?.value.length ?? -key.length - overheadBytes);
-    if (current === undefined || current.revision <= this.#sharedThrough) {
-      this.#tree.set(key, { value, revision: index });
-    } else {
-      // This saves a second search of the tree.
-      current.value = value;
-      current.revision = index;
-    }
-    this.#history.add({ revision: index, key, value });
+    if (current === undefined) this.#map.add(key, value, index);
+    else this.#map.update(current, value, index);
+    this.#history.add(index, key, value);
     if (command.type === 'set') return { type: 'set', revision: index };
     return { type: 'compareAndSet', swapped: true, revision: index };
   }
@@ -154,7 +139,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     const limit = Math.min(query.limit ?? maxPageItems, maxPageItems);
     const items: KvItem[] = [];
     let bytes = 0;
-    for (const [key, stored] of this.#tree.entries(after !== undefined && after > prefix ? after : prefix)) {
+    for (const [key, stored] of this.#map.entries(after !== undefined && after > prefix ? after : prefix)) {
       if (key === after) continue;
       if (!key.startsWith(prefix)) break;
       bytes += key.length + stored.value.length;
@@ -207,10 +192,6 @@ function selector(select: KvSelection | undefined): (key: string) => boolean {
   }
   const prefix = toBinary(select.prefix);
   return (key) => key.startsWith(prefix);
-}
-
-function emptyTree(): Tree {
-  return new BTree<string, Stored>(undefined, (a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }
 
 function valueOf(stored: Stored): KvValue {

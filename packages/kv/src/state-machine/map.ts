@@ -1,0 +1,118 @@
+import type { LogIndex } from '@raft/core';
+import { toBinary } from '../bytes.js';
+import type { Stored, Tree } from '../types.js';
+import { BTree } from './btree.js';
+
+/** Bytes of heap for each key beside the key and its value: two strings, an object, and a place in the tree. */
+const overheadBytes = 123;
+
+/** The cache grows with the map up to so many slots, which take less than a MiB. */
+const maxSlots = 2 ** 16;
+
+/**
+ * The keys and their values: a B-tree, for order and for snapshots, behind a cache of the keys that were used last. A hit
+ * saves making a string of the key and searching the tree. A hash table of all keys would take more memory for each, and
+ * stop the event loop whenever it grows.
+ */
+export class KvMap {
+  readonly #tree: Tree = new BTree<string, Stored>(undefined, (a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  /** Holds only what the tree holds. Each key has one slot, and takes it from any other key with the same. */
+  #cache = emptySlots(16);
+  /** A miss shows here, without a look at the item in the slot, which in a large map lies in cold memory. */
+  #hashes = new Int32Array(16);
+  #bytes = 0;
+  /** Items up to this revision may be shared with a snapshot that is being read. */
+  #sharedThrough: LogIndex = 0;
+
+  get size(): number {
+    return this.#tree.size;
+  }
+
+  /** Bytes of memory that the map takes, approximately. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Finds the key that lies in `bytes` from `start` to `end`. */
+  find(bytes: Uint8Array, start: number, end: number): Stored | undefined {
+    let hash = 0;
+    for (let at = start; at < end; at++) hash = mix(hash, bytes[at]!);
+    const slot = this.#slotOf(hash);
+    const cached = this.#hashes[slot] === hash ? this.#cache[slot] : undefined;
+    if (cached !== undefined && isKey(cached.key, bytes, start, end)) return cached;
+    const stored = this.#tree.get(toBinary(bytes, start, end));
+    if (stored !== undefined) this.#remember(hash, stored);
+    return stored;
+  }
+
+  /** Adds a key that the map does not have. */
+  add(key: string, value: string, revision: LogIndex): void {
+    this.#tree.set(key, { key, value, revision });
+    this.#bytes += key.length + value.length + overheadBytes;
+    const slots = this.#cache.length;
+    if (slots >= maxSlots || slots >= 4 * this.#tree.size) return;
+    this.#cache = emptySlots(2 * slots);
+    this.#hashes = new Int32Array(2 * slots);
+  }
+
+  update(stored: Stored, value: string, revision: LogIndex): void {
+    this.#bytes += value.length - stored.value.length;
+    if (stored.revision > this.#sharedThrough) {
+      stored.value = value;
+      stored.revision = revision;
+      return;
+    }
+    const copy = { key: stored.key, value, revision };
+    this.#tree.set(copy.key, copy);
+    this.#remember(hashOf(copy.key), copy);
+  }
+
+  delete({ key, value }: Stored): void {
+    this.#tree.delete(key);
+    this.#remember(hashOf(key), undefined);
+    this.#bytes -= key.length + value.length + overheadBytes;
+  }
+
+  /** From `lowestKey` on, in order. */
+  entries(lowestKey: string): Iterable<[string, Stored]> {
+    return this.#tree.entries(lowestKey);
+  }
+
+  /** Returns the present content, whose latest revision is `latest`. Later changes copy the pages and items that they touch. */
+  view(latest: LogIndex): Tree {
+    this.#sharedThrough = latest;
+    return this.#tree.clone();
+  }
+
+  #remember(hash: number, stored: Stored | undefined): void {
+    const slot = this.#slotOf(hash);
+    this.#hashes[slot] = hash;
+    this.#cache[slot] = stored;
+  }
+
+  #slotOf(hash: number): number {
+    // The upper half is mixed best.
+    return (hash >>> 16) & (this.#cache.length - 1);
+  }
+}
+
+function emptySlots(count: number): (Stored | undefined)[] {
+  return Array.from({ length: count });
+}
+
+/** One step of a multiplicative hash. Keys that are chosen to collide only miss the cache. */
+function mix(hash: number, byte: number): number {
+  return Math.imul(hash ^ byte, 0x9e3779b1);
+}
+
+function hashOf(key: string): number {
+  let hash = 0;
+  for (let at = 0; at < key.length; at++) hash = mix(hash, key.charCodeAt(at));
+  return hash;
+}
+
+function isKey(key: string, bytes: Uint8Array, start: number, end: number): boolean {
+  if (key.length !== end - start) return false;
+  for (let at = 0; at < key.length; at++) if (key.charCodeAt(at) !== bytes[start + at]) return false;
+  return true;
+}
