@@ -22,3 +22,27 @@ test('storage-file: a read of entries that are compacted meanwhile is rejected, 
   await assert.rejects(storage.entries(1, 30, 1_000_000), { code: 'RAFT_STORAGE_COMPACTED' });
   await storage.close();
 });
+
+test('storage-file: a read takes little more from the disk than its entries, which later reads leave as they are', async () => {
+  const right = new SimulatedDisk(seededRandom(1)).fileSystem();
+  let readBytes = 0;
+  const open: FileSystem['open'] = async (path, mode) => {
+    const file = await right.open(path, mode);
+    const read: typeof file.read = (buffer, position) => {
+      readBytes += buffer.length;
+      return file.read(buffer, position);
+    };
+    return { ...file, read };
+  };
+  const storage = fileStorage({ directory: '/data', segmentBytes: 4 * 1024 * 1024, fileSystem: { ...right, open } });
+  await storage.open({ clusterId: 'c', nodeId: 'n1', groupId: 'g' });
+  for (let index = 1; index <= 30; index++) {
+    await storage.append({ entries: [{ index, term: 1, type: 1, data: Buffer.alloc(100_000, index) }] });
+  }
+  readBytes = 0;
+  const few = await storage.entries(5, 6, 4_000_000);
+  assert.equal(Math.floor(readBytes / 1000), 200);
+  const entries = [...few, ...(await storage.entries(1, 30, 4_000_000))];
+  assert.equal(entries.filter(({ index, data }) => Buffer.alloc(100_000, index).equals(data)).length, 32);
+  await storage.close();
+});

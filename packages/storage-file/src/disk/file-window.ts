@@ -7,6 +7,7 @@ export class FileWindow {
   #buffer: Buffer = Buffer.alloc(0);
   #start = 0;
   #end = 0;
+  #isKept = false;
   /** Size of the file in bytes. */
   readonly size: number;
 
@@ -17,6 +18,12 @@ export class FileWindow {
   }
 
   get buffer(): Buffer {
+    return this.#buffer;
+  }
+
+  /** Returns `buffer` for good: the next section is read into another. */
+  keep(): Buffer {
+    this.#isKept = true;
     return this.#buffer;
   }
 
@@ -34,7 +41,8 @@ export class FileWindow {
     if (this.has(offset, bytes)) return;
     const wanted = Math.min(Math.max(bytes, this.#stepBytes), this.size - offset);
     if (bytes > wanted) throw new Error(`the file ends at ${this.size}: no ${bytes} bytes at ${offset}`);
-    if (this.#buffer.length < wanted) this.#buffer = Buffer.allocUnsafeSlow(wanted);
+    if (this.#isKept || this.#buffer.length < wanted) this.#buffer = Buffer.allocUnsafeSlow(wanted);
+    this.#isKept = false;
     const read = await this.#file.read(this.#buffer.subarray(0, wanted), offset);
     this.#start = offset;
     this.#end = offset + read;

@@ -8,7 +8,7 @@ import { FRAME_HEADER_BYTES, FrameType, payloadIsIntact, readHeader } from '../f
 import type { FrameHeader } from '../format/frame.js';
 import { segmentPath } from '../format/layout.js';
 import type { LogState } from './log-state.js';
-import type { IndexPoint, SparseIndex } from './sparse-index.js';
+import type { Extent, IndexPoint, SparseIndex } from './sparse-index.js';
 
 const smallestStepBytes = 64 * 1024;
 const largestStepBytes = 1024 * 1024;
@@ -52,7 +52,7 @@ export class LogReader {
         this.#rejectCompacted(reading.next);
         break;
       }
-      if (!(await this.#readFrom(found.point, found.through, reading))) break;
+      if (!(await this.#readFrom(found, reading))) break;
     }
     return reading.entries;
   }
@@ -64,13 +64,13 @@ export class LogReader {
   }
 
   /** False when the limit of bytes is reached. */
-  async #readFrom(point: IndexPoint, through: LogIndex, reading: Reading): Promise<boolean> {
+  async #readFrom({ point, through, bytes }: Extent, reading: Reading): Promise<boolean> {
     const { fileSystem, directory } = this.#options;
     const path = segmentPath(directory, point.segment);
     return withContext(`read ${path}`, async () => {
       const file = await this.#openSegment(fileSystem, path, reading.next);
       try {
-        const step = Math.min(Math.max(2 * reading.bytesLeft, smallestStepBytes), largestStepBytes);
+        const step = Math.min(Math.max(2 * reading.bytesLeft, smallestStepBytes), largestStepBytes, bytes);
         return await this.#readFrames(new FileWindow(file, await file.size(), step), path, point, through, reading);
       } finally {
         await file.close();
@@ -102,7 +102,7 @@ export class LogReader {
         throw logDamage(place, 'a record is not what was written', through);
       }
       const holdsNext = header.firstIndex <= reading.next && reading.next < header.firstIndex + header.count;
-      if (holdsNext && !takeEntries(window.buffer, window.at(offset), header, through, reading)) return false;
+      if (holdsNext && !takeEntries(window.keep(), window.at(offset), header, through, reading)) return false;
       offset += header.length;
     }
     return true;
@@ -126,20 +126,17 @@ interface Reading {
   bytesLeft: number;
 }
 
-/** Adds the frame's entries up to `through` to the result. False when the next one exceeds the limit of bytes. */
+/** Adds the frame's entries up to `through` to the result, as views on `buffer`. False when the next one exceeds the limit of bytes. */
 function takeEntries(buffer: Buffer, at: number, header: FrameHeader, through: LogIndex, reading: Reading): boolean {
-  const payload = at + FRAME_HEADER_BYTES + header.controlBytes;
-  // The entries share one copy, because the window's buffer is reused.
-  const copy = Buffer.from(buffer.subarray(payload, at + header.length));
-  let offset = 0;
+  let offset = at + FRAME_HEADER_BYTES + header.controlBytes;
   for (let i = 0; i < header.count; i++) {
-    const bytes = dataBytesOf(copy, offset);
+    const bytes = dataBytesOf(buffer, offset);
     const index = header.firstIndex + i;
     if (index > through) return true;
     if (index >= reading.next) {
       if (reading.entries.length > 0 && bytes > reading.bytesLeft) return false;
-      const data = copy.subarray(offset + ENTRY_HEADER_BYTES, offset + ENTRY_HEADER_BYTES + bytes);
-      reading.entries.push({ index, term: termOf(copy, offset), type: typeOf(copy, offset), data });
+      const data = buffer.subarray(offset + ENTRY_HEADER_BYTES, offset + ENTRY_HEADER_BYTES + bytes);
+      reading.entries.push({ index, term: termOf(buffer, offset), type: typeOf(buffer, offset), data });
       reading.bytesLeft -= bytes;
       reading.next = index + 1;
     }

@@ -10,6 +10,15 @@ export interface IndexPoint {
   readonly continues: boolean;
 }
 
+/** Entries that follow each other in one file. */
+export interface Extent {
+  readonly point: IndexPoint;
+  /** The last wanted entry that is reached from the point. */
+  readonly through: LogIndex;
+  /** They lie within so many bytes from the point; Infinity where only the end of the file bounds them. */
+  readonly bytes: number;
+}
+
 /** Where a frame with entries was written: its first entry, and its offset in the segment. */
 export type FramePlace = Pick<IndexPoint, 'index' | 'offset'>;
 
@@ -75,14 +84,15 @@ export class SparseIndex {
     if (keep > 0) this.#points.splice(0, keep);
   }
 
-  /** The point from which to read entries `from` to `to`, and the last one of them that is reached from there. */
-  find(from: LogIndex, to: LogIndex): { readonly point: IndexPoint; readonly through: LogIndex } | undefined {
+  /** The first extent of the entries `from` to `to`. */
+  find(from: LogIndex, to: LogIndex): Extent | undefined {
     const position = this.#position(from);
     const point = this.#points[position];
     if (point === undefined) return undefined;
     let next = this.#points[position + 1];
     for (let i = position + 2; next?.continues === true && next.index <= to; i++) next = this.#points[i];
-    return { point, through: Math.min(to, (next?.index ?? Number.POSITIVE_INFINITY) - 1) };
+    const bytes = next?.segment === point.segment ? next.offset - point.offset : Number.POSITIVE_INFINITY;
+    return { point, through: Math.min(to, (next?.index ?? Number.POSITIVE_INFINITY) - 1), bytes };
   }
 
   /** Position of the last point that is not after the entry; −1 when there is none. */
