@@ -1,7 +1,7 @@
 // Clusters of server processes on this machine, on loopback and with directories of their own: of this repository, and of etcd.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -11,6 +11,8 @@ const here = join(import.meta.dirname, '../..');
 const client = join(here, 'apps/client/dist/main.js');
 const server = join(here, 'apps/server/dist/main.js');
 const startTimeoutMs = 30_000;
+
+export const noSnapshots = ['--snapshot-threshold', '0', '--snapshot-threshold-bytes', '0'];
 
 /**
  * The servers of `root`, a checkout that is built; the load always comes from the client of this one. With `tls` everything is encrypted, and
@@ -60,6 +62,17 @@ export async function startRaft({ root = here, directory, transport, storage, tl
       await write();
     },
   };
+}
+
+/** Resolves as `use` does, once the cluster and its directory are gone. It has tcp and simplefile unless `kind` says otherwise. */
+export async function withRaft(kind, use) {
+  const cluster = await startRaft({ transport: 'tcp', storage: 'simplefile', ...kind });
+  try {
+    return await use(cluster);
+  } finally {
+    await cluster.stop();
+    rmSync(kind.directory, { recursive: true, force: true });
+  }
 }
 
 /** As Debian installs it, with the settings that it comes with. */
@@ -134,6 +147,7 @@ function running(servers, load) {
   const cpuMs = () => servers.reduce((sum, { child }) => sum + cpuMsOf(child.pid), 0);
   return {
     cpuMs,
+    pids: () => servers.map(({ child }) => child.pid),
     async measure(how) {
       const before = cpuMs();
       const { cpuMs: loadMs, ...result } = await load(how);

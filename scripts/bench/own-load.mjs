@@ -40,6 +40,11 @@ export async function write({ addresses, callers, seconds, count, valueBytes = 2
   }
 }
 
+/** Writes `count` keys, of which a million hold a GiB. */
+export function fill(addresses, count) {
+  return write({ addresses, callers: 256, count, valueBytes: 1074, keyOf: (at) => `kept/${at}` });
+}
+
 /** `addresses` has a list for each client; the callers share the clients. */
 export async function read({ addresses, callers, seconds, level }) {
   const clients = addresses.map(connect);

@@ -8,3 +8,4 @@ interface Measured {
 export function median(values: readonly number[]): number;
 export function table(measured: Measured & { readonly operation: string }): string;
 export function chart(measured: Measured & { readonly operations: readonly string[] }): string;
+export function targetTable(results: readonly Record<string, unknown>[]): string;

@@ -1,4 +1,4 @@
-// What scripts/bench-table.mjs has measured, as tables in Markdown and as a picture.
+// What the benchmarks have measured, as tables in Markdown and as a picture.
 
 export function median(values) {
   const sorted = values.toSorted((a, b) => a - b);
@@ -12,6 +12,21 @@ const precise = (value) => String(Number(value.toPrecision(2)));
 function spread(values, show) {
   const [least, most] = [Math.min(...values), Math.max(...values)].map(show);
   return `${show(median(values))}${least === most ? '' : ` (${least}–${most})`}`;
+}
+
+/** A row for each thing that was measured, and a column for each commit. */
+export function targetTable(results) {
+  const names = [...new Set(results.map(({ name }) => name))];
+  const show = (value) => (value >= 100 ? whole(value) : precise(value));
+  const figures = (name, what) =>
+    results.filter((one) => one.name === name && one.what === what).map((one) => one.figure);
+  const head = ['what', 'target', ...names];
+  const rows = [...new Map(results.map(({ what, target }) => [what, target]))].map(([what, target]) => [
+    what,
+    target,
+    ...names.map((name) => spread(figures(name, what), show)),
+  ]);
+  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
 /** The rates that this project aims at, as multiples of etcd's, by the number of callers. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { chart, median, table } from '../../scripts/bench/report.mjs';
+import { chart, median, table, targetTable } from '../../scripts/bench/report.mjs';
+import { countSamples } from '../../scripts/bench/stacks.mjs';
 
 const result = (name: string, round: number, perSecond: number): Record<string, unknown> => ({
   ...{ name, round, perSecond, operation: 'writes', callers: 4, p50Ms: 1.234, p99Ms: round, cpuUs: 71.4, loadCpuUs: 9 },
@@ -34,4 +35,31 @@ it('has the target beside the ratio to etcd', () => {
   expect(table({ results: pair, names: ['this', 'etcd'], callers: [16], operation: 'writes' })).toContain(
     '| this / etcd | 3 |\n| target / etcd | 6 |',
   );
+});
+
+it('has each further figure beside its target, for each commit', () => {
+  const figures = { this: [0.5, 0.714, 0.9], old: [1200, 1000, 1100] };
+  const lines = Object.entries(figures).flatMap(([name, all]) =>
+    all.map((figure) => ({ name, what: 'a', target: '≥ 1', figure })),
+  );
+  expect(targetTable(lines).split('\n')).toEqual([
+    '| what | target | this | old |',
+    '| --- | --- | --- | --- |',
+    '| a | ≥ 1 | 0.71 (0.5–0.9) | 1,100 (1,000–1,200) |',
+  ]);
+});
+
+it('counts each sample of a profile once, and the kernel only where no collector or compiler called it', () => {
+  const fault = 'ffff asm_exc_page_fault ([kernel.kallsyms])';
+  const copy = '7f10 __memmove_avx_unaligned_erms (libc.so.6)';
+  const samples = [
+    ['    7 ', fault, copy],
+    ['    7 ', fault, copy, '10a0 v8::internal::Scavenger::Process (node)'],
+    ['    7 ', copy],
+    ['    7 ', '10b0 Builtins_LoadIC (node)'],
+    ['   70 ', fault],
+  ];
+  const script = samples.map((lines) => `${lines.join('\n\t')}\n\n`).join('');
+  const counts = { load: 1, 'JS, Node': 1, 'copy, CRC': 1, kernel: 1, compiler: 0, garbage: 1, LevelDB: 0 };
+  expect(countSamples(script, (pid) => pid === 7)).toEqual(counts);
 });
