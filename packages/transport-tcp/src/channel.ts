@@ -25,6 +25,8 @@ export interface ChannelContext {
 const callOverheadBytes = 32;
 /** A connection that was open this long counts as a success. */
 const stableMs = 1000;
+/** Fewer requests are not worth a system call before the end of the turn. */
+const minEarlyRequests = 32;
 
 /** Sends many requests over one connection, which opens when it is needed. */
 export class TcpChannel implements Channel {
@@ -34,6 +36,8 @@ export class TcpChannel implements Channel {
   readonly #backoff: Backoff;
   readonly #requests: Requests;
   #flushing = false;
+  /** Requests since the last flush. */
+  #unflushed = 0;
   #dialled: Dialled | undefined;
   /** Set while requests can be sent. */
   #connection: Connection | undefined;
@@ -63,7 +67,7 @@ export class TcpChannel implements Channel {
     const rejection = this.#validate(payload, options);
     if (rejection !== undefined) return Promise.reject(rejection);
     const answer = this.#requests.add(payload, options);
-    if (this.#connection !== undefined) this.#flushSoon();
+    if (this.#connection !== undefined) this.#send();
     else if (this.#dialled === undefined) this.#dial();
     return answer;
   }
@@ -143,15 +147,27 @@ export class TcpChannel implements Channel {
       this.#requests.receive(id, answer, error);
   }
 
+  /**
+   * Sends a burst in parts, so that the server works on the first while this process makes the rest: otherwise each would
+   * wait for the other. The more requests the server has already, the larger the parts.
+   */
+  #send(): void {
+    if (++this.#unflushed >= Math.max(minEarlyRequests, this.#requests.size / 8)) this.#flush();
+    else this.#flushSoon();
+  }
+
   #flushSoon(): void {
     if (this.#flushing) return;
     this.#flushing = true;
     // The next tick comes after the microtasks of this turn, so their requests go in the same frame.
-    process.nextTick(() => this.#flush());
+    process.nextTick(() => {
+      this.#flushing = false;
+      this.#flush();
+    });
   }
 
   #flush(): void {
-    this.#flushing = false;
+    this.#unflushed = 0;
     const connection = this.#connection;
     if (connection === undefined) return;
     for (let calls = this.#requests.take(); calls !== undefined; calls = this.#requests.take()) {

@@ -274,6 +274,22 @@ describe('a channel', () => {
     expect((await Promise.all([first, ...rest])).map(([id]) => id)).toEqual([1, 2, 3, 4, 5]);
   });
 
+  test('sends a burst in order, in parts that grow with the requests in flight', async () => {
+    const { channel, raw } = await toRaw();
+    void ending(channel.request(new Uint8Array(1)));
+    await until(() => (server?.connections.length ?? 0) === 1 && calls(raw()).length === 1, 'it arrives');
+    for (let id = 2; id <= 400; id++) void ending(channel.request(new Uint8Array(1)));
+    const parts = () =>
+      raw().frames.flatMap(({ kind, payload }) => (kind === FrameKind.calls ? [decodeCalls(payload)] : []));
+    await until(() => parts().flat().length === 400, 'they arrive');
+    expect(parts().map(({ length }) => length)).toEqual([1, 32, 32, 32, 32, 32, 32, 32, 33, 37, 43, 49, 13]);
+    expect(
+      parts()
+        .flat()
+        .every(({ id }, at) => id === at + 1),
+    ).toBe(true);
+  });
+
   test('passes a response after the timeout to a caller that accepts it, and cancels the other requests', async () => {
     const clock = virtualClock();
     const { channel, raw } = await toRaw({ clock });
