@@ -44,5 +44,8 @@ test('storage-file: a read takes little more from the disk than its entries, whi
   assert.equal(Math.floor(readBytes / 1000), 200);
   const entries = [...few, ...(await storage.entries(1, 30, 4_000_000))];
   assert.equal(entries.filter(({ index, data }) => Buffer.alloc(100_000, index).equals(data)).length, 32);
+  // Only the end of the file bounds the read of the last entry, which must not keep all of that in memory.
+  const [last] = await storage.entries(30, 30, 4_000_000);
+  assert.equal(Math.floor(last!.data.buffer.byteLength / 1000), 100);
   await storage.close();
 });

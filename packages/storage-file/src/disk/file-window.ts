@@ -7,7 +7,6 @@ export class FileWindow {
   #buffer: Buffer = Buffer.alloc(0);
   #start = 0;
   #end = 0;
-  #isKept = false;
   /** Size of the file in bytes. */
   readonly size: number;
 
@@ -18,12 +17,6 @@ export class FileWindow {
   }
 
   get buffer(): Buffer {
-    return this.#buffer;
-  }
-
-  /** Returns `buffer` for good: the next section is read into another. */
-  keep(): Buffer {
-    this.#isKept = true;
     return this.#buffer;
   }
 
@@ -41,8 +34,7 @@ export class FileWindow {
     if (this.has(offset, bytes)) return;
     const wanted = Math.min(Math.max(bytes, this.#stepBytes), this.size - offset);
     if (bytes > wanted) throw new Error(`the file ends at ${this.size}: no ${bytes} bytes at ${offset}`);
-    if (this.#isKept || this.#buffer.length < wanted) this.#buffer = Buffer.allocUnsafeSlow(wanted);
-    this.#isKept = false;
+    if (this.#buffer.length < wanted) this.#buffer = Buffer.allocUnsafeSlow(wanted);
     const read = await this.#file.read(this.#buffer.subarray(0, wanted), offset);
     this.#start = offset;
     this.#end = offset + read;

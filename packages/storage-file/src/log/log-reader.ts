@@ -102,7 +102,7 @@ export class LogReader {
         throw logDamage(place, 'a record is not what was written', through);
       }
       const holdsNext = header.firstIndex <= reading.next && reading.next < header.firstIndex + header.count;
-      if (holdsNext && !takeEntries(window.keep(), window.at(offset), header, through, reading)) return false;
+      if (holdsNext && !takeEntries(window.buffer, window.at(offset), header, through, reading)) return false;
       offset += header.length;
     }
     return true;
@@ -126,17 +126,20 @@ interface Reading {
   bytesLeft: number;
 }
 
-/** Adds the frame's entries up to `through` to the result, as views on `buffer`. False when the next one exceeds the limit of bytes. */
+/** Adds the frame's entries up to `through` to the result. False when the next one exceeds the limit of bytes. */
 function takeEntries(buffer: Buffer, at: number, header: FrameHeader, through: LogIndex, reading: Reading): boolean {
-  let offset = at + FRAME_HEADER_BYTES + header.controlBytes;
+  const payload = at + FRAME_HEADER_BYTES + header.controlBytes;
+  // The entries share one copy, because the window's buffer is reused, and may be far larger than they are.
+  const copy = Buffer.from(buffer.subarray(payload, at + header.length));
+  let offset = 0;
   for (let i = 0; i < header.count; i++) {
-    const bytes = dataBytesOf(buffer, offset);
+    const bytes = dataBytesOf(copy, offset);
     const index = header.firstIndex + i;
     if (index > through) return true;
     if (index >= reading.next) {
       if (reading.entries.length > 0 && bytes > reading.bytesLeft) return false;
-      const data = buffer.subarray(offset + ENTRY_HEADER_BYTES, offset + ENTRY_HEADER_BYTES + bytes);
-      reading.entries.push({ index, term: termOf(buffer, offset), type: typeOf(buffer, offset), data });
+      const data = copy.subarray(offset + ENTRY_HEADER_BYTES, offset + ENTRY_HEADER_BYTES + bytes);
+      reading.entries.push({ index, term: termOf(copy, offset), type: typeOf(copy, offset), data });
       reading.bytesLeft -= bytes;
       reading.next = index + 1;
     }
