@@ -97,7 +97,7 @@ export class KvMap {
 }
 
 function emptySlots(count: number): (Stored | undefined)[] {
-  return Array.from({ length: count });
+  return Array<undefined>(count).fill(undefined);
 }
 
 /** One step of a multiplicative hash. Keys that are chosen to collide only miss the cache. */
