@@ -49,10 +49,13 @@ try {
     roots.set(flags.against, join(directory, 'against'));
     buildEarlier(flags.against, roots.get(flags.against));
   }
-  for (const name of names) for (let round = 1; round <= rounds; round++) await measure(measurements[name], round);
+  for (const name of names) {
+    for (let round = 1; round <= rounds; round++) await measure(measurements[name], round);
+    // A later measurement may fail.
+    writeFileSync(`${flags.output}.md`, `${targetTable(results)}\n`);
+    writeFileSync(`${flags.output}.json`, `${JSON.stringify({ seconds, warmUp, results }, undefined, 2)}\n`);
+  }
   console.log(targetTable(results));
-  writeFileSync(`${flags.output}.md`, `${targetTable(results)}\n`);
-  writeFileSync(`${flags.output}.json`, `${JSON.stringify({ seconds, warmUp, results }, undefined, 2)}\n`);
 } finally {
   rmSync(directory, { recursive: true, force: true });
 }

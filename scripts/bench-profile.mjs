@@ -1,7 +1,7 @@
 // Where the processor time of servers and their load goes, in all threads and in the kernel. Needs Linux's perf, and the right to use it.
-//   pnpm bench:profile [write writes read reads lease followers level members latency values idle get start restart snapshot]
+//   pnpm bench:profile [write writes read reads lease followers grpc level members latency values idle get start restart snapshot]
 //                      [--seconds 4] [--warm-up 8] [--entries 1000000]
-// Without names: all. `write` and `read` have one caller, `values` 64, the others 256; the loads are those of `pnpm bench:also`.
+// Without names: all. `write` and `read` have one caller, `values` 64, the others 256; `grpc` reads. Prints percent of all samples.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -31,6 +31,10 @@ const scenes = {
   reads: { prepare: reads() },
   lease: { kind: { flags: ['--lease-reads'] }, prepare: reads({ level: 'lease' }) },
   followers: { prepare: (cluster) => reads({ addresses: cluster.addresses.map((one) => [one]) })(cluster) },
+  grpc: {
+    kind: { transport: 'grpc' },
+    prepare: ({ measure }) => warmed((seconds) => measure({ callers: 256, seconds, warmUp: 0, operation: 'reads' })),
+  },
   level: { kind: { storage: 'level' }, prepare: writes() },
   members: { kind: { nodes: 7 }, prepare: writes() },
   latency: {

@@ -1,8 +1,8 @@
 // Durable writes and linearizable reads against callers: three servers and their load on this machine, values of 256 bytes.
 //   pnpm bench:table [--quick] [--against COMMIT] [--etcd] [--bare] [--tls] [--transport tcp] [--storage simplefile] [--callers 1,16,64,256,1000] [--rounds 3]
 //                    [--seconds 4] [--warm-up 10] [--output reports/bench]
-// --against builds another commit in a temporary directory, --etcd takes etcd from the PATH, --bare is three processes without a
-// consensus, and --tls is this one with mutual TLS. All are
+// --against builds the servers of another commit in a temporary directory; the client is always this one's. --etcd takes etcd from the PATH,
+// --bare is three processes without a consensus, and --tls is this one with mutual TLS. All are
 // measured in turns, so that what else the machine does meets all of them; the tables have medians with the least and the most, and the ratio of
 // this one to each other, turn by turn.
 // Writes OUTPUT.md, OUTPUT.json and OUTPUT.svg. --quick takes half a minute, and is for a first look.

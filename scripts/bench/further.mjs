@@ -2,13 +2,22 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { noSnapshots } from './clusters.mjs';
+import { cpuMsOf, noSnapshots } from './clusters.mjs';
 import { diskBytesPerSecond, loopbackBytesPerSecond } from './machine.mjs';
 
 export const measurements = {
-  async transport(run) {
-    const [[tcp], [grpc]] = await writeRates(run, [{}, { transport: 'grpc' }], [256]);
-    return [['grpc / tcp, writes/s of 256 callers', '≥ 0.85', grpc / tcp]];
+  async transport({ withCluster, inTurns, seconds }) {
+    const [tcp, grpc] = await inTurns(['tcp', 'grpc'], (transport) =>
+      withCluster({ transport }, async (cluster) => ({
+        writes: await writeRate(cluster, 256, seconds),
+        reads: (await cluster.measure({ callers: 256, seconds, warmUp: 2, operation: 'reads' })).perSecond,
+      })),
+    );
+    return ['writes', 'reads'].map((what) => [
+      `grpc / tcp, ${what}/s of 256 callers`,
+      '≥ 0.85',
+      grpc[what] / tcp[what],
+    ]);
   },
   async storage(run) {
     const callers = [256, 64, 1];
@@ -33,6 +42,7 @@ export const measurements = {
       const everywhere = { addresses: addresses.map((one) => [one]) };
       // The warm-up of the cluster had no reads.
       await load.read({ ...usual, ...everywhere });
+      await load.read({ ...usual, level: 'lease' });
       const kinds = [everywhere, {}, { level: 'lease' }, { callers: 1 }, { callers: 1, level: 'lease' }];
       const [all, many, manyByLease, one, oneByLease] = await inTurns(kinds, (how) => load.read({ ...usual, ...how }));
       return [
@@ -50,6 +60,7 @@ export const measurements = {
       return [
         ['p99 / p50 at half the writes/s of 256 callers', '≤ 5', p99Ms / p50Ms],
         ['that p99, ms', '', p99Ms],
+        ['that load, writes/s', '', half.perSecond],
       ];
     }),
   values: ({ withCluster, load, seconds, directory }) =>
@@ -64,12 +75,16 @@ export const measurements = {
       ];
     }),
   idle: ({ withCluster, seconds, warmUp }) =>
-    withCluster({}, async ({ cpuMs }) => {
+    withCluster({}, async ({ pids }) => {
       // What comes after the load has to be over.
       await sleep(1000 * warmUp);
-      const [before, ms] = [cpuMs(), 3000 * seconds];
+      const [before, ms] = [pids().map((pid) => cpuMsOf(pid)), 3000 * seconds];
       await sleep(ms);
-      return [['processor time of an idle server, percent', '≤ 0.5', (100 * (cpuMs() - before)) / ms / 3]];
+      const shares = pids().map((pid, at) => (100 * (cpuMsOf(pid) - before[at])) / ms);
+      return [
+        ['percent of a core for the busiest server of an idle cluster', '≤ 0.5', Math.max(...shares)],
+        ['for the least busy', '≤ 0.5', Math.min(...shares)],
+      ];
     }),
   core({ root }) {
     const program = join(root, 'packages/core/bench/consensus.mjs');
@@ -114,6 +129,7 @@ export const measurements = {
           p99Ms / without.p99Ms,
         ],
         ['that snapshot, seconds', '', took],
+        ['the load meanwhile, writes/s', '', half.perSecond],
       ];
     }),
   restart: ({ withCluster, load, entries, inTurns }) =>
