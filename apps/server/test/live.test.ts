@@ -1,8 +1,13 @@
+import { once } from 'node:events';
 import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
+import { connect } from 'node:net';
+import type { Socket } from 'node:net';
 import type { NodeStatus } from '@raft/core';
 import { afterEach, expect, it } from 'vitest';
+import { LiveStream } from '../src/live/stream.js';
 import { serveHttp } from '../src/node/http.js';
+import { openHttpServer } from '../src/node/http-server.js';
 import type { HttpServer } from '../src/node/http-server.js';
 import { WriteTimes } from '../src/node/write-times.js';
 
@@ -62,6 +67,42 @@ it('shows nothing to strangers, and ends when the token is revoked', async () =>
   const events = await follow({ authorization });
   seen.isRevoked = true;
   expect(await events.toArray()).toHaveLength(1);
+});
+
+/** Writes requests on one connection without waiting for their answers. */
+function pipeline(count: number, path = '/events'): Socket {
+  const socket = connect(Number(server?.address.split(':')[1]), '127.0.0.1').on('error', () => {});
+  socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: ${authorization}\r\n\r\n`.repeat(count));
+  return socket.resume();
+}
+
+it('releases all pipelined viewers of a connection that closes', async () => {
+  const { seen } = await serve();
+  const socket = pipeline(5);
+  await once(socket, 'data');
+  socket.destroy();
+  await expect.poll(() => seen.rests, { timeout: 5000 }).toBe(1);
+});
+
+it('takes no viewer whose connection has closed in the meantime', async () => {
+  let looks = 0;
+  const stream = new LiveStream({ look: () => ({ clusterId: String(++looks), nodes: [] }), rest: () => {} });
+  let isAdded = false;
+  server = await openHttpServer('127.0.0.1:0', async ({ socket }, response) => {
+    await once(socket.destroy(), 'close');
+    stream.add(response, () => true);
+    isAdded = true;
+  });
+  pipeline(1);
+  await expect.poll(() => isAdded, { timeout: 5000 }).toBe(true);
+  expect(looks).toBe(0);
+});
+
+it('closes a connection with more than 32 requests in flight', async () => {
+  let requests = 0;
+  server = await openHttpServer('127.0.0.1:0', async () => void requests++);
+  await new Promise((resolve) => pipeline(1000).once('close', resolve));
+  expect(requests).toBe(32);
 });
 
 it('times writes only while somebody asks, and then says what 99 of 100 take', async () => {

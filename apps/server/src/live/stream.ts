@@ -1,4 +1,5 @@
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { privateHeaders } from '../node/http-answers.js';
 import type { LiveReport } from './report.js';
 
@@ -11,10 +12,16 @@ export interface LiveSource {
   rest(): void;
 }
 
+interface Viewer {
+  readonly response: ServerResponse;
+  mayRead(): boolean;
+}
+
 /** Sends the same server-sent events to all viewers. Without one, nothing runs. */
 export class LiveStream {
   readonly #source: LiveSource;
-  readonly #viewers = new Map<ServerResponse, () => boolean>();
+  /** By connection, as a pipelined response that waits for its turn emits no `close`. */
+  readonly #viewers = new Map<Socket, Viewer>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(source: LiveSource) {
@@ -23,26 +30,31 @@ export class LiveStream {
 
   /** Answers a request with the stream, until its client goes or `mayRead` returns false. */
   add(response: ServerResponse, mayRead: () => boolean): void {
+    const { socket } = response.req;
+    // A stream ends with its connection, so a second one there would never get its turn.
+    if (socket.destroyed || this.#viewers.has(socket)) return;
     response.writeHead(200, {
       ...privateHeaders,
       'content-type': 'text/event-stream; charset=utf-8',
+      connection: 'close',
     });
-    this.#viewers.set(response, mayRead);
+    const viewer = { response, mayRead };
+    this.#viewers.set(socket, viewer);
     response.on('error', () => {});
-    response.once('close', () => {
-      this.#viewers.delete(response);
+    socket.once('close', () => {
+      this.#viewers.delete(socket);
       if (this.#viewers.size === 0) this.close();
     });
-    this.#timer ??= setInterval(() => this.#send(this.#viewers.keys()), everyMs).unref();
-    this.#send([response]);
+    this.#timer ??= setInterval(() => this.#send(this.#viewers.values()), everyMs).unref();
+    this.#send([viewer]);
   }
 
-  #send(viewers: Iterable<ServerResponse>): void {
+  #send(viewers: Iterable<Viewer>): void {
     const event = `data: ${JSON.stringify(this.#source.look())}\n\n`;
-    for (const viewer of viewers) {
-      if (this.#viewers.get(viewer)?.() !== true) viewer.end();
+    for (const { response, mayRead } of viewers) {
+      if (!mayRead()) response.end();
       // Who reads too slowly misses events, and the next one has everything again.
-      else if (!viewer.writableNeedDrain) viewer.write(event);
+      else if (!response.writableNeedDrain) response.write(event);
     }
   }
 

@@ -23,6 +23,8 @@ export async function openHttpServer(
   const server = createServer({ ...timeouts, connectionsCheckingInterval: 1000 });
   limitConnections(server);
   server.on('request', (request, response) => {
+    // Node.js still parses the requests that have arrived on a connection that a limit has closed.
+    if (request.socket.destroyed) return;
     // An error in one answer must not end the process.
     answer(request, response).catch((error: unknown) => {
       if (response.headersSent) response.destroy();

@@ -55,11 +55,13 @@ export interface StatusReport {
  */
 export async function serveHttp(options: HttpOptions): Promise<HttpServer> {
   const hosts = knownHosts([options.address], options.hosts ?? []);
-  let stream: LiveStream | undefined;
-  const live = async (): Promise<LiveStream> => {
+  const open = async (): Promise<LiveStream> => {
     const { LiveStream } = await import('../live/stream.js');
-    return (stream ??= new LiveStream(await options.live()));
+    return new LiveStream(await options.live());
   };
+  // Viewers that come while it is loaded share the one stream.
+  let stream: Promise<LiveStream> | undefined;
+  const live = async (): Promise<LiveStream> => (stream ??= open());
   return openHttpServer(options.address, async (request, response) =>
     answer(request, response, { ...options, hosts, stream: live }),
   );
