@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import type { Channel } from '@raft/core';
 import { parseAddress } from '@raft/proto/transport';
-import type { ConnectionLimits, MutualTls } from '@raft/proto/transport';
+import type { ConnectionLimits, MutualTls, TokenOptions } from '@raft/proto/transport';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -26,20 +26,20 @@ const kinds = {
 async function serve(
   kind: keyof typeof kinds,
   limits: ConnectionLimits & { maxHeaderBytes?: number },
-  tls?: MutualTls,
+  { tls, ...tokens }: { tls?: MutualTls } & TokenOptions = {},
 ) {
   const secure = tls === undefined ? {} : { tls };
   const log: string[] = [];
   const transport = kinds[kind].make({
-    ...{ nodeId: '1', clusterId: 'test', listen: '127.0.0.1:0', limits, ...secure },
+    ...{ nodeId: '1', clusterId: 'test', listen: '127.0.0.1:0', limits, ...secure, ...tokens },
     onCall: (call) => call.respond(call.payload),
     logger: (level, message) => void (level === 'warn' && log.push(message)),
   });
   ends.push(() => transport.close());
   await transport.start();
   const { address } = transport;
-  const client = (): Channel => {
-    const channel = kinds[kind].connector({ clusterId: 'test', ...secure }).connect(address);
+  const client = (token?: string): Channel => {
+    const channel = kinds[kind].connector({ clusterId: 'test', ...secure }).connect(address, { token });
     ends.push(() => channel.close());
     return channel;
   };
@@ -73,7 +73,7 @@ describe.each(['tcp', 'grpc'] as const)('%s', (kind) => {
 
   test('with TLS, a connection that has shaken hands is not taken for a silent one', async () => {
     const tls = makeAuthority('bounds').issue('1');
-    const { transport, client, stranger } = await serve(kind, { maxHandshakes: 2 }, tls);
+    const { transport, client, stranger } = await serve(kind, { maxHandshakes: 2 }, { tls });
     await ask(client());
     const silent = [await stranger(), await stranger(), await stranger()];
     await until(() => silent[0]!.isClosed(), 'the oldest silent one is closed');
@@ -123,6 +123,23 @@ describe.each(['tcp', 'grpc'] as const)('%s', (kind) => {
     await answered(late);
     await stop();
     await answered(idle);
+  });
+
+  const tokens = { isValidToken: (token: string) => token === 'valid' };
+
+  test.each([undefined, 'wrong'])('a client with the token %s may send short requests only', async (token) => {
+    const { client } = await serve(kind, {}, tokens);
+    const stranger = client(token);
+    expect(await stranger.request(new Uint8Array(65_000))).toHaveLength(65_000);
+    await expect(stranger.request(new Uint8Array(66_000))).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST' });
+    expect(await client('valid').request(new Uint8Array(66_000))).toHaveLength(66_000);
+  });
+
+  test('a client without a valid token makes room at once, and takes no place from another', async () => {
+    const { client } = await serve(kind, { maxClients: 1, idleTimeoutMs: 60_000 }, tokens);
+    await ask(client());
+    await expect(ask(client('wrong'))).rejects.toThrow('1 clients are connected');
+    expect([...(await ask(client('valid')))]).toEqual([7]);
   });
 });
 

@@ -2,11 +2,15 @@ import { constants } from 'node:http2';
 import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Clock } from '@raft/core';
+import { strangerIdleMs } from '@raft/proto/transport';
 import type { ThrottledLog } from '@raft/proto/transport';
 import type { MethodKind } from './internals.js';
 import type { Limits } from './limits.js';
 import { checksPerTimeout, Liveness } from './liveness.js';
 import { RequestProgress } from './request-progress.js';
+
+/** Bytes of requests and answers that the anonymous calls of one connection may hold together. */
+const maxAnonymousBytes = 1024 * 1024;
 
 /**
  * `isSending`: the other side has accepted bytes since the last check. `now` is in milliseconds of the clock. Returns
@@ -27,6 +31,8 @@ export interface ConnectionContext {
 interface OpenStream {
   readonly stream: ServerHttp2Stream;
   readonly kind: MethodKind;
+  /** See `AnonymousCalls`. */
+  readonly isAnonymous: boolean;
   readonly progress: RequestProgress;
   /** Bytes of requests that grpc-js or a unary handler holds. */
   heldBytes: number;
@@ -39,6 +45,8 @@ export class AcceptedConnection {
   readonly socket: Socket;
   /** Sends a sign of life to the other side while something long arrives from it. */
   report: (() => void) | undefined;
+  /** Whether it has carried a node's stream, or a call that was not anonymous. */
+  isKnown = false;
   readonly #name: string;
   readonly #context: ConnectionContext;
   readonly #liveness: Liveness;
@@ -49,6 +57,7 @@ export class AcceptedConnection {
   /** When it was accepted, later when it was last checked. */
   #usedAt: number;
   #heldBytes = 0;
+  #hadStream = false;
   #isPinging = false;
   #isDismissed = false;
   #closesAt: number | undefined;
@@ -63,6 +72,7 @@ export class AcceptedConnection {
   }
 
   get idleMs(): number {
+    if (this.#hadStream && !this.isKnown) return strangerIdleMs;
     return this.#context.inUse.has(this) ? 0 : this.#context.clock.now() - this.#usedAt;
   }
 
@@ -78,8 +88,10 @@ export class AcceptedConnection {
   }
 
   /** Takes a stream that grpc-js has just begun to serve. */
-  opened(stream: ServerHttp2Stream, kind: MethodKind): void {
-    const open: OpenStream = { stream, kind, progress: new RequestProgress(), heldBytes: 0, stalledSince: undefined };
+  opened(stream: ServerHttp2Stream, kind: MethodKind, isAnonymous: boolean): void {
+    const progress = new RequestProgress();
+    const open: OpenStream = { stream, kind, isAnonymous, progress, heldBytes: 0, stalledSince: undefined };
+    this.#hadStream = true;
     this.#streams.add(open);
     this.#wake();
     stream.on('data', (chunk: Buffer) => this.#onData(open, chunk));
@@ -125,6 +137,7 @@ export class AcceptedConnection {
     if (isReceiving) this.report?.();
     let isServed = false;
     for (const check of this.#checks) isServed = check(isSending || isLate, now) || isServed;
+    isServed = this.#checkAnonymous() || isServed;
     let isAwaited = false;
     for (const open of this.#streams) {
       // On a slow link a stream may wait for the bytes of the others.
@@ -136,6 +149,25 @@ export class AcceptedConnection {
     if (!isServed) this.#onIdle(this.#session, now);
     else if (this.#isPinging && silentMs > limits.silenceTimeoutMs - stepMs) this.socket.destroy();
     else if (silentMs >= limits.silenceTimeoutMs / checksPerTimeout) this.#ping(this.#session);
+  }
+
+  /**
+   * A paused stream takes a whole window of flow control, which is made for the entries of peers, and what arrives for
+   * it wakes no check. Returns whether an anonymous stream is paused.
+   */
+  #checkAnonymous(): boolean {
+    const anonymous = [...this.#streams].filter(({ isAnonymous }) => isAnonymous);
+    let bytes = 0;
+    for (const { stream, heldBytes } of anonymous) bytes += heldBytes + stream.readableLength + stream.writableLength;
+    if (bytes <= maxAnonymousBytes) {
+      // After its status, grpc-js discards what a stream brings.
+      for (const { stream } of anonymous) if (stream.writableEnded) stream.resume();
+      return anonymous.some(({ stream }) => stream.isPaused() && !stream.readableEnded);
+    }
+    const reason = `they hold ${bytes} bytes, at most ${maxAnonymousBytes} are allowed`;
+    this.#context.log('socket', 10, 'warn', `ended the anonymous calls from ${this.#name}: ${reason}`);
+    for (const { stream } of anonymous) reset(stream, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    return false;
   }
 
   #onIdle(session: ServerHttp2Session, now: number): void {

@@ -8,10 +8,11 @@ import {
   ConnectedCaller,
   IdleClients,
   InboundLanes,
+  isStranger,
   provenNode,
   validateHello,
 } from '@raft/proto/transport';
-import type { CertificateNames, Self, ThrottledLog, VersionedHello } from '@raft/proto/transport';
+import type { CertificateNames, Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/proto/transport';
 import type { AcceptedConnection } from './accepted-connection.js';
 import { asBuffer } from './bytes.js';
 import { helloFrom, replyMetadata, tokenFrom } from './handshake.js';
@@ -22,7 +23,7 @@ import { peerPath } from './method.js';
 import { ServedClient } from './served-client.js';
 import { plainStatus } from './status.js';
 
-export interface InboundContext {
+export interface InboundContext extends TokenOptions {
   readonly self: Self;
   readonly limits: Limits;
   readonly clock: Clock;
@@ -89,8 +90,10 @@ export class Inbound {
     if (hello === undefined) return;
     const { nodeId, bulk = false } = hello;
     const remote = stream.getPeer();
+    const connection = this.#context.connection(remote);
+    if (connection !== undefined) connection.isKnown = true;
     // A peer's connection is always in use: its silence has to be noticed.
-    const unobserve = this.#context.connection(remote)?.observe(() => true);
+    const unobserve = connection?.observe(() => true);
     const peer: InboundPeer = new InboundPeer(nodeId, stream, {
       receive: (envelope) => this.#context.receive(nodeId, envelope),
       closed: (fault) => {
@@ -109,11 +112,13 @@ export class Inbound {
     if (hello?.probe === true) stream.end();
     if (hello === undefined || hello.probe === true || onCall === undefined) return;
     const remote = stream.getPeer();
-    const nodeId = provenNode(this.#context.self, hello, (id) => this.#validateCertificate(stream, id));
+    const nodeId = this.#provenNode(stream, hello);
     const token = tokenFrom(stream.metadata);
     const connection = this.#context.connection(remote);
+    if (connection !== undefined && nodeId !== undefined) connection.isKnown = true;
     const client: ServedClient = new ServedClient(stream, limits, this.#context.clock, {
       onCall,
+      isStranger: this.#isStranger(stream, hello),
       caller: new ConnectedCaller({ log: this.#context.log, remote, token, nodeId }),
       cut: () => connection?.socket.destroy(),
       dismiss: () => connection?.dismiss(),
@@ -165,9 +170,18 @@ export class Inbound {
     if (onCall === undefined) return `node ${self.nodeId} serves no clients`;
     if (this.#closed) return `node ${self.nodeId} is stopping`;
     if (this.#clients.size < limits.maxClients) return undefined;
-    const idle = this.#idleClients.next(this.#clients);
+    const idle = this.#isStranger(stream, hello) ? undefined : this.#idleClients.next(this.#clients);
     idle?.finish('it was idle, and another client needs its place');
     return idle === undefined ? `${limits.maxClients} clients are connected, more are not served` : undefined;
+  }
+
+  #provenNode(stream: ServerStream, hello: Hello): NodeId | undefined {
+    return provenNode(this.#context.self, hello, (id) => this.#validateCertificate(stream, id));
+  }
+
+  /** Members ask each other for their status without a token. */
+  #isStranger(stream: ServerStream, hello: Hello): boolean {
+    return isStranger(this.#context, tokenFrom(stream.metadata)) && this.#provenNode(stream, hello) === undefined;
   }
 
   /** Returns the reason why the certificate of the other side does not prove this node id, or undefined. */

@@ -10,9 +10,11 @@ import { Admission, formatAddress, IdleClients, parseAddress, remoteName, tlsAcc
 import type { ThrottledLog, TlsIdentity } from '@raft/proto/transport';
 import { AcceptedConnection } from './accepted-connection.js';
 import type { ConnectionContext } from './accepted-connection.js';
+import type { AnonymousCalls } from './anonymous-calls.js';
 import { afterFirstFrames } from './first-frames.js';
 import { windowBytes } from './flow-control.js';
 import { http2ServerOf, methodKind } from './internals.js';
+import { peerPath } from './method.js';
 import type { Limits } from './limits.js';
 import { checksPerTimeout, neverMs } from './liveness.js';
 
@@ -44,9 +46,17 @@ export class Listener {
   readonly #limits: Limits;
   readonly #clock: Clock;
   readonly #admission: Admission;
+  readonly #anonymous: AnonymousCalls;
   #timer: Timer | undefined;
 
-  constructor(tls: TlsIdentity | undefined, limits: Limits, clock: Clock, log: ThrottledLog) {
+  constructor(
+    tls: TlsIdentity | undefined,
+    limits: Limits,
+    clock: Clock,
+    log: ThrottledLog,
+    anonymous: AnonymousCalls,
+  ) {
+    this.#anonymous = anonymous;
     this.#log = log;
     this.#limits = limits;
     this.#clock = clock;
@@ -59,6 +69,7 @@ export class Listener {
       'grpc.max_concurrent_streams': maxStreams,
       'grpc.keepalive_time_ms': neverMs,
       'grpc.enable_channelz': 0,
+      interceptors: [anonymous.intercept],
     });
     this.#injector = this.server.createConnectionInjector(ServerCredentials.createInsecure());
     const http2 = http2ServerOf(this.server);
@@ -160,8 +171,12 @@ export class Listener {
         stream.destroy();
         return connection.fail(`headers of ${bytes} bytes are too long: at most ${maxHeaderBytes} are allowed`);
       }
-      const kind = methodKind(this.server, headers[':path'] ?? '');
-      if (kind !== undefined) connection.opened(stream, kind);
+      const path = headers[':path'] ?? '';
+      const kind = methodKind(this.server, path);
+      if (kind === undefined) return;
+      const isAnonymous = this.#anonymous.has(stream);
+      if (!isAnonymous && path !== peerPath) connection.isKnown = true;
+      connection.opened(stream, kind, isAnonymous);
     });
   }
 

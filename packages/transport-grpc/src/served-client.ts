@@ -2,7 +2,7 @@ import { status as Status } from '@grpc/grpc-js';
 import type { Caller, CallHandler, Clock } from '@raft/core';
 import { DecodeError, encodeReplies } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
-import { decodeCallBatch, ServedCalls, targetEnvelopeBytes } from '@raft/proto/transport';
+import { decodeCallBatch, ServedCalls, strangerIdleMs, targetEnvelopeBytes } from '@raft/proto/transport';
 import { ownBytes } from './bytes.js';
 import { endStream } from './inbound-peer.js';
 import type { ServerStream } from './inbound-peer.js';
@@ -19,6 +19,7 @@ const maxBytesPerTurn = 256 * 1024;
 export interface ServedClientEvents {
   readonly onCall: CallHandler;
   readonly caller: Caller;
+  readonly isStranger: boolean;
   /** Closes the connection, because the client does not read. */
   readonly cut: () => void;
   /** This side has ended the stream with an error, so the connection is of no more use to it. */
@@ -79,6 +80,7 @@ export class ServedClient {
 
   /** Milliseconds without a request. */
   get idleMs(): number {
+    if (this.#events.isStranger) return strangerIdleMs;
     return this.#isBusy ? 0 : this.#clock.now() - this.#usedAt;
   }
 

@@ -4,8 +4,9 @@ import { fileDescriptors } from '@raft/proto/descriptors';
 import type { HelloReply } from '@raft/proto';
 import type { FileDescriptor } from '@raft/proto/descriptors';
 import { inLanes, NetworkTransport, probe } from '@raft/proto/transport';
-import type { NetworkTransportOptions, PeerDial } from '@raft/proto/transport';
+import type { NetworkTransportOptions, PeerDial, TokenOptions } from '@raft/proto/transport';
 import type { AcceptedConnection } from './accepted-connection.js';
+import { AnonymousCalls } from './anonymous-calls.js';
 import { identityOf } from './tls.js';
 import type { GrpcTls } from './tls.js';
 import { DescriptorIndex } from './services/descriptor-index.js';
@@ -23,7 +24,7 @@ import type { GrpcStats } from './stats.js';
 import { UnaryCalls } from './services/unary.js';
 import type { UnaryService } from './services/unary.js';
 
-export interface GrpcTransportOptions extends NetworkTransportOptions {
+export interface GrpcTransportOptions extends NetworkTransportOptions, TokenOptions {
   /**
    * Serves clients' requests on the pipelined stream. The payload of a call shares memory with the other requests of
    * its batch: copy what you keep for long. Without a handler that stream is rejected.
@@ -79,9 +80,10 @@ class Grpc extends NetworkTransport implements GrpcTransport {
     this.#dialling = dialling;
     const connection = (remote: string): AcceptedConnection | undefined => this.#listener.connection(remote);
     this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, connection);
-    this.#listener = new Listener(tls, limits, clock, this.log);
+    this.#listener = new Listener(tls, limits, clock, this.log, new AnonymousCalls(options));
     this.#inbound = new Inbound({
       ...{ self: this.self, log: this.log, clock, limits, onCall: options.onCall, callPath },
+      isValidToken: options.isValidToken,
       validateNode: (certificate, nodeId) => tls?.validateNode(certificate, nodeId),
       peerConnected: (hello) => this.peers.connected(hello.nodeId, hello.address, hello.foundAt),
       peerLost: (peer) => this.peerLost(peer),

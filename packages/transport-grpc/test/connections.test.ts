@@ -1,17 +1,23 @@
 import { once } from 'node:events';
 import { connect, constants } from 'node:http2';
-import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
+import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
+import { gzipSync } from 'node:zlib';
+import { status } from '@grpc/grpc-js';
 import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/proto/transport';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { RequestProgress } from '../src/request-progress.js';
+import { message as fields, stringField } from '../src/services/fields.js';
 import { openChannel, startNode, until } from './support/nodes.js';
 import { callPath, peerPath } from './support/raw.js';
 
 const limits = { silenceTimeoutMs: 200 };
 const oneCall = message(encodeCalls([{ id: 1, payload: Uint8Array.of(1) }]));
 const unaryPath = '/test.Service/Run';
+const checkPath = '/grpc.health.v1.Health/Check';
+const watchPath = '/grpc.health.v1.Health/Watch';
+const reflectionPath = '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo';
 
 /** A client of plain HTTP/2, which answers pings and closes nothing by itself. */
 function openSession(address: string): ClientHttp2Session {
@@ -20,9 +26,9 @@ function openSession(address: string): ClientHttp2Session {
   return session;
 }
 
-function open(session: ClientHttp2Session, path: string): ClientHttp2Stream {
+function open(session: ClientHttp2Session, path: string, headers = {}): ClientHttp2Stream {
   return session
-    .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' })
+    .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', ...headers })
     .on('error', () => {});
 }
 
@@ -94,6 +100,66 @@ test('idle connections that are no pipelining clients make room too', async () =
     await once(open(openSession(node.address), '/no/Such'), 'response');
   expect([...(await openChannel(node.address).request(Uint8Array.of(7)))]).toEqual([7]);
   expect(node.log[0]).toContain('another connection needs its place');
+});
+
+test('connections with anonymous calls alone make room at once', async () => {
+  const node = await startNode({
+    limits: { maxClients: 1, maxHandshakes: 8, idleTimeoutMs: 60_000 },
+    onCall: (call) => call.respond(call.payload),
+  });
+  for (let count = 0; count < 1 + 8 + 1024; count++)
+    await once(open(openSession(node.address), watchPath).end(message(new Uint8Array())), 'response');
+  expect([...(await openChannel(node.address).request(Uint8Array.of(7)))]).toEqual([7]);
+});
+
+describe('compressed requests', () => {
+  const gzip = { 'grpc-encoding': 'gzip' };
+  const compressed = (bytes: number): Buffer =>
+    message(gzipSync(fields(stringField(1, 'x'.repeat(bytes))))).fill(1, 0, 1);
+  const statusOf = (stream: ClientHttp2Stream): Promise<number> =>
+    new Promise((resolve) => {
+      const read = (headers: IncomingHttpHeaders) => headers['grpc-status'] && resolve(Number(headers['grpc-status']));
+      stream.on('response', read).on('trailers', read).resume();
+    });
+
+  test.each([
+    [checkPath, 'valid', 4000, status.NOT_FOUND],
+    [checkPath, 'valid', 5000, status.RESOURCE_EXHAUSTED],
+    [unaryPath, 'wrong', 5000, status.RESOURCE_EXHAUSTED],
+    [unaryPath, 'valid', 1_000_000, status.OK],
+  ])('%s with a %s token and %i bytes ends in status %i', async (path, token, bytes, expected) => {
+    const node = await startNode({
+      isValidToken: (shown) => shown === 'valid',
+      services: [{ name: 'test.Service', methods: { Run: async () => new Uint8Array(1) } }],
+    });
+    const stream = open(openSession(node.address), path, { ...gzip, authorization: `Bearer ${token}` });
+    expect(await statusOf(stream.end(compressed(bytes)))).toBe(expected);
+  });
+
+  test.each([
+    [8, status.OK],
+    [9, status.RESOURCE_EXHAUSTED],
+  ])('an anonymous stream with %i ends in status %i', async (count, expected) => {
+    const node = await startNode({ reflection: [] });
+    const stream = open(openSession(node.address), reflectionPath, gzip);
+    expect(await statusOf(stream.end(Buffer.concat(Array(count).fill(compressed(10)))))).toBe(expected);
+  });
+});
+
+test('anonymous calls that send much and read nothing are ended, and the others of their connection are not', async () => {
+  const node = await startNode({
+    limits: { peerTimeoutMs: 200, silenceTimeoutMs: 60_000 },
+    reflection: [],
+    onCall: (call) => call.respond(call.payload),
+  });
+  const session = openSession(node.address);
+  const [other, stream] = [open(session, callPath), open(session, reflectionPath)];
+  stream.write(Buffer.concat(Array(40).fill(message(fields(stringField(1, 'x'.repeat(60_000)))))));
+  await until(() => stream.closed, 'it is ended');
+  expect(stream.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+  expect(node.log).toEqual([expect.stringContaining('ended the anonymous calls from')]);
+  other.write(oneCall);
+  await once(other, 'data');
 });
 
 test('a message with too many calls ends its stream', async () => {

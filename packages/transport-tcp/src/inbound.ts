@@ -2,8 +2,17 @@ import type { Socket } from 'node:net';
 import type { CallHandler, Clock, NodeId } from '@raft/core';
 import { DecodeError, decodeHello, encodeHelloReply, PROTOCOL_VERSION } from '@raft/proto';
 import type { Hello } from '@raft/proto';
-import { acceptingReply, ConnectedCaller, formatAddress, provenNode, validateHello } from '@raft/proto/transport';
-import type { Self, ThrottledLog, VersionedHello } from '@raft/proto/transport';
+import {
+  acceptingReply,
+  ConnectedCaller,
+  formatAddress,
+  isStranger,
+  maxStrangerBytes,
+  provenNode,
+  strangerIdleMs,
+  validateHello,
+} from '@raft/proto/transport';
+import type { Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/proto/transport';
 import { Connection } from './connection.js';
 import type { ConnectionEnd } from './connection.js';
 import { FrameError, FrameKind } from './frame.js';
@@ -11,7 +20,7 @@ import type { Limits } from './limits.js';
 import { receivingReporter } from './liveness.js';
 import { ServedClient } from './served-client.js';
 
-export interface InboundContext {
+export interface InboundContext extends TokenOptions {
   readonly self: Self;
   readonly limits: Limits;
   readonly clock: Clock;
@@ -24,7 +33,7 @@ export interface InboundContext {
   /** Called before a peer's first connection is accepted. Returns the reason to reject it, if any. */
   readonly validateFirst: (hello: Hello) => string | undefined;
   /** Called before a client's connection is accepted. Returns the reason to reject it, if any. */
-  readonly validateClient: () => string | undefined;
+  readonly validateClient: (isStranger: boolean) => string | undefined;
   /** Called when a client's handshake was accepted. */
   readonly clientConnected: (inbound: Inbound) => void;
   /** Called when the other side of a socket has shaken hands. */
@@ -54,6 +63,8 @@ export class Inbound {
   readonly #remote: string;
   #peer: NodeId | undefined;
   #client: ServedClient | undefined;
+  /** A client without a valid token that is no node either. */
+  #isStranger = false;
   #rejected = false;
   #speaksTls = false;
   #pongScheduled = false;
@@ -103,6 +114,7 @@ export class Inbound {
 
   /** Milliseconds since the client's last request; 0 while one is in flight. */
   get idleMs(): number {
+    if (this.#isStranger) return strangerIdleMs;
     return this.requests > 0 ? 0 : this.#context.clock.now() - this.#usedAt;
   }
 
@@ -124,9 +136,13 @@ export class Inbound {
     try {
       hello = decodeHello(payload);
       rejection = validateHello(this.#context.self, hello);
+      this.#isStranger =
+        hello.kind === 'client' &&
+        isStranger(this.#context, hello.token) &&
+        this.#provenNode(hello, socket) === undefined;
       if (hello.kind === 'peer')
         rejection ??= this.#context.validatePeer(socket, hello.nodeId) ?? this.#context.validateFirst(hello);
-      else if (hello.probe !== true) rejection ??= this.#context.validateClient();
+      else if (hello.probe !== true) rejection ??= this.#context.validateClient(this.#isStranger);
       if (hello.bulk === true) rejection ??= this.#context.validateBulk(hello.nodeId);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
@@ -151,10 +167,10 @@ export class Inbound {
   }
 
   #accept(hello: Hello, socket: Socket): void {
-    const { self, limits, log, onCall, clientConnected, peerConnected, validatePeer } = this.#context;
-    this.#connection.maxFrameBytes = limits.maxFrameBytes;
+    const { self, limits, log, onCall, clientConnected, peerConnected } = this.#context;
+    this.#connection.maxFrameBytes = Math.min(limits.maxFrameBytes, this.#isStranger ? maxStrangerBytes : Infinity);
     if (hello.kind === 'client') {
-      const nodeId = provenNode(self, hello, (id) => validatePeer(socket, id));
+      const nodeId = this.#provenNode(hello, socket);
       const caller = new ConnectedCaller({ log, remote: this.#remote, token: hello.token, nodeId });
       this.#client = new ServedClient(this.#connection, onCall, limits, caller);
       clientConnected(this);
@@ -166,6 +182,10 @@ export class Inbound {
       FrameKind.helloReply,
       encodeHelloReply({ ...acceptingReply(self, hello), takesBulk: hello.kind === 'peer' }),
     );
+  }
+
+  #provenNode(hello: Hello, socket: Socket): NodeId | undefined {
+    return provenNode(this.#context.self, hello, (id) => this.#context.validatePeer(socket, id));
   }
 
   #onFrame(kind: number, payload: Uint8Array): void {
@@ -190,8 +210,8 @@ export class Inbound {
   #onClosed(end: ConnectionEnd): void {
     this.#client?.lost();
     if (end.fault && !this.#rejected) {
-      const who =
-        this.#peer !== undefined ? `peer ${this.#peer}` : this.#client !== undefined ? 'a client' : 'a stranger';
+      const client = this.#isStranger ? 'a client without a valid token' : 'a client';
+      const who = this.#peer !== undefined ? `peer ${this.#peer}` : this.#client !== undefined ? client : 'a stranger';
       const reason = this.#speaksTls ? 'it speaks TLS, and this server does not' : end.reason;
       this.#context.log(
         'close',

@@ -11,7 +11,7 @@ import {
   probe,
   remoteName,
 } from '@raft/proto/transport';
-import type { NetworkTransportOptions, PeerDial } from '@raft/proto/transport';
+import type { NetworkTransportOptions, PeerDial, TokenOptions } from '@raft/proto/transport';
 import { dial } from './dial.js';
 import { EnvelopeWriter } from './writer.js';
 import { FrameError } from './frame.js';
@@ -27,7 +27,7 @@ import { socketsFor } from './tls.js';
 import type { TcpTls } from './tls.js';
 import type { TcpStats } from './stats.js';
 
-export interface TcpTransportOptions extends NetworkTransportOptions {
+export interface TcpTransportOptions extends NetworkTransportOptions, TokenOptions {
   /**
    * Serves clients' requests. The payload of a call shares memory with the other requests of its frame: copy what you
    * keep for long. Without a handler requests are rejected.
@@ -85,7 +85,8 @@ class Tcp extends NetworkTransport implements TcpTransport {
     this.#inboundContext = {
       ...{ self: this.self, log: this.log, clock, limits },
       onCall: options.onCall ?? ((call) => call.fail(`node ${nodeId} serves no clients`)),
-      validateClient: () => this.#validateClient(),
+      isValidToken: options.isValidToken,
+      validateClient: (isStranger) => this.#validateClient(isStranger),
       clientConnected: (inbound) => void this.#clients.add(inbound),
       greeted: (socket) => this.#admission.completed(remoteName(socket)),
       validatePeer: (socket, id) => dialling.sockets.validatePeer(socket, id),
@@ -142,10 +143,10 @@ class Tcp extends NetworkTransport implements TcpTransport {
     else this.#inbounds.add(new Inbound(socket, this.#inboundContext));
   }
 
-  #validateClient(): string | undefined {
+  #validateClient(isStranger: boolean): string | undefined {
     const { maxClients } = this.#dialling.limits;
     if (this.#clients.size < maxClients) return undefined;
-    const idle = this.#idleClients.next(this.#clients);
+    const idle = isStranger ? undefined : this.#idleClients.next(this.#clients);
     idle?.destroy('it was idle, and another client needs its place');
     return idle === undefined ? `${maxClients} clients are connected, more are not served` : undefined;
   }

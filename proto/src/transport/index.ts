@@ -41,6 +41,8 @@ export { Requests } from './requests.js';
 export { decodeCallBatch } from './call-batch.js';
 export { ServedCalls } from './served-calls.js';
 export type { CallEnded } from './served-calls.js';
+export { isStranger, maxStrangerBytes, strangerIdleMs } from './strangers.js';
+export type { TokenOptions } from './strangers.js';
 export { throttledLog } from './throttled-log.js';
 export type { ThrottledLog } from './throttled-log.js';
 export { validateCertificate } from './tls.js';
