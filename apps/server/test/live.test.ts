@@ -105,6 +105,29 @@ it('closes a connection with more than 32 requests in flight', async () => {
   expect(requests).toBe(32);
 });
 
+it('answers 503 beyond 128 viewers, and still answers a probe', async () => {
+  const { follow } = await serve();
+  const viewers: IncomingMessage[] = [];
+  while (viewers.length < 130) viewers.push(await follow({ authorization }));
+  expect(viewers.map(({ statusCode }) => statusCode).slice(127)).toEqual([200, 503, 503]);
+  expect((await fetch(`http://${server?.address}/healthz`)).status).toBe(200);
+});
+
+it('answers a probe however many answers are stuck, and closes no viewer for it', async () => {
+  const stream = new LiveStream({ look: () => ({ clusterId: 'c', nodes: [] }), rest: () => {} });
+  const sockets: Socket[] = [];
+  server = await openHttpServer('127.0.0.1:0', async ({ url, socket }, response) => {
+    sockets.push(socket);
+    if (url === '/events') stream.add(response, () => true);
+    else if (url === '/stuck') response.flushHeaders();
+    else response.end();
+  });
+  await once(pipeline(1), 'data');
+  for (let i = 0; i < 260; i++) await once(pipeline(1, '/stuck'), 'data');
+  expect((await fetch(`http://${server.address}/healthz`)).status).toBe(200);
+  expect(sockets.slice(0, 2).map(({ destroyed }) => destroyed)).toEqual([false, true]);
+});
+
 it('times writes only while somebody asks, and then says what 99 of 100 take', async () => {
   const times = new WriteTimes();
   const write = async (ms: number): Promise<void> => {

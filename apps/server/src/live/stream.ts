@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { privateHeaders } from '../node/http-answers.js';
+import { privateHeaders, send } from '../node/http-answers.js';
+import { markAsViewer, maxViewers } from '../node/http-connections.js';
 import type { LiveReport } from './report.js';
 
 /** Milliseconds between two events. */
@@ -33,6 +34,10 @@ export class LiveStream {
     const { socket } = response.req;
     // A stream ends with its connection, so a second one there would never get its turn.
     if (socket.destroyed || this.#viewers.has(socket)) return;
+    if (this.#viewers.size >= maxViewers) {
+      return send(response, 503, { error: `there are ${maxViewers} viewers already: try again later` });
+    }
+    markAsViewer(socket);
     response.writeHead(200, {
       ...privateHeaders,
       'content-type': 'text/event-stream; charset=utf-8',

@@ -1,37 +1,53 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** Connections without a request, and requests that are being answered. */
+/** Connections that follow `/events`. */
+export const maxViewers = 128;
+/** Connections without a request, and those with one in flight. Viewers can take only half of the latter. */
 const maxIdle = 128;
-const maxBusy = 128;
+const maxBusy = 2 * maxViewers;
 /** Requests in flight on one connection. A client that pipelines more loses the connection. */
 const maxPipelined = 32;
 
-/** Beyond the limit the connection that has asked nothing for longest is closed, so that a probe always gets its answer. */
+const viewers = new WeakSet<Socket>();
+
+/** Keeps the connection of a viewer from being closed for its age. The caller admits at most {@link maxViewers}. */
+export function markAsViewer(socket: Socket): void {
+  viewers.add(socket);
+}
+
+/** Beyond a limit the oldest connection is closed and the new one is served, so that a probe always gets its answer. */
 export function limitConnections(server: Server): void {
   const idle = new Set<Socket>();
+  const busy = new Set<Socket>();
   const inFlight = new WeakMap<Socket, number>();
-  const count = (socket: Socket, change: number): number => {
+  const count = (socket: Socket, change: number): void => {
     const requests = (inFlight.get(socket) ?? 0) + change;
     inFlight.set(socket, requests);
-    return requests;
-  };
-  const add = (socket: Socket): void => {
+    if (requests > maxPipelined) socket.destroy();
     if (socket.destroyed) return;
-    idle.add(socket);
-    const [oldest] = idle;
-    if (idle.size > maxIdle) oldest?.destroy();
+    const [from, to, limit] = requests === 0 ? [busy, idle, maxIdle] : [idle, busy, maxBusy];
+    from.delete(socket);
+    if (to.add(socket).size > limit) closeOldest(to);
   };
-  server.maxConnections = maxIdle + maxBusy;
   server.on('connection', (socket: Socket) => {
-    socket.once('close', () => idle.delete(socket));
-    add(socket);
+    socket.once('close', () => {
+      idle.delete(socket);
+      busy.delete(socket);
+    });
+    count(socket, 0);
   });
   server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
-    idle.delete(socket);
-    if (count(socket, 1) > maxPipelined) socket.destroy();
-    response.once('close', () => {
-      if (count(socket, -1) === 0) add(socket);
-    });
+    count(socket, 1);
+    response.once('close', () => count(socket, -1));
   });
+}
+
+function closeOldest(sockets: Set<Socket>): void {
+  for (const socket of sockets) {
+    if (viewers.has(socket)) continue;
+    sockets.delete(socket);
+    socket.destroy();
+    return;
+  }
 }
