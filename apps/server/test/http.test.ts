@@ -154,6 +154,12 @@ describe('the status server', () => {
     expect(await ask({ hosts: ['host-1'] }, headers, '/healthz')).toBe('200 fine');
   });
 
+  it('gives the reason of a failed probe to no page of another origin', async () => {
+    const { address } = await serve(leading, undefined, 'it has applied 8 of 9 entries');
+    const response = await fetch(`http://${address}/readyz`, { headers: { origin: 'http://evil.example' } });
+    expect([response.status, await response.json()]).toEqual([503, { ok: false }]);
+  });
+
   it('shows the status to those with a token, where there are some, and its health to everybody', async () => {
     const tokens = (token: string) => (token === 'secret' ? { name: 'probe', role: 'read' as const } : undefined);
     expect(await ask({ tokens }, {})).toMatch(/^401 the status needs a token: send the header/);

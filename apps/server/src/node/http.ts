@@ -82,10 +82,10 @@ async function answer(
 ): Promise<void> {
   const path = (request.url ?? '').replace(/\?.*$/s, '');
   if (request.method !== 'GET' && request.method !== 'HEAD') return send(response, 405, { error: 'use GET' });
-  // Probes come through proxies too, by names that are unknown here, and learn nothing but that the server is well.
+  // Probes come through proxies too, by names that are unknown here, and learn only whether the server is well.
   const isProbe = path === '/healthz' || path === '/readyz';
-  const foreign = isProbe ? undefined : foreignOrigin(request.headers, hosts);
-  if (foreign !== undefined) return send(response, 403, { error: foreign });
+  const foreign = foreignOrigin(request.headers, hosts);
+  if (foreign !== undefined && !isProbe) return send(response, 403, { error: foreign });
   const now = status();
   const whyNot = (): string | undefined => tokens && missingToken(request.headers, tokens);
   const missing = needsToken.has(path) ? whyNot() : undefined;
@@ -100,7 +100,7 @@ async function answer(
   const stopped = now.state === 'running' ? undefined : 'the node is stopped';
   const reason = stopped ?? (path === '/readyz' ? await notReady() : undefined);
   if (reason === undefined) send(response, 200, { ok: true });
-  else send(response, 503, { ok: false, reason });
+  else send(response, 503, foreign === undefined ? { ok: false, reason } : { ok: false });
 }
 
 export function describe(status: NodeStatus, version: string): StatusReport {
