@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { describeExposure, readAuthOptions } from '../src/auth/options.js';
+import { describeExposure, describeHttpExposure, readAuthOptions } from '../src/auth/options.js';
 import type { Exposure } from '../src/auth/options.js';
 import { program as tokenProgram, readTokenOptions, runToken } from '../src/auth/token-command.js';
 import { openTokenFile } from '../src/auth/token-file.js';
@@ -161,7 +161,7 @@ describe("the cluster's token", () => {
 describe('a port that strangers reach', () => {
   const open: Exposure = {
     ...{ listen: '0.0.0.0:7001', needsTls: false, insecure: false },
-    ...{ authTokens: undefined, clusterToken: undefined },
+    ...{ authTokens: undefined, clusterToken: undefined, clusterTokenOptional: false },
   };
   const clusterToken = (): { tokens: string[]; optional: boolean } => ({ tokens: ['x'], optional: false });
 
@@ -182,6 +182,11 @@ describe('a port that strangers reach', () => {
       /can read, write and remove members: .* neither TLS nor --auth-tokens\./,
     ],
     ['with both', { clusterToken, authTokens: 'f' }, undefined],
+    [
+      "with both, while the cluster's token is optional",
+      { clusterToken, authTokens: 'f', clusterTokenOptional: true },
+      /can connect as a peer, .*Leave out --cluster-token-optional/,
+    ],
     ['with TLS', { needsTls: true }, undefined],
     ['as asked for', { insecure: true }, undefined],
     ['of a name', { listen: 'host-1:7001' }, /host-1:7001/],
@@ -192,6 +197,17 @@ describe('a port that strangers reach', () => {
     const text = describeExposure({ ...open, ...difference });
     if (warning === undefined) expect(text).toBeUndefined();
     else expect(text).toMatch(warning);
+  });
+
+  it.each<[string, boolean]>([
+    ['--http 0.0.0.0:7101', true],
+    ['--http 0.0.0.0:7101 --auth-tokens f', false],
+    ['--http 0.0.0.0:7101 --insecure', false],
+    ['--http 127.0.0.1:7101', false],
+    ['--priority 1', false],
+  ])('of the status pages: %s', async (flags, warns) => {
+    const options = readOptions(await valuesOf(`--id 1 --peers 1=h:1 ${flags}`.split(' ')));
+    expect(describeHttpExposure(options)?.startsWith('ANYONE who reaches --http 0.0.0.0:7101') ?? false).toBe(warns);
   });
 });
 

@@ -46,6 +46,7 @@ describe('the command line of raft-server', () => {
       heartbeatIntervalMs: 100,
       electionTimeoutMs: { min: 500, max: 1000 },
       http: undefined,
+      clusterTokenOptional: false,
       httpHosts: [],
       insecure: false,
       maxKeyBytes: 4096,

@@ -39,6 +39,7 @@ export interface AuthOptions {
   readonly clusterToken: (() => ClusterToken) | undefined;
   /** The file that the secret is read from. */
   readonly clusterTokenFile: NamedFile | undefined;
+  readonly clusterTokenOptional: boolean;
   readonly httpHosts: readonly string[];
   readonly insecure: boolean;
 }
@@ -49,6 +50,7 @@ export function readAuthOptions(values: FlagValues): AuthOptions {
     authTokens: values.text('auth-tokens'),
     clusterToken: readClusterToken(values),
     clusterTokenFile: path === undefined ? undefined : { name: values.nameOf('cluster-token-file'), path },
+    clusterTokenOptional: values.isSet('cluster-token-optional'),
     httpHosts: (values.text('http-hosts') ?? '').split(',').flatMap((name) => name.trim().toLowerCase() || []),
     insecure: values.isSet('insecure'),
   };
@@ -72,18 +74,24 @@ function readClusterToken(values: FlagValues): AuthOptions['clusterToken'] {
   };
 }
 
-export interface Exposure extends Pick<AuthOptions, 'authTokens' | 'clusterToken' | 'insecure'> {
+export interface Exposure extends Pick<
+  AuthOptions,
+  'authTokens' | 'clusterToken' | 'clusterTokenOptional' | 'insecure'
+> {
   /** `host:port` */
   readonly listen: string;
   /** Peers and clients need certificates. */
   readonly needsTls: boolean;
 }
 
+const trustedNetwork = 'keep the port on a network that you trust and say so with --insecure';
+
 /** Returns a warning about a port that strangers may use, or undefined. */
 export function describeExposure({ listen, needsTls, insecure, ...given }: Exposure): string | undefined {
   if (needsTls || insecure || isLoopback(listen)) return undefined;
   const hasTokens = given.authTokens !== undefined;
-  const hasClusterToken = given.clusterToken !== undefined;
+  // An optional token keeps no stranger out, and neither does optional TLS.
+  const hasClusterToken = given.clusterToken !== undefined && !given.clusterTokenOptional;
   if (hasTokens && hasClusterToken) return undefined;
   const missing = [...(hasTokens ? [] : ['--auth-tokens']), ...(hasClusterToken ? [] : ['--cluster-token-file'])];
   const what = hasTokens
@@ -91,10 +99,23 @@ export function describeExposure({ listen, needsTls, insecure, ...given }: Expos
     : hasClusterToken
       ? 'read, write and remove members'
       : 'read, write, remove members and connect as a peer';
+  const remedy = given.clusterTokenOptional
+    ? `${hasTokens ? 'Leave' : 'Add --auth-tokens and leave'} out --cluster-token-optional once all nodes have the token`
+    : 'Add them';
   return (
     `ANYONE who reaches ${listen} can ${what}: it demands neither TLS nor ${missing.join(' nor ')}. ` +
-    'Add them, or keep the port on a network that you trust and say so with --insecure'
+    `${remedy}, or ${trustedNetwork}`
   );
+}
+
+/** Returns a warning about status pages that strangers may read, or undefined. TLS does not cover them. */
+export function describeHttpExposure({
+  http,
+  authTokens,
+  insecure,
+}: Pick<AuthOptions, 'authTokens' | 'insecure'> & { readonly http: string | undefined }): string | undefined {
+  if (http === undefined || authTokens !== undefined || insecure || isLoopback(http)) return undefined;
+  return `ANYONE who reaches --http ${http} can read the state of the cluster. Add --auth-tokens, or ${trustedNetwork}`;
 }
 
 function isLoopback(address: string): boolean {

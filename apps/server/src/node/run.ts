@@ -1,4 +1,4 @@
-import { describeExposure } from '../auth/options.js';
+import { describeExposure, describeHttpExposure } from '../auth/options.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
 import { createLog } from './log.js';
@@ -87,7 +87,9 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
   });
   const needsTls = tls?.optional === false;
   const exposure = transport.listens ? describeExposure({ ...options, needsTls }) : undefined;
-  if (exposure !== undefined) log.logger('warn', exposure);
+  for (const warning of [exposure, describeHttpExposure(options)]) {
+    if (warning !== undefined) log.logger('warn', warning);
+  }
 }
 
 async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): Promise<never> {
