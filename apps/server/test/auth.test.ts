@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeExposure, describeHttpExposure, readAuthOptions } from '../src/auth/options.js';
 import type { Exposure } from '../src/auth/options.js';
 import { program as tokenProgram, readTokenOptions, runToken } from '../src/auth/token-command.js';
@@ -43,6 +43,29 @@ describe('the file of tokens', () => {
     close();
   });
 
+  /** Opens a file with the reader's token. The test calls `poll` in the place of the timer. */
+  async function opened() {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    const path = join(directory, 'tokens');
+    writeFileSync(path, tokenLine('app', 'read', reader));
+    const log: string[] = [];
+    const file = await openTokenFile(path, (level, message) => void log.push(`${level} ${message}`));
+    onTestFinished(() => void vi.useRealTimers());
+    return { ...file, path, log };
+  }
+
+  it('revokes all tokens when it has stayed without one, and is rejected so at the start', async () => {
+    const { tokens, poll, path, log } = await opened();
+    const grant = tokens(reader);
+    writeFileSync(path, '');
+    await poll();
+    expect(grant?.role).toBe('read');
+    await poll();
+    expect([grant?.role, tokens(reader)]).toEqual([undefined, undefined]);
+    expect(log).toEqual([`warn --auth-tokens ${path} has no token any more: every client is rejected`]);
+    await expect(openTokenFile(path, () => {})).rejects.toThrow('has no token: make one with');
+  });
+
   it('is read again when it changes: what connections hold changes with it, and a broken file changes nothing', async () => {
     const path = join(directory, 'tokens');
     const replace = (text: string): void => {
@@ -51,26 +74,30 @@ describe('the file of tokens', () => {
     };
     replace([tokenLine('app', 'read', reader), tokenLine('job', 'write', writer)].join('\n'));
     const log: string[] = [];
-    let logged = (): void => {};
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
     const { tokens, close } = await openTokenFile(path, (level, message) => {
       log.push(`${level} ${message}`);
-      logged();
     });
-    const nextLine = async (): Promise<void> => new Promise((resolve) => (logged = resolve));
+    const lines = async (count: number): Promise<void> =>
+      vi.waitFor(() => {
+        vi.advanceTimersByTime(1000);
+        expect(log).toHaveLength(count);
+      }, 10_000);
     const [app, job] = [tokens(reader), tokens(writer)];
     replace(tokenLine('app', 'admin', reader));
-    await nextLine();
+    await lines(1);
     expect([app, job, tokens(writer)]).toEqual([
       { name: 'app', role: 'admin' },
       { name: 'job', role: undefined },
       undefined,
     ]);
-    replace('');
-    await nextLine();
+    replace('half a line');
+    await lines(2);
     expect(tokens(reader)).toEqual({ name: 'app', role: 'admin' });
     expect(log).toEqual([
       `info read ${path} again`,
-      `error --auth-tokens ${path} has no token: make one with ${startCommand('raft-server')} token; the tokens from before stay valid`,
+      expect.stringMatching(/^error --auth-tokens .*: line 1 is not .*; the tokens from before stay valid$/),
     ]);
     close();
   });

@@ -2,11 +2,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
 import type { KvTokens } from '@raft/kv';
+import { startCommand } from '../flags/start-command.js';
 import { UsageError } from '../usage-error.js';
 import { parseTokens, TokenTable } from './tokens.js';
 
 export interface TokenFile {
   readonly tokens: KvTokens;
+  /** Checks the file for a change, as a timer does every second. */
+  poll(): Promise<void>;
   close(): void;
 }
 
@@ -16,33 +19,40 @@ const pollMs = 1000;
 /** Reads the file of `--auth-tokens`, and again whenever it changes. Throws {@link UsageError}. */
 export async function openTokenFile(path: string, logger: Logger): Promise<TokenFile> {
   const table = new TokenTable();
+  const source = `--auth-tokens ${path}`;
   const load = (): number => {
-    const entries = parseTokens(readSecretFile(path, '--auth-tokens'), `--auth-tokens ${path}`);
+    const entries = parseTokens(readSecretFile(path, '--auth-tokens'), source);
     table.replace(entries);
     return entries.length;
   };
   let version = await versionOf(path);
-  load();
-  const reload = async (): Promise<void> => {
+  let seen = version;
+  if (load() === 0) throw new UsageError(`${source} has no token: make one with ${startCommand('raft-server')} token`);
+  const poll = async (): Promise<void> => {
     const found = await versionOf(path);
-    if (found === version) return;
+    // A file that is rewritten in place is empty or incomplete for a moment, which must not revoke a token.
+    const isStable = found === seen;
+    seen = found;
+    if (!isStable || found === version) return;
     version = found;
     try {
-      logger('info', `read ${path} again`, { tokens: load() });
+      const tokens = load();
+      if (tokens > 0) logger('info', `read ${path} again`, { tokens });
+      else logger('warn', `${source} has no token any more: every client is rejected`);
     } catch (error) {
-      // Half a file must not lock everybody out.
+      // A mistake in the file must not lock everybody out.
       const reason = error instanceof Error ? error.message : String(error);
       logger('error', `${reason}; the tokens from before stay valid`);
     }
   };
-  const timer = setInterval(() => void reload(), pollMs).unref();
-  return { tokens: table.find, close: () => clearInterval(timer) };
+  const timer = setInterval(() => void poll(), pollMs).unref();
+  return { tokens: table.find, poll, close: () => clearInterval(timer) };
 }
 
-/** Differs after every change of the file. */
+/** Differs after every change of the file. A pipe never changes, as it would be empty when it is read again. */
 async function versionOf(path: string): Promise<string> {
   return stat(path, { bigint: true }).then(
-    ({ ino, size, mtimeNs }) => `${ino} ${size} ${mtimeNs}`,
+    (state) => (state.isFIFO() ? 'pipe' : `${state.ino} ${state.size} ${state.mtimeNs}`),
     () => 'missing',
   );
 }

@@ -40,8 +40,6 @@ export function parseTokens(text: string, source: string): readonly Entry[] {
     }
     entries.push({ name, role: known, hash: Buffer.from(hash!, 'hex') });
   }
-  if (entries.length === 0)
-    throw new UsageError(`${source} has no token: make one with ${startCommand('raft-server')} token`);
   if (entries.length > maxTokens) throw new UsageError(`${source} has more than ${maxTokens} tokens: remove some`);
   return entries;
 }
