@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -64,6 +64,21 @@ describe('the file of tokens', () => {
     expect([grant?.role, tokens(reader)]).toEqual([undefined, undefined]);
     expect(log).toEqual([`warn --auth-tokens ${path} has no token any more: every client is rejected`]);
     await expect(openTokenFile(path, () => {})).rejects.toThrow('has no token: make one with');
+  });
+
+  it('is tried again after a failure, which is logged once', async () => {
+    const { tokens, poll, path, log } = await opened();
+    // The repair leaves inode, size and time as they are, as chmod does. Modes would not stop root.
+    const write = (text: string): void => {
+      writeFileSync(path, text);
+      utimesSync(path, 1, 1);
+    };
+    write(tokenLine('job', 'read', writer).replace('read', 'root'));
+    for (let i = 0; i < 4; i++) await poll();
+    write(tokenLine('job', 'read', writer));
+    await poll();
+    expect(tokens(writer)?.role).toBe('read');
+    expect(log.map((line) => line.split(' ')[0])).toEqual(['error', 'info']);
   });
 
   it('is read again when it changes: what connections hold changes with it, and a broken file changes nothing', async () => {

@@ -27,22 +27,26 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
   };
   let version = await versionOf(path);
   let seen = version;
+  /** The reason that was logged for the file as it was seen last. */
+  let failure: string | undefined;
   if (load() === 0) throw new UsageError(`${source} has no token: make one with ${startCommand('raft-server')} token`);
   const poll = async (): Promise<void> => {
     const found = await versionOf(path);
     // A file that is rewritten in place is empty or incomplete for a moment, which must not revoke a token.
     const isStable = found === seen;
     seen = found;
+    if (!isStable) failure = undefined;
     if (!isStable || found === version) return;
-    version = found;
     try {
       const tokens = load();
+      version = found;
       if (tokens > 0) logger('info', `read ${path} again`, { tokens });
       else logger('warn', `${source} has no token any more: every client is rejected`);
     } catch (error) {
-      // A mistake in the file must not lock everybody out.
+      // A mistake in the file must not lock everybody out. The next poll tries again, as chmod changes no version.
       const reason = error instanceof Error ? error.message : String(error);
-      logger('error', `${reason}; the tokens from before stay valid`);
+      if (reason !== failure) logger('error', `${reason}; the tokens from before stay valid`);
+      failure = reason;
     }
   };
   const timer = setInterval(() => void poll(), pollMs).unref();

@@ -41,6 +41,8 @@ export class TlsFiles implements MutualTls {
   /** The state of the files that were loaded, and the one that was seen last. */
   #version: string;
   #seen: string;
+  /** The reason that was logged for the files as they were seen last. */
+  #failure: string | undefined;
   #warned = false;
 
   /** Throws {@link UsageError}, which names the file and says what to do. */
@@ -96,16 +98,19 @@ export class TlsFiles implements MutualTls {
     // Three files are seldom replaced at once: they are read when they have stayed the same for a while.
     const isStable = version === this.#seen;
     this.#seen = version;
+    if (!isStable) this.#failure = undefined;
     if (!isStable || version === this.#version) return;
-    this.#version = version;
     try {
       this.#loaded = load(this.#names, this.#nodeId);
+      this.#version = version;
       this.#warned = false;
       const until = new Date(endOf(this.#loaded.leaf)).toISOString();
       logger('info', 'read new certificates, for new connections', { until });
     } catch (error) {
+      // The files are tried again each time, as the clock or chmod can make them usable without a new version.
       const reason = error instanceof Error ? error.message : String(error);
-      logger('error', `the earlier certificates stay in use: ${reason}`);
+      if (reason !== this.#failure) logger('error', `the earlier certificates stay in use: ${reason}`);
+      this.#failure = reason;
     }
   }
 

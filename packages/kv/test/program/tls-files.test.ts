@@ -79,6 +79,30 @@ describe('certificates from files', () => {
     ]);
   });
 
+  test('files that could not be used are tried again, and the reason is logged once', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
+    const files = await openTlsFiles(written(authority.issue('1', ['1'], { days: 100 })));
+    const now = Date.now();
+    const log: string[] = [];
+    const stop = files.watch((level, message) => void log.push(`${level} ${message}`));
+    vi.setSystemTime(now + 12 * 3_600_000);
+    written(authority.issue('1', ['1'], { days: 100 }));
+    vi.setSystemTime(now);
+    const looksUntil = async (lines: number, count: number): Promise<void> =>
+      vi.waitFor(() => {
+        vi.advanceTimersByTime(count * 1000);
+        expect(log).toHaveLength(lines);
+      }, 5000);
+    await looksUntil(1, 5);
+    vi.setSystemTime(now + 13 * 3_600_000);
+    await looksUntil(2, 1);
+    expect(log).toEqual([
+      expect.stringMatching(/^error .* is not valid before /),
+      expect.stringMatching(/^info read new/),
+    ]);
+    stop();
+  });
+
   test('new files are used when they have changed, also where a link leads, and bad ones are not', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     const log: string[] = [];
