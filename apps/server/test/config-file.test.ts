@@ -71,6 +71,15 @@ describe('the file of --config', () => {
     );
   });
 
+  it.each(['tls-ca', 'tls-cert', 'tls-key', 'auth-tokens', 'cluster-token-file'])(
+    'is printed with %s only if that names a file',
+    async (flag) => {
+      const print = async (path: string) => describeConfig(program.flags, await read('', [`--${flag}`, path]));
+      expect(await print('a secret')).toContain(`\n${flag}: "(no such file)" # --${flag}\n`);
+      expect(await print(import.meta.filename)).toContain(JSON.stringify(import.meta.filename));
+    },
+  );
+
   it('is what --print-config writes, with the source of each value', async () => {
     const values = await read(cluster, ['--priority', '3'], { RAFT_HTTP: '127.0.0.1:0' });
     const printed = describeConfig(program.flags, values);

@@ -1,4 +1,5 @@
 import { join, resolve } from 'node:path';
+import { openTlsFiles } from '@raft/kv/program';
 import { authorityFile, makeCertificates, pairOf } from '../certs/make.js';
 import type { ClusterOptions } from './options.js';
 import type { TlsFlagValues } from './state.js';
@@ -17,6 +18,8 @@ export async function certificatesFor({
 }: ClusterOptions): Promise<ClusterCertificates | undefined> {
   if (tls === undefined) return undefined;
   if (tls !== 'make') {
+    // A key in the place of its file's name must reach neither cluster.json nor the command lines of the nodes.
+    await openTlsFiles(tls);
     const { ca, cert, key } = tls;
     const given = { 'tls-ca': resolve(ca.path), 'tls-cert': resolve(cert.path), 'tls-key': resolve(key.path) };
     return { node: () => given, client: given };

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { nearest } from '@raft/kv/program';
+import { existsSync, readFileSync } from 'node:fs';
+import { nearest, plainValue } from '@raft/kv/program';
 import { UsageError } from '../usage-error.js';
 
 interface GivenFlags {
@@ -58,6 +58,15 @@ function textOf(value: unknown, name: string): string {
   return parts.join(',');
 }
 
+/** Flags whose value may be a secret by mistake, in the place of its file's name. */
+const secretFiles: ReadonlySet<string> = new Set([
+  'tls-ca',
+  'tls-cert',
+  'tls-key',
+  'auth-tokens',
+  'cluster-token-file',
+]);
+
 /** Returns a file for `--config` with the values in force and where each is from; the other flags are comments with their defaults. */
 export function describeConfig(
   flags: Readonly<Record<string, { readonly switch?: true; readonly default?: string }>>,
@@ -65,7 +74,10 @@ export function describeConfig(
 ): string {
   const names = Object.keys(flags).filter((name) => !Object.hasOwn(configFlags, name));
   const lines = names.map((name) => {
-    const text = values.typed(name);
+    const typed = values.typed(name);
+    // The flag stays set, so that no server starts from this file without its protection.
+    const isHidden = typed !== undefined && secretFiles.has(name) && !existsSync(plainValue(typed));
+    const text = isHidden ? '(no such file)' : typed;
     if (text !== undefined) return `${name}: ${JSON.stringify(text)} # ${values.nameOf(name)}`;
     const { default: ownDefault = 'none', switch: isSwitch } = flags[name]!;
     return `# ${name}: ${isSwitch ? 'false' : ownDefault}`;

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { createSecureContext } from 'node:tls';
@@ -132,12 +132,11 @@ function reading<T>({ name, path }: NamedFile, part: TlsPart, read: (path: strin
     return read(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // An operator may have put the key itself there.
-    const isContent = path.includes('-----BEGIN') || path.includes('\n');
+    // An operator may have put the key itself there, in any encoding, or a bundle with it: only a file that exists is named.
     throw new UsageError(
-      isContent
-        ? `${name} is no name of a file: write ${tlsContents[part]} to a file, and give its name`
-        : `${name} ${path} cannot be read (${code}): give the file with ${tlsContents[part]}`,
+      existsSync(path)
+        ? `${name} ${path} cannot be read (${code}): give the file with ${tlsContents[part]}`
+        : `${name} is no name of a file that can be read (${code}): give the name of a file with ${tlsContents[part]}`,
     );
   }
 }

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openTlsFiles, readTlsFlags } from '@raft/kv/program';
+import { describeOpenFile, openTlsFiles, readTlsFlags } from '@raft/kv/program';
 import type { TlsFileNames } from '@raft/kv/program';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { makeAuthority } from '../../../../tests/support/certificates.js';
@@ -54,11 +54,12 @@ describe('certificates from files', () => {
     await expect(openTlsFiles(written({ ...node, ...wrong }), { nodeId: '1' })).rejects.toThrow(message);
   });
 
-  test('an error names a file that is missing', async () => {
-    const names = { ...written(node), ca: { name: 'RAFT_TLS_CA', path: '/missing/ca.pem' } };
-    await expect(openTlsFiles(names)).rejects.toThrow(
-      'RAFT_TLS_CA /missing/ca.pem cannot be read (ENOENT): give the file with the certificate of your authority',
+  test.each(['ca', 'cert', 'key'])('a secret in the place of a name is not shown: %s', async (part) => {
+    const file = { name: 'FLAG', path: Buffer.from(node.key).toString('base64').repeat(2) };
+    await expect(openTlsFiles({ ...written(node), [part]: file })).rejects.toThrow(
+      /^FLAG is no name of a file that can be read \(E[A-Z]+\): give the name of a file with [a-z' ]+$/,
     );
+    expect(describeOpenFile(file)).toBeUndefined();
   });
 
   test('an authority that has expired may stay beside its successor', async () => {
