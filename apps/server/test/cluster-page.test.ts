@@ -1,5 +1,9 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { makeAuthority } from '../../../tests/support/certificates.js';
 import { NodeProcesses } from '../src/cluster/node-processes.js';
 import { servePage } from '../src/cluster/page.js';
 import type { ClusterState } from '../src/cluster/state.js';
@@ -96,6 +100,28 @@ it('takes another port if its own is in use', async () => {
   const other = await servePage(layout, processes, Number(page.address.split(':')[1]));
   expect(other.address).not.toBe(page.address);
   await other.close();
+});
+
+it('reads its certificates anew until it is closed', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  const directory = mkdtempSync(join(tmpdir(), 'raft-page-'));
+  onTestFinished(() => {
+    vi.useRealTimers();
+    rmSync(directory, { recursive: true });
+  });
+  const write = () => {
+    const made = makeAuthority('ours').issue('client');
+    for (const part of ['ca', 'cert', 'key'] as const) writeFileSync(join(directory, part), made[part]);
+    return { 'tls-ca': join(directory, 'ca'), 'tls-cert': join(directory, 'cert'), 'tls-key': join(directory, 'key') };
+  };
+  const other = await servePage({ ...layout, tls: write() }, processes, 0, (_, message) => void log.push(message));
+  write();
+  await vi.waitFor(() => {
+    vi.advanceTimersByTime(1000);
+    expect(log).toContain('read new certificates, for new connections');
+  }, 5000);
+  await other.close();
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 it('counts as ended only when nobody wanted that', async () => {

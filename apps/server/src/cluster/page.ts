@@ -1,4 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { silent } from '@raft/core';
+import type { Logger } from '@raft/core';
 import { sendPage } from '../live/page.js';
 import { LiveStream } from '../live/stream.js';
 import { ClusterWatch } from '../live/watch.js';
@@ -16,9 +18,15 @@ import type { ClusterState } from './state.js';
 /**
  * Serves the page of the whole cluster, which outlives each node, and what only it can do: end, pause, isolate and start
  * nodes, and write to them. No `raft-server` has these routes. Takes another port if `port` is in use.
+ * `logger` receives what becomes of renewed certificates.
  */
-export async function servePage(layout: ClusterState, nodes: NodeProcesses, port: number): Promise<HttpServer> {
-  const connector = await connectorFor(layout);
+export async function servePage(
+  layout: ClusterState,
+  nodes: NodeProcesses,
+  port: number,
+  logger: Logger = silent,
+): Promise<HttpServer> {
+  const { connector, certificates } = await connectorFor(layout);
   const load = new Load(layout, connector);
   const watch = new ClusterWatch(connector);
   const addresses = Object.fromEntries(layout.nodes.map(({ id, address }) => [id, address]));
@@ -54,9 +62,11 @@ export async function servePage(layout: ClusterState, nodes: NodeProcesses, port
     if (error instanceof UsageError) return openHttpServer('127.0.0.1:0', answer);
     throw error;
   });
+  const stopReloading = certificates?.watch(logger);
   return {
     address: server.address,
     async close() {
+      stopReloading?.();
       load.close();
       await server.close();
     },

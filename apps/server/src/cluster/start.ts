@@ -67,7 +67,9 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
       isUp = true;
       if (!options.detach) {
         const { servePage } = await import('./page.js');
-        page = await servePage(layout, nodes, options.basePort + pagePortOffset);
+        page = await servePage(layout, nodes, options.basePort + pagePortOffset, (level, message) => {
+          if (level === 'error') void print(message);
+        });
       }
       const address = page?.address ?? layout.nodes[0]?.http ?? '';
       for (const line of describeCluster(layout, options, nodes.all, started, address)) await print(line);

@@ -7,7 +7,7 @@ import type { ClusterState } from './state.js';
 
 /** Writes a key with an ordinary client and reads it back. Throws {@link ClusterError} and {@link UsageError}. */
 export async function writeAndRead(layout: ClusterState): Promise<Times> {
-  const connector = await connectorFor(layout);
+  const { connector } = await connectorFor(layout);
   const client = new KvClient({
     peers: Object.fromEntries(layout.nodes.map(({ id, address }) => [id, address])),
     connector,
