@@ -102,6 +102,10 @@ await measure(`watch: ${watches} from 90,000 changes ago, and a write`, async ()
   await Promise.all(resumed);
   return { writeMs };
 });
+await measure(`watch: ${watches} that each find all of 90,000 changes`, async () => {
+  const request = { watch: { fromRevision: latest - 90_000 } };
+  await Promise.all(Array.from({ length: watches }, async () => void (await server.ask(request))));
+});
 await measure('watch: 10 that read 90,000 changes each', async () => {
   const read = async () => {
     for (let fromRevision = latest - 90_000; fromRevision <= latest;) {

@@ -1,6 +1,6 @@
-import { NodeStoppedError } from '@raft/core';
+import { type Call, NodeStoppedError } from '@raft/core';
 import * as fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeDelete, encodeSet, HistoryGoneError, kvService, KvStateMachine } from '../src/index.js';
 import { resultCodec } from '../src/state-machine/result-codec.js';
 import { otherRequest } from '../src/wire/request.js';
@@ -319,6 +319,47 @@ describe('a watch at a server', () => {
     clearImmediate(timer);
     // A mebibyte.
     expect(longestTurn).toBeLessThanOrEqual(11);
+  });
+
+  it('loses no change when its wait ends between two parts of a scan', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const node = new LiveNode();
+    const outcome = wait(node, key('k'), 1);
+    await settled();
+    node.apply(encodeSet('k', 'v'), ...Array.from({ length: 50_000 }, () => encodeSet('other', 'v')));
+    await settled();
+    expect(outcome.settled).toBe(false);
+    vi.runAllTimers();
+    await settled();
+    expect(lines(outcome.value!.changes)).toEqual(['1 6b 76']);
+    expect(outcome.value!.next).toBe(2);
+  });
+
+  it('gets its answer only when its connection has room, and counts as waiting until then', async () => {
+    const node = new LiveNode();
+    node.apply(encodeSet('k', 'v'));
+    const watches = new Watches(node, 1);
+    const request = { select: undefined, from: 1, waitMs: 0 };
+    const whenRoom = vi.fn<NonNullable<Call['whenRoom']>>();
+    const outcome = watch(watches.next(request, { call: { whenRoom } as unknown as Call }));
+    await settled();
+    expect(outcome.settled).toBe(false);
+    await expect(watches.next(request, {})).rejects.toMatchObject({ code: 'RAFT_OVERLOADED' });
+    whenRoom.mock.lastCall![1]();
+    await settled();
+    expect(lines(outcome.value!.changes)).toEqual(['1 6b 76']);
+  });
+
+  it('gets fewer changes at a time when thousands resume', async () => {
+    const node = new LiveNode();
+    node.apply(...Array.from({ length: 1000 }, () => encodeSet('k', 'v')));
+    const watches = new Watches(node, 10_000);
+    const request = { select: undefined, from: 1, waitMs: 0 };
+    const call = { whenRoom: () => {} } as unknown as Call;
+    for (let n = 1; n < 4000; n++) void watches.next(request, { call });
+    const { changes, next } = await watches.next(request, {});
+    expect([changes.length, next]).toEqual([250, 251]);
   });
 
   it('returns to each client the changes that it requested, in any order of changes and requests', async () => {

@@ -2,8 +2,7 @@ import type { LogIndex } from '@raft/core';
 import { toBinary } from '../bytes.js';
 import type { KvSelection, StoredChange } from '../types.js';
 
-/** Most changes in one answer, and most bytes of their keys and values. All changes of a revision go together, so an answer may be longer. */
-const maxAnswerChanges = 1000;
+/** Most bytes of the keys and values in one answer. All changes of a revision go together, so an answer may be longer. */
 const maxAnswerBytes = 1024 * 1024;
 
 /** Comparisons of changes with watches in one turn of the event loop: about a millisecond. */
@@ -31,6 +30,7 @@ export class ChangeScan {
   /** The scan goes on at this revision: its watches have seen every change below it. */
   next: LogIndex = 0;
   readonly #finish: Finish;
+  readonly #maxChanges: () => number;
   readonly #byKey: WatchesByText = new Map();
   /** The watches of prefixes, by the length of the prefix. */
   readonly #byPrefix = new Map<number, WatchesByText>();
@@ -39,8 +39,10 @@ export class ChangeScan {
   readonly #matched = new Set<PendingWatch>();
   #steps = 0;
 
-  constructor(finish: Finish) {
+  /** `maxChanges` returns how many changes an answer may have now. */
+  constructor(finish: Finish, maxChanges: () => number) {
     this.#finish = finish;
+    this.#maxChanges = maxChanges;
   }
 
   get size(): number {
@@ -93,10 +95,11 @@ export class ChangeScan {
     if (watches === undefined) return;
     this.#steps += watches.size;
     const { revision, key, value } = change;
+    const maxChanges = this.#maxChanges();
     for (const watch of watches) {
       if (revision < watch.from) continue;
       const { found, bytes } = watch;
-      const isFull = found.length >= maxAnswerChanges || bytes > maxAnswerBytes;
+      const isFull = found.length >= maxChanges || bytes > maxAnswerBytes;
       if (isFull && found.at(-1)?.revision !== revision) {
         this.delete(watch);
         this.#finish(watch, revision);

@@ -30,7 +30,7 @@ import { NodeRole } from './node-role.js';
 import type { KvServiceOptions } from './options.js';
 import { type ReadRequestOptions, Reads } from './reads.js';
 import { AnswerTurns } from './turns.js';
-import { Watches } from './watches.js';
+import { Watches, type WatchOptions } from './watches.js';
 
 /** The longest timeout that a client can ask for, in milliseconds. */
 const maxTimeoutMs = 600_000;
@@ -157,11 +157,11 @@ export class KvOperations {
   #performRare(
     type: Exclude<OtherRequest, 'get' | 'list' | 'status'>,
     body: Uint8Array,
-    { forward, call: _call, caller, ...options }: ReadRequestOptions,
+    { forward, call, caller, ...options }: ReadRequestOptions,
   ): Promise<Body> {
     switch (type) {
       case 'watch':
-        return this.#watch(body, options).then((answer) => {
+        return this.#watch(body, { ...options, call }).then((answer) => {
           // It may have waited for a minute, and its token been revoked.
           this.access.check(type, caller);
           return answer;
@@ -201,7 +201,7 @@ export class KvOperations {
     };
   }
 
-  async #watch(body: Uint8Array, options: CallOptions): Promise<Body> {
+  async #watch(body: Uint8Array, options: WatchOptions): Promise<Body> {
     const request = decodeMessage(kvV1.WatchRequest, body, 'watch request');
     const select = selectionOf(request);
     if (select !== undefined && 'key' in select) checkKeyBytes(select.key.length, this.#limits);

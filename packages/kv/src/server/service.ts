@@ -61,7 +61,8 @@ function serve(call: Call, { type, body, timeoutMs, session, forward }: ParsedRe
     default: {
       const abort = new AbortController();
       const performing = operations.perform(type, body, { ...options, signal: abort.signal });
-      serveOther(call, performing, () => abort.abort(), operations);
+      // The changes of a watch had their turn when they were copied.
+      serveOther(call, performing, () => abort.abort(), operations, type === 'watch');
       return;
     }
   }

@@ -1,10 +1,11 @@
-import { type CallOptions, type LogIndex, NotLeaderError, onAbort, OverloadedError } from '@raft/core';
+import { type Call, type CallOptions, type LogIndex, NotLeaderError, onAbort, OverloadedError } from '@raft/core';
 import { HistoryGoneError } from '../errors.js';
 import { changeOf } from '../state-machine/history.js';
 import { nextTurn } from '../turn.js';
 import type { KvAnswer, KvChanges, KvSelection } from '../types.js';
 import { ChangeScan, type PendingWatch } from './change-scan.js';
 import type { KvNode } from './node.js';
+import { AnswerTurns } from './turns.js';
 
 export interface WatchRequest {
   readonly select: KvSelection | undefined;
@@ -17,11 +18,22 @@ export interface WatchRequest {
 /** The longest wait, in milliseconds: a watch whose client is gone is dropped by then. */
 const maxWaitMs = 60_000;
 
-/** Answers, and bytes of them, that are made in one turn of the event loop; one answer at least. */
-const answersPerTurn = 100;
-const answerBytesPerTurn = 1024 * 1024;
+/** Bytes of answers that are made in one turn of the event loop, and what an answer and a change count beside their content. */
+const answerBytesPerTurn = 512 * 1024;
+const answerOverheadBytes = 4096;
+const changeOverheadBytes = 256;
+
+/** Most changes in one answer, and in the answers of all watches together: with many watches each gets fewer at a time. */
+const maxAnswerChanges = 1000;
+const maxFoundChanges = 1_000_000;
+
+export interface WatchOptions extends CallOptions {
+  /** The client's call, whose connection sets the pace of answers. */
+  readonly call?: Call | undefined;
+}
 
 interface WaitingWatch extends PendingWatch {
+  readonly call: Call | undefined;
   /** When the watch ends without a change, in milliseconds of `performance.now()`. */
   readonly until: number;
   /** Set once the watch has caught up. */
@@ -48,7 +60,9 @@ export class Watches {
   #hasNews = false;
   #isReading = false;
   #isListening = false;
-  readonly #answers: { readonly watch: WaitingWatch; readonly next: LogIndex }[] = [];
+  readonly #answers = new AnswerTurns(answerBytesPerTurn);
+  /** The watches of all scans, and those whose answers wait. */
+  #size = 0;
 
   constructor(node: KvNode, maxWaiting: number) {
     this.#node = node;
@@ -56,30 +70,40 @@ export class Watches {
   }
 
   #newScan(): ChangeScan {
-    return new ChangeScan((pending, next) => {
-      const watch = pending as WaitingWatch;
-      clearTimeout(watch.timer);
-      this.#answers.push({ watch, next });
-    });
+    return new ChangeScan(
+      (watch, next) => this.#answer(watch as WaitingWatch, next),
+      () => Math.min(maxAnswerChanges, Math.ceil(maxFoundChanges / this.#size)),
+    );
   }
 
   /**
    * Resolves with the next changes, or with none after `waitMs`. Throws {@link HistoryGoneError}, {@link OverloadedError},
    * {@link NotLeaderError}, and rejects like the node's `read`.
    */
-  async next({ select, from, waitMs }: WatchRequest, options: CallOptions): Promise<KvChanges> {
+  async next({ select, from, waitMs }: WatchRequest, { call, ...options }: WatchOptions): Promise<KvChanges> {
     if (from === 0) {
       const answer = await this.#node.read({ type: 'changes', select, from }, { ...options, level: 'linearizable' });
       return answer as ChangesAnswer;
     }
     this.#checkFollows();
-    if (this.#catchingUp.size + this.#next.size >= this.#maxWaiting) throw this.#overloaded();
+    if (this.#size - this.#caughtUp.size >= this.#maxWaiting) throw this.#overloaded();
     const until = performance.now() + Math.min(waitMs, maxWaitMs, options.timeoutMs ?? maxWaitMs);
     const { signal } = options;
     let stopListening = (): void => {};
+    this.#size++;
     try {
       return await new Promise((resolve, reject) => {
-        const watch: WaitingWatch = { select, from, found: [], bytes: 0, until, timer: undefined, resolve, reject };
+        const watch: WaitingWatch = {
+          select,
+          from,
+          found: [],
+          bytes: 0,
+          call,
+          until,
+          timer: undefined,
+          resolve,
+          reject,
+        };
         // The client has stopped waiting and does not read the answer.
         const abort = (): void => this.#end(watch, () => resolve({ changes: [], next: from }));
         if (signal !== undefined) stopListening = onAbort(signal, abort);
@@ -88,6 +112,7 @@ export class Watches {
         this.#read();
       });
     } finally {
+      this.#size--;
       stopListening();
     }
   }
@@ -151,9 +176,8 @@ export class Watches {
         if (await this.#readPart(this.#catchingUp)) hasMore = true;
         else this.#joinCaughtUp();
       }
-      hasMore = this.#sendAnswers() || hasMore;
       const isDone = this.#catchingUp.size + this.#next.size === 0 && !(this.#hasNews && this.#caughtUp.size > 0);
-      if (isDone && this.#answers.length === 0) {
+      if (isDone) {
         // In the same instant as the check: a change that is applied a microtask later starts the next reading.
         this.#isReading = false;
         return;
@@ -214,6 +238,9 @@ export class Watches {
 
   #expire(watch: WaitingWatch): void {
     this.#end(watch, () => {
+      // The scan may be between two of its parts, and beyond changes that it has found for this watch.
+      const last = watch.found.at(-1);
+      if (last !== undefined) return this.#answer(watch, last.revision + 1);
       try {
         this.#checkFollows();
         watch.resolve({ changes: [], next: Math.max(watch.from, watch.timer ? this.#caughtUp.next : 0) });
@@ -223,16 +250,10 @@ export class Watches {
     });
   }
 
-  /** Sends as many answers as one turn allows. Returns whether some are left. */
-  #sendAnswers(): boolean {
-    let bytes = 0;
-    let count = 0;
-    while (count < this.#answers.length && count < answersPerTurn && bytes < answerBytesPerTurn) {
-      const { watch, next } = this.#answers[count++]!;
-      bytes += watch.bytes;
-      watch.resolve({ changes: watch.found.map(changeOf), next });
-    }
-    this.#answers.splice(0, count);
-    return this.#answers.length > 0;
+  /** An answer takes many times the memory of what was found, so it is made only when it can be sent. */
+  #answer({ call, found, bytes, timer, resolve }: WaitingWatch, next: LogIndex): void {
+    clearTimeout(timer);
+    const weight = answerOverheadBytes + found.length * changeOverheadBytes + bytes;
+    this.#answers.schedule(call, weight, () => resolve({ changes: found.map(changeOf), next }));
   }
 }
