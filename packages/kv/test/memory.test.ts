@@ -138,4 +138,22 @@ describe('the memory limit of the map', () => {
     fill(45);
     await vi.waitFor(() => expect(() => memory.admit(1)).toThrow(/^the memory of node 3 is full \(55 of 60 MiB\)/));
   });
+
+  it('of a member that starts later is learnt as soon as the map grows, and not asked for while it does not', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { memory, fill } = heap();
+    const node = new FakeNode();
+    const request = vi.fn(async (): Promise<Uint8Array> => Promise.reject(new Error('away')));
+    onTestFinished(learnMemory(node, { connect: () => ({ request, closed: false, close: () => {} }) }, memory));
+    await settled();
+    request.mockReset().mockResolvedValue(kvV1.Response.encode({ status: { memoryLimitBytes: 16 * MiB } }).finish());
+    vi.advanceTimersByTime(1000);
+    node.emit('applied', { index: 1 });
+    expect(request).not.toHaveBeenCalled();
+    fill(5);
+    node.emit('applied', { index: 2 });
+    await settled();
+    expect(() => memory.admit(1)).toThrow('is full (15 of 16 MiB)');
+  });
 });

@@ -8,31 +8,47 @@ import type { KvNode } from './node.js';
 const refreshMs = 30_000;
 const timeoutMs = 2000;
 
+/** A map that has grown by so many bytes causes a round sooner, but not within so many milliseconds of the last. */
+const growthBytes = 4 * 1024 * 1024;
+const minPauseMs = 100;
+
 /**
- * Keeps `memory` informed of the other members' memory limits: asks their servers regularly, and when the membership changes. Returns the
- * function that stops it.
+ * Keeps `memory` informed of the other members' memory limits: asks their servers regularly, while the map grows, and when the membership
+ * changes. Returns the function that stops it.
  */
 export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory): () => void {
   const limits = new Map<string, number>();
-  const refresh = async (): Promise<void> => {
-    const { id, membership } = node.status();
-    const others = Object.entries(membership.addresses).filter(([other]) => other !== id);
-    for (const known of limits.keys()) if (!Object.hasOwn(membership.addresses, known)) limits.delete(known);
-    await Promise.all(
-      others.map(async ([other, address]) => {
-        const limit = await fetchLimit(connector, address);
-        // An unreachable member keeps its last limit: it usually comes back with the same.
-        if (limit !== undefined) limits.set(other, limit);
-      }),
-    );
-    memory.others(limits);
+  /** The addresses whose answers are awaited. */
+  const inFlight = new Set<Address>();
+  let last = { at: 0, usedBytes: 0 };
+  const learn = async (other: string, address: Address): Promise<void> => {
+    inFlight.add(address);
+    const limit = await fetchLimit(connector, address);
+    inFlight.delete(address);
+    // An unreachable member keeps its last limit: it usually comes back with the same.
+    if (limit === undefined || !Object.hasOwn(node.status().membership.addresses, other)) return;
+    memory.others(limits.set(other, limit));
   };
-  const timer = setInterval(() => void refresh(), refreshMs).unref();
-  const stopListening = node.on('membership', () => void refresh());
-  void refresh();
+  const refresh = (): void => {
+    last = { at: performance.now(), usedBytes: memory.usedBytes };
+    const { id, membership } = node.status();
+    for (const known of limits.keys()) if (!Object.hasOwn(membership.addresses, known)) limits.delete(known);
+    memory.others(limits);
+    for (const [other, address] of Object.entries(membership.addresses)) {
+      if (other !== id && !inFlight.has(address)) void learn(other, address);
+    }
+  };
+  const timer = setInterval(refresh, refreshMs).unref();
+  const stops = [
+    node.on('membership', refresh),
+    node.on('applied', () => {
+      if (memory.usedBytes > last.usedBytes + growthBytes && performance.now() - last.at >= minPauseMs) refresh();
+    }),
+  ];
+  refresh();
   return () => {
     clearInterval(timer);
-    stopListening();
+    for (const stop of stops) stop();
   };
 }
 
