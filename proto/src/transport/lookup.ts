@@ -51,8 +51,17 @@ export class HostLookup {
     });
     const first = await Promise.race([answer, timeout]).finally(stop);
     if (first !== slow) return first;
+    // The name servers are asked even if an address is known, as the host may move while the system does not answer.
+    const fallback = this.#sources.servers(name).then((addresses) => this.#remember(name, addresses));
+    fallback.catch(() => {});
     // The system's answer is the authoritative one, if it comes at all.
-    return this.#known.get(name) ?? Promise.any([answer, this.#sources.servers(name)]).catch(() => answer);
+    return this.#known.get(name) ?? Promise.any([answer, fallback]).catch(() => answer);
+  }
+
+  #remember(name: string, addresses: Addresses): Addresses {
+    if (this.#known.size >= maxNames) this.#known.clear();
+    this.#known.set(name, addresses);
+    return addresses;
   }
 
   /** Concurrent requests for a name share one look-up. */
@@ -70,10 +79,7 @@ export class HostLookup {
     if (this.#lookups >= maxLookups) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     else this.#lookups += 1;
     try {
-      const addresses = await this.#sources.system(name);
-      if (this.#known.size >= maxNames) this.#known.clear();
-      this.#known.set(name, addresses);
-      return addresses;
+      return this.#remember(name, await this.#sources.system(name));
     } catch (error) {
       const known = this.#known.get(name);
       // EAI_AGAIN means that no name server has answered, so the known addresses may still be right.

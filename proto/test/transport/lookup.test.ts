@@ -42,6 +42,16 @@ test('the last good address serves while the name servers are silent, or say tha
   expect(await hosts.find('node')).toEqual(addressOf('node'));
 });
 
+test('an address from the name servers counts as the last good one, and follows a host that moves', async () => {
+  let servers = async (): Promise<ReturnType<typeof addressOf>> => addressOf('here');
+  const hosts = new HostLookup({ clock, system: () => never, servers: () => servers() });
+  expect(await hosts.find('node')).toEqual(addressOf('here'));
+  servers = async () => addressOf('elsewhere');
+  expect(await hosts.find('node')).toEqual(addressOf('here'));
+  servers = nowhere;
+  expect(await hosts.find('node')).toEqual(addressOf('elsewhere'));
+});
+
 test('a look-up that takes long counts when no name server knows the name', async () => {
   const system = async (name: string): Promise<ReturnType<typeof addressOf>> =>
     new Promise((resolve) => void clock.setTimer(clock.now() + 1000, () => resolve(addressOf(name))));
