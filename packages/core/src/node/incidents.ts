@@ -8,6 +8,9 @@ import type { EventEmitter } from './event-emitter.js';
 /** Members of other clusters of which the node remembers that they are in its log. */
 const MAX_STRANGERS = 100;
 
+/** The time of a write is an average, which rises step by step: it is logged again when it has grown by this factor. */
+const SLOWER = 1.25;
+
 /** Tells an operator about rare events that may need a hand: each is logged once, and some are emitted. */
 export class Incidents {
   readonly #id: NodeId;
@@ -17,7 +20,8 @@ export class Incidents {
   /** Whether a committed configuration no longer has this node. */
   isRemoved = false;
   isDiskFull = false;
-  #isDiskSlow = false;
+  /** The time of a write that was last logged, in milliseconds; undefined while the disk is fast enough. */
+  #slowWriteMs: number | undefined;
   /** The reason that was last found why there is no leader, until there is one. */
   #obstacle: string | undefined;
   #isMissingResultCodec = false;
@@ -77,9 +81,14 @@ export class Incidents {
   }
 
   #reportDiskSpeed({ stretchedTimeoutMs, writeMs = 0 }: Pick<Raft, 'stretchedTimeoutMs' | 'writeMs'>): void {
-    if (this.#isDiskSlow === (stretchedTimeoutMs !== undefined)) return;
-    this.#isDiskSlow = stretchedTimeoutMs !== undefined;
-    if (stretchedTimeoutMs === undefined) return this.#logger('info', 'writes are fast enough again');
+    const loggedMs = this.#slowWriteMs;
+    if (stretchedTimeoutMs === undefined) {
+      this.#slowWriteMs = undefined;
+      if (loggedMs !== undefined) this.#logger('info', 'writes are fast enough again');
+      return;
+    }
+    if (loggedMs !== undefined && writeMs < SLOWER * loggedMs) return;
+    this.#slowWriteMs = writeMs;
     this.#logger(
       'warn',
       `the disk is slow or the processor is busy: a synced write takes ${Math.round(writeMs)} ms, so elections may wait for ${Math.round(stretchedTimeoutMs)} ms`,

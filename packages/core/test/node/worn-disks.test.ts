@@ -46,7 +46,11 @@ test.each([
     const said = log.filter(({ message }) =>
       message.startsWith('the disk is slow or the processor is busy: a synced write takes'),
     );
-    expect([id, said.length]).toEqual([id, slow.includes(id) ? 1 : 0]);
+    const figures = said.map(({ message }) => Number(/takes (\d+)/.exec(message)![1]));
+    // Each line has a clearly higher figure than the one before, and the last is near the truth.
+    expect(figures.filter((figure, at) => figure < 1.24 * (figures[at - 1] ?? 0))).toEqual([]);
+    if (slow.includes(id)) expect(Math.abs(figures.at(-1)! - ms)).toBeLessThan(ms / 5);
+    else expect(figures).toEqual([]);
     const writeMs = node.status().writeMs ?? 0;
     expect(slow.includes(id) ? Math.abs(writeMs - ms) < ms / 10 : writeMs < 2).toBe(true);
   }
