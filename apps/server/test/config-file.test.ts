@@ -63,6 +63,11 @@ describe('the file of --config', () => {
     await expect(read(text)).rejects.toThrow(message);
   });
 
+  it('is rejected before its depth or length can exhaust the parser', async () => {
+    await expect(read(`id: ${'['.repeat(100)}`)).rejects.toThrow(/raft\.yaml is too deep/);
+    await expect(read(`id: [${'a,'.repeat(5000)}]`)).rejects.toThrow(/raft\.yaml is too long/);
+  });
+
   it('is named in errors about its values, and when it cannot be read', async () => {
     const values = await read(`${cluster}priority: much`);
     expect(() => readOptions(values)).toThrow(/^--config .*raft\.yaml: priority/);

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { nearest, plainValue } from '@raft/kv/program';
+import { plainValue } from '@raft/kv/program';
 import { UsageError } from '../usage-error.js';
 
 interface GivenFlags {
@@ -22,40 +22,16 @@ export async function readConfigFile(
   source: string,
   flags: Readonly<Record<string, unknown>>,
 ): Promise<ReadonlyMap<string, string>> {
-  const { parse } = await import('yaml');
-  let content: unknown;
+  // Loaded only for this: most starts need no YAML.
+  const { parseConfig } = await import('./config-text.js');
+  let text: string;
   try {
-    // Every scalar is a text, so that an id 007 or a cluster 1.10 stays what it is. JSON is YAML too.
-    content = parse(readFileSync(path, 'utf8'), { schema: 'failsafe', prettyErrors: true });
+    text = readFileSync(path, 'utf8');
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const isSyntax = code === undefined || !/^E[A-Z]+$/.test(code);
-    const [reason] = message.split('\n');
-    throw new UsageError(isSyntax ? `${source} is not YAML: ${reason}` : `${source} cannot be read (${code})`);
+    throw new UsageError(`${source} cannot be read (${(error as NodeJS.ErrnoException).code})`);
   }
-  if (content === null || content === '') return new Map();
-  if (typeof content !== 'object' || Array.isArray(content)) {
-    throw new UsageError(`${source} has no flags: write lines such as "id: 1"`);
-  }
-  return new Map(
-    Object.entries(content).map(([name, value]) => {
-      if (!Object.hasOwn(flags, name) || Object.hasOwn(configFlags, name)) {
-        const meant = nearest(name, Object.keys(flags));
-        const advice = meant === undefined ? 'leave it out' : `did you mean ${meant}?`;
-        throw new UsageError(`${source}: ${name} is unknown there: ${advice}`);
-      }
-      return [name, textOf(value, `${source}: ${name}`)];
-    }),
-  );
-}
-
-function textOf(value: unknown, name: string): string {
-  if (typeof value === 'string') return value;
-  const parts = Object.entries(value ?? {}).map(([key, part]): string => {
-    if (typeof part !== 'string') throw new UsageError(`${name} is too deep: give a text, a list or a map of texts`);
-    return Array.isArray(value) ? part : `${key}=${part}`;
-  });
-  return parts.join(',');
+  const names = Object.keys(flags).filter((name) => !Object.hasOwn(configFlags, name));
+  return parseConfig(text, source, names);
 }
 
 /** Flags whose value may be a secret by mistake, in the place of its file's name. */

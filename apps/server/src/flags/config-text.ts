@@ -1,0 +1,56 @@
+import { nearest } from '@raft/kv/program';
+import { Lexer, parse, Parser } from 'yaml';
+import { UsageError } from '../usage-error.js';
+
+/** Tokens of YAML in a file, of which a line with a flag has about seven, and levels of nesting. */
+const maxTokens = 5000;
+const maxDepth = 16;
+
+/** Reads the text of a file for `--config`, which may set the flags in `names`. Throws {@link UsageError}. */
+export function parseConfig(text: string, source: string, names: readonly string[]): ReadonlyMap<string, string> {
+  checkSize(text, source);
+  let content: unknown;
+  try {
+    // Every scalar is a text, so that an id 007 or a cluster 1.10 stays what it is. JSON is YAML too.
+    // The warnings of the parser are off, as they would copy lines of the file to stderr.
+    content = parse(text, { schema: 'failsafe', prettyErrors: true, logLevel: 'error' });
+  } catch (error) {
+    const [reason] = (error as Error).message.split('\n');
+    throw new UsageError(`${source} is not YAML: ${reason}`);
+  }
+  if (content === null || content === '') return new Map();
+  if (typeof content !== 'object' || Array.isArray(content)) {
+    throw new UsageError(`${source} has no flags: write lines such as "id: 1"`);
+  }
+  return new Map(
+    Object.entries(content).map(([name, value]) => {
+      if (!names.includes(name)) {
+        const meant = nearest(name, names);
+        const advice = meant === undefined ? 'leave it out' : `did you mean ${meant}?`;
+        throw new UsageError(`${source}: ${name} is unknown there: ${advice}`);
+      }
+      return [name, textOf(value, `${source}: ${name}`)];
+    }),
+  );
+}
+
+/** `parse` recurses for each level, and V8 can abort the process when the stack ends there. This pass does not recurse. */
+function checkSize(text: string, source: string): void {
+  const parser = new Parser();
+  let tokens = 0;
+  for (const token of new Lexer().lex(text)) {
+    // The parser advances only while its output is consumed.
+    Array.from(parser.next(token));
+    if (parser.stack.length > maxDepth) throw new UsageError(`${source} is too deep: write lines such as "id: 1"`);
+    if (++tokens > maxTokens) throw new UsageError(`${source} is too long: give long lists as one text, with commas`);
+  }
+}
+
+function textOf(value: unknown, name: string): string {
+  if (typeof value === 'string') return value;
+  const parts = Object.entries(value ?? {}).map(([key, part]): string => {
+    if (typeof part !== 'string') throw new UsageError(`${name} is too deep: give a text, a list or a map of texts`);
+    return Array.isArray(value) ? part : `${key}=${part}`;
+  });
+  return parts.join(',');
+}
