@@ -4,10 +4,12 @@ import { parseServers } from '../../../apps/client/src/flags/addresses.js';
 import { readConfigure } from '../../../apps/client/src/flags/configure-request.js';
 import type { ConfigureRequest } from '../../../apps/client/src/flags/configure-request.js';
 import { readMembers } from '../../../apps/client/src/flags/members-request.js';
+import { parseTokens, roles } from '../../../apps/server/src/auth/tokens.js';
 import { parsePeers } from '../../../apps/server/src/flags/addresses.js';
+import { parseConfig } from '../../../apps/server/src/flags/config-text.js';
 import { UsageError as ServerUsageError } from '../../../apps/server/src/usage-error.js';
 import type { Parser } from '../parser.js';
-import { list } from './values.js';
+import { list, name } from './values.js';
 
 const isDocumented = (error: unknown): boolean => error instanceof UsageError || error instanceof ServerUsageError;
 const encode = (text: string): Uint8Array => Buffer.from(text);
@@ -72,4 +74,37 @@ const commandLine: Parser<unknown> = {
   isDocumented,
 };
 
-export const programParsers: readonly Parser[] = [peers, servers, settings, commandLine];
+const tokens: Parser<ReturnType<typeof parseTokens>> = {
+  name: 'program tokens',
+  make: (dice) =>
+    list(dice, 4, () => ({
+      name: name(dice),
+      role: dice.pick(roles),
+      hash: Buffer.from(Array.from({ length: 32 }, () => dice.whole(0, 255))),
+    })),
+  write: (value) =>
+    encode(value.map((one) => `${one.name} ${one.role} ${one.hash.toString('hex')} # note\r\n`).join('')),
+  read: (input) => parseTokens(decode(input), 'FILE'),
+  isDocumented,
+};
+
+const flagNames = ['id', 'peers', 'http-hosts', 'lease-reads'];
+
+/** Writes a value as a map, a list or a plain text where its form allows that, so that mutations reach each of them. */
+function yamlOf(text: string): string {
+  if (text.length > 100) return JSON.stringify(text);
+  if (/^1=\w+,2=\w+$/.test(text)) return text.replaceAll(/,?(\d)=/g, '\n  $1: ');
+  if (/^\w+(,\w+)+$/.test(text)) return `[${text}]`;
+  return /^\w+$/.test(text) ? `${text} # note` : JSON.stringify(text);
+}
+
+const config: Parser<ReadonlyMap<string, string>> = {
+  name: 'program config',
+  make: (dice) =>
+    new Map(list(dice, 4, () => [dice.pick(flagNames), dice.pick(['007', 'one,two', '1=a,2=b', name(dice)])])),
+  write: (value) => encode([...value].map(([flag, text]) => `${flag}: ${yamlOf(text)}\n`).join('')),
+  read: (input) => parseConfig(decode(input), 'FILE', flagNames),
+  isDocumented,
+};
+
+export const programParsers: readonly Parser[] = [peers, servers, settings, commandLine, tokens, config];

@@ -1,4 +1,8 @@
+import { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
 import { DecodeError } from '@raft/proto';
+import { afterFirstFrames } from '../../../packages/transport-grpc/src/first-frames.js';
+import { RequestProgress } from '../../../packages/transport-grpc/src/request-progress.js';
 import { bytesFields, bytesField } from '../../../packages/transport-grpc/src/services/fields.js';
 import {
   FrameError,
@@ -10,6 +14,7 @@ import {
 import type { FrameKind } from '../../../packages/transport-tcp/src/frame.js';
 import { FrameReader } from '../../../packages/transport-tcp/src/frame-reader.js';
 import { joined } from '../bytes.js';
+import { isMalformed, Malformed } from '../parser.js';
 import type { Parser } from '../parser.js';
 import { bytes, list } from './values.js';
 
@@ -64,4 +69,55 @@ const fields: Parser<{ field: number; value: Uint8Array }[]> = {
   isDocumented: (error) => error instanceof DecodeError,
 };
 
-export const transportParsers: readonly Parser[] = [frames, fields];
+const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+
+/** Puts a header before the payload, with the payload's length in `size` bytes from `offset` on. */
+function withLength(payload: Uint8Array, headerBytes: number, offset: number, size: number): Uint8Array {
+  const header = Buffer.alloc(headerBytes);
+  header.writeUIntBE(payload.length, offset, size);
+  return joined([header, payload]);
+}
+
+/** The start of a connection of HTTP/2, every byte of which has to reach the session. */
+const firstFrames: Parser<Uint8Array> = {
+  name: 'grpc first frames',
+  make: (dice) => joined([preface, ...list(dice, 4, () => withLength(bytes(dice, 40), 9, 0, 3))]),
+  write: (value) => value,
+  read(input) {
+    const unread: Uint8Array[] = [];
+    const socket = Object.assign(new EventEmitter(), {
+      read: () => unread.shift() ?? null,
+      unshift: (chunk: Uint8Array) => unread.unshift(chunk),
+    });
+    let calls = 0;
+    afterFirstFrames(socket as unknown as Socket, () => calls++);
+    for (let at = 0; at < input.length; at += chunkBytes) {
+      unread.push(Buffer.from(input.subarray(at, at + chunkBytes)));
+      socket.emit('readable');
+    }
+    if (calls === 0 && input.length < 16_384) throw new Malformed('it ends within a frame');
+    if (calls !== 1 || Buffer.compare(joined(unread), input) !== 0) throw new Error('the session misses bytes');
+    return input;
+  },
+  isDocumented: isMalformed,
+  numbers: () => [preface.length],
+};
+
+/** The messages of a gRPC stream. However they are cut into chunks, the bytes after the last whole one are partial. */
+const requestProgress: Parser<Uint8Array> = {
+  name: 'grpc request progress',
+  make: (dice) => joined(list(dice, 4, () => withLength(bytes(dice, 40), 5, 1, 4))),
+  write: (value) => value,
+  read(input) {
+    const progress = new RequestProgress();
+    for (let at = 0; at < input.length; at += chunkBytes) progress.push(input.subarray(at, at + chunkBytes));
+    let rest = input;
+    while (rest.length >= 5 && rest.length >= 5 + readUint32(rest, 1)) rest = rest.subarray(5 + readUint32(rest, 1));
+    if (progress.partialBytes !== rest.length) throw new Error(`${progress.partialBytes} bytes, not ${rest.length}`);
+    return input;
+  },
+  isDocumented: () => false,
+  numbers: () => [1],
+};
+
+export const transportParsers: readonly Parser[] = [frames, fields, firstFrames, requestProgress];
