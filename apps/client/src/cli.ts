@@ -42,6 +42,9 @@ const help = {
 /** Commands that show their progress, or print while they run. */
 const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'list', 'watch']);
 
+/** Commands that have a result for each server, and so end before it is known what the servers speak. */
+const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);
+
 /** The environment of the program, which a test replaces. */
 export interface ProgramContext {
   readonly env: Environment;
@@ -125,11 +128,19 @@ async function perform(
   { client, cluster, attempts }: Connection,
   context: CommandContext,
 ): Promise<Result> {
+  const noteSilence = async (suffix = ''): Promise<void> => {
+    if (attempts.hasOnlyFailed) context.note(`${await attempts.explain('')}${suffix}`);
+  };
+  // A watch outlasts a cluster that is away for a minute, but does not keep quiet about it for so long.
+  const isPatient = request.command === 'watch' && !given.isTimeoutGiven;
+  const reminder = isPatient ? setTimeout(() => void noteSilence('; still trying'), given.timeoutMs) : undefined;
   try {
     const done = execute(request, client, { ...given, ...cluster }, context);
     const result = await Promise.race([done, attempts.allSpeakOther]);
-    // A status fails by server, so it ends before it is known what the servers speak.
-    if (request.command === 'status') await Promise.race([attempts.checked(), attempts.allSpeakOther]);
+    if (failsByServer.has(request.command)) {
+      await Promise.race([attempts.checked(), attempts.allSpeakOther]);
+      await noteSilence();
+    }
     if (request.command === 'bench' && result.exitCode === exitCodes.failed) {
       context.note(await attempts.explain('no operation succeeded in the time of the measurement'));
     }
@@ -139,5 +150,7 @@ async function perform(
     const [, begin = '', reason = error.message] = /^(.*?not done within \d+ ms: )(.*)$/s.exec(error.message) ?? [];
     const known = await explainNoLeader(cluster.addresses, client);
     throw new TimeoutError(`${begin}${await attempts.explain(known ?? reason)}`);
+  } finally {
+    clearTimeout(reminder);
   }
 }

@@ -89,6 +89,12 @@ describe('bench', () => {
     expect([exitCode, report.seconds < 30, report.writes > 0]).toEqual([0, true, true]);
   });
 
+  it('counts the writes that have no answer after an interrupt as of unknown outcome', async () => {
+    const client = { get: async () => undefined, set: () => new Promise<never>(() => {}) };
+    const { output, exitCode } = await bench(request, client, options, { interrupted: () => AbortSignal.abort() });
+    expect([exitCode, JSON.parse(String(output))]).toMatchObject([3, { errorCodes: { RAFT_UNKNOWN_OUTCOME: 2 } }]);
+  });
+
   it('says by its exit code that writes may or may not be done', async () => {
     let writes = 0;
     const client = {
@@ -173,6 +179,17 @@ describe('the output of the program', () => {
     const args = ['bench', '--peers', address, '--duration', '0.3', '--warm-up', '0', '--timeout', '300'];
     const { code, stderr } = await start('client', args, { env }).ended;
     expect([code, stderr]).toEqual([1, expect.stringContaining(`over tcp: ${address} (connection refused); see that`)]);
+  });
+
+  it('names what a watch has tried after the usual timeout, while it goes on trying', async () => {
+    const address = `127.0.0.1:${await freeBasePort()}`;
+    const interrupt = new AbortController();
+    const lines: string[] = [];
+    const code = await runClient(['watch', 'k', '--peers', address, '--transport', 'tcp'], {
+      ...{ env: {}, directory: tmpdir(), stdout: () => {}, interrupted: () => interrupt.signal },
+      stderr: (line) => interrupt.abort(lines.push(line)),
+    });
+    expect([code, lines]).toEqual([0, [expect.stringMatching(/\(connection refused\); see that .*; still trying\n$/)]]);
   });
 
   it('may lose its reader, as before head: nothing is said, but by the exit code', async () => {

@@ -74,6 +74,12 @@ describe('a client that reaches no server', () => {
     }
   });
 
+  it.each(['status', 'snapshot', 'configure --all'])('says so after %s too', async (command) => {
+    const address = `127.0.0.1:${await freeBasePort()}`;
+    const { code, stderr } = await client(...command.split(' '), '--peers', address, '--transport', 'tcp');
+    expect([code, stderr]).toEqual([1, expect.stringContaining(`over tcp: ${address} (connection refused); see that`)]);
+  });
+
   it.each(['grpc', 'tcp'] as const)('reads the reason of a server that refuses it over %s', async (transport) => {
     const listen = await fullServer(transport);
     const args = ['set', 'k', 'v', '--peers', listen, '--transport', transport, '--timeout', '1000'];
@@ -187,7 +193,8 @@ describe('a client that reaches no server', () => {
       const outcome = await client('set', 'k', 'v', '--peers', address, '--transport', other, '--timeout', '60000');
       const stderr = `raft-client: ${address} speaks ${transport}, not ${other}: add --transport ${transport}\n`;
       expect(outcome).toEqual({ code: 1, stdout: '', stderr });
-      expect(await client('status', '--peers', address, '--transport', other)).toEqual(outcome);
+      for (const command of ['status', 'snapshot'])
+        expect(await client(command, '--peers', address, '--transport', other)).toEqual(outcome);
       // Without --peers it is found, whichever it speaks; what does not answer is passed over.
       const noted: Place = { name: 'cluster.json', addresses: [`127.0.0.1:${basePort + 5}`], transport: 'grpc' };
       const place: Place = { name: 'here', addresses: [`127.0.0.1:${basePort + 6}`, address], transport: other };

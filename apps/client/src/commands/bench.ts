@@ -22,7 +22,7 @@ export async function bench(
 ): Promise<Result> {
   const report = await runLoad(
     request,
-    { write: async (key, value) => client.set(key, value), read: async (key) => client.get(key) },
+    { write: (key, value) => client.set(key, value), read: (key) => client.get(key) },
     {
       signal: context.interrupted?.(),
       everySecond: (soFar) => context.progress?.(describeProgress(soFar, request)),

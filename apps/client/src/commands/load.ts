@@ -57,6 +57,7 @@ interface Tally {
   ended: boolean;
   /** Operations of all callers; the number chooses the next key. */
   operations: number;
+  writesInFlight: number;
 }
 
 /** Runs callers in a closed loop: each has one operation in flight. */
@@ -69,6 +70,7 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
     measuring: request.warmUpMs === 0,
     ended: false,
     operations: 0,
+    writesInFlight: 0,
   };
   const keys = Array.from({ length: request.keys }, (_, at) => Buffer.from(`bench/${String(at).padStart(8, '0')}`));
   const value = Buffer.alloc(request.valueSize, 'raft');
@@ -93,6 +95,8 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
   tally.measuring = false;
   tally.ended = true;
   await (signal?.aborted === true ? Promise.race([callers, sleep(lastAnswersMs)]) : callers);
+  const unknown = (tally.errorCodes.get('RAFT_UNKNOWN_OUTCOME') ?? 0) + tally.writesInFlight;
+  if (unknown > 0) tally.errorCodes.set('RAFT_UNKNOWN_OUTCOME', unknown);
   return report(request, tally, seconds);
 }
 
@@ -117,12 +121,16 @@ async function call({ request, target, tally, keys, value }: Caller): Promise<vo
     const key = keys[tally.operations++ % keys.length] as Uint8Array;
     const isRead = request.reads > 0 && Math.random() < request.reads;
     const before = now;
+    const writes = isRead ? 0 : 1;
+    tally.writesInFlight += writes;
     try {
       await (isRead ? target.read(key) : target.write(key, value));
+      tally.writesInFlight -= writes;
       now = performance.now();
       // A histogram records integers from 1, here microseconds.
       if (tally.measuring) (isRead ? tally.reads : tally.writes).record(Math.max(1, Math.round((now - before) * 1000)));
     } catch (error) {
+      tally.writesInFlight -= writes;
       countError(tally, error);
       await sleep(pauseAfterErrorMs);
       now = performance.now();

@@ -74,6 +74,11 @@ export class Attempts implements Connector {
     };
   }
 
+  /** Servers were tried, and the last attempt at each has failed. */
+  get hasOnlyFailed(): boolean {
+    return this.#failures.size > 0 && this.#answered.size === 0;
+  }
+
   /** Resolves when it is known which of the servers that failed so far speak the other transport. */
   async checked(): Promise<void> {
     await Promise.all(this.#checks);

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isToken, plainValue, UsageError } from '@raft/kv/program';
 import { nameOf } from './flags.js';
 import type { CommandLine, Environment } from './flags.js';
+import { serverProgram } from './program.js';
 
 /**
  * Returns the token in the file of `--token-file`, or in RAFT_TOKEN. It is no flag of its own, because everybody on a
@@ -13,7 +14,7 @@ export function readToken(line: CommandLine, env: Environment): string | undefin
   const text = typeof file === 'string' ? readFile(file, name) : env['RAFT_TOKEN'];
   const token = text === undefined ? undefined : plainValue(text);
   if (token === undefined || isToken(token)) return token;
-  throw new UsageError(`${name} holds no token: it is one word, as raft-server token prints it`);
+  throw new UsageError(`${name} holds no token: it is one word, as ${serverProgram} token prints it`);
 }
 
 function readFile(file: string, name: string): string {
