@@ -26,15 +26,14 @@ async function main(): Promise<number> {
   const [first, shell] = process.argv.slice(2);
   const isNode = first === supervisedCommand && process.send !== undefined;
   try {
-    if (first === 'completion') {
-      await print(describeCompletion(shell, program));
-      return exitCodes.done;
-    }
     if (isNode) {
       const { runSupervisedNode } = await import('./cluster/supervised-node.js');
       return await runSupervisedNode(process.argv.slice(3));
     }
-    const values = await readFlags(program, process.argv.slice(2), process.env, version);
+    const values =
+      first === 'completion'
+        ? describeCompletion(shell, program)
+        : await readFlags(program, process.argv.slice(2), process.env, version);
     if (typeof values === 'string') await print(values);
     else await run(await readAndSettle(values));
     return outputError === undefined ? exitCodes.done : exitCodes.failed;

@@ -40,6 +40,7 @@ async function completionMain([shell]: readonly string[]): Promise<number> {
   try {
     return await print(describeCompletion(shell, program, { storage: storageProgram, certs, token: tokenProgram }));
   } catch (error) {
+    if (error instanceof OutputError) return reportLostOutput(error, program.name);
     if (!(error instanceof UsageError)) throw error;
     process.stderr.write(`raft-server: ${error.message}\n`);
     return exitCodes.usage;

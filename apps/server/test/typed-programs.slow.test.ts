@@ -200,6 +200,11 @@ describe('what the programs say', () => {
     expect((await typed('(raft-server storage dump --data data; echo $? >&2) > /dev/full').ended).stderr).toBe(
       'raft-server storage: the output cannot be written (ENOSPC)\n1\n',
     );
+    for (const name of ['raft-server', 'raft-cluster']) {
+      expect((await typed(`(${name} completion bash; echo $? >&2) > /dev/full`).ended).stderr).toBe(
+        `${name}: the output cannot be written (ENOSPC)\n1\n`,
+      );
+    }
     // The reader has gone before anything is written.
     expect((await typed('(sleep 0.1; raft-server storage dump --data data; echo $? >&2) | true').ended).stderr).toBe(
       '1\n',
