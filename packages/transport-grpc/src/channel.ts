@@ -21,11 +21,14 @@ export interface ChannelContext extends DialContext {
 const requestHeaderBytes = 32;
 /** A stream that was open this long counts as a success and resets the pauses. */
 const stableMs = 1000;
+/** An answer keeps its whole batch in memory. It is copied out of one with more bytes than this. */
+const maxSharedBytes = 256 * 1024;
 const nothing = new Uint8Array(0);
 
 /** The client's side of a pipelined stream. */
 export class GrpcChannel implements Channel {
   readonly #address: Address;
+  readonly #name: string;
   readonly #token: string | undefined;
   readonly #context: ChannelContext;
   readonly #backoff: Backoff;
@@ -40,6 +43,7 @@ export class GrpcChannel implements Channel {
 
   constructor(address: Address, context: ChannelContext, token: string | undefined) {
     this.#address = address;
+    this.#name = `the channel to ${address}`;
     this.#token = token;
     this.#context = context;
     this.#backoff = new Backoff(context.limits.minBackoffMs, context.limits.maxBackoffMs, context.random);
@@ -55,9 +59,9 @@ export class GrpcChannel implements Channel {
     return this.#closed;
   }
 
-  async request(payload: Uint8Array, options: RequestOptions = {}): Promise<Uint8Array> {
+  request(payload: Uint8Array, options: RequestOptions = {}): Promise<Uint8Array> {
     const rejection = this.#validate(payload, options.signal);
-    if (rejection !== undefined) throw rejection;
+    if (rejection !== undefined) return Promise.reject(rejection);
     const answer = this.#requests.add(payload, options);
     if (this.#writer !== undefined) this.#writer.wake();
     else if (this.#dialled === undefined) this.#dial();
@@ -74,23 +78,22 @@ export class GrpcChannel implements Channel {
   /** Returns the error of a request that cannot be queued. */
   #validate(payload: Uint8Array, signal: AbortSignal | undefined): ChannelError | undefined {
     const { limits, maxRequests, clock } = this.#context;
-    const to = `the channel to ${this.#address}`;
-    const fail = (code: ChannelErrorCode, message: string): ChannelError => new ChannelError(code, message, 'no');
-    if (this.#closed) return fail('RAFT_CHANNEL_LOST', `${to} is closed`);
-    if (signal?.aborted === true) return fail('RAFT_ABORTED', 'the request was aborted before it was sent');
+    const to = this.#name;
+    if (this.#closed) return unsent('RAFT_CHANNEL_LOST', `${to} is closed`);
+    if (signal?.aborted === true) return unsent('RAFT_ABORTED', 'the request was aborted before it was sent');
     if (payload.length > limits.maxMessageBytes - requestHeaderBytes) {
       const message = `a request of ${payload.length} bytes is too large: at most ${limits.maxMessageBytes} fit a message`;
-      return fail('RAFT_CHANNEL_REFUSED', message);
+      return unsent('RAFT_CHANNEL_REFUSED', message);
     }
     const bytes = this.#requests.queuedBytes + (this.#writer?.unsentBytes ?? 0);
     if (bytes > 0 && bytes + payload.length > limits.maxQueuedBytes) {
-      return fail('RAFT_CHANNEL_BUSY', `${bytes} bytes wait to be sent on ${to}: wait for answers`);
+      return unsent('RAFT_CHANNEL_BUSY', `${bytes} bytes wait to be sent on ${to}: wait for answers`);
     }
     if (this.#requests.size >= maxRequests) {
-      return fail('RAFT_CHANNEL_BUSY', `${maxRequests} requests wait for answers on ${to}: wait for some`);
+      return unsent('RAFT_CHANNEL_BUSY', `${maxRequests} requests wait for answers on ${to}: wait for some`);
     }
     if (this.#dialled === undefined && clock.now() < this.#pause.until) {
-      return fail('RAFT_CHANNEL_LOST', `${to} is not connected: ${this.#pause.reason}; trying again soon`);
+      return unsent('RAFT_CHANNEL_LOST', `${to} is not connected: ${this.#pause.reason}; trying again soon`);
     }
     return undefined;
   }
@@ -135,8 +138,8 @@ export class GrpcChannel implements Channel {
 
   #onReplies(bytes: Uint8Array): void {
     for (const { id, payload, error } of decodeReplies(bytes)) {
-      // A small answer is copied, so that it does not keep its whole batch in memory.
-      const answer = payload !== undefined && payload.length < bytes.length / 2 ? payload.slice() : payload;
+      const isCopied = payload !== undefined && bytes.length > maxSharedBytes && payload.length < bytes.length / 2;
+      const answer = isCopied ? payload.slice() : payload;
       this.#requests.receive(id, answer, error && `refused by ${this.#address}: ${error}`);
     }
   }
@@ -147,6 +150,10 @@ export class GrpcChannel implements Channel {
   }
 
   #failAll(code: ChannelErrorCode, reason: string): void {
-    this.#requests.failAll(code, `the channel to ${this.#address} was lost: ${reason}`);
+    this.#requests.failAll(code, `${this.#name} was lost: ${reason}`);
   }
+}
+
+function unsent(code: ChannelErrorCode, message: string): ChannelError {
+  return new ChannelError(code, message, 'no');
 }
