@@ -109,6 +109,17 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     }
   });
 
+  test('a long request is read only with a valid token', async () => {
+    for (const [token, code] of [
+      [clientTokens.read, 'RAFT_PERMISSION_DENIED'],
+      ['a-guess', 'RAFT_UNKNOWN_OUTCOME'],
+    ]) {
+      const client = new KvClient({ peers: [address], connector: connectors[kind](), token, sessions: false });
+      await expect(client.set('key', Buffer.alloc(100_000))).rejects.toMatchObject({ code });
+      client.close();
+    }
+  });
+
   test('a client with a token does what its role allows, and no more', async () => {
     const client = new KvClient({ peers: [address], connector: connectors[kind](), token: clientTokens.write });
     try {

@@ -31,6 +31,8 @@ export interface TransportOptions {
   readonly tls?: TlsFiles;
   readonly clusterToken: ClusterToken | undefined;
   readonly limits: ConnectionLimits;
+  /** Undefined if clients need no token. */
+  readonly isValidToken: ((token: string) => boolean) | undefined;
   /** Serves the pipelined requests of clients. */
   readonly onCall: CallHandler;
   /** Unary services, which only gRPC offers. */

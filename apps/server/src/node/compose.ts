@@ -79,6 +79,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const transport = await options.transport.make({
     ...{ nodeId: id, clusterId, clusterToken, listen, advertise, logger, ...tls },
     limits: options.limits,
+    isValidToken: tokens && ((token) => tokens(token) !== undefined),
     onCall: kvService(served, kv),
     services: [kvUnaryService(served, kv)],
   });
