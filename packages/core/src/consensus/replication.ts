@@ -311,7 +311,7 @@ function commit(state: RaftState, index: LogIndex): void {
   for (const entry of own ?? []) state.uncommittedBytes -= sizeOf(entry);
   log.commitTo(index);
   // A message of its own costs as much as a write, and the next proposal may make it superfluous.
-  state.sendCommitAt = Math.min(state.sendCommitAt, state.now + state.options.commitNoticeDelayMs);
+  state.sendCommitAt = state.now + state.options.commitNoticeDelayMs;
   // A new leader may find a joint configuration that was committed before its election.
   const isNew = state.configurationIndex > previous || previous < state.emptyEntryIndex;
   if (isNew && state.configurationIndex <= index) configurationCommitted(state);

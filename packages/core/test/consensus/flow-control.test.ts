@@ -271,6 +271,16 @@ describe('lost messages are repaired', () => {
     expect(cluster.wire('appendEntries', '1', '2')).toMatchObject([{ leaderCommit: 3, entries: [] }]);
     expect(cluster.raft('1').deadline).toBeGreaterThan(cluster.now);
   });
+
+  it('each commit has the whole delay, so that steady writes need no message for it', () => {
+    const cluster = streaming({ commitNoticeDelayMs: 5 });
+    for (let writes = 0; writes < 4; writes++) {
+      cluster.propose('1');
+      cluster.now += 1;
+      cluster.exchange('1', '2');
+      expect(cluster.raft('1').deadline).toBe(cluster.now + 5);
+    }
+  });
 });
 
 describe('entries that are no longer in memory', () => {
