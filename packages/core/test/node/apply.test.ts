@@ -1,4 +1,4 @@
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { testCluster } from './support/cluster.js';
 import type { TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -102,6 +102,21 @@ test('a batch is limited by number of entries as well as by bytes', async () => 
   await cluster.clock.settle();
   expect((await results).length).toBe(2500);
   expect(machine.batches.every((size) => size <= 1024)).toBe(true);
+});
+
+test('after a restart, one read of the storage serves several batches', async () => {
+  cluster = alone(undefined);
+  const { node, storage } = await cluster.elect();
+  const commands = Array.from({ length: 2500 }, (_, n) => `c${n}`);
+  for (const command of commands) void node.propose(command);
+  await cluster.clock.settle();
+  const again = await cluster.remake('1', { stateMachine: recorder() });
+  const entries = vi.spyOn(storage, 'entries');
+  await again.node.start();
+  await cluster.clock.advance(1000);
+  expect(again.machine.applied.map(({ command }) => command)).toEqual(commands);
+  expect(again.machine.batches).toHaveLength(3);
+  expect(entries.mock.calls.filter(([from]) => from > 1000)).toEqual([]);
 });
 
 test('a stopped node does not call its state machine and emits no events for batches in progress', async () => {

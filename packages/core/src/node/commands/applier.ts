@@ -9,6 +9,8 @@ import type { SessionTable, Step } from '../sessions/table.js';
 /** Limits of a batch, so that other work of the event loop gets its turn between two. */
 const MAX_BATCH_ENTRIES = 1024;
 const MAX_BATCH_BYTES = 1024 * 1024;
+/** Small entries are fetched for several batches at once, as each read of a storage takes trips to its disk. */
+const MAX_FETCHED_ENTRIES = 8 * MAX_BATCH_ENTRIES;
 
 export interface ApplierHost<Result> {
   readonly clock: Clock;
@@ -37,6 +39,8 @@ export class Applier<Command, Result> {
   #afterBatch: (() => void)[] = [];
   /** The latest batch that the state machine did not finish at once. */
   #batch: Promise<unknown> | undefined;
+  /** Entries that were fetched with an earlier batch. They are committed, and so stay valid. */
+  #fetched: readonly Entry[] = [];
   appliedIndex: LogIndex;
 
   constructor(
@@ -94,8 +98,8 @@ export class Applier<Command, Result> {
     if (this.#isStopped || this.#isPaused) return;
     try {
       const from = this.appliedIndex + 1;
-      const to = Math.min(this.#target, this.appliedIndex + MAX_BATCH_ENTRIES);
-      const entries = this.#host.entries(from, to, MAX_BATCH_BYTES);
+      const to = Math.min(this.#target, this.appliedIndex + MAX_FETCHED_ENTRIES);
+      const entries = this.#fetched[0]?.index === from ? this.#fetched : this.#host.entries(from, to, MAX_BATCH_BYTES);
       if (!(entries instanceof Promise)) return this.#apply(entries);
       // A snapshot may replace the entries while they are read.
       const isWanted = (): boolean => !this.#isPaused && from === this.appliedIndex + 1;
@@ -109,7 +113,9 @@ export class Applier<Command, Result> {
     }
   }
 
-  #apply(entries: readonly Entry[]): void {
+  #apply(fetched: readonly Entry[]): void {
+    const entries = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
+    this.#fetched = fetched.slice(entries.length);
     this.#check(entries);
     const commands: Applied<Command>[] = [];
     const steps: Step[] = [];
