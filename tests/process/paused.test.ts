@@ -40,3 +40,32 @@ test('a leader whose process was paused answers no lease read from the state tha
     await cluster.killAll();
   }
 }, 60_000);
+
+test('with --quiesce an idle leader sends no heartbeats, and is replaced all the same when it hangs', async () => {
+  const cluster = new ServerCluster({
+    ...{ transport: 'tcp', storage: 'inmemory', directory: '', basePort: await freeBasePort() },
+    flags: ['--quiesce', '--peer-timeout', '1000', '--heartbeat-interval', '20'],
+  });
+  const client = new KvClient({ peers: cluster.addresses, connector: tcpConnector(), timeoutMs: 2000 });
+  try {
+    cluster.startAll();
+    const leader = await cluster.leader();
+    await client.set('key', 'before');
+    const address = cluster.addresses[cluster.ids.indexOf(leader)]!;
+    let last = '';
+    const isSilent = async (): Promise<boolean> => {
+      const before = last;
+      last = JSON.stringify((await client.status(address)).sent);
+      return last === before;
+    };
+    // Ten heartbeat intervals lie between two looks.
+    await expect.poll(isSilent, { interval: 200, timeout: 20_000 }).toBe(true);
+    cluster.pause(leader);
+    const others = cluster.addresses.filter((other) => other !== address);
+    const leaderOf = async (): Promise<string> => (await client.status(others[0]!)).leaderId ?? leader;
+    await expect.poll(leaderOf, { timeout: 20_000 }).not.toBe(leader);
+  } finally {
+    client.close();
+    await cluster.killAll();
+  }
+}, 60_000);

@@ -40,6 +40,7 @@ describe('the command line of raft-server', () => {
       snapshotThresholdEntries: 100_000,
       snapshotThresholdBytes: 67_108_864,
       retainedEntries: 10_000,
+      quiesce: false,
       leaseReads: false,
       maxClockDrift: 0.1,
       sessionTimeoutMs: 3_600_000,

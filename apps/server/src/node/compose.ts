@@ -96,6 +96,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     snapshotThresholdBytes: options.snapshotThresholdBytes,
     retainedEntries: options.retainedEntries,
     priority: options.priority,
+    quiesce: options.quiesce,
     maxClockDrift: options.maxClockDrift,
     sessionTimeoutMs: options.sessionTimeoutMs,
     logger,

@@ -55,6 +55,10 @@ const flags = {
     describe: 'Entries kept from before a snapshot, for followers that lag a little',
     default: '10000',
   },
+  quiesce: {
+    describe: 'Sends no heartbeats while idle; a leader that hangs is then noticed after --peer-timeout',
+    switch: true,
+  },
   'lease-reads': {
     describe: "Serves reads of level lease from the leader's lease, which relies on --max-clock-drift",
     switch: true,
@@ -118,6 +122,7 @@ export interface ServerOptions extends AuthOptions {
   readonly snapshotThresholdEntries: number;
   readonly snapshotThresholdBytes: number;
   readonly retainedEntries: number;
+  readonly quiesce: boolean;
   readonly leaseReads: boolean;
   /** A fraction: 0.1 for 10 percent. */
   readonly maxClockDrift: number;
@@ -158,6 +163,7 @@ export function readOptions(values: FlagValues): ServerOptions {
     ...readTimes(values),
     ...readSnapshots(values),
     priority: readNumber(values, 'priority', { min: 0, max: 1000, unit: 'steps' }) ?? 1,
+    quiesce: values.isSet('quiesce'),
     leaseReads: values.isSet('lease-reads'),
     maxClockDrift: (readNumber(values, 'max-clock-drift', { min: 0, max: 90, unit: 'percent' }) ?? 10) / 100,
     sessionTimeoutMs:
