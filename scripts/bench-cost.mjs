@@ -28,7 +28,9 @@ const addresses = Object.fromEntries((await freePorts(3)).map((port, at) => [at 
 const servers = await Promise.all(Object.keys(addresses).map(start));
 const client = new KvClient({ peers: addresses, connector: tcpConnector(), timeoutMs: 20_000 });
 const value = Buffer.alloc(256, 'raft');
-await client.set('key/0', value);
+const keys = 10_000;
+for (let at = 0; at < keys; at += 500)
+  await Promise.all(Array.from({ length: 500 }, (_, n) => client.set(`key/${at + n}`, value)));
 
 let calls = 0;
 let hasEnded = false;
@@ -47,14 +49,15 @@ const { profile } = await profiler.post('Profiler.stop');
 hasEnded = true;
 await callers;
 console.log(`${perCall.toFixed(1)} µs a ${flags.read ? 'read' : 'write'} with ${flags.callers} callers`);
-for (const [name, share] of stationsOf(profile)) console.log(`${(100 * share).toFixed(0).padStart(4)} %  ${name}`);
+for (const [name, share] of stationsOf(profile))
+  console.log(`${(100 * share).toFixed(0).padStart(4)} % ${(share * perCall).toFixed(1).padStart(7)} µs  ${name}`);
 await client[Symbol.asyncDispose]();
 for (const { node, transport } of servers) await node.stop().then(() => transport.close());
 rmSync(directory, { recursive: true });
 
 async function call() {
   while (!hasEnded) {
-    const key = `key/${calls++ % 10_000}`;
+    const key = `key/${calls++ % keys}`;
     await (flags.read ? client.get(key) : client.set(key, value));
   }
 }
@@ -77,10 +80,9 @@ async function start(id) {
 function stationsOf({ nodes, samples, timeDeltas }) {
   const stations = [
     ['garbage collection', /garbage collector/],
-    ['answers to the client', /served-client\.js flush/],
     ['the client', /bench-cost|kv\/dist\/client|channel\.js|transport\/requests\.js/],
-    ['requests: decode, validate', /served-client\.js|served-calls\.js|kv\/dist\/server/],
-    ['the state machine and sessions', /applier\.js/],
+    ['the service: decode, validate, answer', /served-client\.js|served-calls\.js|kv\/dist\/server/],
+    ['the state machine and sessions', /applier\.js|node\/sessions\/(table|outcomes|results|indexed-list)/],
     ['the log', /storage-file/],
     ['messages between nodes: encode, send', /transport-tcp\/dist\/writer\.js|envelope-queue/],
     ['messages between nodes: receive, decode', /inbound\.js|network-transport|receivers\.js/],

@@ -31,10 +31,7 @@ const scenes = {
   reads: { prepare: reads() },
   lease: { kind: { flags: ['--lease-reads'] }, prepare: reads({ level: 'lease' }) },
   followers: { prepare: (cluster) => reads({ addresses: cluster.addresses.map((one) => [one]) })(cluster) },
-  grpc: {
-    kind: { transport: 'grpc' },
-    prepare: ({ measure }) => warmed((seconds) => measure({ callers: 256, seconds, warmUp: 0, operation: 'reads' })),
-  },
+  grpc: { kind: { transport: 'grpc' }, prepare: reads() },
   level: { kind: { storage: 'level' }, prepare: writes() },
   members: { kind: { nodes: 7 }, prepare: writes() },
   latency: {
@@ -125,7 +122,9 @@ function reads(how) {
   return async (cluster) => {
     await load.write({ ...cluster, callers: 256, count: 10_000 });
     const addresses = [[await cluster.leader()]];
-    return warmed((seconds) => load.read({ addresses, callers: 256, level: 'linearizable', seconds, ...how }));
+    return warmed((seconds) =>
+      load.read({ ...cluster, addresses, callers: 256, level: 'linearizable', seconds, ...how }),
+    );
   };
 }
 

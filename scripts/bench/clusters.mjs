@@ -50,6 +50,7 @@ export async function startRaft({ root = here, directory, transport, storage, tl
   });
   return {
     ...cluster,
+    transport,
     /** Runs `raft-client` with these arguments. */
     ask,
     /** Resolves with the address of the leader. */

@@ -74,18 +74,18 @@ export const measurements = {
         ['those values, MiB/s', '', bytes / 2 ** 20],
       ];
     }),
-  idle: ({ withCluster, seconds, warmUp }) =>
-    withCluster({}, async ({ pids }) => {
-      // What comes after the load has to be over.
-      await sleep(1000 * warmUp);
-      const [before, ms] = [pids().map((pid) => cpuMsOf(pid)), 3000 * seconds];
-      await sleep(ms);
-      const shares = pids().map((pid, at) => (100 * (cpuMsOf(pid) - before[at])) / ms);
-      return [
-        ['percent of a core for the busiest server of an idle cluster', '≤ 0.5', Math.max(...shares)],
-        ['for the least busy', '≤ 0.5', Math.min(...shares)],
-      ];
-    }),
+  idle: ({ withCluster, seconds, warmUp, inTurns }) =>
+    inTurns([[], ['--quiesce']], (flags) =>
+      withCluster({ flags }, async ({ pids }) => {
+        // What comes after the load has to be over.
+        await sleep(1000 * warmUp);
+        const [before, ms] = [pids().map((pid) => cpuMsOf(pid)), 3000 * seconds];
+        await sleep(ms);
+        const shares = pids().map((pid, at) => (100 * (cpuMsOf(pid) - before[at])) / ms);
+        const what = ['percent of a core for the busiest server of an idle cluster', ...flags].join(' with ');
+        return [what, '≤ 0.5', Math.max(...shares)];
+      }),
+    ),
   core({ root }) {
     const program = join(root, 'packages/core/bench/consensus.mjs');
     return Object.entries({ 1: 50_000, 16: 320_000, 256: 570_000 }).map(([batch, target]) => {
@@ -120,8 +120,9 @@ export const measurements = {
         took = (performance.now() - before) / 1000;
       };
       await load.pacedWrites({ ...half, seconds });
+      // After the snapshot the log is deleted, which would disturb this figure.
+      const without = await load.pacedWrites({ ...half, seconds: 3 * seconds });
       const { p99Ms } = await load.pacedWrites({ ...half, during });
-      const without = await load.pacedWrites({ ...half, seconds: took });
       return [
         [
           `p99 at half load during the leader's snapshot of ${entries / 1e6} GiB / without`,

@@ -6,10 +6,12 @@ import { join } from 'node:path';
 const packages = join(import.meta.dirname, '../../packages');
 const { KvClient } = await import(join(packages, 'kv/dist/index.js'));
 const { tcpConnector } = await import(join(packages, 'transport-tcp/dist/index.js'));
+const { grpcConnector } = await import(join(packages, 'transport-grpc/dist/index.js'));
 
 const keys = 10_000;
 const warmUpMs = 1000;
-const connect = (peers) => new KvClient({ peers, connector: tcpConnector(), timeoutMs: 60_000 });
+const connect = (peers, transport) =>
+  new KvClient({ peers, connector: transport === 'grpc' ? grpcConnector() : tcpConnector(), timeoutMs: 60_000 });
 
 /** Callers in a closed loop. Resolves with the calls a second, or without `seconds` once there were `count`. */
 async function closedLoop(callers, { seconds = Number.POSITIVE_INFINITY, count = Number.POSITIVE_INFINITY }, call) {
@@ -26,8 +28,8 @@ async function closedLoop(callers, { seconds = Number.POSITIVE_INFINITY, count =
   return (1000 * measured) / (performance.now() - from);
 }
 
-export async function write({ addresses, callers, seconds, count, valueBytes = 256, keyOf }) {
-  const client = connect(addresses);
+export async function write({ addresses, transport, callers, seconds, count, valueBytes = 256, keyOf }) {
+  const client = connect(addresses, transport);
   const value = Buffer.alloc(valueBytes, 'raft');
   // Large values share fewer keys, as the map is in memory.
   const shared = Math.ceil((keys * 256) / valueBytes);
@@ -46,8 +48,8 @@ export function fill(addresses, count) {
 }
 
 /** `addresses` has a list for each client; the callers share the clients. */
-export async function read({ addresses, callers, seconds, level }) {
-  const clients = addresses.map(connect);
+export async function read({ addresses, transport, callers, seconds, level }) {
+  const clients = addresses.map((peers) => connect(peers, transport));
   try {
     return await closedLoop(callers, { seconds }, async (at, caller) => {
       const found = await clients[caller % clients.length].get(`key/${at % keys}`, { level });

@@ -57,7 +57,7 @@ export function table({ results, names, callers, operation }) {
       ),
     ),
     ...names.map((name) =>
-      row(`${name}: CPU time of the servers · the load, µs each`, (count) =>
+      row(`${name}: CPU time of the servers · the load with its start, µs each`, (count) =>
         ['cpuUs', 'loadCpuUs'].map((key) => precise(median(of(name, count, key)))).join(' · '),
       ),
     ),

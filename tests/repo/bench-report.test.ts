@@ -19,8 +19,8 @@ it('has the median with the least and the most, and ratios turn by turn', () => 
     '| this / old | 3 |',
     '| this: p50 · p99 ms | 1.2 · 1.5 |',
     '| old: p50 · p99 ms | 1.2 · 1.5 |',
-    '| this: CPU time of the servers · the load, µs each | 71 · 9 |',
-    '| old: CPU time of the servers · the load, µs each | 71 · 9 |',
+    '| this: CPU time of the servers · the load with its start, µs each | 71 · 9 |',
+    '| old: CPU time of the servers · the load with its start, µs each | 71 · 9 |',
   ]);
 });
 

@@ -28,6 +28,7 @@ function measure(Raft) {
 }
 
 const median = (times) => times.toSorted((a, b) => a - b)[times.length >> 1];
+const mean = (times) => times.reduce((sum, time) => sum + time) / times.length;
 
 const versions = [resolve(import.meta.dirname, '../dist'), ...positionals.slice(0, 1)];
 const rafts = await Promise.all(versions.map(load));
@@ -38,5 +39,6 @@ for (let round = 0; round < ROUNDS; round++) {
   for (const Raft of order) times[rafts.indexOf(Raft)].push(measure(Raft));
 }
 const [present, other] = times.map(median);
-console.log(`${Math.round(1000 / present)} commands a second`);
+// A median would leave out the collections of garbage.
+console.log(`${Math.round(1000 / mean(times[0]))} commands a second`);
 if (other !== undefined) console.log(`speed compared with the other commit: ${(other / present).toFixed(3)}`);
