@@ -44,16 +44,21 @@ export default defineConfig({
         test: {
           name: 'slow',
           include: [slow],
-          exclude: [...configDefaults.exclude, alone],
           sequence: { groupOrder: 1 },
           // They wait for disks, elections and programs more than they compute.
           maxWorkers: availableParallelism() + 1,
         },
       },
       {
-        // Clusters of processes. One file at a time and after the others: they measure time.
+        // Clusters of processes. One file at a time and after the others: they measure time. Those that do not are named slow.
         extends: true,
-        test: { name: 'process', include: [alone], fileParallelism: false, sequence: { groupOrder: 2 } },
+        test: {
+          name: 'process',
+          include: [alone],
+          exclude: [...configDefaults.exclude, slow],
+          fileParallelism: false,
+          sequence: { groupOrder: 2 },
+        },
       },
     ],
   },

@@ -61,8 +61,8 @@ test('with --quiesce an idle leader sends no heartbeats, and is replaced all the
     // Ten heartbeat intervals lie between two looks.
     await expect.poll(isSilent, { interval: 200, timeout: 20_000 }).toBe(true);
     cluster.pause(leader);
-    const others = cluster.addresses.filter((other) => other !== address);
-    const leaderOf = async (): Promise<string> => (await client.status(others[0]!)).leaderId ?? leader;
+    const follower = cluster.addresses.find((other) => other !== address)!;
+    const leaderOf = async (): Promise<string> => (await client.status(follower)).leaderId ?? leader;
     await expect.poll(leaderOf, { timeout: 20_000 }).not.toBe(leader);
   } finally {
     client.close();

@@ -8,7 +8,7 @@ import { RaftError } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
 import { written } from './support/damage.js';
 import { contentOf, identity } from './support/model.js';
-import { filesOf, obstacle, strace } from './support/strace.js';
+import { filesOf, obstacle, strace, tracer } from './support/strace.js';
 
 // Repairs and recoveries are killed, or their I/O fails, one operation at a time: each is done as a whole or not at all.
 
@@ -115,7 +115,7 @@ describe('storage-level: a repair or a recovery is atomic', { timeout: 3_600_000
       return directory;
     };
     const changed = copyOf('changed');
-    assert.equal(run(['strace', '-f', '-o', report, '-e', `trace=${calls}`], changed, one, `${changed}-copy`), 'done');
+    assert.equal(run([...tracer(report), '-e', `trace=${calls}`], changed, one, `${changed}-copy`), 'done');
     const operations = readOperations(report);
     const [before, after] = [await start(copyOf('before'), storeId), await start(changed, storeId)];
     assert.notEqual(before, after);
@@ -151,14 +151,14 @@ describe('storage-level: a repair or a recovery is atomic', { timeout: 3_600_000
     // LevelDB goes on without a word when it cannot remove a log.
     for (let at = 1; at <= 6; at += Math.min(stride, 4)) {
       const inject = `inject=unlink:error=EIO:when=${at}`;
-      await tryWith(() => ['strace', '-f', '-o', report, '-e', 'trace=unlink', '-e', inject], inject);
+      await tryWith(() => [...tracer(report), '-e', 'trace=unlink', '-e', inject], inject);
     }
     for (const [way, fault] of ['signal=SIGKILL', 'error=EIO'].entries()) {
       // From the end on, where it is done already.
       for (let i = operations.length - 1 - way * Math.min(11, stride - 1); i >= 0; i -= stride) {
         const [call, at] = operations[i]!;
         const inject = `inject=${call}:${fault}:when=${at}`;
-        const command = ['strace', '-f', '-o', report, '-e', `trace=${call}`, '-e', inject];
+        const command = [...tracer(report, fault), '-e', `trace=${call}`, '-e', inject];
         await tryWith(() => command, `${fault} at ${call} ${at}`);
       }
     }

@@ -29,6 +29,11 @@ export function obstacle(): string | undefined {
   return status === 0 ? undefined : 'needs strace, and the right to trace processes';
 }
 
+/** With seccomp only the traced calls stop the process, which halves its time, but strace cannot inject a signal then. */
+export function tracer(report: string, injection = ''): string[] {
+  return ['strace', '-f', '-o', report, ...(injection.includes('signal=') ? [] : ['--seccomp-bpf'])];
+}
+
 /**
  * The command that traces another one and does to the calls on some files what `injection` says. strace counts by call and by
  * thread.
@@ -37,7 +42,7 @@ export function strace(report: string, files: readonly string[], injection?: str
   const inject = injection === undefined ? [] : ['-e', `inject=${injection}`];
   const shown = ['-y', '-xx', '-s', `${shownBytes}`];
   const filter = files.flatMap((path) => ['-P', path]);
-  return ['strace', '-f', '-o', report, ...shown, '-e', `trace=${calls.join(',')}`, ...inject, ...filter];
+  return [...tracer(report, injection), ...shown, '-e', `trace=${calls.join(',')}`, ...inject, ...filter];
 }
 
 /** Those that a storage may touch: strace knows no patterns. */
