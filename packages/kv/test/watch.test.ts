@@ -351,15 +351,18 @@ describe('a watch at a server', () => {
     expect(lines(outcome.value!.changes)).toEqual(['1 6b 76']);
   });
 
-  it('gets fewer changes at a time when thousands resume', async () => {
+  it.each([
+    ['k', 250],
+    ['other', 1000],
+  ])('of k, beside thousands of %s, gets %i changes at a time', async (others, count) => {
     const node = new LiveNode();
     node.apply(...Array.from({ length: 1000 }, () => encodeSet('k', 'v')));
     const watches = new Watches(node, 10_000);
-    const request = { select: undefined, from: 1, waitMs: 0 };
+    const request = { select: key('k'), from: 1, waitMs: 0 };
     const call = { whenRoom: () => {} } as unknown as Call;
-    for (let n = 1; n < 4000; n++) void watches.next(request, { call });
+    for (let n = 1; n < 4000; n++) void watches.next({ ...request, select: key(others) }, { call });
     const { changes, next } = await watches.next(request, {});
-    expect([changes.length, next]).toEqual([250, 251]);
+    expect([changes.length, next]).toEqual([count, count + 1]);
   });
 
   it('returns to each client the changes that it requested, in any order of changes and requests', async () => {

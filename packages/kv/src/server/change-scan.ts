@@ -30,7 +30,7 @@ export class ChangeScan {
   /** The scan goes on at this revision: its watches have seen every change below it. */
   next: LogIndex = 0;
   readonly #finish: Finish;
-  readonly #maxChanges: () => number;
+  readonly #maxChanges: (matched: number) => number;
   readonly #byKey: WatchesByText = new Map();
   /** The watches of prefixes, by the length of the prefix. */
   readonly #byPrefix = new Map<number, WatchesByText>();
@@ -39,8 +39,8 @@ export class ChangeScan {
   readonly #matched = new Set<PendingWatch>();
   #steps = 0;
 
-  /** `maxChanges` returns how many changes an answer may have now. */
-  constructor(finish: Finish, maxChanges: () => number) {
+  /** `maxChanges` returns how many changes an answer may have while so many watches of this scan have found some. */
+  constructor(finish: Finish, maxChanges: (matched: number) => number) {
     this.#finish = finish;
     this.#maxChanges = maxChanges;
   }
@@ -95,7 +95,7 @@ export class ChangeScan {
     if (watches === undefined) return;
     this.#steps += watches.size;
     const { revision, key, value } = change;
-    const maxChanges = this.#maxChanges();
+    const maxChanges = this.#maxChanges(this.#matched.size);
     for (const watch of watches) {
       if (revision < watch.from) continue;
       const { found, bytes } = watch;

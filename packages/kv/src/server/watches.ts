@@ -23,7 +23,7 @@ const answerBytesPerTurn = 512 * 1024;
 const answerOverheadBytes = 4096;
 const changeOverheadBytes = 256;
 
-/** Most changes in one answer, and in the answers of all watches together: with many watches each gets fewer at a time. */
+/** Most changes in one answer, and about as many as all watches hold together: if many find some, each gets fewer at a time. */
 const maxAnswerChanges = 1000;
 const maxFoundChanges = 1_000_000;
 
@@ -72,7 +72,10 @@ export class Watches {
   #newScan(): ChangeScan {
     return new ChangeScan(
       (watch, next) => this.#answer(watch as WaitingWatch, next),
-      () => Math.min(maxAnswerChanges, Math.ceil(maxFoundChanges / this.#size)),
+      (matched) => {
+        const unsent = this.#size - this.#caughtUp.size - this.#catchingUp.size - this.#next.size;
+        return Math.min(maxAnswerChanges, Math.ceil(maxFoundChanges / Math.max(1, matched + unsent)));
+      },
     );
   }
 
