@@ -52,6 +52,17 @@ test('an address from the name servers counts as the last good one, and follows 
   expect(await hosts.find('node')).toEqual(addressOf('elsewhere'));
 });
 
+test("a late answer of the name servers does not replace the system's", async () => {
+  const after = (ms: number, name: string): Promise<ReturnType<typeof addressOf>> =>
+    new Promise((resolve) => void clock.setTimer(clock.now() + ms, () => resolve(addressOf(name))));
+  const system = after(600, 'system');
+  const late = system.then(() => after(100, 'name servers'));
+  const answers = [system];
+  const hosts = new HostLookup({ clock, system: () => answers.pop() ?? never, servers: () => late });
+  await Promise.all([hosts.find('node'), late]);
+  expect(await hosts.find('node')).toEqual(addressOf('system'));
+});
+
 test('a look-up that takes long counts when no name server knows the name', async () => {
   const system = async (name: string): Promise<ReturnType<typeof addressOf>> =>
     new Promise((resolve) => void clock.setTimer(clock.now() + 1000, () => resolve(addressOf(name))));
