@@ -135,6 +135,14 @@ describe.each(['tcp', 'grpc'] as const)('%s', (kind) => {
     expect(await client('valid').request(new Uint8Array(66_000))).toHaveLength(66_000);
   });
 
+  test('a client that passes for a node may send short requests only, too', async () => {
+    const { address } = await serve(kind, {}, tokens);
+    const member = kinds[kind].connector({ clusterId: 'test', member: { nodeId: '2' } }).connect(address);
+    ends.push(() => member.close());
+    await ask(member);
+    await expect(member.request(new Uint8Array(66_000))).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST' });
+  });
+
   test('a client without a valid token makes room at once, and takes no place from another', async () => {
     const { client } = await serve(kind, { maxClients: 1, idleTimeoutMs: 60_000 }, tokens);
     await ask(client());

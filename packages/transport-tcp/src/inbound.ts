@@ -168,7 +168,9 @@ export class Inbound {
 
   #accept(hello: Hello, socket: Socket): void {
     const { self, limits, log, onCall, clientConnected, peerConnected } = this.#context;
-    this.#connection.maxFrameBytes = Math.min(limits.maxFrameBytes, this.#isStranger ? maxStrangerBytes : Infinity);
+    // A node without a token only asks for a status.
+    const isShort = hello.kind === 'client' && isStranger(this.#context, hello.token);
+    this.#connection.maxFrameBytes = Math.min(limits.maxFrameBytes, isShort ? maxStrangerBytes : Infinity);
     if (hello.kind === 'client') {
       const nodeId = this.#provenNode(hello, socket);
       const caller = new ConnectedCaller({ log, remote: this.#remote, token: hello.token, nodeId });
