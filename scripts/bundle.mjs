@@ -24,8 +24,15 @@ const bundle = await rolldown({
 const { output } = await bundle.generate({
   format: 'esm',
   chunkFileNames,
-  // Each set of programs that share some of these small files would get a chunk of its own.
-  codeSplitting: { groups: [{ name: 'program', test: /\/(kv\/src\/program|server\/src\/flags)\// }] },
+  // Each set of programs that share some of these small files would get a chunk of its own. YAML is loaded on demand.
+  codeSplitting: {
+    groups: [
+      {
+        name: 'program',
+        test: /\/(kv\/src\/program\/|server\/src\/(flags\/(?!config-text)|node\/http-(answers|connections)))/,
+      },
+    ],
+  },
   // Less to read at each start.
   comments: false,
   // For `node --enable-source-maps`; the texts of the sources would double what users install.
