@@ -63,12 +63,13 @@ test(
         await node.ended;
         crash = id === '1';
         const before = grants.length;
-        await expect.poll(() => grants.length, { timeout: 60_000 }).toBeGreaterThan(before + 3);
+        // The lock is not fair, and a request to the killed process may hang: one client can have many turns in a row.
+        const turns = (name: string) => grants.slice(before).filter(({ owner }) => owner.startsWith(name)).length;
+        await expect.poll(() => Math.min(turns('ann'), turns('bob')), { timeout: 60_000 }).toBeGreaterThanOrEqual(2);
         if (id !== '3') await start(id).says(/is ready/, 60_000);
       }
     }
 
     await Promise.all([client('ann'), client('bob'), killEach().finally(() => (done = true))]);
-    for (const name of ['ann', 'bob']) expect(grants.some(({ owner }) => owner.startsWith(name))).toBe(true);
   },
 );
