@@ -95,6 +95,17 @@ export function encodeReplies(replies: readonly EncodedReply[]): Uint8Array {
   return out;
 }
 
+/** Encodes what comes before the payload in a ReplyBatch of one reply, so that a long payload need not be copied. */
+export function encodeReplyHead(id: number, payloadBytes: number): Uint8Array {
+  const bytes = varintFieldBytes(id) + bytesFieldBytes(payloadBytes);
+  const out = allocate(bytesFieldBytes(bytes) - payloadBytes);
+  out[0] = Tag.items;
+  const at = writeVarintField(out, writeVarint(out, 1, bytes), Tag.id, id);
+  out[at] = Tag.payload;
+  writeVarint(out, at + 1, payloadBytes);
+  return out;
+}
+
 function measureError(reply: EncodedReply): number {
   if ((reply.payload === undefined) === (reply.error === undefined)) {
     throw new TypeError(`reply ${reply.id} must have either a payload or an error`);

@@ -6,6 +6,7 @@ import {
   decodeReplies,
   encodeCalls,
   encodeReplies,
+  encodeReplyHead,
   kvV1,
   raftV1,
   type EncodedReply,
@@ -95,6 +96,17 @@ describe('a batch of replies', () => {
           payload ? { id, payload } : { id, error: error ?? '' },
         );
         expect(Buffer.from(encodeReplies(sent))).toEqual(raftV1.ReplyBatch.encode({ replies: properties }).finish());
+      }),
+    );
+  });
+
+  test('of one is its head and its payload', () => {
+    const length = fc.oneof(fc.nat(300), fc.integer({ min: 16_370, max: 16_390 }));
+    fc.assert(
+      fc.property(integer, length, (id, payloadBytes) => {
+        const payload = new Uint8Array(payloadBytes).fill(7);
+        const whole = encodeReplies([{ id, payload, error: undefined }]);
+        expect(Buffer.concat([encodeReplyHead(id, payloadBytes), payload]).equals(whole)).toBe(true);
       }),
     );
   });

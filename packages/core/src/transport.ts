@@ -107,7 +107,7 @@ export interface Call {
   readonly payload: Uint8Array;
   /** The client that has sent it. Not every transport says. */
   readonly caller?: Caller | undefined;
-  /** Sends an answer and ends the call. */
+  /** Sends an answer, which must not change afterwards, and ends the call. */
   respond(payload: Uint8Array): void;
   /**
    * Ends the call without an answer, for a request that is malformed or not served. The client gets

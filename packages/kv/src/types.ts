@@ -85,6 +85,8 @@ export type KvQuery =
       readonly key: Uint8Array;
       /** Leaves a longer value out of the answer, which gives its length. Default: no limit. */
       readonly maxBytes?: number | undefined;
+      /** Receives the value as the map holds it, instead of the answer. */
+      readonly visit?: ((value: string, revision: LogIndex) => void) | undefined;
     }
   | {
       readonly type: 'list';

@@ -17,7 +17,7 @@ import { kvV1 } from '@raft/proto';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { parseCommand } from '../src/wire/command.js';
-import { encodeCompareAndSet, encodeDelete, encodeSet, kvService } from '../src/index.js';
+import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '../src/index.js';
 import type { KvNode } from '../src/index.js';
 import { otherRequest, parseRequest } from '../src/wire/request.js';
 import { decodeResponse, encodeBody, encodeError } from '../src/wire/response.js';
@@ -508,6 +508,26 @@ describe('the service', () => {
     call.oncancel!();
     await settled();
     expect(call.ends).toBe(0);
+  });
+
+  it('answers with a long value as it is when its turn comes, without a copy from the state machine', async () => {
+    const [node, machine] = [new FakeNode(), new KvStateMachine()];
+    const value = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 256));
+    machine.apply([{ index: 300, term: 1, command: encodeSet('key', value) }]);
+    const answers: KvAnswer[] = [];
+    node.onRead = async () => {
+      if (answers.length === 3) machine.apply([{ index: 301, term: 1, command: encodeDelete('key') }]);
+      answers.push(machine.query(node.reads.at(-1)!.query));
+      return answers.at(-1)!;
+    };
+    const found = ask(kvService(node), get);
+    await vi.waitFor(() => expect(found.ends).toBe(1));
+    expect(found.response!.get).toMatchObject({ found: true, revision: 300 });
+    expect(value.equals(found.response!.get!.value!)).toBe(true);
+    expect(answers).toMatchObject([{ found: undefined }, { found: undefined }]);
+    const deleted = ask(kvService(node), get);
+    await vi.waitFor(() => expect(deleted.ends).toBe(1));
+    expect(deleted.response!.get!.found).toBe(false);
   });
 
   it('drops a long response whose client disconnects before its turn', async () => {

@@ -9,6 +9,8 @@ import { FrameReader } from './frame-reader.js';
  */
 const copiedPayloadBytes = 4096;
 
+const noBytes = new Uint8Array(0);
+
 /** Milliseconds in which the other side must close after `finish`. */
 const finishTimeoutMs = 500;
 
@@ -83,20 +85,17 @@ export class Connection {
    * ever.
    */
   write(kind: FrameKind, payload: Uint8Array, taken?: () => void): void {
-    if (this.#socket.destroyed || !this.#socket.writable) return;
-    if (payload.length <= copiedPayloadBytes) {
-      const frame = Buffer.allocUnsafe(frameHeaderBytes + payload.length);
-      writeFrameHeader(frame, kind, payload);
-      frame.set(payload, frameHeaderBytes);
-      this.#socket.write(frame, taken);
-    } else {
-      const header = Buffer.allocUnsafe(frameHeaderBytes);
-      writeFrameHeader(header, kind, payload);
-      this.#socket.cork();
-      this.#socket.write(header);
-      this.#socket.write(payload, taken);
-      this.#socket.uncork();
-    }
+    if (payload.length > copiedPayloadBytes) this.writeParts(kind, noBytes, payload, taken);
+    else if (this.#isWritable) this.#socket.write(withHeader(kind, payload), taken);
+  }
+
+  /** Like {@link write}, for a payload that is a short `head`, and a long `rest` that is not copied. */
+  writeParts(kind: FrameKind, head: Uint8Array, rest: Uint8Array, taken?: () => void): void {
+    if (!this.#isWritable) return;
+    this.#socket.cork();
+    this.#socket.write(withHeader(kind, head, rest));
+    this.#socket.write(rest, taken);
+    this.#socket.uncork();
   }
 
   /** Sends the frames that `write` writes in one system call. */
@@ -156,6 +155,10 @@ export class Connection {
     this.#endWith(end);
   }
 
+  get #isWritable(): boolean {
+    return !this.#socket.destroyed && this.#socket.writable;
+  }
+
   #endWith(end: ConnectionEnd): void {
     this.#end ??= end;
     this.#stopReading();
@@ -189,6 +192,14 @@ export class Connection {
       this.#endWith({ reason: error.message, fault: true });
     }
   }
+}
+
+/** Returns a frame, or its start if the payload continues with `rest`. */
+function withHeader(kind: FrameKind, payload: Uint8Array, rest?: Uint8Array): Uint8Array {
+  const frame = Buffer.allocUnsafe(frameHeaderBytes + payload.length);
+  writeFrameHeader(frame, kind, payload, rest);
+  frame.set(payload, frameHeaderBytes);
+  return frame;
 }
 
 function describe(error: NodeJS.ErrnoException): string {

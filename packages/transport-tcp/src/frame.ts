@@ -32,11 +32,12 @@ export function frameChecksum(kind: number, payload: Uint8Array): number {
   return crc32(payload, kind);
 }
 
-/** Writes the header of a frame at the start of `out`. */
-export function writeFrameHeader(out: Uint8Array, kind: FrameKind, payload: Uint8Array): void {
-  writeUint32(out, 0, payload.length);
+/** Writes the header of a frame at the start of `out`. A payload in two parts continues with `rest`. */
+export function writeFrameHeader(out: Uint8Array, kind: FrameKind, payload: Uint8Array, rest?: Uint8Array): void {
+  const checksum = frameChecksum(kind, payload);
+  writeUint32(out, 0, payload.length + (rest?.length ?? 0));
   out[4] = kind;
-  writeUint32(out, 5, frameChecksum(kind, payload));
+  writeUint32(out, 5, rest === undefined ? checksum : crc32(rest, checksum));
 }
 
 function writeUint32(out: Uint8Array, at: number, value: number): void {

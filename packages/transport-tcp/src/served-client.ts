@@ -1,14 +1,22 @@
 import type { Caller, CallHandler } from '@raft/core';
-import { encodeReplies } from '@raft/proto';
+import { encodeReplies, encodeReplyHead } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
 import { decodeCallBatch, ServedCalls, targetEnvelopeBytes } from '@raft/proto/transport';
 import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
 import { ownBytes } from './bytes.js';
 import type { Limits } from './limits.js';
+import { provenReadBytes } from './silent-clients.js';
+import type { SilentClient, SilentClients } from './silent-clients.js';
 
 /** A new frame starts after this many bytes of answers, and none starts while as many are unsent. */
 const targetRepliesBytes = targetEnvelopeBytes;
+
+/**
+ * An answer this long has a frame of its own, and is not copied into it: V8 starts a full garbage collection for about
+ * every 40 MB of such copies.
+ */
+const ownFrameBytes = 32 * 1024;
 
 /** An answer this short is always sent: an error in its place would be as long, and would hide a result. */
 const shortAnswerBytes = 4096;
@@ -22,28 +30,43 @@ const pauseAtReplyBytes = 4 * 1024 * 1024;
 /** Bytes that are read from one client in a turn of the event loop, so that heartbeats do not wait behind requests. */
 const maxBytesPerTurn = 256 * 1024;
 
+export interface ClientContext {
+  readonly limits: Limits;
+  readonly onCall: CallHandler;
+  readonly silentClients: SilentClients;
+}
+
 /**
  * The server's side of a client's connection: the calls in flight, and their answers, of which those of one turn go
  * together.
  */
-export class ServedClient {
+export class ServedClient implements SilentClient {
   readonly #connection: Connection;
   readonly #limits: Limits;
   readonly #calls: ServedCalls;
+  readonly #silentClients: SilentClients;
+  /** Bytes of all answers so far. */
+  #sentBytes = 0;
+  /** Bytes of answers that the client may not have read. They take room like unsent ones. */
+  #doubtfulBytes = 0;
   #paused = false;
   #replies: EncodedReply[] = [];
   #replyBytes = 0;
   #flushing = false;
   #isLost = false;
 
-  constructor(connection: Connection, onCall: CallHandler, limits: Limits, caller: Caller) {
+  constructor(connection: Connection, { limits, onCall, silentClients }: ClientContext, caller: Caller) {
+    this.#silentClients = silentClients;
     this.#connection = connection;
     this.#limits = limits;
     this.#calls = new ServedCalls(
       onCall,
       (id, payload, error) => this.#onEnded(id, payload, error),
-      () => this.#waitingReplyBytes,
+      () => this.#replyBytes + Math.max(connection.unsentBytes, this.#doubtfulBytes),
       caller,
+      () => {
+        if (this.#doubtfulBytes > 0) silentClients.add(this);
+      },
     );
     connection.maxBytesPerTurn = maxBytesPerTurn;
     connection.onStall(limits.silenceTimeoutMs, () => this.#stalled());
@@ -64,9 +87,24 @@ export class ServedClient {
     this.#adjustReading();
   }
 
+  /** To be called when a frame has arrived, which is taken as a sign that the client reads. */
+  spoke(): void {
+    if (this.#doubtfulBytes === 0) return;
+    this.#silentClients.delete(this);
+    this.release();
+  }
+
+  release(): number {
+    const bytes = this.#doubtfulBytes;
+    this.#doubtfulBytes = 0;
+    this.#calls.grantRoom();
+    return bytes;
+  }
+
   /** To be called when the connection has ended. Cancels the calls. */
   lost(): void {
     this.#isLost = true;
+    this.#silentClients.delete(this);
     this.#replies = [];
     this.#calls.cancelAll();
   }
@@ -78,13 +116,20 @@ export class ServedClient {
     let from = 0;
     while (from < this.#replies.length && this.#connection.unsentBytes < maxUnsentBytes) {
       const to = this.#endOfFrame(from);
-      this.#connection.write(FrameKind.replies, encodeReplies(this.#replies.slice(from, to)));
+      this.#write(this.#replies.slice(from, to));
       from = to;
     }
     if (from === this.#replies.length) this.#replies = [];
     else this.#replies.splice(0, from);
     this.#calls.grantRoom();
     this.#adjustReading();
+  }
+
+  #write(replies: readonly EncodedReply[]): void {
+    const { id, payload } = replies[0] as EncodedReply;
+    if (payload !== undefined && payload.length >= ownFrameBytes) {
+      this.#connection.writeParts(FrameKind.replies, encodeReplyHead(id, payload.length), payload);
+    } else this.#connection.write(FrameKind.replies, encodeReplies(replies));
   }
 
   #onEnded(id: number, payload: Uint8Array | undefined, error: string | undefined): void {
@@ -113,15 +158,21 @@ export class ServedClient {
     return this.#replyBytes + this.#connection.unsentBytes;
   }
 
-  /** Returns the position after the answers that fit in the next frame, and stops counting them as waiting. */
+  /** Returns the position after the answers that fit in the next frame, and counts them as sent. */
   #endOfFrame(from: number): number {
     let bytes = 0;
+    let last = 0;
     let to = from;
     while (to < this.#replies.length && bytes < targetRepliesBytes) {
-      bytes += bytesOf(this.#replies[to] as EncodedReply);
+      const next = bytesOf(this.#replies[to] as EncodedReply);
+      if (to > from && Math.max(next, last) >= ownFrameBytes) break;
+      bytes += next;
+      last = next;
       to += 1;
     }
     this.#replyBytes -= bytes;
+    this.#sentBytes += bytes;
+    this.#doubtfulBytes = this.#sentBytes < provenReadBytes ? this.#doubtfulBytes + bytes : 0;
     return to;
   }
 

@@ -5,7 +5,7 @@ import { maxPageBytes } from '../state-machine/state-machine.js';
 import type { KvAnswer, KvQuery } from '../types.js';
 import { readLevelFrom } from '../wire/read-level.js';
 import { parseGet } from '../wire/request.js';
-import { answerBody, type Body } from '../wire/response.js';
+import { answerBody, type Body, encodedValueBody } from '../wire/response.js';
 import type { KvNode } from './node.js';
 import type { NodeRole } from './node-role.js';
 import { type AnswerTurns, Turns, whenRoom } from './turns.js';
@@ -58,7 +58,10 @@ export class Reads {
   /** A local read is enough: it sees at least what the first read saw. */
   async #getLong(key: Uint8Array, bytes: number, options: CallOptions, call: Call | undefined): Promise<Body> {
     await new Promise<void>((resolve) => this.#options.answers.schedule(call, bytes, resolve));
-    return answerBody(await this.#read({ type: 'get', key }, 'local', options));
+    let found: Body | undefined;
+    const visit = (value: string, revision: number): void => void (found = encodedValueBody(value, revision));
+    const answer = await this.#read({ type: 'get', key, visit }, 'local', options);
+    return found ?? answerBody(answer);
   }
 
   list(body: Uint8Array, { forward, call, ...options }: ReadRequestOptions): Promise<Body> {

@@ -74,7 +74,9 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     if (stored !== undefined && query.maxBytes !== undefined && stored.value.length > query.maxBytes) {
       return { type: 'get', found: undefined, leftOutBytes: stored.value.length };
     }
-    return { type: 'get', found: stored && valueOf(stored) };
+    if (query.visit === undefined) return { type: 'get', found: stored && valueOf(stored) };
+    if (stored !== undefined) query.visit(stored.value, stored.revision);
+    return { type: 'get', found: undefined };
   }
 
   /**

@@ -9,7 +9,7 @@ import {
   type RaftError,
   type SnapshotInfo,
 } from '@raft/core';
-import { allocate } from '../bytes.js';
+import { allocate, writeBinary } from '../bytes.js';
 import { BodyTag } from './command.js';
 import { errorFrom, errorToProto } from './errors.js';
 import { membershipFrom, membershipToProto, previewFrom } from './membership.js';
@@ -27,7 +27,10 @@ import type {
 } from '../types.js';
 
 /** A Response before it is encoded. The unary methods answer with its only field. */
-export type Body = kvV1.Response.$Properties;
+export type Body = kvV1.Response.$Properties & {
+  /** The Response, if it is encoded already. */
+  readonly encoded?: Uint8Array;
+};
 
 /** The result of a valid command. */
 export type AppliedResult = Exclude<KvResult, { type: 'malformed' }>;
@@ -75,6 +78,13 @@ export function answerBody(answer: KvAnswer): Body {
   throw new Error(`an answer with ${answer.type} goes to watches`);
 }
 
+/** The answer to a get, from a value as the map holds it. The value is copied once, to its place in the Response. */
+export function encodedValueBody(binary: string, revision: LogIndex): Body {
+  const encoded = encodeFound(true, binary, revision);
+  const end = encoded.length - varintFieldBytes(revision);
+  return { get: { found: true, value: encoded.subarray(end - binary.length, end), revision }, encoded };
+}
+
 export function changesBody({ changes, next }: KvChanges): Body {
   return { watch: { changes: changes.map(changeBody), nextRevision: next } };
 }
@@ -103,7 +113,8 @@ export function malformedCommand(): RaftError {
 }
 
 export function encodeBody(body: Body): Uint8Array {
-  if (body.get) return encodeFound(body.get);
+  const { get, encoded } = body;
+  if (get) return encoded ?? encodeFound(get.found === true, get.value ?? nothing, get.revision ?? 0);
   return kvV1.Response.encode(body).finish();
 }
 
@@ -126,19 +137,19 @@ const GetTag = { found: 0x08, value: 0x12, revision: 0x18 } as const;
 const nothing = new Uint8Array(0);
 
 /** Encodes the answer to a get by hand, because it is on the hot path. */
-function encodeFound({ found, value, revision }: kvV1.GetResponse.$Properties): Uint8Array {
-  const valueBytes = value?.length ?? 0;
-  const body = (found === true ? 2 : 0) + (valueBytes === 0 ? 0 : bytesFieldBytes(valueBytes));
-  const bodyBytes = body + varintFieldBytes(revision ?? 0);
+function encodeFound(found: boolean, value: Uint8Array | string, revision: LogIndex): Uint8Array {
+  const bodyBytes =
+    (found ? 2 : 0) + (value.length === 0 ? 0 : bytesFieldBytes(value.length)) + varintFieldBytes(revision);
   const out = allocate(bytesFieldBytes(bodyBytes));
   out[0] = BodyTag.get;
-  let at = writeVarintField(out, writeVarint(out, 1, bodyBytes), GetTag.found, found === true ? 1 : 0);
-  if (valueBytes > 0) {
+  let at = writeVarintField(out, writeVarint(out, 1, bodyBytes), GetTag.found, found ? 1 : 0);
+  if (value.length > 0) {
     out[at] = GetTag.value;
-    at = writeVarint(out, at + 1, valueBytes);
-    out.set(value!, at);
+    at = writeVarint(out, at + 1, value.length);
+    if (typeof value === 'string') writeBinary(out, value, at);
+    else out.set(value, at);
   }
-  writeVarintField(out, at + valueBytes, GetTag.revision, revision ?? 0);
+  writeVarintField(out, at + value.length, GetTag.revision, revision);
   return out;
 }
 
