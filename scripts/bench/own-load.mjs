@@ -10,6 +10,8 @@ const { grpcConnector } = await import(join(packages, 'transport-grpc/dist/index
 
 const keys = 10_000;
 const warmUpMs = 1000;
+/** A client rejects more calls at a time. */
+const maxInFlight = 10_000;
 const connect = (peers, transport) =>
   new KvClient({ peers, connector: transport === 'grpc' ? grpcConnector() : tcpConnector(), timeoutMs: 60_000 });
 
@@ -105,8 +107,8 @@ export async function pacedWrites({ addresses, perSecond, seconds = Number.POSIT
       .finally(() => (until = 0));
   const inFlight = new Set();
   for (let begun = 0, now = started; now < until; now = performance.now()) {
-    for (; begun < ((now - started) * perSecond) / 1000; begun++) {
-      // Waiting counts from when the write was due.
+    for (; begun < ((now - started) * perSecond) / 1000 && inFlight.size < maxInFlight; begun++) {
+      // Waiting counts from when the write was due, also the wait for a place in the client.
       const due = started + (1000 * begun) / perSecond;
       const call = client.set(`key/${begun % keys}`, value).then(() => {
         if (due >= started + warmUpMs) latency.record(Math.max(1, Math.round(1000 * (performance.now() - due))));

@@ -2,6 +2,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import type { Channel } from '@raft/core';
+import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/proto/transport';
 import type { ConnectionLimits, MutualTls, TokenOptions } from '@raft/proto/transport';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
@@ -205,4 +206,47 @@ test('grpc: half a unary request is cancelled, and the connection lives on', asy
   await until(() => half.closed, 'it is cancelled');
   expect(half.rstCode).toBe(8);
   expect(session.closed).toBe(false);
+});
+
+describe.each(['tcp', 'grpc'] as const)('%s: the time for a frame', (kind) => {
+  /** A client's stream after its handshake, and one call in the transport's framing. */
+  async function open(limits: ConnectionLimits) {
+    const { address, stranger, log } = await serve(kind, limits);
+    const calls = encodeCalls([{ id: 1, payload: new Uint8Array(10_000), cancel: true }]);
+    if (kind === 'tcp') {
+      const { socket, isClosed } = await stranger();
+      socket.write(helloFrame({ kind: 'client', nodeId: '', targetId: '' }));
+      return { stream: socket, isClosed, log, message: frame(4, calls) };
+    }
+    const session = connectHttp2(`http://${address}`).on('error', () => {});
+    ends.push(() => session.destroy());
+    const stream = session.request({
+      ...{ ':method': 'POST', ':path': '/kv.v1.KV/Pipeline' },
+      ...{ 'content-type': 'application/grpc', te: 'trailers' },
+    });
+    stream.on('error', () => {});
+    const prefix = Buffer.alloc(5);
+    prefix.writeUInt32BE(calls.length, 1);
+    return { stream, isClosed: () => session.destroyed, log, message: Buffer.concat([prefix, calls]) };
+  }
+  // gRPC checks its connections a few times in each `peerTimeoutMs`.
+  const limits = { frameTimeoutMs: 1000, peerTimeoutMs: 200 };
+
+  test('ends one whose bytes come steadily, but too slowly', async () => {
+    const { stream, isClosed, log, message } = await open(limits);
+    for (let at = 0; at < 1000 && !isClosed(); at++) {
+      stream.write(message.subarray(at, at + 1));
+      await pause(10);
+    }
+    expect(log).toEqual([expect.stringMatching(/^closed the connection .* was not complete within 1000 ms$/)]);
+  });
+
+  test('begins anew with each, though the stream is always within one', async () => {
+    const { stream, isClosed, log, message } = await open(limits);
+    stream.write(message.subarray(0, 100));
+    for (const end = performance.now() + 1500; performance.now() < end; await pause(10)) {
+      stream.write(Buffer.concat([message.subarray(100), message.subarray(0, 100)]));
+    }
+    expect([log, isClosed()]).toEqual([[], false]);
+  });
 });

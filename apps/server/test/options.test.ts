@@ -100,11 +100,11 @@ describe('the command line of raft-server', () => {
 
   it('takes limits of connections, and leaves the others to the transport', async () => {
     const given = ['--max-clients', '10', '--max-per-address', '5', '--idle-timeout', '7'];
-    const more = ['--silence-timeout', '8', '--max-client-request-bytes', '1024'];
+    const more = ['--silence-timeout', '8', '--frame-timeout', '9', '--max-client-request-bytes', '1024'];
     expect((await parse(good)).limits).toEqual({});
     expect((await parse([...good, ...given, ...more])).limits).toEqual({
       ...{ maxClients: 10, maxConnectionsPerAddress: 5, idleTimeoutMs: 7 },
-      ...{ silenceTimeoutMs: 8, maxClientRequestBytes: 1024 },
+      ...{ silenceTimeoutMs: 8, frameTimeoutMs: 9, maxClientRequestBytes: 1024 },
     });
     const sizes = ['--max-frame-bytes=9000001', '--max-queued-bytes=9000002', '--max-client-reply-bytes=9000003'];
     const counts = ['--max-header-bytes=2000', '--max-handshakes=3', '--max-client-requests=4'];

@@ -38,6 +38,8 @@ interface OpenStream {
   heldBytes: number;
   /** The first check since which the stream has waited for the other side without progress. */
   stalledSince: number | undefined;
+  /** The first check since which it has waited for the rest of one message. */
+  incompleteSince?: number | undefined;
 }
 
 /** Holds a connection that another process has opened, and all its streams, to the limits of time and size. */
@@ -142,6 +144,9 @@ export class AcceptedConnection {
     for (const open of this.#streams) {
       // On a slow link a stream may wait for the bytes of the others.
       isAwaited = this.#checkStream(open, now, isReceiving || isSending || isLate) || isAwaited;
+      if (!isLate && now - (open.incompleteSince ?? now) > limits.frameTimeoutMs) {
+        return this.fail(`a message was not complete within ${limits.frameTimeoutMs} ms`);
+      }
       isServed ||= open.kind === 'unary' && !open.stream.writableEnded;
     }
     // A stream that waits for the other side has a deadline of its own.
@@ -192,6 +197,7 @@ export class AcceptedConnection {
     const isUnread = (kind !== 'bidi' || stream.writableEnded) && stream.writableLength > 0;
     const isAwaited = lacksRequest || isUnread;
     open.stalledSince = isAwaited && !isMoving ? (open.stalledSince ?? now) : undefined;
+    open.incompleteSince = lacksRequest ? (open.incompleteSince ?? now) : undefined;
     const { silenceTimeoutMs } = this.#context.limits;
     if (now - (open.stalledSince ?? now) < silenceTimeoutMs) return isAwaited;
     if (isUnread) this.fail(`the client does not read its answers: ${this.unsentBytes} bytes wait`);
@@ -204,7 +210,9 @@ export class AcceptedConnection {
     if (open.stream.closed) return;
     this.#wake();
     open.stalledSince = undefined;
+    const unlessComplete = open.progress.partialBytes + chunk.length;
     open.progress.push(chunk);
+    if (open.kind === 'bidi' && open.progress.partialBytes < unlessComplete) open.incompleteSince = undefined;
     const heldBytes = open.kind === 'bidi' ? open.progress.partialBytes : open.heldBytes + chunk.length;
     this.#heldBytes += heldBytes - open.heldBytes;
     open.heldBytes = heldBytes;

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { Clock } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { FrameError, frameHeaderBytes, writeFrameHeader } from './frame.js';
 import type { FrameKind } from './frame.js';
@@ -45,11 +46,18 @@ export class Connection {
   /** Reading goes on in the next turn. */
   #isResting = false;
   #isPaused = false;
+  /** The connection is closed when a frame takes longer to arrive. */
+  frameTime: { readonly timeoutMs: number; readonly clock: Clock } | undefined;
+  /** Since when the incomplete frame has been read. */
+  #frameSince: number | undefined;
 
   constructor(socket: Socket, maxFrameBytes: number, events: ConnectionEvents) {
     this.#socket = socket;
     this.#events = events;
-    this.#reader = new FrameReader(maxFrameBytes, (kind, payload) => events.frame(kind, payload));
+    this.#reader = new FrameReader(maxFrameBytes, (kind, payload) => {
+      this.#frameSince = undefined;
+      events.frame(kind, payload);
+    });
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('error', (error: NodeJS.ErrnoException) => this.#endWith({ reason: describe(error), fault: false }));
     socket.on('close', () => {
@@ -112,6 +120,7 @@ export class Connection {
 
   resume(): void {
     this.#isPaused = false;
+    this.#frameSince = undefined;
     // What arrived before the pause may be the last that ever comes.
     this.#socket.setTimeout(this.#socket.timeout ?? 0);
     if (!this.#isResting) this.#socket.resume();
@@ -180,12 +189,21 @@ export class Connection {
     });
   }
 
+  #checkFrameTime(): void {
+    if (this.frameTime === undefined) return;
+    const { timeoutMs, clock } = this.frameTime;
+    const now = clock.now();
+    this.#frameSince ??= now;
+    if (now - this.#frameSince > timeoutMs) throw new FrameError(`a frame was not complete within ${timeoutMs} ms`);
+  }
+
   #onData(chunk: Buffer): void {
     if (!this.#reading) return;
     this.#bytesInTurn += chunk.length;
     if (this.#bytesInTurn >= this.maxBytesPerTurn && !this.#isResting) this.#restUntilNextTurn();
     try {
       this.#reader.push(chunk);
+      if (this.#reader.isPartial) this.#checkFrameTime();
       if (this.#reading) this.#events.arrived?.(this.#reader.isPartial);
     } catch (error) {
       if (!(error instanceof FrameError || error instanceof DecodeError)) throw error;

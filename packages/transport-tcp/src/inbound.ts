@@ -98,6 +98,7 @@ export class Inbound {
         this.#onClosed(end);
       },
     });
+    this.#connection.frameTime = { timeoutMs: limits.frameTimeoutMs, clock };
   }
 
   /** The peer's node id; undefined before the handshake and for a client. */

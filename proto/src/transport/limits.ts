@@ -37,6 +37,11 @@ export interface ConnectionLimits {
    * rest of a request. Default 5000.
    */
   readonly silenceTimeoutMs?: number;
+  /**
+   * An accepted connection is closed when one frame or message takes longer to arrive, however steadily its bytes come.
+   * Default 300,000.
+   */
+  readonly frameTimeoutMs?: number;
   /** First pause after a failed connection; doubled each time, with jitter. Default 20. */
   readonly minBackoffMs?: number;
   /** Longest pause between two attempts. Default 1000. */
@@ -56,6 +61,7 @@ export const connectionDefaults: Required<ConnectionLimits> = {
   handshakeTimeoutMs: 3000,
   peerTimeoutMs: 3000,
   silenceTimeoutMs: 5000,
+  frameTimeoutMs: 300_000,
   minBackoffMs: 20,
   maxBackoffMs: 1000,
 };

@@ -9,7 +9,7 @@ export type ConnectionLimits = Omit<TcpLimits, 'minBackoffMs' | 'maxBackoffMs'>;
 type LimitFlag =
   | `max-${'clients' | 'per-address' | 'handshakes' | 'client-requests'}`
   | `max-${'frame' | 'header' | 'client-request' | 'client-reply' | 'queued'}-bytes`
-  | `${'idle' | 'silence' | 'handshake' | 'peer'}-timeout`;
+  | `${'idle' | 'silence' | 'frame' | 'handshake' | 'peer'}-timeout`;
 
 /** The limits of connections that an operator changes. docs/transports.md lists them all. */
 export const limitFlags: Readonly<Record<LimitFlag, Flag>> = {
@@ -25,6 +25,10 @@ export const limitFlags: Readonly<Record<LimitFlag, Flag>> = {
   'silence-timeout': {
     describe: 'Milliseconds after which a client that stops within a request, or reads no answer, is disconnected',
     default: '5000',
+  },
+  'frame-timeout': {
+    describe: 'Milliseconds in which one frame, or message of gRPC, has to arrive',
+    default: '300000',
   },
   'max-client-request-bytes': {
     describe: 'Bytes of requests in flight of one client; beyond this no more are read from it',
@@ -55,6 +59,7 @@ const limits: Readonly<Record<keyof ConnectionLimits, readonly [LimitFlag, Numbe
   maxConnectionsPerAddress: ['max-per-address', connections],
   idleTimeoutMs: ['idle-timeout', milliseconds],
   silenceTimeoutMs: ['silence-timeout', milliseconds],
+  frameTimeoutMs: ['frame-timeout', milliseconds],
   maxClientRequestBytes: ['max-client-request-bytes', { min: 1024, max: 2 ** 31 - 1, unit: 'bytes' }],
   maxClientRequests: ['max-client-requests', { min: 1, max: 1_000_000, unit: 'requests' }],
   maxClientReplyBytes: ['max-client-reply-bytes', messageBytes],
