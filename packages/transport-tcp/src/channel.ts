@@ -9,7 +9,6 @@ import type { DialEnd, Dialled } from './dial.js';
 import { FrameError, FrameKind } from './frame.js';
 import { ownBytes } from './bytes.js';
 import type { Limits } from './limits.js';
-import { provenReadBytes } from './silent-clients.js';
 import type { Sockets } from './sockets.js';
 
 export interface ChannelContext {
@@ -28,8 +27,6 @@ const callOverheadBytes = 32;
 const stableMs = 1000;
 /** Fewer requests are not worth a system call before the end of the turn. */
 const minEarlyRequests = 32;
-/** Half of the room that a server gives a new client. */
-const shownStepBytes = 16 * 1024;
 
 /** Sends many requests over one connection, which opens when it is needed. */
 export class TcpChannel implements Channel {
@@ -45,8 +42,6 @@ export class TcpChannel implements Channel {
   /** Set while requests can be sent. */
   #connection: Connection | undefined;
   #openedAt = 0;
-  /** Bytes that the connection had received when it last showed that it reads. */
-  #shownBytes = 0;
   /** No attempt is made before `until`. `reason` and `code` are those of the failure. */
   #pause: { readonly until: number; readonly reason: string; readonly code: ChannelErrorCode } | undefined;
   #closed = false;
@@ -127,7 +122,6 @@ export class TcpChannel implements Channel {
   #onOpen(connection: Connection): void {
     this.#connection = connection;
     this.#openedAt = this.#context.clock.now();
-    this.#shownBytes = 0;
     this.#pause = undefined;
     this.#flush();
   }
@@ -151,15 +145,6 @@ export class TcpChannel implements Channel {
     if (kind !== FrameKind.replies) throw new FrameError(`a frame of kind ${kind} does not belong here`);
     for (const { id, payload: answer, error } of decodeReplies(ownBytes(payload)))
       this.#requests.receive(id, answer, error);
-    this.#showReading();
-  }
-
-  /** A server is slow to send more long answers to a new client that has been silent since the last ones. */
-  #showReading(): void {
-    const receivedBytes = this.#dialled?.receivedBytes ?? 0;
-    if (this.#shownBytes >= provenReadBytes || receivedBytes < this.#shownBytes + shownStepBytes) return;
-    this.#shownBytes = receivedBytes;
-    if (this.#requests.size > 0) this.#connection?.write(FrameKind.ping, new Uint8Array(0));
   }
 
   /**

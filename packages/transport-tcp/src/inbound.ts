@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Clock, NodeId } from '@raft/core';
+import type { CallHandler, Clock, NodeId } from '@raft/core';
 import { DecodeError, decodeHello, encodeHelloReply, PROTOCOL_VERSION } from '@raft/proto';
 import type { Hello } from '@raft/proto';
 import {
@@ -16,14 +16,16 @@ import type { Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/pro
 import { Connection } from './connection.js';
 import type { ConnectionEnd } from './connection.js';
 import { FrameError, FrameKind } from './frame.js';
+import type { Limits } from './limits.js';
 import { receivingReporter } from './liveness.js';
 import { ServedClient } from './served-client.js';
-import type { ClientContext } from './served-client.js';
 
-export interface InboundContext extends ClientContext, TokenOptions {
+export interface InboundContext extends TokenOptions {
   readonly self: Self;
+  readonly limits: Limits;
   readonly clock: Clock;
   readonly log: ThrottledLog;
+  readonly onCall: CallHandler;
   /** Called when a peer's handshake was accepted. */
   readonly peerConnected: (inbound: Inbound, hello: Hello) => void;
   /** Called before a peer's second connection is accepted. Returns the reason to reject it, if any. */
@@ -166,14 +168,14 @@ export class Inbound {
   }
 
   #accept(hello: Hello, socket: Socket): void {
-    const { self, limits, log, clientConnected, peerConnected } = this.#context;
+    const { self, limits, log, onCall, clientConnected, peerConnected } = this.#context;
     // A node without a token only asks for a status.
     const isShort = hello.kind === 'client' && isStranger(this.#context, hello.token);
     this.#connection.maxFrameBytes = Math.min(limits.maxFrameBytes, isShort ? maxStrangerBytes : Infinity);
     if (hello.kind === 'client') {
       const nodeId = this.#provenNode(hello, socket);
       const caller = new ConnectedCaller({ log, remote: this.#remote, token: hello.token, nodeId });
-      this.#client = new ServedClient(this.#connection, this.#context, caller);
+      this.#client = new ServedClient(this.#connection, onCall, limits, caller);
       clientConnected(this);
     } else {
       this.#peer = hello.nodeId;
@@ -190,7 +192,6 @@ export class Inbound {
   }
 
   #onFrame(kind: number, payload: Uint8Array): void {
-    this.#client?.spoke();
     if (kind === FrameKind.ping) this.#onPing();
     else if (kind === FrameKind.envelope && this.#peer !== undefined) this.#context.receive(this.#peer, payload);
     else if (kind === FrameKind.calls && this.#client !== undefined) {

@@ -6,8 +6,6 @@ import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
 import { ownBytes } from './bytes.js';
 import type { Limits } from './limits.js';
-import { provenReadBytes } from './silent-clients.js';
-import type { SilentClient, SilentClients } from './silent-clients.js';
 
 /** A new frame starts after this many bytes of answers, and none starts while as many are unsent. */
 const targetRepliesBytes = targetEnvelopeBytes;
@@ -30,43 +28,28 @@ const pauseAtReplyBytes = 4 * 1024 * 1024;
 /** Bytes that are read from one client in a turn of the event loop, so that heartbeats do not wait behind requests. */
 const maxBytesPerTurn = 256 * 1024;
 
-export interface ClientContext {
-  readonly limits: Limits;
-  readonly onCall: CallHandler;
-  readonly silentClients: SilentClients;
-}
-
 /**
  * The server's side of a client's connection: the calls in flight, and their answers, of which those of one turn go
  * together.
  */
-export class ServedClient implements SilentClient {
+export class ServedClient {
   readonly #connection: Connection;
   readonly #limits: Limits;
   readonly #calls: ServedCalls;
-  readonly #silentClients: SilentClients;
-  /** Bytes of all answers so far. */
-  #sentBytes = 0;
-  /** Bytes of answers that the client may not have read. They take room like unsent ones. */
-  #doubtfulBytes = 0;
   #paused = false;
   #replies: EncodedReply[] = [];
   #replyBytes = 0;
   #flushing = false;
   #isLost = false;
 
-  constructor(connection: Connection, { limits, onCall, silentClients }: ClientContext, caller: Caller) {
-    this.#silentClients = silentClients;
+  constructor(connection: Connection, onCall: CallHandler, limits: Limits, caller: Caller) {
     this.#connection = connection;
     this.#limits = limits;
     this.#calls = new ServedCalls(
       onCall,
       (id, payload, error) => this.#onEnded(id, payload, error),
-      () => this.#replyBytes + Math.max(connection.unsentBytes, this.#doubtfulBytes),
+      () => this.#waitingReplyBytes,
       caller,
-      () => {
-        if (this.#doubtfulBytes > 0) silentClients.add(this);
-      },
     );
     connection.maxBytesPerTurn = maxBytesPerTurn;
     connection.onStall(limits.silenceTimeoutMs, () => this.#stalled());
@@ -87,24 +70,9 @@ export class ServedClient implements SilentClient {
     this.#adjustReading();
   }
 
-  /** To be called when a frame has arrived, which is taken as a sign that the client reads. */
-  spoke(): void {
-    if (this.#doubtfulBytes === 0) return;
-    this.#silentClients.delete(this);
-    this.release();
-  }
-
-  release(): number {
-    const bytes = this.#doubtfulBytes;
-    this.#doubtfulBytes = 0;
-    this.#calls.grantRoom();
-    return bytes;
-  }
-
   /** To be called when the connection has ended. Cancels the calls. */
   lost(): void {
     this.#isLost = true;
-    this.#silentClients.delete(this);
     this.#replies = [];
     this.#calls.cancelAll();
   }
@@ -158,7 +126,7 @@ export class ServedClient implements SilentClient {
     return this.#replyBytes + this.#connection.unsentBytes;
   }
 
-  /** Returns the position after the answers that fit in the next frame, and counts them as sent. */
+  /** Returns the position after the answers that fit in the next frame, and stops counting them as waiting. */
   #endOfFrame(from: number): number {
     let bytes = 0;
     let last = 0;
@@ -171,8 +139,6 @@ export class ServedClient implements SilentClient {
       to += 1;
     }
     this.#replyBytes -= bytes;
-    this.#sentBytes += bytes;
-    this.#doubtfulBytes = this.#sentBytes < provenReadBytes ? this.#doubtfulBytes + bytes : 0;
     return to;
   }
 

@@ -22,7 +22,6 @@ import { withDefaults } from './limits.js';
 import type { Limits, TcpLimits } from './limits.js';
 import { listen } from './listener.js';
 import type { Listener } from './listener.js';
-import { SilentClients } from './silent-clients.js';
 import type { Sockets } from './sockets.js';
 import { socketsFor } from './tls.js';
 import type { TcpTls } from './tls.js';
@@ -86,7 +85,6 @@ class Tcp extends NetworkTransport implements TcpTransport {
     this.#inboundContext = {
       ...{ self: this.self, log: this.log, clock, limits },
       onCall: options.onCall ?? ((call) => call.fail(`node ${nodeId} serves no clients`)),
-      silentClients: new SilentClients(clock),
       isValidToken: options.isValidToken,
       validateClient: (isStranger) => this.#validateClient(isStranger),
       clientConnected: (inbound) => void this.#clients.add(inbound),

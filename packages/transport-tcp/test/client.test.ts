@@ -100,6 +100,17 @@ describe('the server', () => {
     },
   );
 
+  test('sends a response of 32 KiB in a frame of its own, in its place among the short ones', async () => {
+    const client = await rawClient((await world.start({ nodeId: '1', onCall: echo })).address);
+    const payloads = [1, 2, 32_768, 3, 32_767, 4, 40_000, 50_000].map((bytes) => pattern(bytes, bytes));
+    client.send(frame(FrameKind.calls, encodeCalls(payloads.map((payload, id) => ({ id, payload })))));
+    const batches = () =>
+      client.frames.filter(({ kind }) => kind === FrameKind.replies).map(({ payload }) => decodeReplies(payload));
+    await until(() => batches().flat().length === payloads.length, 'all are answered');
+    expect(batches().map((replies) => replies.map(({ id }) => id))).toEqual([[0, 1], [2], [3, 4, 5], [6], [7]]);
+    for (const { id, payload } of batches().flat()) expect(Buffer.compare(payload!, payloads[id]!)).toBe(0);
+  });
+
   test('queues few responses for a client that does not read them, and serves the others', async () => {
     let served = 0;
     const { address } = await world.start({

@@ -20,7 +20,6 @@ export class ServedCalls {
   readonly #ended: CallEnded;
   readonly #unsentBytes: () => number;
   readonly #caller: Caller | undefined;
-  readonly #noRoom: (() => void) | undefined;
   readonly #calls = new BusyMap<number, ServedCall>();
   /** The call whose handler is running, unless it has ended already. */
   #starting: ServedCall | undefined;
@@ -46,12 +45,8 @@ export class ServedCalls {
     },
   };
 
-  /**
-   * `unsentBytes` returns the bytes of answers that the connection has not sent yet. `noRoom` is called when answers
-   * are left waiting for room.
-   */
-  constructor(onCall: CallHandler, ended: CallEnded, unsentBytes: () => number, caller?: Caller, noRoom?: () => void) {
-    this.#noRoom = noRoom;
+  /** `unsentBytes` returns the bytes of answers that the connection has not sent yet. */
+  constructor(onCall: CallHandler, ended: CallEnded, unsentBytes: () => number, caller?: Caller) {
     this.#onCall = onCall;
     this.#ended = ended;
     this.#unsentBytes = unsentBytes;
@@ -103,7 +98,6 @@ export class ServedCalls {
       call.grantRoom();
     }
     this.#granting = false;
-    if (this.#waiting.size > 0) this.#noRoom?.();
   }
 
   cancelAll(): void {
