@@ -52,9 +52,11 @@ export class HostLookup {
     const first = await Promise.race([answer, timeout]).finally(stop);
     if (first !== slow) return first;
     // The name servers are asked even if an address is known, as the host may move while the system does not answer.
-    const fallback = this.#sources
-      .servers(name)
-      .then((addresses) => (this.#inFlight.get(name) === answer ? this.#remember(name, addresses) : addresses));
+    const before = this.#known.get(name);
+    const fallback = this.#sources.servers(name).then((addresses) => {
+      const hasSystemAnswered = this.#inFlight.get(name) !== answer && this.#known.get(name) !== before;
+      return hasSystemAnswered ? addresses : this.#remember(name, addresses);
+    });
     fallback.catch(() => {});
     // The system's answer is the authoritative one, if it comes at all.
     return this.#known.get(name) ?? Promise.any([answer, fallback]).catch(() => answer);

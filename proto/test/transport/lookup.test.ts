@@ -63,6 +63,23 @@ test("a late answer of the name servers does not replace the system's", async ()
   expect(await hosts.find('node')).toEqual(addressOf('system'));
 });
 
+test('a late answer of the name servers counts when the system has given up', async () => {
+  const after = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(clock.now() + ms, resolve));
+  let system = async (): Promise<ReturnType<typeof addressOf>> => addressOf('old');
+  let servers: typeof system = nowhere;
+  const hosts = new HostLookup({ clock, system: () => system(), servers: () => servers() });
+  await hosts.find('node');
+  let giveUp = (_: Error): void => {};
+  let answer = (_: ReturnType<typeof addressOf>): void => {};
+  system = () => new Promise((_, reject) => (giveUp = reject));
+  servers = () => new Promise((resolve) => (answer = resolve));
+  expect(await hosts.find('node')).toEqual(addressOf('old'));
+  giveUp(Object.assign(new Error('try again'), { code: 'EAI_AGAIN' }));
+  await after(0);
+  answer(addressOf('moved'));
+  expect(await hosts.find('node')).toEqual(addressOf('moved'));
+});
+
 test('a look-up that takes long counts when no name server knows the name', async () => {
   const system = async (name: string): Promise<ReturnType<typeof addressOf>> =>
     new Promise((resolve) => void clock.setTimer(clock.now() + 1000, () => resolve(addressOf(name))));
