@@ -1,7 +1,7 @@
 import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodeId, Storage } from '@raft/core';
+import type { NodeId, NodeStatus, Storage } from '@raft/core';
 import { encodeSet } from '@raft/kv';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
@@ -40,11 +40,9 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
   const before = await made.leader();
   await before.node.propose(encodeSet(key, new TextEncoder().encode('before')));
   // All know by then with which storage each of them takes part: the leader has written it to the log.
-  const { index } = before.node.status().membership;
-  await eventually(
-    () => index > 1 && made.lives.every(({ node }) => node.status().appliedIndex >= index),
-    'the identities of all storages',
-  );
+  const knowsAll = ({ stores, membership, appliedIndex }: NodeStatus): boolean =>
+    Object.values(stores).filter(Boolean).length === 3 && appliedIndex >= membership.index;
+  await eventually(() => made.lives.every(({ node }) => knowsAll(node.status())), 'the identities of all storages');
   made.partition(['3'], 'cut');
   const leader = await made.leader(['1', '2']);
   await leader.node.propose(encodeSet(key, new TextEncoder().encode(value)));

@@ -15,12 +15,21 @@ class Counting extends KvStateMachine {
   #turn = 0;
 
   override query(query: KvQuery): KvAnswer {
-    const answer = super.query(query);
     if (this.#turn === 0) setImmediate(() => (this.#turn = 0));
+    const answer = super.query(
+      query.type === 'get' && query.visit ? { ...query, visit: this.#counted(query.visit) } : query,
+    );
     if (answer.type === 'get') this.#turn += answer.found?.value.length ?? 0;
     if (answer.type === 'list') for (const { value } of answer.items) this.#turn += value.length;
     this.most = Math.max(this.most, this.#turn);
     return answer;
+  }
+
+  #counted(visit: (value: string, revision: number) => void): typeof visit {
+    return (value, revision) => {
+      this.#turn += value.length;
+      visit(value, revision);
+    };
   }
 }
 
@@ -57,7 +66,7 @@ test.each([
   const all = Array.from({ length: calls });
   const gets = await Promise.all(all.map(() => client.get('key')));
   expect(gets.filter((got) => got !== undefined && value.equals(got.value))).toHaveLength(calls);
-  expect(stateMachine.most).toBeLessThanOrEqual(2 * MiB);
+  expect([MiB, 2 * MiB]).toContain(stateMachine.most);
 
   const pages = await Promise.all(all.map(() => client.listPage('k')));
   expect(pages.filter(({ items: [item] }) => item !== undefined && value.equals(item.value))).toHaveLength(calls);

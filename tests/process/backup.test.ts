@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KvClient } from '@raft/kv';
 import { tcpConnector } from '@raft/transport-tcp';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
 import { ServerCluster } from './support/cluster.js';
 import { Ledger, writeLoad } from './support/load.js';
@@ -74,11 +74,12 @@ test('a directory that is copied under load becomes a new cluster, with every ke
   const node = source.ids.find((id) => id !== leader) ?? '';
   const copy = join(directory, 'copy');
   const applied = await underLoad(async () => {
-    const status = await source.status(node);
+    // A status has one second, which may be too little under load.
+    const status = await vi.waitUntil(() => source.status(node), { timeout: 30_000 });
     await source.stop(node);
     await cp(join(directory, node), copy, { recursive: true });
     source.start(node);
-    return status?.appliedIndex ?? Number.NaN;
+    return status.appliedIndex;
   });
   expect(await run('server', ['storage', 'verify', '--data', copy])).toMatchObject({ code: 0, stderr: '' });
   const recover = ['storage', 'recover', '--data', copy, '--new-cluster-id', 'restored', '--apply'];

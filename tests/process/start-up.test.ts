@@ -22,7 +22,7 @@ it.each([
   const loaded = loadedAtOnce(program);
   expect(loaded.length).toBeLessThanOrEqual(files);
   expect(loaded.reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(bytes);
-  expect(loaded.filter((file) => /\/(transport|storage|yargs)-/.test(file))).toEqual([]);
+  expect(loaded.filter((file) => /\/(transport|storage|yargs|config-text)-/.test(file))).toEqual([]);
   // One character that is not ASCII doubles what Node.js reads and keeps of a file.
   expect(loaded.filter((file) => statSync(file).size !== readFileSync(file, 'utf8').length)).toEqual([]);
 });

@@ -108,20 +108,9 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
   });
 
   it('puts a load on the cluster', async () => {
-    const args = [
-      'bench',
-      '--clients',
-      '8',
-      '--value-size',
-      '64',
-      '--duration',
-      '0.3',
-      '--warm-up',
-      '0.1',
-      '--keys',
-      '10',
-    ];
-    const [code, report] = await asJson(program, [...args, '--reads', '0.5']);
+    const args = ['bench', '--clients', '8', '--value-size', '64', '--keys', '10'];
+    // The warm-up includes the first connection and its session, which are slow on a busy machine.
+    const [code, report] = await asJson(program, [...args, '--reads', '0.5', '--warm-up', '1', '--duration', '1.5']);
     expect([code, report]).toEqual([
       0,
       {
@@ -136,7 +125,7 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
       },
     ]);
     expect((report as { writes: number }).writes).toBeGreaterThan(10);
-    expect((await program(args)).stdout).toMatch(/^writes +\d/m);
+    expect((await program([...args, '--warm-up', '0', '--duration', '0.3'])).stdout).toMatch(/^writes +\d/m);
     expect(await asJson(program, ['list', 'bench/'])).toMatchObject([0, { more: false, items: { length: 10 } }]);
   });
 });

@@ -43,15 +43,19 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         await Promise.all(Array.from({ length: 50 }, (_, i) => caller.setSurely(`k${i}`, `v${i}`)));
         const map = await cluster.converge();
         expect(map).toEqual(new Map(Array.from({ length: 50 }, (_, i) => [`k${i}`, `v${i}`])));
-        const { term, leaderId } = (await cluster.leader()).node.status();
-        for (const { node } of cluster.lives) expect(node.status()).toMatchObject({ term, leaderId });
+        const views = () =>
+          cluster.lives.map(({ node }) => node.status()).map(({ term, leaderId }) => leaderId && `${leaderId} ${term}`);
+        await eventually(
+          () => views().every((view, _, [first]) => view !== undefined && view === first),
+          'one leader and term',
+        );
       }),
     );
 
     test('a follower without forwarding names the leader', () =>
       inCluster({ node: { forward: false } }, async ({ cluster }) => {
         const leader = await cluster.leader();
-        const follower = cluster.lives.find((life) => life !== leader);
+        const follower = cluster.lives.find((life) => life !== leader && life.node.status().leaderId === leader.id);
         const call = follower?.node.propose(Buffer.from('any'));
         await expect(call).rejects.toMatchObject({
           code: 'RAFT_NOT_LEADER',

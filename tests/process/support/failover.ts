@@ -66,7 +66,8 @@ export async function runFailover(options: FailoverOptions): Promise<FailoverRep
     cluster.startAll();
     await cluster.leader();
     const begun = performance.now();
-    const [outagesMs] = await Promise.all([killLeaders(cluster, ledger, options), write(client, ledger, options)]);
+    const killing = killLeaders(cluster, ledger, options);
+    const [outagesMs] = await Promise.all([killing, write(client, ledger, options, killing)]);
     const seconds = (performance.now() - begun) / 1000;
     await cluster.converged();
     await verify(client, ledger, options);
@@ -87,10 +88,19 @@ export async function runFailover(options: FailoverOptions): Promise<FailoverRep
   }
 }
 
-async function write(client: KvClient, ledger: Ledger, options: FailoverOptions): Promise<void> {
+/** Writes on until the last kill is over, as only a write shows that it is. */
+async function write(
+  client: KvClient,
+  ledger: Ledger,
+  options: FailoverOptions,
+  killing: Promise<unknown>,
+): Promise<void> {
   let next = 0;
+  let isKilling = true;
+  void Promise.allSettled([killing]).then(() => (isKilling = false));
   const caller = async (): Promise<void> => {
-    while (ledger.acknowledged.size < options.writes) await writeOne(client, ledger, next++, options.valueBytes);
+    while (isKilling || ledger.acknowledged.size < options.writes)
+      await writeOne(client, ledger, next++, options.valueBytes);
   };
   await Promise.all(Array.from({ length: options.callers }, caller));
 }
