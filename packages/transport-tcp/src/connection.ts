@@ -46,10 +46,12 @@ export class Connection {
   /** Reading goes on in the next turn. */
   #isResting = false;
   #isPaused = false;
-  /** The connection is closed when a frame takes longer to arrive. */
+  /** The connection is closed when a frame takes longer to arrive, or unsent bytes do not move for longer. */
   frameTime: { readonly timeoutMs: number; readonly clock: Clock } | undefined;
   /** Since when the incomplete frame has been read. */
   #frameSince: number | undefined;
+  /** Since when unsent bytes have stood at this {@link progress}. */
+  #standstill: { readonly progress: number; readonly since: number } | undefined;
 
   constructor(socket: Socket, maxFrameBytes: number, events: ConnectionEvents) {
     this.#socket = socket;
@@ -197,6 +199,19 @@ export class Connection {
     if (now - this.#frameSince > timeoutMs) throw new FrameError(`a frame was not complete within ${timeoutMs} ms`);
   }
 
+  /**
+   * Arriving bytes put off {@link onStall}: on a slow link they may be the only sign that the other side reads. They
+   * must not do so for ever.
+   */
+  #checkStandstill(): void {
+    if (this.frameTime === undefined) return;
+    const { timeoutMs, clock } = this.frameTime;
+    const { progress } = this;
+    if (this.#standstill?.progress !== progress) this.#standstill = { progress, since: clock.now() };
+    if (clock.now() - this.#standstill.since <= timeoutMs) return;
+    throw new FrameError(`it has read nothing for ${timeoutMs} ms: ${this.unsentBytes} bytes wait`);
+  }
+
   #onData(chunk: Buffer): void {
     if (!this.#reading) return;
     this.#bytesInTurn += chunk.length;
@@ -204,6 +219,7 @@ export class Connection {
     try {
       this.#reader.push(chunk);
       if (this.#reader.isPartial) this.#checkFrameTime();
+      if (this.unsentBytes > 0) this.#checkStandstill();
       if (this.#reading) this.#events.arrived?.(this.#reader.isPartial);
     } catch (error) {
       if (!(error instanceof FrameError || error instanceof DecodeError)) throw error;

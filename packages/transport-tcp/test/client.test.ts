@@ -193,6 +193,34 @@ describe('the server', () => {
     expect(log.at('warn').length).toBe(1);
   });
 
+  test('disconnects a client that pings and reads nothing, but not one that reads in between', async () => {
+    const clock = virtualClock();
+    const { address, transport } = await world.start({
+      ...{ nodeId: '1', clock, logger: log.logger, limits: { frameTimeoutMs: 1000, silenceTimeoutMs: 60_000 } },
+      onCall: (call) => call.whenRoom!(1e6, () => call.respond(new Uint8Array(1e6))),
+    });
+    const client = await rawClient(address);
+    client.socket.pause();
+    const batch = Array.from({ length: 1000 }, (_, id) => ({ id, payload: new Uint8Array(0) }));
+    client.send(frame(FrameKind.calls, encodeCalls(batch)));
+    await until(() => transport.stats().requests > 0, 'the calls have arrived');
+    const ping = (): void => client.send(frame(FrameKind.ping, new Uint8Array(0)));
+    for (let round = 0; round < 4; round++) {
+      const { requests } = transport.stats();
+      ping();
+      client.socket.resume();
+      await until(() => transport.stats().requests < requests - 1, 'it has read');
+      client.socket.pause();
+      clock.advance(600);
+    }
+    expect(log.at('warn')).toEqual([]);
+    await until(() => (ping(), clock.advance(100), transport.stats().clients === 0), 'it is disconnected');
+    expect(log.at('warn')).toEqual([
+      expect.stringMatching(/a client.*it has read nothing for 1000 ms: \d+ bytes wait$/),
+    ]);
+    client.socket.destroy();
+  });
+
   test('stops reading from a client that reads none of its errors', async () => {
     let served = 0;
     const error = 'e'.repeat(100_000);
