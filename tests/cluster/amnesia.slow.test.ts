@@ -40,7 +40,7 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
   const before = await made.leader();
   await before.node.propose(encodeSet(key, new TextEncoder().encode('before')));
   // All know by then with which storage each of them takes part: the leader has written it to the log.
-  const knowsAll = ({ stores, membership, appliedIndex }: NodeStatus): boolean =>
+  const knowsAll = ({ stores = {}, membership, appliedIndex }: NodeStatus): boolean =>
     Object.values(stores).filter(Boolean).length === 3 && appliedIndex >= membership.index;
   await eventually(() => made.lives.every(({ node }) => knowsAll(node.status())), 'the identities of all storages');
   made.partition(['3'], 'cut');

@@ -530,6 +530,32 @@ describe('the service', () => {
     expect(deleted.response!.get!.found).toBe(false);
   });
 
+  it('encodes a long value once for connections that ask in a row, and anew when it or its revision differs', async () => {
+    const [node, machine] = [new FakeNode(), new KvStateMachine()];
+    node.onRead = async () => machine.query(node.reads.at(-1)!.query);
+    const handler = kvService(node);
+    const write = (index: number, fill: string) =>
+      machine.apply([{ index, term: 1, command: encodeSet('key', Buffer.alloc(20_000, fill)) }]);
+    const connected = { whenRoom: (_: number, ready: () => void) => ready() };
+    const read = (call: object = connected) =>
+      new Promise<Uint8Array>(
+        (respond, fail) => void handler({ payload: get, oncancel: undefined, respond, fail, ...call }),
+      );
+    write(1, 'a');
+    const first = await read();
+    expect(await read()).toBe(first);
+    (await read({})).fill(0);
+    const found = async () => {
+      const { value, revision } = kvV1.Response.decode(await read()).get!;
+      return [revision, [...new Set(value)], value!.length];
+    };
+    expect(await found()).toEqual([1, [0x61], 20_000]);
+    write(2, 'a');
+    expect(await found()).toEqual([2, [0x61], 20_000]);
+    write(3, 'b');
+    expect(await found()).toEqual([3, [0x62], 20_000]);
+  });
+
   it('drops a long response whose client disconnects before its turn', async () => {
     const node = new FakeNode();
     const item = { key: bytes('k'), value: new Uint8Array(2 * 1024 * 1024), revision: 1 };

@@ -69,8 +69,8 @@ test('a late answer of the name servers counts when the system has given up', as
   let servers: typeof system = nowhere;
   const hosts = new HostLookup({ clock, system: () => system(), servers: () => servers() });
   await hosts.find('node');
-  let giveUp = (_: Error): void => {};
-  let answer = (_: ReturnType<typeof addressOf>): void => {};
+  let giveUp!: (error: Error) => void;
+  let answer!: (addresses: ReturnType<typeof addressOf>) => void;
   system = () => new Promise((_, reject) => (giveUp = reject));
   servers = () => new Promise((resolve) => (answer = resolve));
   expect(await hosts.find('node')).toEqual(addressOf('old'));

@@ -1,4 +1,4 @@
-import type { Call, Caller, CallOptions, ReadLevel } from '@raft/core';
+import type { Call, Caller, CallOptions, LogIndex, ReadLevel } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
 import { maxPageBytes } from '../state-machine/state-machine.js';
@@ -38,6 +38,7 @@ export class Reads {
   readonly #node: KvNode;
   readonly #options: ReadsOptions;
   readonly #pages = new Turns(pagesPerTurn);
+  #lastLong: { readonly value: string; readonly revision: LogIndex; readonly body: Body } | undefined;
 
   constructor(node: KvNode, options: ReadsOptions) {
     this.#node = node;
@@ -59,9 +60,20 @@ export class Reads {
   async #getLong(key: Uint8Array, bytes: number, options: CallOptions, call: Call | undefined): Promise<Body> {
     await new Promise<void>((resolve) => this.#options.answers.schedule(call, bytes, resolve));
     let found: Body | undefined;
-    const visit = (value: string, revision: number): void => void (found = encodedValueBody(value, revision));
+    const visit = (value: string, revision: LogIndex): void => {
+      // Without a connection, the client gets these very bytes and may change them.
+      found = call?.whenRoom === undefined ? encodedValueBody(value, revision) : this.#sharedBody(value, revision);
+    };
     const answer = await this.#read({ type: 'get', key, visit }, 'local', options);
     return found ?? answerBody(answer);
+  }
+
+  /** Many clients often ask for one value at the same time, such as a configuration that has just changed. */
+  #sharedBody(value: string, revision: LogIndex): Body {
+    if (this.#lastLong?.revision !== revision || this.#lastLong.value !== value) {
+      this.#lastLong = { value, revision, body: encodedValueBody(value, revision) };
+    }
+    return this.#lastLong.body;
   }
 
   list(body: Uint8Array, { forward, call, ...options }: ReadRequestOptions): Promise<Body> {
