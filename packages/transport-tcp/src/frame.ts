@@ -29,7 +29,8 @@ export const maxHelloBytes = 4096;
 
 /** The checksum covers the kind as well as the payload. */
 export function frameChecksum(kind: number, payload: Uint8Array): number {
-  return crc32(payload, kind);
+  // For an empty array zlib may return 0 instead of the value to go on from, depending on where its memory is.
+  return payload.length === 0 ? kind : crc32(payload, kind);
 }
 
 /** Writes the header of a frame at the start of `out`. A payload in two parts continues with `rest`. */

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ownBytes } from '../src/bytes.js';
-import { FrameError, frameHeaderBytes } from '../src/frame.js';
+import { frameChecksum, FrameError, frameHeaderBytes } from '../src/frame.js';
 import { FrameReader } from '../src/frame-reader.js';
 import { frame } from './support/raw.js';
 import type { Frame } from './support/raw.js';
@@ -133,4 +133,9 @@ test('returns payloads that share memory with no other frame', () => {
   const single = new Uint8Array(frame(3, Buffer.from('one')));
   alone.reader.push(single);
   expect(ownBytes(alone.frames[0]?.payload ?? single).buffer).toBe(single.buffer);
+});
+
+test('the checksum of an empty payload is its kind, wherever its memory is', () => {
+  const payloads = [new Uint8Array(0), new Uint8Array(new ArrayBuffer(0)), new Uint8Array(8).subarray(8)];
+  expect(payloads.map((payload) => frameChecksum(6, payload))).toEqual([6, 6, 6]);
 });
