@@ -1,6 +1,6 @@
 // What strangers cost others: eight clients write to three servers, alone and then in a crowd that is idle, stops within requests, and reads no
 // answers. Everything is on loopback.
-//   pnpm bench:strangers [--transport tcp,grpc] [--idle 10000] [--half 10000] [--readers 500] [--seconds 20] [--no-times]
+//   pnpm bench:strangers [--transport tcp,grpc] [--idle 10000] [--half 10000] [--readers 500] [--values 1] [--seconds 20] [--no-times]
 // Fails when a write fails, a leader changes, or a connection is left afterwards; and, unless --no-times, when the 99th percentile is more than
 // three times that of the same clients alone. Each process of the crowd needs as many open files as it has connections (ulimit -n).
 import { execFile, spawn } from 'node:child_process';
@@ -16,6 +16,7 @@ const { values: flags } = parseArgs({
     idle: { type: 'string', default: '10000' },
     half: { type: 'string', default: '10000' },
     readers: { type: 'string', default: '500' },
+    values: { type: 'string', default: '1' },
     seconds: { type: 'string', default: '20' },
     'no-times': { type: 'boolean', default: false },
   },
@@ -44,7 +45,7 @@ async function measure(transport) {
       return JSON.parse(stdout);
     };
     const bench = () => client('bench', '--clients', '8', '--duration', flags.seconds, '--warm-up', '2');
-    await client('set', 'long', 'x'.repeat(100_000));
+    for (let at = 0; at < Number(flags.values); at++) await client('set', `long/${at}`, 'x'.repeat(100_000));
     const alone = flags['no-times'] ? undefined : await bench();
     const [before, files] = [await servers.statuses(), servers.files()];
     const memoryBefore = sum(servers.memory());
@@ -84,7 +85,14 @@ async function measure(transport) {
   }
 
   async function crowd(kind, count) {
-    const args = [join(import.meta.dirname, 'bench/crowd.mjs'), kind, transport, count, ...servers.addresses];
+    const args = [
+      join(import.meta.dirname, 'bench/crowd.mjs'),
+      kind,
+      transport,
+      count,
+      flags.values,
+      ...servers.addresses,
+    ];
     const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
     const [line] = await once(child.stdout, 'data');
     console.error(`${transport}: ${Number(line)} connections of kind ${kind}`);

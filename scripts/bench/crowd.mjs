@@ -1,7 +1,7 @@
 // Connections of strangers to servers on loopback, in a process of their own:
-//   node scripts/bench/crowd.mjs KIND TRANSPORT COUNT ADDRESS …
-// `idle` shakes hands and says nothing more, `half` stops within a request, `reader` asks for long answers and reads none. The first line of
-// output says how many are connected. Ends with its stdin.
+//   node scripts/bench/crowd.mjs KIND TRANSPORT COUNT VALUES ADDRESS …
+// `idle` shakes hands and says nothing more, `half` stops within a request, `reader` asks for long answers, of VALUES different keys, and reads
+// none. The first line of output says how many are connected. Ends with its stdin.
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, createServer } from 'node:net';
 import { constants, setPriority } from 'node:os';
@@ -13,11 +13,12 @@ const { encodeCalls, kvV1 } = await import('../../proto/dist/index.js');
 // Strangers have machines of their own: here they must not take the processors from the servers.
 setPriority(constants.priority.PRIORITY_LOW);
 
-const [kind, transport, count, ...addresses] = process.argv.slice(2);
+const [kind, transport, count, values, ...addresses] = process.argv.slice(2);
 /** Connections that are opened at a time: a crowd that comes at once is as many. */
 const step = 100;
-const request = kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from('long') } }).finish();
-const calls = encodeCalls(Array.from({ length: 20 }, (_, id) => ({ id, payload: request })));
+const request = (at) =>
+  kvV1.Request.encode({ timeoutMs: 60_000, get: { key: Buffer.from(`long/${at % Number(values)}`) } }).finish();
+const calls = encodeCalls(Array.from({ length: 20 }, (_, id) => ({ id, payload: request(id) })));
 
 const greeting = transport === 'tcp' ? tcpHello : await recordHttp2();
 const message = transport === 'tcp' ? tcpFrame(tcpKinds.calls, calls) : http2Message(calls);
