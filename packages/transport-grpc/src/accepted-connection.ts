@@ -38,7 +38,7 @@ interface OpenStream {
   heldBytes: number;
   /** The first check since which the stream has waited for the other side without progress. */
   stalledSince: number | undefined;
-  /** The first check since which it has waited for the rest of one message. */
+  /** The first check since which it has waited for the rest of one message, in either direction. */
   incompleteSince?: number | undefined;
 }
 
@@ -197,7 +197,7 @@ export class AcceptedConnection {
     const isUnread = (kind !== 'bidi' || stream.writableEnded) && stream.writableLength > 0;
     const isAwaited = lacksRequest || isUnread;
     open.stalledSince = isAwaited && !isMoving ? (open.stalledSince ?? now) : undefined;
-    open.incompleteSince = lacksRequest ? (open.incompleteSince ?? now) : undefined;
+    open.incompleteSince = isAwaited ? (open.incompleteSince ?? now) : undefined;
     const { silenceTimeoutMs } = this.#context.limits;
     if (now - (open.stalledSince ?? now) < silenceTimeoutMs) return isAwaited;
     if (isUnread) this.fail(`the client does not read its answers: ${this.unsentBytes} bytes wait`);

@@ -44,6 +44,8 @@ export class ServedClient {
   /** Since when answers have waited without progress, and the number of messages accepted at the last check. */
   #readAt: number | undefined;
   #accepted = 0;
+  /** Since when the present message has waited. Answers to pings look like progress too, so that has a limit. */
+  #waitingSince: number | undefined;
   /** When the client connected, or was last sent answers. */
   #usedAt: number;
   /** The client has ended its side of the stream. */
@@ -97,6 +99,9 @@ export class ServedClient {
     if (unsentBytes === 0) this.#readAt = undefined;
     else if (this.#readAt === undefined || isSending || accepted !== this.#accepted) this.#readAt = now;
     else if (now - this.#readAt >= this.#limits.silenceTimeoutMs) this.#tooSlow();
+    if (unsentBytes === 0) this.#waitingSince = undefined;
+    else if (this.#waitingSince === undefined || accepted !== this.#accepted) this.#waitingSince = now;
+    else if (now - this.#waitingSince > this.#limits.frameTimeoutMs) this.#tooSlow();
     this.#accepted = accepted;
     return this.#isBusy;
   }

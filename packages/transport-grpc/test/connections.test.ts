@@ -216,3 +216,22 @@ test('unary answers that are not read are bounded, and their client is disconnec
   await until(() => node.log.length > 0, 'a line');
   expect(node.log).toEqual([expect.stringContaining('does not read its answers: 2000010 bytes wait')]);
 });
+
+test.each([callPath, unaryPath])('a client of %s that pings and reads nothing is disconnected', async (path) => {
+  const answer = new Uint8Array(1_000_000);
+  const node = await startNode({
+    limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: 200, frameTimeoutMs: 300 },
+    onCall: (call) => call.respond(answer),
+    services: [{ name: 'test.Service', methods: { Run: () => Promise.resolve(answer) } }],
+  });
+  const session = openSession(node.address);
+  await once(session, 'connect');
+  const stream = open(session, path);
+  if (path === callPath) stream.write(oneCall);
+  else stream.end(oneCall);
+  await until(() => {
+    if (!session.destroyed) session.ping(() => {});
+    return session.destroyed;
+  }, 'it is disconnected');
+  expect(node.log).toEqual([expect.stringMatching(/does not read its answers|not complete within 300 ms/)]);
+});

@@ -221,6 +221,28 @@ describe('the server', () => {
     client.socket.destroy();
   });
 
+  test('does not count against a frame the time in which it does not read', async () => {
+    const [clock, held] = [virtualClock(), [] as Call[]];
+    const limits = { frameTimeoutMs: 1000, maxClientRequests: 1 };
+    const { address } = await world.start({
+      nodeId: '1',
+      clock,
+      logger: log.logger,
+      limits,
+      onCall: (call) => void held.push(call),
+    });
+    const client = await rawClient(address);
+    const call = (id: number, bytes: number) =>
+      frame(FrameKind.calls, encodeCalls([{ id, payload: new Uint8Array(bytes) }]));
+    // The second takes many reads.
+    client.send(call(1, 1), call(2, 1_000_000));
+    await until(() => held.length === 1, 'the first has arrived');
+    clock.advance(2000);
+    held[0]!.respond(new Uint8Array(0));
+    await until(() => held.length === 2 || log.at('warn').length > 0, 'the second has arrived');
+    expect(log.at('warn')).toEqual([]);
+  });
+
   test('stops reading from a client that reads none of its errors', async () => {
     let served = 0;
     const error = 'e'.repeat(100_000);

@@ -39,7 +39,7 @@ export interface ConnectionLimits {
   readonly silenceTimeoutMs?: number;
   /**
    * An accepted connection is closed when one frame or message takes longer to arrive, however steadily its bytes come.
-   * Over TCP, so is one that goes on sending and reads nothing for so long. Default 300,000.
+   * So is a client that goes on sending and reads no answer for so long. Connectors ignore it. Default 300,000.
    */
   readonly frameTimeoutMs?: number;
   /** First pause after a failed connection; doubled each time, with jitter. Default 20. */

@@ -27,7 +27,7 @@ export const limitFlags: Readonly<Record<LimitFlag, Flag>> = {
     default: '5000',
   },
   'frame-timeout': {
-    describe: 'Milliseconds in which one frame, or message of gRPC, has to arrive',
+    describe: 'Milliseconds in which one frame, or message of gRPC, has to arrive, and a client has to read one',
     default: '300000',
   },
   'max-client-request-bytes': {
