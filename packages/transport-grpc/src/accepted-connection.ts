@@ -97,6 +97,8 @@ export class AcceptedConnection {
     this.#streams.add(open);
     this.#wake();
     stream.on('data', (chunk: Buffer) => this.#onData(open, chunk));
+    // The answer is another message, with its own time.
+    stream.on('end', () => (open.incompleteSince = undefined));
     stream.on('close', () => {
       this.#streams.delete(open);
       this.#heldBytes -= open.heldBytes;

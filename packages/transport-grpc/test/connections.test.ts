@@ -7,6 +7,7 @@ import { status } from '@grpc/grpc-js';
 import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/proto/transport';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { RequestProgress } from '../src/request-progress.js';
 import { message as fields, stringField } from '../src/services/fields.js';
 import { openChannel, startNode, until } from './support/nodes.js';
@@ -233,5 +234,58 @@ test.each([callPath, unaryPath])('a client of %s that pings and reads nothing is
     if (!session.destroyed) session.ping(() => {});
     return session.destroyed;
   }, 'it is disconnected');
-  expect(node.log).toEqual([expect.stringMatching(/does not read its answers|not complete within 300 ms/)]);
+  expect(node.log).toEqual([
+    expect.stringContaining(path === callPath ? 'does not read its answers' : 'not complete within 300 ms'),
+  ]);
+});
+
+describe('the time for a message begins anew', () => {
+  const answer = new Uint8Array(1_000_000);
+
+  /** A server whose time passes only by `advance`, and a stream of which the test reads so much as it says. */
+  async function start(path: string) {
+    const clock = virtualClock();
+    let answered = 0;
+    const made = (): Uint8Array => (answered++, answer);
+    const node = await startNode({
+      clock,
+      limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: 200, frameTimeoutMs: 1000 },
+      onCall: (call) => call.whenRoom!(answer.length, () => call.respond(made())),
+      services: [{ name: 'test.Service', methods: { Run: () => Promise.resolve(made()) } }],
+    });
+    const session = openSession(node.address);
+    await once(session, 'connect');
+    const stream = open(session, path);
+    let readBytes = 0;
+    const read = async (bytes: number): Promise<void> => {
+      const goal = readBytes + bytes;
+      await until(() => (readBytes += (stream.read() as Buffer | null)?.length ?? 0) >= goal, `${bytes} bytes`);
+    };
+    return { clock, log: node.log, session, stream, read, answered: () => answered };
+  }
+
+  test('with the answer to a unary request', async () => {
+    const { clock, log, session, stream, read, answered } = await start(unaryPath);
+    await new Promise((resolve) => void stream.write(oneCall.subarray(0, 6), resolve));
+    // The answer to a ping shows that the server has what was sent before it.
+    await new Promise((resolve) => void session.ping(resolve));
+    clock.advance(700);
+    stream.end(oneCall.subarray(6));
+    await until(() => answered() === 1, 'the answer is made');
+    await read(1);
+    clock.advance(700);
+    expect(log).toEqual([]);
+    clock.advance(700);
+    expect(log).toEqual([expect.stringContaining('not complete within 1000 ms')]);
+  });
+
+  test('with each answer that a client reads, though more always wait', async () => {
+    const { clock, log, stream, read } = await start(callPath);
+    stream.write(message(encodeCalls(Array.from({ length: 50 }, (_, id) => ({ id, payload: Uint8Array.of(1) })))));
+    for (let round = 0; round < 4; round++) {
+      await read(2.5 * answer.length);
+      clock.advance(700);
+      expect(log).toEqual([]);
+    }
+  });
 });
