@@ -38,7 +38,7 @@ export function writeFrameHeader(out: Uint8Array, kind: FrameKind, payload: Uint
   const checksum = frameChecksum(kind, payload);
   writeUint32(out, 0, payload.length + (rest?.length ?? 0));
   out[4] = kind;
-  writeUint32(out, 5, rest === undefined ? checksum : crc32(rest, checksum));
+  writeUint32(out, 5, rest === undefined || rest.length === 0 ? checksum : crc32(rest, checksum));
 }
 
 function writeUint32(out: Uint8Array, at: number, value: number): void {

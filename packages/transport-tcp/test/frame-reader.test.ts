@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ownBytes } from '../src/bytes.js';
-import { frameChecksum, FrameError, frameHeaderBytes } from '../src/frame.js';
+import { frameChecksum, FrameError, frameHeaderBytes, writeFrameHeader } from '../src/frame.js';
 import { FrameReader } from '../src/frame-reader.js';
 import { frame } from './support/raw.js';
 import type { Frame } from './support/raw.js';
@@ -138,4 +138,9 @@ test('returns payloads that share memory with no other frame', () => {
 test('the checksum of an empty payload is its kind, wherever its memory is', () => {
   const payloads = [new Uint8Array(0), new Uint8Array(new ArrayBuffer(0)), new Uint8Array(8).subarray(8)];
   expect(payloads.map((payload) => frameChecksum(6, payload))).toEqual([6, 6, 6]);
+  for (const rest of payloads) {
+    const header = Buffer.alloc(frameHeaderBytes);
+    writeFrameHeader(header, 6, new Uint8Array(0), rest);
+    expect(header.readUInt32BE(5)).toBe(6);
+  }
 });
