@@ -85,7 +85,7 @@ export type KvQuery =
       readonly key: Uint8Array;
       /** Leaves a longer value out of the answer, which gives its length. Default: no limit. */
       readonly maxBytes?: number | undefined;
-      /** Receives the value as the map holds it, instead of the answer. */
+      /** Receives the value instead of the answer, as a binary string (latin1); not called for an absent key. */
       readonly visit?: ((value: string, revision: LogIndex) => void) | undefined;
     }
   | {

@@ -20,7 +20,7 @@ import { parseCommand } from '../src/wire/command.js';
 import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '../src/index.js';
 import type { KvNode } from '../src/index.js';
 import { otherRequest, parseRequest } from '../src/wire/request.js';
-import { decodeResponse, encodeBody, encodeError } from '../src/wire/response.js';
+import { decodeResponse, encodeBody, encodedValueBody, encodeError } from '../src/wire/response.js';
 import type { KvAnswer, KvResult } from '../src/types.js';
 import { bare } from './support/machine.js';
 import { ask, type Asked, FakeNode, requestOf, settled } from './support/node.js';
@@ -529,6 +529,15 @@ describe('the service', () => {
     await vi.waitFor(() => expect(deleted.ends).toBe(1));
     expect(deleted.response!.get!.found).toBe(false);
   });
+
+  it.each([1, 300, 2 ** 40])(
+    'gives the unary method the value within an encoded answer, at revision %i',
+    (revision) => {
+      const value = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 251));
+      const { get: found } = encodedValueBody(value.toString('latin1'), revision);
+      expect([found!.found, value.equals(found!.value!), found!.revision]).toEqual([true, true, revision]);
+    },
+  );
 
   it('encodes a long value once for connections that ask in a row, and anew when it or its revision differs', async () => {
     const [node, machine] = [new FakeNode(), new KvStateMachine()];

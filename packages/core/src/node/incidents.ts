@@ -11,7 +11,7 @@ const MAX_STRANGERS = 100;
 /** The time of a write is an average, which rises step by step: it is logged again when it has grown by this factor. */
 const SLOWER = 1.25;
 
-/** Tells an operator about rare events that may need a hand: each is logged when it begins, and some are emitted. */
+/** Tells an operator about rare events that may need action: each is logged when it begins, and some are emitted. */
 export class Incidents {
   readonly #id: NodeId;
   readonly #logger: Logger;
