@@ -36,11 +36,13 @@ function single(args: readonly string[], options: RunOptions = {}, electionTimeo
   return program;
 }
 
+/** Waits until the node leads and has nothing left to write: the first leader records the cluster's UUID in a second entry. */
 async function leads(): Promise<Record<string, unknown>> {
   for (let attempt = 0; attempt < 500; attempt++) {
     const response = await fetch(`http://127.0.0.1:${port + 100}/status`).catch(() => undefined);
     const status = (await response?.json()) as Record<string, unknown> | undefined;
-    if (status?.['role'] === 'leader' && Number(status['appliedIndex']) > 0) return status;
+    if (status?.['role'] === 'leader' && status['clusterUuid'] !== '' && status['appliedIndex'] === status['lastIndex'])
+      return status;
     await sleep(20);
   }
   throw new Error(`it does not lead: ${running.map((program) => program.output()).join('\n')}`);
