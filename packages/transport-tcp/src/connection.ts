@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '@raft/core';
+import type { Clock, Timer } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { FrameError, frameHeaderBytes, writeFrameHeader } from './frame.js';
 import type { FrameKind } from './frame.js';
@@ -14,6 +14,9 @@ const noBytes = new Uint8Array(0);
 
 /** Milliseconds in which the other side must close after `finish`. */
 const finishTimeoutMs = 500;
+
+/** How often a paused connection is checked within the time for a frame. */
+const checksPerFrameTime = 4;
 
 export interface ConnectionEvents {
   /** The payload may be a view on a chunk that it shares with other frames. */
@@ -52,6 +55,7 @@ export class Connection {
   #frameSince: number | undefined;
   /** Since when unsent bytes have stood at this {@link progress}. */
   #standstill: { readonly progress: number; readonly since: number } | undefined;
+  #pauseCheck: Timer | undefined;
 
   constructor(socket: Socket, maxFrameBytes: number, events: ConnectionEvents) {
     this.#socket = socket;
@@ -118,6 +122,7 @@ export class Connection {
   pause(): void {
     this.#isPaused = true;
     this.#socket.pause();
+    this.#checkWhilePaused();
   }
 
   resume(): void {
@@ -179,6 +184,7 @@ export class Connection {
   #stopReading(): void {
     this.#reading = false;
     this.#reader.stop();
+    this.#pauseCheck?.cancel();
   }
 
   #restUntilNextTurn(): void {
@@ -204,12 +210,24 @@ export class Connection {
    * must not do so for ever.
    */
   #checkStandstill(): void {
-    if (this.frameTime === undefined) return;
+    if (this.frameTime === undefined || this.unsentBytes === 0) return;
     const { timeoutMs, clock } = this.frameTime;
     const { progress } = this;
     if (this.#standstill?.progress !== progress) this.#standstill = { progress, since: clock.now() };
     if (clock.now() - this.#standstill.since <= timeoutMs) return;
-    throw new FrameError(`it has read nothing for ${timeoutMs} ms: ${this.unsentBytes} bytes wait`);
+    this.#endWith({ reason: `it has read nothing for ${timeoutMs} ms: ${this.unsentBytes} bytes wait`, fault: true });
+  }
+
+  /** A paused socket emits no data, but the bytes that it buffers put off {@link onStall} all the same. */
+  #checkWhilePaused(): void {
+    if (this.frameTime === undefined || this.#pauseCheck !== undefined || !this.#reading) return;
+    const { timeoutMs, clock } = this.frameTime;
+    this.#pauseCheck = clock.setTimer(clock.now() + timeoutMs / checksPerFrameTime, () => {
+      this.#pauseCheck = undefined;
+      if (!this.#isPaused) return;
+      this.#checkStandstill();
+      this.#checkWhilePaused();
+    });
   }
 
   #onData(chunk: Buffer): void {
@@ -219,7 +237,7 @@ export class Connection {
     try {
       this.#reader.push(chunk);
       if (this.#reader.isPartial) this.#checkFrameTime();
-      if (this.unsentBytes > 0) this.#checkStandstill();
+      this.#checkStandstill();
       if (this.#reading) this.#events.arrived?.(this.#reader.isPartial);
     } catch (error) {
       if (!(error instanceof FrameError || error instanceof DecodeError)) throw error;

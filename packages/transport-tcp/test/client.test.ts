@@ -221,6 +221,32 @@ describe('the server', () => {
     client.socket.destroy();
   });
 
+  test('disconnects a client that reads nothing while the server does not read from it either', async () => {
+    const clock = virtualClock();
+    const limits = { frameTimeoutMs: 1000, silenceTimeoutMs: 60_000, maxClientRequests: 100 };
+    const { address, transport } = await world.start({
+      ...{ nodeId: '1', clock, logger: log.logger, limits },
+      onCall: (call) => call.whenRoom!(1e6, () => call.respond(new Uint8Array(1e6))),
+    });
+    const client = await rawClient(address);
+    client.socket.pause();
+    const batch = Array.from({ length: 1000 }, (_, id) => ({ id, payload: new Uint8Array(0) }));
+    client.send(frame(FrameKind.calls, encodeCalls(batch)));
+    await until(() => transport.stats().requests > 0, 'the calls have arrived');
+    for (let round = 0; round < 4; round++) {
+      const { requests } = transport.stats();
+      client.socket.resume();
+      await until(() => transport.stats().requests < requests - 1, 'it has read');
+      client.socket.pause();
+      clock.advance(600);
+    }
+    expect(log.at('warn')).toEqual([]);
+    expect(transport.stats().requests).toBeGreaterThan(limits.maxClientRequests);
+    await until(() => (clock.advance(100), transport.stats().clients === 0), 'it is disconnected');
+    expect(log.at('warn')).toEqual([expect.stringMatching(/a client.*it has read nothing for 1000 ms/)]);
+    client.socket.destroy();
+  });
+
   test('does not count against a frame the time in which it does not read', async () => {
     const [clock, held] = [virtualClock(), [] as Call[]];
     const limits = { frameTimeoutMs: 1000, maxClientRequests: 1 };
