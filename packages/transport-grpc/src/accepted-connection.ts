@@ -193,10 +193,15 @@ export class AcceptedConnection {
   /** Returns whether the stream waits for the other side: for the rest of a request, or for an answer to be read. */
   #checkStream(open: OpenStream, now: number, isMoving: boolean): boolean {
     const { stream, kind, progress } = open;
+    if (kind === 'bidi' && stream.writableEnded && stream.writableLength > 0) {
+      // Its deadline or a bad message has ended it, so no limit of clients counts the answer that it still holds.
+      reset(stream, constants.NGHTTP2_CANCEL);
+      return false;
+    }
     const isIncomplete = kind === 'bidi' ? progress.partialBytes > 0 : !stream.readableEnded;
     const lacksRequest = isIncomplete && !stream.isPaused() && !stream.writableEnded;
-    // While a pipelined stream is open, its own check watches the answers.
-    const isUnread = (kind !== 'bidi' || stream.writableEnded) && stream.writableLength > 0;
+    // A pipelined stream has its own check for the answers.
+    const isUnread = kind !== 'bidi' && stream.writableLength > 0;
     const isAwaited = lacksRequest || isUnread;
     open.stalledSince = isAwaited && !isMoving ? (open.stalledSince ?? now) : undefined;
     open.incompleteSince = isAwaited ? (open.incompleteSince ?? now) : undefined;

@@ -218,6 +218,8 @@ export class ServedClient {
 
   #fault(reason: string): void {
     this.#close(reason);
+    // The status would wait behind the answer, in a stream that no limit counts or watches any more.
+    if (this.#writer.unsentBytes > 0) return this.#events.cut();
     endStream(this.#stream, plainStatus(Status.INVALID_ARGUMENT, reason));
     this.#events.dismiss();
   }

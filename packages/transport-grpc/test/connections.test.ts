@@ -239,6 +239,35 @@ test.each([callPath, unaryPath])('a client of %s that pings and reads nothing is
   ]);
 });
 
+describe('an unread answer is not kept for a stream that no longer counts as a client', () => {
+  async function start(headers = {}) {
+    let answered = false;
+    const node = await startNode({
+      limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: 200 },
+      onCall: (call) => (call.respond(new Uint8Array(1_000_000)), (answered = true)),
+    });
+    const session = openSession(node.address);
+    const stream = open(session, callPath, headers);
+    stream.write(oneCall);
+    await until(() => answered && stream.readableLength > 0, 'the answer has begun');
+    return { node, session, stream };
+  }
+
+  test('after a malformed request', async () => {
+    const { node, session, stream } = await start();
+    stream.write(message(Uint8Array.of(0xff, 0xff, 0xff)));
+    await until(() => session.destroyed, 'it is disconnected');
+    expect(node.log).toHaveLength(1);
+  });
+
+  test('after a request that is too long', async () => {
+    const { session, stream } = await start();
+    stream.write(Uint8Array.of(0, 0x7f, 0, 0, 0));
+    await until(() => stream.closed, 'the stream is reset');
+    expect([stream.rstCode, session.destroyed]).toEqual([constants.NGHTTP2_CANCEL, false]);
+  });
+});
+
 describe('the time for a message begins anew', () => {
   const answer = new Uint8Array(1_000_000);
 
