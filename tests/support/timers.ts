@@ -10,7 +10,8 @@ const guardMs = 20_000;
  * stands still: what waits for more never ends. So it is told apart from what does not wait, on a machine of any speed.
  */
 export async function withinTimers<T>(ms: number, run: () => Promise<T>): Promise<T> {
-  const from = performance.now();
+  // Whole, so that no sum is rounded to the other side of a deadline.
+  const from = Math.ceil(performance.now());
   let passed = 0;
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const now = vi.spyOn(performance, 'now').mockImplementation(() => from + passed);

@@ -416,7 +416,7 @@ describe('the service', () => {
   it('rejects a request that has waited for most of its time, and serves one that has time left', async () => {
     const node = new FakeNode();
     const handler = kvService(node);
-    const start = performance.now();
+    const start = Math.ceil(performance.now());
     const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
     try {
       for (let n = 0; n < 1024; n++) ask(handler, set);
@@ -441,7 +441,7 @@ describe('the service', () => {
     [50, 'RAFT_OVERLOADED'],
   ])('judges a long queue by its pace: with turns of %i ms a new request gets the error %s', async (turnMs, code) => {
     const handler = kvService(new FakeNode());
-    const start = performance.now();
+    const start = Math.ceil(performance.now());
     const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
     try {
       for (let n = 0; n < 20 * 1024; n++) ask(handler, set);
@@ -457,7 +457,7 @@ describe('the service', () => {
   it('rejects new requests on arrival while earlier ones have waited for long, so that those are done in time', async () => {
     const node = new FakeNode();
     const handler = kvService(node);
-    const start = performance.now();
+    const start = Math.ceil(performance.now());
     const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
     const askMany = (count: number): ReturnType<typeof ask>[] => Array.from({ length: count }, () => ask(handler, set));
     const rejected = (calls: ReturnType<typeof ask>[]): number =>
