@@ -6,6 +6,7 @@ import { run, start } from '../../../tests/process/support/programs.js';
 import { ServerFleet } from '../../../tests/process/support/fleet.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { runClient } from '../src/cli.js';
+import { makeSteady, steadyTimeout } from './steady.js';
 
 let directory: string;
 let fleet: ServerFleet;
@@ -18,6 +19,9 @@ beforeAll(async () => {
   const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
   for (const id of Object.keys(peers)) fleet.startFounder(id, peers);
   env = { RAFT_PEERS: Object.values(peers).join(','), RAFT_TRANSPORT: 'grpc', RAFT_TIMEOUT: '30000' };
+  await fleet.leader();
+  await makeSteady(Object.values(peers), 'grpc');
+  // The first leader may have stepped down before that.
   await fleet.leader();
 });
 afterAll(async () => {
@@ -39,6 +43,7 @@ async function client(...args: string[]): Promise<{ code: number; stdout: string
 async function startJoining(id: string): Promise<void> {
   fleet.startJoining(id);
   await fleet.eventually(`node ${id} is not up`, 30_000, (all) => all.find((one) => one.id === id));
+  await makeSteady([fleet.address(id)], 'grpc');
 }
 
 interface Listed {
@@ -116,7 +121,7 @@ describe('raft-client looks after a cluster', () => {
     };
     const changed = await client('configure', id, 'max-pending=5000', 'heartbeat-interval=60');
     expect([changed.code, changed.stderr]).toEqual([0, '']);
-    expect(changed.stdout).toMatch(/^heartbeat-interval +60\nelection-timeout +250-500\n/m);
+    expect(changed.stdout).toMatch(new RegExp(`^heartbeat-interval +60\nelection-timeout +${steadyTimeout}\n`, 'm'));
     expect(changed.stdout).toMatch(/\nuntil a server restarts: then its flags hold\n$/);
     expect(await settingsOf(id)).toEqual([5000]);
     expect(await settingsOf(others[0] ?? '')).toEqual([100_000]);
@@ -126,9 +131,9 @@ describe('raft-client looks after a cluster', () => {
 
   it('rejects settings that one server cannot take, in the words of the command line, and changes none', async () => {
     const [id = ''] = (await members()).voters;
-    expect((await client('configure', id, 'election-timeout=150-300')).code).toBe(0);
+    expect((await client('configure', id, 'election-timeout=4000-5000')).code).toBe(0);
     const reasons = {
-      'heartbeat-interval=100': `election-timeout.min must be at least twice heartbeat-interval (200), not 150 (${fleet.address(id)})`,
+      'heartbeat-interval=2100': `election-timeout.min must be at least twice heartbeat-interval (4200), not 4000 (${fleet.address(id)})`,
       'heartbeat-interval=0': 'heartbeat-interval must be from 1 to 600000 while the node runs, not 0',
     };
     const { stdout: before } = await client('configure');
@@ -138,7 +143,7 @@ describe('raft-client looks after a cluster', () => {
       expect(stderr).toContain(`raft-client: ${reason}`);
     }
     expect((await client('configure')).stdout).toBe(before);
-    expect((await client('configure', id, 'election-timeout=250-500')).code).toBe(0);
+    expect((await client('configure', id, `election-timeout=${steadyTimeout}`)).code).toBe(0);
   });
 
   it('takes the snapshot of a node that is named by its id, and knows which there are', async () => {
@@ -207,6 +212,8 @@ describe('raft-client looks after a cluster', () => {
 
   it('says that there is no leader, and does not wait for one as long as a change may take', async () => {
     const [first = '', ...others] = (await members()).voters;
+    // It has to miss its leader, or its majority, well before the client gives up.
+    expect((await client('configure', first, 'election-timeout=250-500')).code).toBe(0);
     await Promise.all(others.map(async (id) => fleet.kill(id)));
     const args = ['members', 'remove', first, '--peers', fleet.address(first)];
     const outcome = { stderr: '' };
