@@ -7,6 +7,7 @@ import { ServerCluster } from '../../../tests/process/support/cluster.js';
 import { run, version } from '../../../tests/process/support/programs.js';
 import type { Outcome, RunOptions } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
+import { makeSteady } from './steady.js';
 
 let directory: string;
 let servers: ServerCluster;
@@ -17,11 +18,15 @@ beforeAll(async () => {
 });
 afterAll(async () => rm(directory, { recursive: true, force: true }));
 
-async function startServers(transport: 'tcp' | 'grpc', size: number, ...flags: string[]): Promise<void> {
+async function startServers(transport: 'tcp' | 'grpc', size: number): Promise<void> {
   used = transport;
   const basePort = await freeBasePort();
+  const flags = ['--heartbeat-interval', '20', '--election-timeout', '50-100'];
   servers = new ServerCluster({ transport, storage: 'inmemory', directory, basePort, size, flags });
   servers.startAll();
+  await servers.leader();
+  // Even a server that is alone steps down when it has stood still for an election timeout.
+  await makeSteady(servers.addresses, transport);
   await servers.leader();
 }
 
@@ -50,10 +55,8 @@ async function asJson(call: Call, args: readonly string[]): Promise<[code: Outco
   return [code, JSON.parse(stdout)];
 }
 
-const quickly = ['--heartbeat-interval', '20', '--election-timeout', '50-100'];
-
 describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
-  beforeAll(async () => startServers(transport, 1, ...quickly));
+  beforeAll(async () => startServers(transport, 1));
   afterAll(async () => servers.killAll());
 
   it('sets and gets, in both forms', async () => {
@@ -131,7 +134,7 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
 });
 
 describe('raft-client', () => {
-  beforeAll(async () => startServers('tcp', 1, ...quickly));
+  beforeAll(async () => startServers('tcp', 1));
   afterAll(async () => servers.killAll());
 
   it('exits with 4 when the key is not there', async () => {
@@ -223,7 +226,7 @@ describe('raft-client', () => {
 });
 
 describe('an outcome that is not known', () => {
-  beforeAll(async () => startServers('tcp', 2, '--heartbeat-interval', '50', '--election-timeout', '2000-2500'));
+  beforeAll(async () => startServers('tcp', 2));
   afterAll(async () => servers.killAll());
 
   it('has an exit code of its own', async () => {
