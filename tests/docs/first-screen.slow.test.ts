@@ -1,9 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startLine } from '../process/support/programs.js';
 import { freeBasePort } from '../support/ports.js';
+import { lockIsTaken, lockUsualPorts } from '../support/usual-ports.js';
 import { blocksOf } from './documents.js';
 
 const [start, output, ...rest] = blocksOf('README.md');
@@ -49,6 +50,8 @@ it('the first commands of the README do what stands beside them', { timeout: 120
   const commands = rest[0]?.text.trim().split('\n') ?? [];
   const answers = commands.map((line) => /# (.*)/.exec(line)?.[1]);
   expect(answers).toContain('hello raft');
+  // The client would mention the servers that another test has at the usual ports.
+  onTestFinished((await lockUsualPorts()) ?? expect.unreachable(lockIsTaken));
   for (const [at, command] of commands.entries()) {
     if (answers[at] !== undefined) expect(await type(command)).toBe(`${answers[at]}\n`);
   }

@@ -1,27 +1,22 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run, start } from '../../../tests/process/support/programs.js';
+import { close, listen, lockIsTaken, lockUsualPorts } from '../../../tests/support/usual-ports.js';
 
-// The commands of the manual as they stand there. They need fixed ports, so only one run at a time has them: it listens on the first.
-const lockPort = 7600;
+// The commands of the manual as they stand there. They need fixed ports.
 const manualPorts = { grpc: [50_051, 50_052, 50_053], tcp: [8001, 8002, 8003] };
 /** Where the client looks as well: a cluster of somebody else there would be found, and written to. */
 const clusterPorts = [7601, 7602, 7603];
-const lockWaitMs = 30_000;
 
-let lock: Server | undefined;
+let unlock: (() => Promise<void>) | undefined;
 let directory: string;
 let taken: number | undefined;
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-manual-'));
-  const deadline = performance.now() + lockWaitMs;
-  while ((lock = await listen(lockPort)) === undefined && performance.now() < deadline) await sleep(100);
+  unlock = await lockUsualPorts();
   for (const port of [...clusterPorts, ...manualPorts.grpc, ...manualPorts.tcp]) {
     const server = await listen(port);
     if (server === undefined) taken ??= port;
@@ -29,22 +24,9 @@ beforeAll(async () => {
   }
 });
 afterAll(async () => {
-  if (lock !== undefined) await close(lock);
+  await unlock?.();
   await rm(directory, { recursive: true, force: true });
 });
-
-/** Undefined when somebody has the port. */
-async function listen(port: number): Promise<Server | undefined> {
-  return new Promise((resolve) => {
-    const server = createServer((socket) => socket.destroy());
-    server.once('error', () => resolve(undefined));
-    server.listen({ host: '127.0.0.1', port, exclusive: true }, () => resolve(server));
-  });
-}
-
-async function close(server: Server): Promise<void> {
-  return new Promise((resolve) => void server.close(() => resolve()));
-}
 
 /** The words of a command line as a shell makes them; only double quotes are special. */
 function words(line: string): string[] {
@@ -63,7 +45,7 @@ describe('the commands of the manual, letter by letter', () => {
   ] as const)(
     'three servers over %s, and a client that is not told where they are',
     async ([transport, flag], context) => {
-      if (lock === undefined) context.skip(`another run of this test has had port ${lockPort} for ${lockWaitMs} ms`);
+      if (unlock === undefined) context.skip(lockIsTaken);
       if (taken !== undefined) context.skip(`port ${taken} is taken, which the manual or raft-cluster uses`);
       // Whatever happens to this test, they end with it.
       const env = { RAFT_STOP_ON_STDIN_END: 'true' };

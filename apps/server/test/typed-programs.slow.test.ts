@@ -4,7 +4,7 @@ import { chmod, chown, cp, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
 import { startedByPs } from '../src/cluster/process-identity.js';
 import { httpPortOffset } from '../src/cluster/options.js';
@@ -12,6 +12,7 @@ import { hasData } from '../src/node/earlier-data.js';
 import { run, startLine } from '../../../tests/process/support/programs.js';
 import type { Outcome, RunningProgram, RunOptions } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
+import { lockIsTaken, lockUsualPorts } from '../../../tests/support/usual-ports.js';
 
 let directory: string;
 let port: number;
@@ -55,6 +56,7 @@ describe('commands as they are documented', () => {
   });
 
   it('three servers that are started by hand', async (context) => {
+    onTestFinished((await lockUsualPorts()) ?? expect.unreachable(lockIsTaken));
     const busy = (await Promise.all([50051, 50052, 50053].map(isFree))).includes(false);
     if (busy) context.skip('one of the ports 50051 to 50053 is in use');
     const peers = '"1=127.0.0.1:50051,2=127.0.0.1:50052,3=127.0.0.1:50053"';
