@@ -29,7 +29,8 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
 
   it('kills the leader, shows the next one, and how the uncommitted entries of a partition vanish at healing', async () => {
     const { page, problems } = browser;
-    const flags = ['--base-port', String(await freeBasePort()), '--transport', 'tcp'];
+    const basePort = await freeBasePort();
+    const flags = ['--base-port', String(basePort), '--transport', 'tcp'];
     program = start('cluster', flags, { cwd });
     const [, address = ''] = await program.says(/look: (http:\S+)/);
     await page.goto(address);
@@ -45,6 +46,11 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     const log = async (id: string): Promise<number[]> => {
       const text = await page.getByRole('img', { name: `Log of ${id}:` }).getAttribute('aria-label');
       return (text ?? '').replaceAll(',', '').match(/\d+/g)?.slice(2, 4).map(Number) ?? [];
+    };
+    const setElectionTimeout = async (span: string): Promise<void> => {
+      const place = ['--peers', `127.0.0.1:${basePort}`, '--transport', 'tcp'];
+      const outcome = await run('client', ['configure', '--all', `election-timeout=${span}`, ...place]);
+      expect(outcome).toMatchObject({ code: 0 });
     };
 
     const first = await leader();
@@ -65,11 +71,17 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
 
     // The leader is cut off under load: what it takes from then on is on no majority.
     await page.getByLabel('Write to it').selectOption('20 a second');
+    // It has to lead until it has taken such writes, also when a process stands still for a while.
+    await setElectionTimeout('5000-6000');
     await expect.poll(async () => (await log(second))[1], quick).toBeGreaterThan(15);
     const cut = await leader();
     await press(cut, 'Cut off');
     await says(`${cut} is cut off from the other nodes.`);
     expect(await page.locator('.link.cut-2').count()).toBe(2);
+    const uncommitted = async (): Promise<number> => log(cut).then(([last = 0, committed = 0]) => last - committed);
+    // The first one or two may have reached the others before the cut.
+    await expect.poll(uncommitted, quick).toBeGreaterThan(3);
+    await setElectionTimeout('500-1000');
     await node(`Node ${cut} asks first`).waitFor(quick);
     const next = await leader();
     const [last = 0, committed = 0] = await log(cut);
