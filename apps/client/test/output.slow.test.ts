@@ -89,6 +89,19 @@ describe('bench', () => {
     expect([exitCode, report.seconds < 30, report.writes > 0]).toEqual([0, true, true]);
   });
 
+  it('shows no second twice when the process has stood still', async () => {
+    const ended = new AbortController();
+    const seconds: number[] = [];
+    const client = { get: async () => undefined, set: async () => sleep(1, { revision: 1 }) };
+    // From 0.9 to 1.6 s, which is nearer to the second line's time than to that of the first.
+    setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700), 900);
+    await bench(request, client, options, {
+      interrupted: () => ended.signal,
+      progress: (line) => void (seconds.push(Number.parseInt(line)) === 2 && ended.abort()),
+    });
+    expect(seconds[1]).toBeGreaterThan(seconds[0]!);
+  });
+
   it('counts the writes that have no answer after an interrupt as of unknown outcome', async () => {
     const client = { get: async () => undefined, set: () => new Promise<never>(() => {}) };
     const { output, exitCode } = await bench(request, client, options, { interrupted: () => AbortSignal.abort() });

@@ -42,7 +42,7 @@ function describeProgress(
 ): string {
   const readRate = reads === undefined ? '' : `, ${Math.round(reads.perSecond)} reads/s`;
   const rates = `${Math.round(writesPerSecond)} writes/s${readRate}, p99 ${p99Ms} ms, ${errors} errors`;
-  return `${Math.round(seconds)} of ${durationMs / 1000} s: ${rates}`;
+  return `${Math.floor(seconds)} of ${durationMs / 1000} s: ${rates}`;
 }
 
 function describeLoad(report: LoadReport): string {

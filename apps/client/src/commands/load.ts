@@ -88,8 +88,9 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
     await pause(Math.min(dueMs, request.durationMs) - measuredMs(), signal);
     // A timer may fire a little early.
     if (!isRunning() || measuredMs() < dueMs) continue;
-    everySecond?.(report(request, tally, measuredMs() / 1000));
-    dueMs = 1000 * (Math.floor(measuredMs() / 1000) + 1);
+    const soFar = report(request, tally, measuredMs() / 1000);
+    everySecond?.(soFar);
+    dueMs = 1000 * (Math.floor(soFar.seconds) + 1);
   }
   const seconds = measuredMs() / 1000;
   tally.measuring = false;
