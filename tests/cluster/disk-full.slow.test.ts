@@ -1,6 +1,9 @@
 import { StorageError } from '@raft/core';
 import type { Storage } from '@raft/core';
+import { KvClient } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
+import { grpcConnector } from '@raft/transport-grpc';
+import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, describe, expect, test } from 'vitest';
 import { runClient } from '../../apps/client/src/cli.js';
 import { startServer } from '../../apps/server/src/node/compose.js';
@@ -46,7 +49,22 @@ async function start(transport: string, size: number, room: { isFull: boolean })
       return startServer({ ...options, storage, version: '0', logger: () => {}, onFatal: () => {} });
     }),
   );
+  await eventually(() => servers.every((server) => server.status().leaderId !== undefined), 'all know a leader');
   return addresses.join(',');
+}
+
+/**
+ * A leader that stands still for an election timeout steps down, and nobody campaigns with a full disk: there would be no leader to
+ * report it. The timeout is below that of a `set`, as a leader tries for so long to hand over before it rejects commands.
+ */
+async function keepLeader(peers: string, transport: string): Promise<void> {
+  const addresses = peers.split(',');
+  const connector = transport === 'tcp' ? tcpConnector() : grpcConnector();
+  await using client = new KvClient({ peers: addresses, connector, timeoutMs: 20_000 });
+  const settings = { electionTimeoutMs: { min: 2000, max: 2500 } };
+  await Promise.all(addresses.map(async (address) => client.configure(address, settings)));
+  // A read waits for a leader, should the former one have stepped down meanwhile.
+  await client.get('before');
 }
 
 interface Outcome {
@@ -72,6 +90,7 @@ describe.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
       const room = { isFull: false };
       const peers = await start(transport, size, room);
       expect((await set(peers, transport, 'before')).code).toBe(0);
+      await keepLeader(peers, transport);
       room.isFull = true;
       const met = await set(peers, transport, 'met');
       // It may be in a log; or the session was, and the change itself was not proposed any more.
