@@ -10,6 +10,10 @@ import { eventually } from './support/eventually.js';
 type Book = Readonly<Record<NodeId, Address>>;
 type Node = RaftNode<Uint8Array, undefined, undefined, number>;
 
+const quick = { min: 250, max: 500 };
+/** Longer than a busy machine stands still. */
+const patient = { min: 4000, max: 6000 };
+
 interface Running {
   readonly node: Node;
   stop(): Promise<void>;
@@ -32,7 +36,7 @@ class Town {
     this.#storages.set(id, storage);
     let applied = 0;
     const options: RaftNodeOptions<Uint8Array, undefined, undefined, number> = {
-      ...{ id, storage, transport, logger, heartbeatIntervalMs: 50, electionTimeoutMs: { min: 250, max: 500 } },
+      ...{ id, storage, transport, logger, heartbeatIntervalMs: 50, electionTimeoutMs: quick },
       ...{ retainedEntries: 0, ...(peers === undefined ? {} : { bootstrap: peers }) },
       stateMachine: {
         apply: (commands) => commands.map(() => void applied++),
@@ -77,6 +81,11 @@ class Town {
     return leader as Node;
   }
 
+  /** A change of members fails when its leader is deposed, so tests make the nodes `patient` before one. */
+  setElectionTimeout(electionTimeoutMs: typeof quick): void {
+    for (const { node } of this.running.values()) node.configure({ electionTimeoutMs });
+  }
+
   async change(change: MembershipChange, timeoutMs = 10_000): Promise<unknown> {
     return (await this.writes()).changeMembership(change, { timeoutMs });
   }
@@ -116,7 +125,11 @@ test('a changed address survives the compaction of its entry, and outdated flags
   await town.stop('3');
   const moved = at(0, 1, 5);
   await town.start('3', undefined, moved['3']);
+  // Node 3 may have led: its successor is elected while that is quick.
+  await town.writes();
+  town.setElectionTimeout(patient);
   await town.change({ add: ['3'], addresses: { 3: moved['3'] ?? '' } });
+  town.setElectionTimeout(quick);
   await town.agree(moved);
   for (const { node } of town.running.values()) await node.snapshot();
   for (const id of ['1', '2']) {
@@ -155,6 +168,7 @@ test.each([
 test('mistyped member addresses are reported, and cost no vote', async () => {
   const peers = at(0, 1, 2);
   await found(peers);
+  town.setElectionTimeout(patient);
   const leader = (await town.writes()).id;
   const others = ['1', '2', '3'].filter((id) => id !== leader);
   const addresses = Object.fromEntries(others.map((id) => [id, `127.0.0.1:${port + 6 + Number(id)}`]));
@@ -172,6 +186,7 @@ test('a node of another cluster with the same name is not added, and the reason 
     await stranger.start('6', { 6: `127.0.0.1:${port + 6}` });
     await stranger.writes();
     await found(at(0, 1, 2));
+    town.setElectionTimeout(patient);
     await expect(town.change({ add: ['6'], addresses: { 6: `127.0.0.1:${port + 6}` } })).rejects.toMatchObject({
       code: 'RAFT_MEMBER_UNREACHABLE',
       message: expect.stringMatching(/6 .*it belongs to the cluster .*: a node joins another cluster with an empty/),
