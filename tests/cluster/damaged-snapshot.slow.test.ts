@@ -2,13 +2,12 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogLevel, NodeId, SnapshotReader, Storage } from '@raft/core';
-import { encodeSet } from '@raft/kv';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { Caller } from './support/caller.js';
 import { Cluster } from './support/cluster.js';
-import type { Life } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
 
@@ -106,10 +105,10 @@ function damagedReader(reader: SnapshotReader): SnapshotReader {
 
 const valueOf = (i: number): string => `${i}: ${'x'.repeat(2000)}`;
 
-async function write(life: Life, from: number, to: number): Promise<void> {
-  for (let i = from; i < to; i++) {
-    await life.node.propose(encodeSet(Buffer.from(`key-${i}`), Buffer.from(valueOf(i))), { timeoutMs: 60_000 });
-  }
+/** Through whoever leads: a busy machine may change the leader at any time. */
+async function write(made: Cluster, from: number, to: number): Promise<void> {
+  const caller = new Caller(made);
+  for (let i = from; i < to; i++) await caller.setSurely(`key-${i}`, valueOf(i));
 }
 
 async function holds(made: Cluster, count: number): Promise<void> {
@@ -148,22 +147,27 @@ describe.each<[string, (id: NodeId) => Storage, Damage]>([
     return made;
   }
 
-  /** A leader that has compacted what the follower, who is cut off, does not have. */
-  async function withLaggard(made: Cluster): Promise<{ leader: Life; laggard: NodeId }> {
+  /** Cuts off a follower, which is given, until both others have compacted what it does not have: either may lead later. */
+  async function withLaggard(made: Cluster): Promise<NodeId> {
+    await made.leader();
+    await write(made, 0, 5);
     const before = await made.leader();
-    await write(before, 0, 5);
     const laggard = made.ids.find((id) => id !== before.id) as NodeId;
     const { lastIndex } = made.life(laggard).node.status();
     made.partition([laggard], 'cut');
-    const leader = await made.leader(made.ids.filter((id) => id !== laggard));
-    await write(leader, 5, 40);
-    await eventually(() => leader.node.status().firstIndex > lastIndex + 1, 'the log is compacted');
-    return { leader, laggard };
+    const others = made.ids.filter((id) => id !== laggard);
+    await made.leader(others);
+    await write(made, 5, 40);
+    await eventually(
+      () => others.every((id) => made.life(id).node.status().firstIndex > lastIndex + 1),
+      'the logs are compacted',
+    );
+    return laggard;
   }
 
   test('of a leader is replaced with one of its current state, which the follower gets', async () => {
     const made = await start();
-    const { laggard } = await withLaggard(made);
+    const laggard = await withLaggard(made);
     // A busy machine may change the leader before it sends one, so the other member's is damaged as well.
     for (const id of made.ids.filter((each) => each !== laggard)) {
       await made.life(id).node.snapshot();
@@ -180,7 +184,7 @@ describe.each<[string, (id: NodeId) => Storage, Damage]>([
 
   test('of a follower is requested again when it is damaged during installation', async () => {
     const made = await start();
-    const { laggard } = await withLaggard(made);
+    const laggard = await withLaggard(made);
     rotOf(laggard).next = true;
     made.heal();
     await eventually(
@@ -193,7 +197,7 @@ describe.each<[string, (id: NodeId) => Storage, Damage]>([
   test('of a starting node is replaced with that of another replica', async () => {
     const made = await start();
     const leader = await made.leader();
-    await write(leader, 0, 40);
+    await write(made, 0, 40);
     const id = made.ids.find((each) => each !== leader.id) as NodeId;
     await eventually(
       () => made.life(id).node.status().appliedIndex >= leader.node.status().lastIndex,
@@ -206,7 +210,7 @@ describe.each<[string, (id: NodeId) => Storage, Damage]>([
     expect(log.filter(({ level }) => level === 'error').map(({ message }) => message)).toContainEqual(
       expect.stringContaining('the snapshot cannot be read, and one is fetched from the leader'),
     );
-    await write(await made.leader(), 40, 45);
+    await write(made, 40, 45);
     await holds(made, 45);
   }, 180_000);
 });
