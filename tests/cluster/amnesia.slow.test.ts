@@ -2,11 +2,11 @@ import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeId, NodeStatus, Storage } from '@raft/core';
-import { encodeSet } from '@raft/kv';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { Caller } from './support/caller.js';
 import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
@@ -37,15 +37,17 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
   const made = new Cluster(memory(), { storage, close: async () => {} });
   cluster = made;
   await made.start();
-  const before = await made.leader();
-  await before.node.propose(encodeSet(key, new TextEncoder().encode('before')));
+  await made.leader();
+  // It writes through whoever leads: a busy machine may change the leader at any time.
+  const caller = new Caller(made);
+  await caller.setSurely('x', 'before');
   // All know by then with which storage each of them takes part: the leader has written it to the log.
   const knowsAll = ({ stores = {}, membership, appliedIndex }: NodeStatus): boolean =>
     Object.values(stores).filter(Boolean).length === 3 && appliedIndex >= membership.index;
   await eventually(() => made.lives.every(({ node }) => knowsAll(node.status())), 'the identities of all storages');
   made.partition(['3'], 'cut');
   const leader = await made.leader(['1', '2']);
-  await leader.node.propose(encodeSet(key, new TextEncoder().encode(value)));
+  await caller.setSurely('x', value);
   await eventually(
     () => ['1', '2'].every((id) => made.life(id).node.status().appliedIndex === leader.node.status().lastIndex),
     'X on 1 and 2',
