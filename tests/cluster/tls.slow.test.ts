@@ -157,8 +157,10 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
 
     const late = await client(false);
     await expect(late.set('key', 'value', { timeoutMs: 300 })).rejects.toThrow(/not done within 300 ms/);
+    // The client's time may be over before a server has read its first bytes.
+    const refusal = /warn refused a connection .*: it does not speak TLS/;
+    await eventually(() => cluster.log.some((line) => refusal.test(line)), String(refusal), 10_000);
     late.close();
-    expect(cluster.log).toContainEqual(expect.stringMatching(/warn refused a connection .*: it does not speak TLS/));
   });
 
   test('gets new certificates under load, and no request fails', async () => {
