@@ -113,9 +113,10 @@ async function originOf(kind: Kind): Promise<Origin> {
   made.partition([lagging], 'cut');
   await write(50, 58);
   const whole = [leader, follower] as const;
-  const { lastIndex } = made.life(leader).node.status();
+  // An election may add an entry meanwhile.
+  const lastIndex = (): number => made.life(leader).node.status().lastIndex;
   await eventually(
-    () => whole.every((id) => made.life(id).node.status().appliedIndex === lastIndex),
+    () => whole.every((id) => made.life(id).node.status().appliedIndex === lastIndex()),
     'all on two nodes',
   );
   // For what goes on in the background.
