@@ -106,10 +106,11 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
     }
 
     test('a deposed leader that has not noticed it answers no read', (context) =>
-      // Without check quorum nothing makes it step down by itself, but a machine that is too busy.
+      // Without check quorum nothing makes it step down by itself, but a pause of more than its election timeout.
       inCluster({ node: { checkQuorum: false } }, async ({ cluster, caller }) => {
         await caller.setSurely('x', 'old');
         const old = await cluster.leader();
+        old.node.configure({ electionTimeoutMs: { min: 10_000, max: 20_000 } });
         const stillLeads = (): void => {
           if (old.node.status().role !== 'leader') context.skip('this machine is too busy: the leader has given up');
         };
