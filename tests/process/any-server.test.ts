@@ -42,11 +42,25 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
     });
     servers.startAll();
     await servers.leader(60_000);
+    // The tests need the follower to stay one, also when a busy machine holds up the leader.
+    await setElectionTimeout(4000, 6000);
   });
   afterAll(async () => {
     await servers.killAll();
     await rm(directory, { recursive: true, force: true });
   });
+
+  async function setElectionTimeout(min: number, max: number): Promise<void> {
+    await using client = new KvClient({
+      peers: servers.addresses,
+      connector: connectors[transport],
+      timeoutMs: 20_000,
+    });
+    const settings = { electionTimeoutMs: { min, max } };
+    await Promise.all(servers.addresses.map(async (address) => client.configure(address, settings)));
+    // A read waits for a leader, should the former one have stepped down meanwhile.
+    await client.get('k');
+  }
 
   async function follower(): Promise<{ readonly id: string; readonly address: Address; readonly leader: string }> {
     const leader = await servers.leader();
@@ -107,6 +121,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
       const { address, leader } = await follower();
       const client = await behind(address, true);
       await client.set('k', '0');
+      await setElectionTimeout(400, 800);
       const killed = servers.kill(leader);
       for (let i = 1; i <= 20; i++) expect(await client.set('k', `${i}`)).toBeDefined();
       await killed;
