@@ -95,6 +95,8 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     await expect.poll(async () => String(await log(cut)) === String(await log(next)), quick).toBe(true);
     await press(cut, 'Pause');
     await says(`${cut} stands still.`);
+    await page.locator('.strip-line.down').waitFor(quick);
+    expect(await seriousBarriers(page)).toEqual([]);
     await page.keyboard.press('Enter');
     await says('All 3 nodes are well.');
 
