@@ -40,6 +40,8 @@ interface OpenStream {
   stalledSince: number | undefined;
   /** The first check since which it has waited for the rest of one message, in either direction. */
   incompleteSince?: number | undefined;
+  /** An earlier check has found it {@link isLeftOver}. */
+  wasLeftOver?: boolean;
 }
 
 /** Holds a connection that another process has opened, and all its streams, to the limits of time and size. */
@@ -193,11 +195,7 @@ export class AcceptedConnection {
   /** Returns whether the stream waits for the other side: for the rest of a request, or for an answer to be read. */
   #checkStream(open: OpenStream, now: number, isMoving: boolean): boolean {
     const { stream, kind, progress } = open;
-    if (kind === 'bidi' && stream.writableEnded && stream.writableLength > 0) {
-      // Its deadline or a bad message has ended it, so no limit of clients counts the answer that it still holds.
-      reset(stream, constants.NGHTTP2_CANCEL);
-      return false;
-    }
+    if (isLeftOver(open)) return this.#release(open);
     const isIncomplete = kind === 'bidi' ? progress.partialBytes > 0 : !stream.readableEnded;
     const lacksRequest = isIncomplete && !stream.isPaused() && !stream.writableEnded;
     // A pipelined stream has its own check for the answers.
@@ -211,6 +209,18 @@ export class AcceptedConnection {
     else if (kind === 'bidi') this.fail(`the rest of a request did not come within ${silenceTimeoutMs} ms`);
     else reset(stream, constants.NGHTTP2_CANCEL);
     return true;
+  }
+
+  /** Resets a left-over stream at the second check, so that its status can leave first. Returns whether it waits for that. */
+  #release(open: OpenStream): boolean {
+    if (open.wasLeftOver !== true) return (open.wasLeftOver = true);
+    const unread = open.stream.writableLength;
+    if (unread > 0) {
+      const reason = `it has ended with ${unread} bytes of answers unread`;
+      this.#context.log('socket', 10, 'warn', `reset a stream from ${this.#name}: ${reason}`);
+    }
+    reset(open.stream, unread > 0 ? constants.NGHTTP2_CANCEL : constants.NGHTTP2_NO_ERROR);
+    return false;
   }
 
   #onData(open: OpenStream, chunk: Uint8Array): void {
@@ -242,6 +252,15 @@ export class AcceptedConnection {
   #wake(): void {
     if (!this.socket.destroyed) this.#context.inUse.add(this);
   }
+}
+
+/**
+ * Whether grpc-js has ended a stream, at its deadline or for a bad message, while it holds a part of a request or the
+ * answers of a pipelined client. No other limit counts those any more.
+ */
+function isLeftOver({ stream, kind, heldBytes }: OpenStream): boolean {
+  if (!stream.writableEnded) return false;
+  return stream.writableLength > 0 ? kind === 'bidi' : heldBytes > 0 && !stream.readableEnded;
 }
 
 /** Ends a stream whose request must not reach its handler, even if the last bytes have arrived. */

@@ -146,14 +146,23 @@ export class Inbound {
     }
     if (hello !== undefined && rejection === undefined) {
       stream.sendMetadata(replyMetadata({ ...acceptingReply(this.#context.self, hello), takesBulk: kind === 'peer' }));
-      // An empty message shows that this side is alive: its answer to a ping may be delayed until a long message has
-      // arrived.
-      const connection = this.#context.connection(stream.getPeer());
-      if (connection !== undefined) connection.report = () => void (stream.writable && stream.write(nothing));
+      this.#reportOn(stream);
       return hello;
     }
     this.#reject(stream, hello, rejection ?? 'malformed');
     return undefined;
+  }
+
+  /** An empty message shows that this side is alive: its answer to a ping may wait until a long message has arrived. */
+  #reportOn(stream: ServerStream): void {
+    const connection = this.#context.connection(stream.getPeer());
+    if (connection === undefined) return;
+    const report = (): void => void (stream.writable && stream.write(nothing));
+    connection.report = report;
+    // The connection must not keep a closed stream, which may hold half a message.
+    stream.once('close', () => {
+      if (connection.report === report) connection.report = undefined;
+    });
   }
 
   #validate(stream: ServerStream, kind: 'peer' | 'client', hello: VersionedHello): string | undefined {

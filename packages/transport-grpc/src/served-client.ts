@@ -108,12 +108,17 @@ export class ServedClient {
 
   /** Sends the answers that are ready, then ends the stream with a reason. */
   finish(reason: string): void {
+    this.#endAfterAnswers(Status.UNAVAILABLE, reason, undefined);
+  }
+
+  /** A status waits behind the answers. Until they are read, the client keeps its place and stays under the limits. */
+  #endAfterAnswers(code: Status, reason: string, fault: string | undefined): void {
     if (this.#ended) return;
     this.#finishing = true;
     this.#calls.cancelAll();
     this.#writer.drain(() => {
-      this.#close(undefined);
-      endStream(this.#stream, plainStatus(Status.UNAVAILABLE, reason));
+      this.#close(fault);
+      endStream(this.#stream, plainStatus(code, reason));
       this.#events.dismiss();
     });
   }
@@ -137,7 +142,7 @@ export class ServedClient {
       }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      return this.#fault(error.message);
+      return this.#endAfterAnswers(Status.INVALID_ARGUMENT, error.message, error.message);
     }
     this.#bytesInTurn += bytes.length;
     if (this.#bytesInTurn >= maxBytesPerTurn) {
@@ -214,14 +219,6 @@ export class ServedClient {
     if (this.#ended) return;
     this.#close(`the client does not read its answers: ${this.#unsentBytes} bytes wait`);
     this.#events.cut();
-  }
-
-  #fault(reason: string): void {
-    this.#close(reason);
-    // The status would wait behind the answer, in a stream that no limit counts or watches any more.
-    if (this.#writer.unsentBytes > 0) return this.#events.cut();
-    endStream(this.#stream, plainStatus(Status.INVALID_ARGUMENT, reason));
-    this.#events.dismiss();
   }
 
   #close(fault: string | undefined): void {

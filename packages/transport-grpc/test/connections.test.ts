@@ -6,8 +6,9 @@ import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
 import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/proto/transport';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
+import { AcceptedConnection } from '../src/accepted-connection.js';
 import { RequestProgress } from '../src/request-progress.js';
 import { message as fields, stringField } from '../src/services/fields.js';
 import { openChannel, startNode, until } from './support/nodes.js';
@@ -239,32 +240,67 @@ test.each([callPath, unaryPath])('a client of %s that pings and reads nothing is
   ]);
 });
 
-describe('an unread answer is not kept for a stream that no longer counts as a client', () => {
-  async function start(headers = {}) {
-    let answered = false;
+describe('a stream that ends in an error', () => {
+  const malformed = message(Uint8Array.of(0xff, 0xff, 0xff));
+  const tooLong = Uint8Array.of(0, 0x7f, 0, 0, 0);
+  const halfMessage = message(Buffer.alloc(1000)).subarray(0, 500);
+
+  async function start(path = callPath, headers = {}, silenceTimeoutMs = 60_000) {
     const node = await startNode({
-      limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: 200 },
-      onCall: (call) => (call.respond(new Uint8Array(1_000_000)), (answered = true)),
+      limits: { silenceTimeoutMs, peerTimeoutMs: 200 },
+      onCall: (call) => call.respond(new Uint8Array(1_000_000)),
+      services: [{ name: 'test.Service', methods: { Run: (request) => Promise.resolve(request) } }],
     });
     const session = openSession(node.address);
-    const stream = open(session, callPath, headers);
-    stream.write(oneCall);
-    await until(() => answered && stream.readableLength > 0, 'the answer has begun');
-    return { node, session, stream };
+    const stream = open(session, path, headers);
+    const statuses: number[] = [];
+    const record = ({ 'grpc-status': code }: IncomingHttpHeaders) => code !== undefined && statuses.push(Number(code));
+    stream.on('response', record).on('trailers', record);
+    return { node, session, stream, statuses };
   }
 
-  test('after a malformed request', async () => {
-    const { node, session, stream } = await start();
-    stream.write(message(Uint8Array.of(0xff, 0xff, 0xff)));
-    await until(() => session.destroyed, 'it is disconnected');
-    expect(node.log).toHaveLength(1);
+  test('gives its status after the earlier answers, and leaves the other streams of its connection alone', async () => {
+    const { session, stream, statuses } = await start();
+    const other = open(session, callPath).resume();
+    stream.write(oneCall);
+    await until(() => stream.readableLength > 1000, 'the answer has begun');
+    await new Promise((resolve) => void stream.write(malformed, resolve));
+    // The answer to a ping shows that the server has what was sent before it.
+    await new Promise((resolve) => void session.ping(resolve));
+    stream.resume();
+    await until(() => statuses.length > 0 || session.destroyed, 'the end');
+    expect([statuses, other.closed]).toEqual([[status.INVALID_ARGUMENT], false]);
   });
 
-  test('after a request that is too long', async () => {
-    const { session, stream } = await start();
-    stream.write(Uint8Array.of(0, 0x7f, 0, 0, 0));
+  test('is cut off if its answer is not read', async () => {
+    const { node, session, stream } = await start(callPath, {}, 1000);
+    stream.write(oneCall);
+    await until(() => stream.readableLength > 1000, 'the answer has begun');
+    stream.write(malformed);
+    await until(() => session.destroyed, 'it is disconnected');
+    expect(node.log).toEqual([expect.stringContaining('does not read its answers')]);
+  });
+
+  test('keeps no unread answer once grpc-js has ended it', async () => {
+    const { node, session, stream } = await start();
+    stream.write(oneCall);
+    await until(() => stream.readableLength > 1000, 'the answer has begun');
+    stream.write(tooLong);
     await until(() => stream.closed, 'the stream is reset');
     expect([stream.rstCode, session.destroyed]).toEqual([constants.NGHTTP2_CANCEL, false]);
+    expect(node.log).toContainEqual(expect.stringMatching(/reset a stream .* bytes of answers unread/));
+  });
+
+  test.each([callPath, unaryPath])('keeps no half request of %s after its deadline', async (path) => {
+    const opened = vi.spyOn(AcceptedConnection.prototype, 'opened');
+    onTestFinished(() => opened.mockRestore());
+    const { session, stream, statuses } = await start(path, { 'grpc-timeout': '300m' });
+    stream.resume().write(halfMessage);
+    await until(() => stream.closed, 'the stream is closed');
+    expect([statuses, session.destroyed]).toEqual([[status.DEADLINE_EXCEEDED], false]);
+    // It would keep the call of grpc-js, and with it the request, for as long as the connection lasts.
+    const connection = opened.mock.contexts[0] as AcceptedConnection;
+    await until(() => connection.report === undefined, 'the connection has forgotten the stream');
   });
 });
 
