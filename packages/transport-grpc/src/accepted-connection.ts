@@ -101,6 +101,8 @@ export class AcceptedConnection {
     stream.on('data', (chunk: Buffer) => this.#onData(open, chunk));
     // The answer is another message, with its own time.
     stream.on('end', () => (open.incompleteSince = undefined));
+    // It may be left over from now on. The other kinds keep their connection in use until they have ended.
+    if (kind === 'bidi') stream.on('finish', () => this.#wake());
     stream.on('close', () => {
       this.#streams.delete(open);
       this.#heldBytes -= open.heldBytes;
@@ -255,12 +257,12 @@ export class AcceptedConnection {
 }
 
 /**
- * Whether grpc-js has ended a stream, at its deadline or for a bad message, while it holds a part of a request or the
- * answers of a pipelined client. No other limit counts those any more.
+ * Whether this side has ended a stream that stays open, as at its deadline or for a bad message. grpc-js keeps its
+ * requests, and the answers of a pipelined client, though no limit counts them any more.
  */
-function isLeftOver({ stream, kind, heldBytes }: OpenStream): boolean {
+function isLeftOver({ stream, kind }: OpenStream): boolean {
   if (!stream.writableEnded) return false;
-  return stream.writableLength > 0 ? kind === 'bidi' : heldBytes > 0 && !stream.readableEnded;
+  return stream.writableLength > 0 ? kind === 'bidi' : !stream.readableEnded;
 }
 
 /** Ends a stream whose request must not reach its handler, even if the last bytes have arrived. */

@@ -1,6 +1,7 @@
 // What grpc-js keeps private and the limits of connections need. Its version is pinned, and the tests of the limits
 // fail if these fields change.
 import type { Http2Server, ServerHttp2Stream } from 'node:http2';
+import type { Readable } from 'node:stream';
 import type { Metadata, Server, ServerInterceptingCallInterface } from '@grpc/grpc-js';
 
 /** Returns the HTTP/2 server behind the only injector of `server`. */
@@ -12,6 +13,11 @@ export function http2ServerOf(server: Server): Http2Server {
 /** Returns the kind of the method at `path`, or undefined if there is none. */
 export function methodKind(server: Server, path: string): MethodKind | undefined {
   return (Reflect.get(server, 'handlers') as ReadonlyMap<string, { readonly type: MethodKind }>).get(path)?.type;
+}
+
+/** Lets a paused stream of grpc-js hold one message instead of sixteen, each of which may have the largest size. */
+export function readOneAhead(stream: Readable): void {
+  (Reflect.get(stream, '_readableState') as { highWaterMark: number }).highWaterMark = 1;
 }
 
 /** A call as the first interceptor gets it. */

@@ -6,6 +6,7 @@ import { decodeCallBatch, ServedCalls, strangerIdleMs, targetEnvelopeBytes } fro
 import { ownBytes } from './bytes.js';
 import { endStream } from './inbound-peer.js';
 import type { ServerStream } from './inbound-peer.js';
+import { readOneAhead } from './internals.js';
 import type { Limits } from './limits.js';
 import { StreamWriter } from './writer.js';
 import { plainStatus } from './status.js';
@@ -52,6 +53,8 @@ export class ServedClient {
   #halfClosed = false;
   /** Further requests are ignored. */
   #finishing = false;
+  /** How the client has broken the protocol. */
+  #fault: string | undefined;
   #ended = false;
 
   constructor(stream: ServerStream, limits: Limits, clock: Clock, events: ServedClientEvents) {
@@ -67,6 +70,7 @@ export class ServedClient {
       events.caller,
     );
     this.#writer = new StreamWriter(stream, () => this.#nextBatch());
+    readOneAhead(stream);
     stream.on('data', (bytes: Uint8Array) => this.#onData(bytes));
     stream.on('end', () => {
       this.#halfClosed = true;
@@ -108,16 +112,16 @@ export class ServedClient {
 
   /** Sends the answers that are ready, then ends the stream with a reason. */
   finish(reason: string): void {
-    this.#endAfterAnswers(Status.UNAVAILABLE, reason, undefined);
+    this.#endAfterAnswers(Status.UNAVAILABLE, reason);
   }
 
   /** A status waits behind the answers. Until they are read, the client keeps its place and stays under the limits. */
-  #endAfterAnswers(code: Status, reason: string, fault: string | undefined): void {
-    if (this.#ended) return;
+  #endAfterAnswers(code: Status, reason: string): void {
+    if (this.#ended || this.#finishing) return;
     this.#finishing = true;
     this.#calls.cancelAll();
     this.#writer.drain(() => {
-      this.#close(fault);
+      this.#close(undefined);
       endStream(this.#stream, plainStatus(code, reason));
       this.#events.dismiss();
     });
@@ -142,7 +146,8 @@ export class ServedClient {
       }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      return this.#endAfterAnswers(Status.INVALID_ARGUMENT, error.message, error.message);
+      this.#fault = error.message;
+      return this.#endAfterAnswers(Status.INVALID_ARGUMENT, error.message);
     }
     this.#bytesInTurn += bytes.length;
     if (this.#bytesInTurn >= maxBytesPerTurn) {
@@ -227,6 +232,6 @@ export class ServedClient {
     this.#writer.stop();
     this.#replies = [];
     this.#calls.cancelAll();
-    this.#events.closed(fault);
+    this.#events.closed(this.#fault ?? fault);
   }
 }

@@ -272,13 +272,18 @@ describe('a stream that ends in an error', () => {
     expect([statuses, other.closed]).toEqual([[status.INVALID_ARGUMENT], false]);
   });
 
-  test('is cut off if its answer is not read', async () => {
-    const { node, session, stream } = await start(callPath, {}, 1000);
-    stream.write(oneCall);
-    await until(() => stream.readableLength > 1000, 'the answer has begun');
-    stream.write(malformed);
+  test('is cut off if its answer is not read, and the first fault is logged', async () => {
+    const { node, session, stream } = await start(callPath, {}, 200);
+    stream.write(Buffer.concat([oneCall, malformed]));
     await until(() => session.destroyed, 'it is disconnected');
-    expect(node.log).toEqual([expect.stringContaining('does not read its answers')]);
+    expect(node.log).toEqual([expect.stringContaining('truncated')]);
+  });
+
+  test('keeps no whole request that could not be unpacked', async () => {
+    const { session, stream, statuses } = await start(callPath, { 'grpc-encoding': 'gzip' });
+    stream.resume().write(message(Buffer.alloc(1000, 7)).fill(1, 0, 1));
+    await until(() => stream.closed, 'the stream is closed');
+    expect([statuses, session.destroyed]).toEqual([[status.INTERNAL], false]);
   });
 
   test('keeps no unread answer once grpc-js has ended it', async () => {
@@ -298,10 +303,30 @@ describe('a stream that ends in an error', () => {
     stream.resume().write(halfMessage);
     await until(() => stream.closed, 'the stream is closed');
     expect([statuses, session.destroyed]).toEqual([[status.DEADLINE_EXCEEDED], false]);
+    if (path === unaryPath) return;
     // It would keep the call of grpc-js, and with it the request, for as long as the connection lasts.
     const connection = opened.mock.contexts[0] as AcceptedConnection;
     await until(() => connection.report === undefined, 'the connection has forgotten the stream');
   });
+});
+
+test('grpc-js reads one message ahead for a client that has too many requests in flight', async () => {
+  const opened = vi.spyOn(AcceptedConnection.prototype, 'opened');
+  onTestFinished(() => opened.mockRestore());
+  const node = await startNode({ limits: { maxClientRequests: 1 }, onCall: () => {} });
+  const session = openSession(node.address);
+  const stream = open(session, callPath);
+  await once(stream, 'response');
+  const served = opened.mock.calls[0]![0];
+  let takenBytes = 0;
+  served.on('data', (chunk: Buffer) => (takenBytes += chunk.length));
+  const payload = new Uint8Array(500_000);
+  const requests = Buffer.concat(Array.from({ length: 10 }, (_, id) => message(encodeCalls([{ id, payload }]))));
+  stream.write(requests);
+  await until(() => takenBytes + served.readableLength === requests.length, 'all have arrived');
+  await new Promise((resolve) => void session.ping(resolve));
+  // The one in flight, and the next. The others stay where flow control counts them.
+  expect(Math.floor(takenBytes / payload.length)).toBe(2);
 });
 
 describe('the time for a message begins anew', () => {
