@@ -193,10 +193,12 @@ describe('the server', () => {
     expect(log.at('warn').length).toBe(1);
   });
 
-  test('disconnects a client that pings and reads nothing, but not one that reads in between', async () => {
+  /** A client that asks for far more than it reads, and reads a little now and then for longer than a frame may take. */
+  async function readInRounds(limits: { maxClientRequests?: number }, beforeRound?: (client: Raw) => void) {
     const clock = virtualClock();
     const { address, transport } = await world.start({
-      ...{ nodeId: '1', clock, logger: log.logger, limits: { frameTimeoutMs: 1000, silenceTimeoutMs: 60_000 } },
+      ...{ nodeId: '1', clock, logger: log.logger },
+      limits: { frameTimeoutMs: 1000, silenceTimeoutMs: 60_000, ...limits },
       onCall: (call) => call.whenRoom!(1e6, () => call.respond(new Uint8Array(1e6))),
     });
     const client = await rawClient(address);
@@ -204,17 +206,22 @@ describe('the server', () => {
     const batch = Array.from({ length: 1000 }, (_, id) => ({ id, payload: new Uint8Array(0) }));
     client.send(frame(FrameKind.calls, encodeCalls(batch)));
     await until(() => transport.stats().requests > 0, 'the calls have arrived');
-    const ping = (): void => client.send(frame(FrameKind.ping, new Uint8Array(0)));
     for (let round = 0; round < 4; round++) {
       const { requests } = transport.stats();
-      ping();
+      beforeRound?.(client);
       client.socket.resume();
       await until(() => transport.stats().requests < requests - 1, 'it has read');
       client.socket.pause();
       clock.advance(600);
     }
+    return { clock, transport, client };
+  }
+
+  test('disconnects a client that pings and reads nothing, but not one that reads in between', async () => {
+    const ping = (raw: Raw): void => raw.send(frame(FrameKind.ping, new Uint8Array(0)));
+    const { clock, transport, client } = await readInRounds({}, ping);
     expect(log.at('warn')).toEqual([]);
-    await until(() => (ping(), clock.advance(100), transport.stats().clients === 0), 'it is disconnected');
+    await until(() => (ping(client), clock.advance(100), transport.stats().clients === 0), 'it is disconnected');
     expect(log.at('warn')).toEqual([
       expect.stringMatching(/a client.*it has read nothing for 1000 ms: \d+ bytes wait$/),
     ]);
@@ -222,24 +229,8 @@ describe('the server', () => {
   });
 
   test('disconnects a client that reads nothing while the server does not read from it either', async () => {
-    const clock = virtualClock();
-    const limits = { frameTimeoutMs: 1000, silenceTimeoutMs: 60_000, maxClientRequests: 100 };
-    const { address, transport } = await world.start({
-      ...{ nodeId: '1', clock, logger: log.logger, limits },
-      onCall: (call) => call.whenRoom!(1e6, () => call.respond(new Uint8Array(1e6))),
-    });
-    const client = await rawClient(address);
-    client.socket.pause();
-    const batch = Array.from({ length: 1000 }, (_, id) => ({ id, payload: new Uint8Array(0) }));
-    client.send(frame(FrameKind.calls, encodeCalls(batch)));
-    await until(() => transport.stats().requests > 0, 'the calls have arrived');
-    for (let round = 0; round < 4; round++) {
-      const { requests } = transport.stats();
-      client.socket.resume();
-      await until(() => transport.stats().requests < requests - 1, 'it has read');
-      client.socket.pause();
-      clock.advance(600);
-    }
+    const limits = { maxClientRequests: 100 };
+    const { clock, transport, client } = await readInRounds(limits);
     expect(log.at('warn')).toEqual([]);
     expect(transport.stats().requests).toBeGreaterThan(limits.maxClientRequests);
     await until(() => (clock.advance(100), transport.stats().clients === 0), 'it is disconnected');
