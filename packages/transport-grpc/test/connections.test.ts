@@ -9,6 +9,7 @@ import { parseAddress } from '@raft/proto/transport';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { AcceptedConnection } from '../src/accepted-connection.js';
+import { checksPerTimeout } from '../src/liveness.js';
 import { RequestProgress } from '../src/request-progress.js';
 import { message as fields, stringField } from '../src/services/fields.js';
 import { openChannel, startNode, until } from './support/nodes.js';
@@ -16,6 +17,8 @@ import { callPath, peerPath } from './support/raw.js';
 
 const limits = { silenceTimeoutMs: 200 };
 const oneCall = message(encodeCalls([{ id: 1, payload: Uint8Array.of(1) }]));
+const malformed = message(Uint8Array.of(0xff, 0xff, 0xff));
+const tooLong = Uint8Array.of(0, 0x7f, 0, 0, 0);
 const unaryPath = '/test.Service/Run';
 const checkPath = '/grpc.health.v1.Health/Check';
 const watchPath = '/grpc.health.v1.Health/Watch';
@@ -241,8 +244,6 @@ test.each([callPath, unaryPath])('a client of %s that pings and reads nothing is
 });
 
 describe('a stream that ends in an error', () => {
-  const malformed = message(Uint8Array.of(0xff, 0xff, 0xff));
-  const tooLong = Uint8Array.of(0, 0x7f, 0, 0, 0);
   const halfMessage = message(Buffer.alloc(1000)).subarray(0, 500);
 
   async function start(path = callPath, headers = {}, silenceTimeoutMs = 60_000) {
@@ -307,6 +308,70 @@ describe('a stream that ends in an error', () => {
     // It would keep the call of grpc-js, and with it the request, for as long as the connection lasts.
     const connection = opened.mock.contexts[0] as AcceptedConnection;
     await until(() => connection.report === undefined, 'the connection has forgotten the stream');
+  });
+});
+
+describe('a stream that this side ends while its client keeps it open', () => {
+  const stepMs = 1000;
+
+  /** A server that checks only by `clock.advance`, and a client whose streams begin with this window of flow control. */
+  async function start(initialWindowSize: number, headers = {}) {
+    const clock = virtualClock();
+    const node = await startNode({
+      clock,
+      limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: checksPerTimeout * stepMs, maxClients: 1 },
+      isValidToken: (shown) => shown === 'valid',
+      onCall: (call) => call.respond(call.payload),
+    });
+    const session = openSession(node.address);
+    await once(session, 'connect');
+    await new Promise((resolve) => void session.settings({ initialWindowSize }, resolve));
+    const stream = open(session, callPath, headers).resume();
+    const statuses: number[] = [];
+    stream.on('trailers', (trailers: IncomingHttpHeaders) => statuses.push(Number(trailers['grpc-status'])));
+    await once(stream, 'response');
+    const send = async (bytes: Uint8Array): Promise<void> => {
+      await new Promise((resolve) => void stream.write(bytes, resolve));
+      // The answer to a ping shows that the server has what was sent before it.
+      await new Promise((resolve) => void session.ping(resolve));
+    };
+    return { clock, node, session, stream, statuses, send };
+  }
+
+  test('is reset even if its connection was idle until the deadline', async () => {
+    const timers = vi.spyOn(globalThis, 'setTimeout');
+    onTestFinished(() => timers.mockRestore());
+    const { clock, session, stream, statuses } = await start(65_535, { 'grpc-timeout': '1H' });
+    clock.advance(2 * stepMs);
+    // grpc-js keeps deadlines by the real time.
+    const [reachDeadline] = timers.mock.calls.find(([, ms]) => ms === 3_600_000)!;
+    reachDeadline();
+    await until(() => statuses.length > 0, 'the status');
+    clock.advance(2 * stepMs);
+    await until(() => stream.closed, 'it is reset');
+    expect([statuses, session.destroyed]).toEqual([[status.DEADLINE_EXCEEDED], false]);
+  });
+
+  test('gives its answer and status to a client that reads them before the second check', async () => {
+    const { clock, node, session, stream, statuses, send } = await start(0);
+    await send(oneCall);
+    await send(tooLong);
+    clock.advance(stepMs);
+    session.settings({ initialWindowSize: 65_535 });
+    await until(() => statuses.length > 0 || stream.closed, 'the end');
+    expect([statuses, node.log]).toEqual([[status.RESOURCE_EXHAUSTED], []]);
+  });
+
+  test('gives the status of its fault though another client takes its place meanwhile', async () => {
+    const { node, session, stream, statuses, send } = await start(0);
+    await send(Buffer.concat([oneCall, malformed]));
+    expect(node.transport.stats().clients).toBe(1);
+    // A stranger has to make room at once, however busy it is.
+    await once(open(session, callPath, { authorization: 'Bearer valid' }), 'response');
+    expect(node.transport.stats().clients).toBe(2);
+    session.settings({ initialWindowSize: 65_535 });
+    await until(() => statuses.length > 0 || stream.closed, 'the end');
+    expect(statuses).toEqual([status.INVALID_ARGUMENT]);
   });
 });
 
