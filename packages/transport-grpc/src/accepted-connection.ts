@@ -40,6 +40,8 @@ interface OpenStream {
   stalledSince: number | undefined;
   /** The first check since which it has waited for the rest of one message, in either direction. */
   incompleteSince?: number | undefined;
+  /** The first check that has found that it {@link holdsStatus}. */
+  statusHeldSince?: number;
   /** An earlier check has found it {@link isLeftOver}. */
   wasLeftOver?: boolean;
 }
@@ -197,7 +199,7 @@ export class AcceptedConnection {
   /** Returns whether the stream waits for the other side: for the rest of a request, or for an answer to be read. */
   #checkStream(open: OpenStream, now: number, isMoving: boolean): boolean {
     const { stream, kind, progress } = open;
-    if (isLeftOver(open)) return this.#release(open);
+    if (isLeftOver(open)) return this.#release(open, now);
     const isIncomplete = kind === 'bidi' ? progress.partialBytes > 0 : !stream.readableEnded;
     const lacksRequest = isIncomplete && !stream.isPaused() && !stream.writableEnded;
     // A pipelined stream has its own check for the answers.
@@ -214,7 +216,11 @@ export class AcceptedConnection {
   }
 
   /** Resets a left-over stream at the second check, so that its status can leave first. Returns whether it waits for that. */
-  #release(open: OpenStream): boolean {
+  #release(open: OpenStream, now: number): boolean {
+    if (holdsStatus(open.stream)) {
+      open.statusHeldSince ??= now;
+      if (now - open.statusHeldSince < this.#context.limits.silenceTimeoutMs) return true;
+    }
     if (open.wasLeftOver !== true) return (open.wasLeftOver = true);
     const unread = open.stream.writableLength;
     if (unread > 0) {
@@ -263,6 +269,12 @@ export class AcceptedConnection {
 function isLeftOver({ stream, kind }: OpenStream): boolean {
   if (!stream.writableEnded) return false;
   return stream.writableLength > 0 ? kind === 'bidi' : !stream.readableEnded;
+}
+
+/** Whether only the status is still to be sent. On a slow link it waits for flow control, or behind other streams. */
+function holdsStatus(stream: ServerHttp2Stream): boolean {
+  if (stream.closed || !stream.headersSent || stream.writableLength > 0) return false;
+  return stream.sentTrailers === undefined && stream.sentHeaders['grpc-status'] === undefined;
 }
 
 /** Ends a stream whose request must not reach its handler, even if the last bytes have arrived. */

@@ -287,6 +287,14 @@ describe('a stream that ends in an error', () => {
     expect([statuses, session.destroyed]).toEqual([[status.INTERNAL], false]);
   });
 
+  test('is reset if it asks with HEAD, whose answer ends before it has headers', async () => {
+    const { session } = await start();
+    const headers = { ':method': 'HEAD', ':path': unaryPath, 'content-type': 'application/grpc' };
+    const stream = session.request(headers, { endStream: false }).on('error', () => {});
+    await until(() => stream.closed, 'the stream is reset');
+    expect(session.destroyed).toBe(false);
+  });
+
   test('keeps no unread answer once grpc-js has ended it', async () => {
     const { node, session, stream } = await start();
     stream.write(oneCall);
@@ -360,6 +368,21 @@ describe('a stream that this side ends while its client keeps it open', () => {
     session.settings({ initialWindowSize: 65_535 });
     await until(() => statuses.length > 0 || stream.closed, 'the end');
     expect([statuses, node.log]).toEqual([[status.RESOURCE_EXHAUSTED], []]);
+  });
+
+  test.each([
+    ['gives a status that flow control holds back', 59_000, [status.INVALID_ARGUMENT]],
+    ['is reset if flow control holds its status back for too long', 63_000, []],
+  ])('%s', async (_, ms, expected) => {
+    const { clock, node, session, stream, statuses, send } = await start(0);
+    await send(malformed);
+    expect([node.transport.stats().clients, statuses]).toEqual([0, []]);
+    // Another stream keeps the connection open.
+    await once(open(session, callPath), 'response');
+    clock.advance(ms);
+    session.settings({ initialWindowSize: 65_535 });
+    await until(() => statuses.length > 0 || stream.closed, 'the end');
+    expect([statuses, session.destroyed]).toEqual([expected, false]);
   });
 
   test('gives the status of its fault though another client takes its place meanwhile', async () => {
