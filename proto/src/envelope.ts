@@ -1,17 +1,27 @@
-import type { AppendEntries, GroupId, Message } from '@raft/core';
+import type { AppendEntriesResponse, GroupId, Message } from '@raft/core';
+import {
+  appendBytes,
+  appendResponseBytes,
+  readAppend,
+  readAppendResponse,
+  writeAppend,
+  writeAppendResponse,
+} from './appends.js';
 import { bulkOf } from './bulk.js';
 import type { Bulk } from './bulk.js';
 import { DecodeError } from './decode-error.js';
 import { decodeMessage } from './decode-message.js';
-import { packedBytes, packEntries } from './entries.js';
 import { raftV1 } from './generated/protos.js';
 import { fromProto, toProto } from './messages.js';
 import {
   allocate,
   bytesFieldBytes,
-  stringBytes,
+  optionalStringBytes,
+  stringFieldBytes,
   varintFieldBytes,
-  writeString,
+  WireReader,
+  writeOptionalString,
+  writeStringField,
   writeVarint,
   writeVarintField,
 } from './wire.js';
@@ -21,21 +31,15 @@ export const PROTOCOL_VERSION = 1;
 
 /** The tag (field number and wire type) of each field in raft.proto. */
 const Tag = {
-  envelopeVersion: 0x08,
-  envelopeGroupId: 0x12,
-  envelopeMessages: 0x1a,
-  messageFrom: 0x0a,
-  messageTo: 0x12,
-  messageTerm: 0x18,
-  messageAppendEntries: 0x32,
-  messageClusterUuid: 0x7a,
-  appendPrevLogIndex: 0x08,
-  appendPrevLogTerm: 0x10,
-  appendLeaderCommit: 0x18,
-  appendRound: 0x20,
-  appendEntries: 0x2a,
-  appendQuiesce: 0x30,
-  appendRecordedStoreId: 0x3a,
+  version: 0x08,
+  groupId: 0x12,
+  messages: 0x1a,
+  from: 0x0a,
+  to: 0x12,
+  term: 0x18,
+  appendEntries: 0x32,
+  appendEntriesResponse: 0x3a,
+  clusterUuid: 0x7a,
 } as const;
 
 /** The sizes of a message's parts, measured first so that the envelope is allocated once. */
@@ -43,30 +47,33 @@ interface Plan {
   readonly message: Message;
   /** Bytes of the message without its tag and length. */
   readonly bytes: number;
-  readonly fromBytes: number;
-  readonly toBytes: number;
-  readonly uuidBytes: number;
-  /** Bytes of the body of an AppendEntries, and of its packed entries. */
   readonly bodyBytes: number;
-  readonly entriesBytes: number;
-  /** The body of another message that may be large. */
+  /** The body of a message that may be large, other than AppendEntries. */
   readonly bulk: Bulk | undefined;
-  /** The whole encoded message, if it is small: the generated code encodes those. */
+  /** The whole encoded message, if it is small and rare: the generated code encodes those. */
   readonly encoded: Uint8Array | undefined;
 }
 
 /** Encodes messages of one group. Throws RangeError for numbers that are not integers from 0 to 2^53 - 1. */
 export function encodeEnvelope(groupId: GroupId, messages: readonly Message[]): Uint8Array {
-  const groupBytes = stringBytes(groupId);
+  return encodeEnvelopeWith(allocate, groupId, messages);
+}
+
+/** Like {@link encodeEnvelope}, in the memory that `allocator` returns. */
+export function encodeEnvelopeWith(
+  allocator: (bytes: number) => Uint8Array,
+  groupId: GroupId,
+  messages: readonly Message[],
+): Uint8Array {
   const plans = messages.map(plan);
-  let bytes = varintFieldBytes(PROTOCOL_VERSION) + (groupBytes === 0 ? 0 : bytesFieldBytes(groupBytes));
+  let bytes = varintFieldBytes(PROTOCOL_VERSION) + stringFieldBytes(groupId);
   for (const each of plans) bytes += bytesFieldBytes(each.bytes);
 
-  const out = allocate(bytes);
-  let at = writeVarintField(out, 0, Tag.envelopeVersion, PROTOCOL_VERSION);
-  at = writeStringField(out, at, Tag.envelopeGroupId, groupId, groupBytes);
+  const out = allocator(bytes);
+  let at = writeVarintField(out, 0, Tag.version, PROTOCOL_VERSION);
+  at = writeStringField(out, at, Tag.groupId, groupId);
   for (const each of plans) {
-    out[at] = Tag.envelopeMessages;
+    out[at] = Tag.messages;
     at = writeVarint(out, at + 1, each.bytes);
     at = writeMessage(out, at, each);
   }
@@ -74,55 +81,24 @@ export function encodeEnvelope(groupId: GroupId, messages: readonly Message[]): 
 }
 
 function plan(message: Message): Plan {
-  if (message.type === 'appendEntries') return planAppend(message);
+  if (message.type === 'appendEntries') return planBody(message, appendBytes(message), undefined);
+  if (message.type === 'appendEntriesResponse') return planBody(message, appendResponseBytes(message), undefined);
   if (message.type === 'installSnapshot' || message.type === 'propose') {
     const bulk = bulkOf(message);
-    return planBody(message, bulk.bytes, 0, bulk);
+    return planBody(message, bulk.bytes, bulk);
   }
   const encoded = raftV1.Message.encode(toProto(message)).finish();
-  const bytes = encoded.length;
-  return {
-    message,
-    bytes,
-    fromBytes: 0,
-    toBytes: 0,
-    uuidBytes: 0,
-    bodyBytes: 0,
-    entriesBytes: 0,
-    bulk: undefined,
-    encoded,
-  };
+  return { message, bytes: encoded.length, bodyBytes: 0, bulk: undefined, encoded };
 }
 
-function planAppend(message: AppendEntries): Plan {
-  const entriesBytes = packedBytes(message.entries);
-  const last = message.entries.at(-1);
-  if (last !== undefined && last.index !== message.prevLogIndex + message.entries.length) {
-    throw new RangeError(`entries do not follow index ${message.prevLogIndex} one by one: the last has ${last.index}`);
-  }
-  const bodyBytes =
-    varintFieldBytes(message.prevLogIndex) +
-    varintFieldBytes(message.prevLogTerm) +
-    varintFieldBytes(message.leaderCommit) +
-    varintFieldBytes(message.round) +
-    (entriesBytes === 0 ? 0 : bytesFieldBytes(entriesBytes)) +
-    varintFieldBytes(Number(message.quiesce)) +
-    (message.recordedStoreId === undefined ? 0 : bytesFieldBytes(stringBytes(message.recordedStoreId)));
-  return planBody(message, bodyBytes, entriesBytes, undefined);
-}
-
-/** Lists every field, because this is on the hot path and spreading objects costs twenty times as much. */
-function planBody(message: Message, bodyBytes: number, entriesBytes: number, bulk: Bulk | undefined): Plan {
-  const fromBytes = stringBytes(message.from);
-  const toBytes = stringBytes(message.to);
-  const uuidBytes = stringBytes(message.clusterUuid ?? '');
+function planBody(message: Message, bodyBytes: number, bulk: Bulk | undefined): Plan {
   const bytes =
-    (fromBytes === 0 ? 0 : bytesFieldBytes(fromBytes)) +
-    (toBytes === 0 ? 0 : bytesFieldBytes(toBytes)) +
+    stringFieldBytes(message.from) +
+    stringFieldBytes(message.to) +
     varintFieldBytes(message.term) +
     bytesFieldBytes(bodyBytes) +
-    (uuidBytes === 0 ? 0 : bytesFieldBytes(uuidBytes));
-  return { message, bytes, fromBytes, toBytes, uuidBytes, bodyBytes, entriesBytes, bulk, encoded: undefined };
+    optionalStringBytes(uuidOf(message));
+  return { message, bytes, bodyBytes, bulk, encoded: undefined };
 }
 
 function writeMessage(out: Uint8Array, start: number, plan: Plan): number {
@@ -130,39 +106,31 @@ function writeMessage(out: Uint8Array, start: number, plan: Plan): number {
     out.set(plan.encoded, start);
     return start + plan.bytes;
   }
-  const { from, to, term, clusterUuid } = plan.message;
-  let at = writeStringField(out, start, Tag.messageFrom, from, plan.fromBytes);
-  at = writeStringField(out, at, Tag.messageTo, to, plan.toBytes);
-  at = writeVarintField(out, at, Tag.messageTerm, term);
-  out[at] = plan.bulk?.tag ?? Tag.messageAppendEntries;
-  at = writeBody(out, writeVarint(out, at + 1, plan.bodyBytes), plan);
-  return writeStringField(out, at, Tag.messageClusterUuid, clusterUuid ?? '', plan.uuidBytes);
+  const { from, to, term } = plan.message;
+  let at = writeStringField(out, start, Tag.from, from);
+  at = writeStringField(out, at, Tag.to, to);
+  at = writeVarintField(out, at, Tag.term, term);
+  at = writeBody(out, at, plan);
+  return writeOptionalString(out, at, Tag.clusterUuid, uuidOf(plan.message));
 }
 
-function writeBody(out: Uint8Array, start: number, plan: Plan): number {
-  if (plan.bulk !== undefined) return plan.bulk.write(out, start);
-  const message = plan.message as AppendEntries;
-  let at = writeVarintField(out, start, Tag.appendPrevLogIndex, message.prevLogIndex);
-  at = writeVarintField(out, at, Tag.appendPrevLogTerm, message.prevLogTerm);
-  at = writeVarintField(out, at, Tag.appendLeaderCommit, message.leaderCommit);
-  at = writeVarintField(out, at, Tag.appendRound, message.round);
-  if (plan.entriesBytes > 0) {
-    out[at] = Tag.appendEntries;
-    at = writeVarint(out, at + 1, plan.entriesBytes);
-    at = packEntries(out, at, message.entries);
+/** An empty UUID in a response tells the leader that this follower knows of UUIDs, which the first release does not. */
+function uuidOf({ type, clusterUuid }: Message): string | undefined {
+  return clusterUuid === '' && type !== 'appendEntriesResponse' ? undefined : clusterUuid;
+}
+
+function writeBody(out: Uint8Array, start: number, { message, bodyBytes, bulk }: Plan): number {
+  const at = writeVarint(out, start + 1, bodyBytes);
+  if (bulk !== undefined) {
+    out[start] = bulk.tag;
+    return bulk.write(out, at);
   }
-  at = writeVarintField(out, at, Tag.appendQuiesce, Number(message.quiesce));
-  const { recordedStoreId } = message;
-  if (recordedStoreId === undefined) return at;
-  out[at] = Tag.appendRecordedStoreId;
-  const bytes = stringBytes(recordedStoreId);
-  return writeString(out, writeVarint(out, at + 1, bytes), recordedStoreId, bytes);
-}
-
-function writeStringField(out: Uint8Array, at: number, tag: number, value: string, bytes: number): number {
-  if (bytes === 0) return at;
-  out[at] = tag;
-  return writeString(out, writeVarint(out, at + 1, bytes), value, bytes);
+  if (message.type === 'appendEntries') {
+    out[start] = Tag.appendEntries;
+    return writeAppend(out, at, message);
+  }
+  out[start] = Tag.appendEntriesResponse;
+  return writeAppendResponse(out, at, message as AppendEntriesResponse);
 }
 
 /**
@@ -171,6 +139,42 @@ function writeStringField(out: Uint8Array, at: number, tag: number, value: strin
  * integers beyond 2^53 - 1, and truncated or unknown entries.
  */
 export function decodeEnvelope(bytes: Uint8Array): { groupId: GroupId; messages: Message[] } {
+  try {
+    const usual = decodeAppends(bytes);
+    if (usual !== undefined) return usual;
+  } catch (error) {
+    // The generated code has the last word on what is malformed.
+    if (!(error instanceof DecodeError)) throw error;
+  }
+  return decodeAny(bytes);
+}
+
+/**
+ * Decodes the usual envelope: AppendEntries and their acknowledgements, with the fields in the order of their numbers.
+ * Returns undefined for any other.
+ */
+function decodeAppends(bytes: Uint8Array): ReturnType<typeof decodeEnvelope> | undefined {
+  const envelope = new WireReader(bytes);
+  if (envelope.varintField(Tag.version) !== PROTOCOL_VERSION) return undefined;
+  const groupId = envelope.idField(Tag.groupId);
+  const messages: Message[] = [];
+  while (envelope.take(Tag.messages)) {
+    const fields = envelope.message();
+    const from = fields.idField(Tag.from);
+    const to = fields.idField(Tag.to);
+    const term = fields.varintField(Tag.term);
+    const isAppend = fields.take(Tag.appendEntries);
+    if (!isAppend && !fields.take(Tag.appendEntriesResponse)) return undefined;
+    const body = fields.message();
+    const message = isAppend ? readAppend(body, from, to, term) : readAppendResponse(body, from, to, term);
+    if (fields.take(Tag.clusterUuid)) message.clusterUuid = fields.id();
+    if (!body.done || !fields.done) return undefined;
+    messages.push(message);
+  }
+  return envelope.done ? { groupId, messages } : undefined;
+}
+
+function decodeAny(bytes: Uint8Array): ReturnType<typeof decodeEnvelope> {
   const envelope = decodeMessage(raftV1.Envelope, bytes, 'envelope');
   if (envelope.version !== PROTOCOL_VERSION) {
     throw new DecodeError(`protocol version ${envelope.version} is not spoken here, only ${PROTOCOL_VERSION}`);

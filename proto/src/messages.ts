@@ -10,19 +10,20 @@ import type {
   ProposeResponse,
   Rejection,
 } from '@raft/core';
+import type { Writable } from './appends.js';
 import { snapshotFromProto } from './configuration.js';
 import { DecodeError } from './decode-error.js';
 import { unpackEntries } from './entries.js';
 import type { raftV1 } from './generated/protos.js';
 import { varintBytes } from './wire.js';
 
-export type SmallMessage = Exclude<Message, AppendEntries | InstallSnapshot | Propose>;
+export type SmallMessage = Exclude<Message, AppendEntries | AppendEntriesResponse | InstallSnapshot | Propose>;
 
 const outcomes = ['continue', 'installed', 'refused', 'damaged'] as const;
 const rejections = [undefined, 'notLeader', 'overloaded', 'transferring', 'diskFull'] as const;
 
 /**
- * Converts a small message for the generated encoder. Large messages are encoded by hand. Throws RangeError for numbers
+ * Converts a small message for the generated encoder. Large and frequent ones are encoded by hand. Throws RangeError for numbers
  * that are not integers from 0 to 2^53 - 1.
  */
 export function toProto(message: SmallMessage): raftV1.Message.$Properties {
@@ -43,8 +44,6 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
       checkIntegers(removedBy);
       return { requestVoteResponse: { preVote, granted, storeId, removedBy } };
     }
-    case 'appendEntriesResponse':
-      return { appendEntriesResponse: appendResponse(message) };
     case 'installSnapshotResponse':
       return { installSnapshotResponse: installResponse(message) };
     case 'timeoutNow':
@@ -60,13 +59,6 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
     case 'proposeResponse':
       return { proposeResponse: proposeResponse(message) };
   }
-}
-
-function appendResponse(message: AppendEntriesResponse): raftV1.AppendEntriesResponse.$Properties {
-  const { round, matchIndex, rejection, storeId, priority, commandVersion = 0 } = message;
-  checkIntegers(round, matchIndex, priority, commandVersion);
-  if (rejection !== undefined) checkIntegers(rejection.prevLogIndex, rejection.hintIndex, rejection.hintTerm);
-  return { round, matchIndex, rejection: rejection ?? null, storeId, priority, commandVersion };
 }
 
 function installResponse(message: InstallSnapshotResponse): raftV1.InstallSnapshotResponse.$Properties {
@@ -111,9 +103,7 @@ export function fromProto(message: raftV1.Message): Message {
   return fromRareProto(message, header);
 }
 
-// The two messages of every write are made field by field: spreading objects costs many times as much.
-
-type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
+// These two often share an envelope with others, and are made field by field: spreading objects costs many times as much.
 
 function appendFrom({ from, to, term, clusterUuid }: raftV1.Message, body: raftV1.AppendEntries): AppendEntries {
   const { prevLogIndex, prevLogTerm, leaderCommit, round, quiesce, recordedStoreId } = body;

@@ -15,6 +15,11 @@ export function allocate(bytes: number): Uint8Array {
   return Buffer === undefined ? new Uint8Array(bytes) : Buffer.allocUnsafeSlow(bytes);
 }
 
+/** Like {@link allocate}, for bytes that are soon copied: small ones are a view on Node's pool, which is far cheaper. */
+export function allocatePooled(bytes: number): Uint8Array {
+  return Buffer === undefined ? new Uint8Array(bytes) : Buffer.allocUnsafe(bytes);
+}
+
 /** Length of a varint in bytes. Throws RangeError unless the value is an integer from 0 to 2^53 - 1. */
 export function varintBytes(value: number): number {
   if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${value} is not an integer from 0 to 2^53 - 1`);
@@ -78,6 +83,48 @@ export function bytesFieldBytes(bytes: number): number {
   return 1 + varintBytes(bytes) + bytes;
 }
 
+/** Length of a string field with a one-byte tag. As in proto3, an empty one takes no bytes. */
+export function stringFieldBytes(value: string): number {
+  return value === '' ? 0 : bytesFieldBytes(stringBytes(value));
+}
+
+export function writeStringField(out: Uint8Array, at: number, tag: number, value: string): number {
+  return value === '' ? at : writeOptionalString(out, at, tag, value);
+}
+
+/** Length of an `optional` string field with a one-byte tag: an empty string is sent too. */
+export function optionalStringBytes(value: string | undefined): number {
+  return value === undefined ? 0 : bytesFieldBytes(stringBytes(value));
+}
+
+export function writeOptionalString(out: Uint8Array, at: number, tag: number, value: string | undefined): number {
+  if (value === undefined) return at;
+  const bytes = stringBytes(value);
+  out[at] = tag;
+  return writeString(out, writeVarint(out, at + 1, bytes), value, bytes);
+}
+
+function decodeString(bytes: Uint8Array): string {
+  try {
+    return decoder.decode(bytes);
+  } catch (error) {
+    throw new DecodeError('a string is not UTF-8', { cause: error });
+  }
+}
+
+/** The ids that were read last, each in the slot of its hash. */
+const recentIds: string[] = Array.from({ length: 4096 }, () => '');
+const maxIdBytes = 64;
+
+function isAsciiOf(text: string, bytes: Uint8Array, start: number, end: number): boolean {
+  if (text.length !== end - start) return false;
+  for (let at = start; at < end; at++) {
+    const byte = bytes[at]!;
+    if (byte > 0x7f || byte !== text.charCodeAt(at - start)) return false;
+  }
+  return true;
+}
+
 /** Reads fields from `bytes`. Throws {@link DecodeError} at the first malformed byte. */
 export class WireReader {
   readonly #bytes: Uint8Array;
@@ -114,6 +161,23 @@ export class WireReader {
     throw new DecodeError('malformed integer: more than 10 bytes');
   }
 
+  /** Skips a one-byte tag if it comes next. Returns whether it did. */
+  take(tag: number): boolean {
+    if (this.done || this.#bytes[this.#position] !== tag) return false;
+    this.#position++;
+    return true;
+  }
+
+  /** Reads a numeric field if it comes next. As in proto3, an absent one is 0. */
+  varintField(tag: number): number {
+    return this.take(tag) ? this.varint() : 0;
+  }
+
+  /** Reads an {@link id} field if it comes next. As in proto3, an absent one is empty. */
+  idField(tag: number): string {
+    return this.take(tag) ? this.id() : '';
+  }
+
   /** Reads a length and returns a reader for that many bytes, which this one skips. */
   message(): WireReader {
     const start = this.#skipLength();
@@ -132,12 +196,21 @@ export class WireReader {
   }
 
   string(): string {
-    const bytes = this.bytes();
-    try {
-      return decoder.decode(bytes);
-    } catch (error) {
-      throw new DecodeError('a string is not UTF-8', { cause: error });
-    }
+    return decodeString(this.bytes());
+  }
+
+  /** Reads a string that most messages repeat. Comparing it with a recent one costs a fraction of decoding it. */
+  id(): string {
+    const start = this.#skipLength();
+    const bytes = this.#bytes;
+    const end = this.#position;
+    if (end - start > maxIdBytes) return decodeString(bytes.subarray(start, end));
+    let hash = 0;
+    for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + bytes[at]!) | 0;
+    const slot = hash & (recentIds.length - 1);
+    const recent = recentIds[slot]!;
+    if (isAsciiOf(recent, bytes, start, end)) return recent;
+    return (recentIds[slot] = decodeString(bytes.subarray(start, end)));
   }
 
   /** Skips the value of an unknown field. */

@@ -69,6 +69,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({
     ...header,
     type: fc.constant('appendEntriesResponse' as const),
+    clusterUuid: fc.oneof(header.clusterUuid, fc.constant('')),
     round: integer,
     matchIndex: integer,
     rejection: fc.option(rejection, { nil: undefined }),

@@ -1,6 +1,6 @@
 import type { AppendEntries, Entry, Message } from '@raft/core';
 import * as fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DecodeError, decodeEnvelope, encodeEnvelope, PROTOCOL_VERSION, raftV1 } from '../src/index.js';
 import { damaged, integer, message, text, unexpectedError } from './arbitraries.js';
 
@@ -82,6 +82,70 @@ describe('an envelope', () => {
   });
 });
 
+describe('AppendEntries and their acknowledgements', () => {
+  const usual = message.filter(
+    (each) => each.type === 'appendEntries' || (each.type === 'appendEntriesResponse' && each.rejection === undefined),
+  );
+  const envelopes = fc.tuple(text, fc.array(usual, { minLength: 1, maxLength: 3 }));
+  // Only the generated code reads an envelope that begins with an unknown field.
+  const byGeneratedCode = (bytes: Uint8Array) => decodeEnvelope(Buffer.concat([Buffer.from('980600', 'hex'), bytes]));
+
+  test('are decoded without the generated code, and as it would', () => {
+    const decode = vi.spyOn(raftV1.Envelope, 'decode');
+    onTestFinished(() => decode.mockRestore());
+    fc.assert(
+      fc.property(envelopes, ([groupId, messages]) => {
+        const bytes = encodeEnvelope(groupId, messages);
+        decode.mockClear();
+        const decoded = decodeEnvelope(bytes);
+        expect(decode).not.toHaveBeenCalled();
+        expect(decoded).toStrictEqual(byGeneratedCode(bytes));
+        expect(decode).toHaveBeenCalledOnce();
+      }),
+    );
+  });
+
+  test('that are garbled give what the generated code gives, or fail as there', () => {
+    const outcome = (decode: () => unknown) => {
+      try {
+        return decode();
+      } catch (error) {
+        return (error as Error).name;
+      }
+    };
+    fc.assert(
+      fc.property(damaged(envelopes.map((each) => encodeEnvelope(...each))), (bytes) => {
+        expect(outcome(() => decodeEnvelope(bytes))).toEqual(outcome(() => byGeneratedCode(bytes)));
+      }),
+      { numRuns: 2000 },
+    );
+  });
+
+  test('with an unknown field between the known ones lose none of those', () => {
+    const field = (tag: number, content: string) => Buffer.of(tag, content.length / 2).toString('hex') + content;
+    const unknown = '980600';
+    const term = '1803';
+    for (const fields of [
+      term + field(0x32, `080a${unknown}2007`) + field(0x7a, '75'),
+      term + field(0x32, '080a2007') + unknown + field(0x7a, '75'),
+    ]) {
+      const { messages } = decodeEnvelope(Buffer.from(`0801${field(0x1a, fields)}`, 'hex'));
+      expect(messages).toMatchObject([{ term: 3, prevLogIndex: 10, round: 7, clusterUuid: 'u' }]);
+    }
+  });
+
+  test('keep their ids apart, also from one whose characters are the bytes of another', () => {
+    const wrong: string[] = [];
+    for (let count = 0; count < 20_000; count++) {
+      const id = count.toString(4).replaceAll('0', 'é').replaceAll('1', 'ß');
+      for (const groupId of [String(count), Buffer.from(id).toString('latin1'), id]) {
+        if (decodeEnvelope(encodeEnvelope(groupId, [])).groupId !== groupId) wrong.push(groupId);
+      }
+    }
+    expect(wrong).toEqual([]);
+  });
+});
+
 describe('numbers', () => {
   test('are numbers up to 2^53 - 1', () => {
     fc.assert(
@@ -130,6 +194,12 @@ describe('numbers', () => {
         storeId: '',
       };
       expect(() => encodeEnvelope('g', [vote])).toThrow(RangeError);
+      const header = { type: 'appendEntriesResponse', from: '1', to: '2', term: 1, storeId: '', priority: 1 } as const;
+      const rejection = { prevLogIndex: 1, hintIndex: bad, hintTerm: 1 };
+      for (const fields of [{ matchIndex: bad }, { priority: bad }, { rejection }]) {
+        const response = { ...header, round: 1, matchIndex: 1, rejection: undefined, ...fields };
+        expect(() => encodeEnvelope('g', [response])).toThrow(RangeError);
+      }
     }
   });
 

@@ -1,6 +1,7 @@
 import { isBulk, messageBytes } from '@raft/core';
 import type { GroupId, Logger, Message, NodeId } from '@raft/core';
-import { encodeEnvelope } from '../envelope.js';
+import { encodeEnvelopeWith } from '../envelope.js';
+import { allocate, allocatePooled } from '../wire.js';
 import type { PeerLimits } from './limits.js';
 import { MessageQueue } from './message-queue.js';
 import type { Batch } from './message-queue.js';
@@ -32,6 +33,8 @@ export interface EnvelopeQueueContext {
   readonly limits: PeerLimits;
   readonly logger: Logger;
   readonly log: ThrottledLog;
+  /** The connections copy small envelopes, which therefore need no memory of their own. */
+  readonly copiesEnvelopes?: boolean;
 }
 
 /** The messages that one connection sends, in envelopes. */
@@ -162,9 +165,9 @@ export class EnvelopeQueue {
   }
 
   #encode({ group, messages }: Batch): Uint8Array | undefined {
-    const { limits, logger } = this.#context;
+    const { limits, logger, copiesEnvelopes = false } = this.#context;
     try {
-      const envelope = encodeEnvelope(group, messages);
+      const envelope = encodeEnvelopeWith(copiesEnvelopes ? allocatePooled : allocate, group, messages);
       if (envelope.length <= limits.maxEnvelopeBytes) return envelope;
       this.#drop(
         messages.length,

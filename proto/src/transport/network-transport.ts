@@ -60,6 +60,7 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
     this.log = throttledLog(logger, clock);
     this.peers = new Peers({
       ...{ self: this.self, log: this.log, limits, clock, logger, random, dial },
+      copiesEnvelopes: true,
       advertised: () => advertised(advertise, this.#address),
       down: (peer) => this.receivers.peerDown(peer),
       up: (peer) => this.receivers.peerUp(peer),

@@ -1,6 +1,7 @@
 import { silent, systemClock } from '@raft/core';
 import type { Message } from '@raft/core';
 import { expect, test } from 'vitest';
+import { decodeEnvelope } from '../../src/index.js';
 import type { Hello } from '../../src/index.js';
 import { EnvelopeQueue, inLanes, throttledLog } from '../../src/transport/index.js';
 import type { EnvelopeSource, LaneEvents, PeerWriter } from '../../src/transport/index.js';
@@ -14,7 +15,7 @@ interface Lane {
   open(takesBulk: boolean): void;
 }
 
-function dialled() {
+function newQueue(context = {}) {
   const clock = systemClock();
   const limits = {
     maxQueuedBytes: 1_000_000,
@@ -23,7 +24,11 @@ function dialled() {
     maxEnvelopeBytes: 1e6,
     maxEnvelopeName: '',
   };
-  const queue = new EnvelopeQueue('2', { limits, logger: silent, log: throttledLog(silent, clock) });
+  return new EnvelopeQueue('2', { limits, logger: silent, log: throttledLog(silent, clock), ...context });
+}
+
+function dialled() {
+  const queue = newQueue();
   const lanes: Lane[] = [];
   const told: string[] = [];
   const dial = inLanes((_, hello, events) => {
@@ -82,4 +87,17 @@ test('the connections end together, and that is told once', () => {
   lanes[1]!.events.closed({ reason: 'broken', opened: true, refused: false });
   expect(lanes[0]!.ended).toBe('broken');
   expect(told).toEqual(['opened', 'closed: broken, was open']);
+});
+
+test.each([
+  ['have memory of their own, as a pipe may hand it on', {}, 0],
+  ['that their connection copies share memory', { copiesEnvelopes: true }, 2],
+])('small envelopes %s', (_, context, shared) => {
+  const queue = newQueue(context);
+  const envelopes = ['g', 'h'].map((group) => {
+    queue.add(group, small, 0);
+    return queue.all.next()!;
+  });
+  expect(envelopes.map((each) => decodeEnvelope(each).groupId)).toEqual(['g', 'h']);
+  expect(envelopes.filter((each) => each.buffer.byteLength > each.length)).toHaveLength(shared);
 });

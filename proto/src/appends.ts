@@ -1,0 +1,146 @@
+import type { AppendEntries, AppendEntriesResponse, NodeId, Rejection, Term } from '@raft/core';
+import { packedBytes, packEntries, unpackEntries } from './entries.js';
+import {
+  bytesFieldBytes,
+  optionalStringBytes,
+  stringFieldBytes,
+  varintFieldBytes,
+  writeOptionalString,
+  writeStringField,
+  writeVarint,
+  writeVarintField,
+} from './wire.js';
+import type { WireReader } from './wire.js';
+
+// The bodies of the two messages that every write and every read takes, encoded and decoded by hand.
+
+export type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
+
+/** The tag (field number and wire type) of each field in raft.proto. */
+const Append = {
+  prevLogIndex: 0x08,
+  prevLogTerm: 0x10,
+  leaderCommit: 0x18,
+  round: 0x20,
+  entries: 0x2a,
+  quiesce: 0x30,
+  recordedStoreId: 0x3a,
+} as const;
+const Response = {
+  round: 0x08,
+  matchIndex: 0x10,
+  rejection: 0x1a,
+  storeId: 0x22,
+  priority: 0x28,
+  commandVersion: 0x30,
+} as const;
+const Rejected = { prevLogIndex: 0x08, hintIndex: 0x10, hintTerm: 0x18 } as const;
+
+/** Throws RangeError for numbers that are not integers from 0 to 2^53 - 1, and for entries with a gap. */
+export function appendBytes(message: AppendEntries): number {
+  const entriesBytes = packedBytes(message.entries);
+  const last = message.entries.at(-1);
+  if (last !== undefined && last.index !== message.prevLogIndex + message.entries.length) {
+    throw new RangeError(`entries do not follow index ${message.prevLogIndex} one by one: the last has ${last.index}`);
+  }
+  return (
+    varintFieldBytes(message.prevLogIndex) +
+    varintFieldBytes(message.prevLogTerm) +
+    varintFieldBytes(message.leaderCommit) +
+    varintFieldBytes(message.round) +
+    (entriesBytes === 0 ? 0 : bytesFieldBytes(entriesBytes)) +
+    varintFieldBytes(Number(message.quiesce)) +
+    optionalStringBytes(message.recordedStoreId)
+  );
+}
+
+/** Writes what {@link appendBytes} has measured, and returns the position after it. */
+export function writeAppend(out: Uint8Array, start: number, message: AppendEntries): number {
+  const { entries, recordedStoreId } = message;
+  let at = writeVarintField(out, start, Append.prevLogIndex, message.prevLogIndex);
+  at = writeVarintField(out, at, Append.prevLogTerm, message.prevLogTerm);
+  at = writeVarintField(out, at, Append.leaderCommit, message.leaderCommit);
+  at = writeVarintField(out, at, Append.round, message.round);
+  if (entries.length > 0) {
+    out[at] = Append.entries;
+    at = packEntries(out, writeVarint(out, at + 1, packedBytes(entries)), entries);
+  }
+  at = writeVarintField(out, at, Append.quiesce, Number(message.quiesce));
+  return writeOptionalString(out, at, Append.recordedStoreId, recordedStoreId);
+}
+
+/** Throws RangeError for numbers that are not integers from 0 to 2^53 - 1. */
+export function appendResponseBytes(message: AppendEntriesResponse): number {
+  return (
+    varintFieldBytes(message.round) +
+    varintFieldBytes(message.matchIndex) +
+    (message.rejection === undefined ? 0 : bytesFieldBytes(rejectionBytes(message.rejection))) +
+    stringFieldBytes(message.storeId) +
+    varintFieldBytes(message.priority) +
+    varintFieldBytes(message.commandVersion ?? 0)
+  );
+}
+
+function rejectionBytes({ prevLogIndex, hintIndex, hintTerm }: Rejection): number {
+  return varintFieldBytes(prevLogIndex) + varintFieldBytes(hintIndex) + varintFieldBytes(hintTerm);
+}
+
+/** Writes what {@link appendResponseBytes} has measured, and returns the position after it. */
+export function writeAppendResponse(out: Uint8Array, start: number, message: AppendEntriesResponse): number {
+  const { rejection } = message;
+  let at = writeVarintField(out, start, Response.round, message.round);
+  at = writeVarintField(out, at, Response.matchIndex, message.matchIndex);
+  if (rejection !== undefined) {
+    out[at] = Response.rejection;
+    at = writeVarint(out, at + 1, rejectionBytes(rejection));
+    at = writeVarintField(out, at, Rejected.prevLogIndex, rejection.prevLogIndex);
+    at = writeVarintField(out, at, Rejected.hintIndex, rejection.hintIndex);
+    at = writeVarintField(out, at, Rejected.hintTerm, rejection.hintTerm);
+  }
+  at = writeStringField(out, at, Response.storeId, message.storeId);
+  at = writeVarintField(out, at, Response.priority, message.priority);
+  return writeVarintField(out, at, Response.commandVersion, message.commandVersion ?? 0);
+}
+
+/** Reads the fields in the order in which they are written. Any others are left in `body`. */
+export function readAppend(body: WireReader, from: NodeId, to: NodeId, term: Term): Writable<AppendEntries> {
+  const prevLogIndex = body.varintField(Append.prevLogIndex);
+  const append: Writable<AppendEntries> = {
+    type: 'appendEntries',
+    from,
+    to,
+    term,
+    prevLogIndex,
+    prevLogTerm: body.varintField(Append.prevLogTerm),
+    leaderCommit: body.varintField(Append.leaderCommit),
+    round: body.varintField(Append.round),
+    entries: body.take(Append.entries) ? unpackEntries(body.bytes(), prevLogIndex + 1) : [],
+    quiesce: body.varintField(Append.quiesce) !== 0,
+  };
+  if (body.take(Append.recordedStoreId)) append.recordedStoreId = body.id();
+  return append;
+}
+
+/** Reads the fields in the order in which they are written. Any others, and a rejection, are left in `body`. */
+export function readAppendResponse(
+  body: WireReader,
+  from: NodeId,
+  to: NodeId,
+  term: Term,
+): Writable<AppendEntriesResponse> {
+  const response: Writable<AppendEntriesResponse> = {
+    type: 'appendEntriesResponse',
+    from,
+    to,
+    term,
+    round: body.varintField(Response.round),
+    matchIndex: body.varintField(Response.matchIndex),
+    rejection: undefined,
+    storeId: body.idField(Response.storeId),
+    // The field is a uint32.
+    priority: body.varintField(Response.priority) >>> 0,
+  };
+  const commandVersion = body.varintField(Response.commandVersion);
+  if (commandVersion !== 0) response.commandVersion = commandVersion;
+  return response;
+}
