@@ -33,8 +33,11 @@ export class EnvelopeWriter implements PeerWriter {
   flush(): void {
     this.#flushing = false;
     if (this.#stopped || this.#source.bytes === 0) return;
+    const first = this.#source.take();
+    // With few callers there is seldom more than one, and gathering it would cost more than encoding it.
+    if (first !== undefined && this.#source.bytes === 0) return this.#connection.write(FrameKind.envelope, first);
     this.#connection.batch(() => {
-      for (let envelope = this.#source.take(); envelope !== undefined; envelope = this.#source.take()) {
+      for (let envelope = first; envelope !== undefined; envelope = this.#source.take()) {
         this.#connection.write(FrameKind.envelope, envelope);
       }
       this.#writeChunk();
