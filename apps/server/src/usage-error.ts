@@ -1,11 +1,12 @@
 import { RaftError } from '@raft/core';
 import type { OutputError } from '@raft/kv/program';
+import { withStartCommand } from './flags/start-command.js';
 
 export { UsageError } from '@raft/kv/program';
 
 /** Returns one line for stderr: `program: message`, or the JSON that raft-client prints too. */
 export function describeError(error: Error, exitCode: number, program: string, asJson: boolean): string {
-  const message = error.message.replaceAll(/\s*\n\s*/g, ' ');
+  const message = withStartCommand(error.message).replaceAll(/\s*\n\s*/g, ' ');
   if (!asJson) return `${program}: ${message}`;
   const known = [error, error.cause].find((each) => each instanceof RaftError);
   return JSON.stringify({ error: { code: known?.code ?? null, message, exitCode } });

@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { read, repositoryFiles } from '../../../tests/repo/files.js';
 import { logEvents } from '../src/node/log-events.js';
 import { createLog } from '../src/node/log.js';
+import { describeError } from '../src/usage-error.js';
 
 /** An output whose reader can stall and go. */
 function fakeOutput() {
@@ -44,6 +45,23 @@ describe('the log', () => {
       'TIME INFO  up  node=1 voters=["1"] listen=host:1\n',
       'TIME WARN  failed badly  node=1 error="the \\"disk\\"\\nis full"\n',
     ]);
+  });
+
+  it('gives the advice of a library in the form that started the program, as errors do', () => {
+    vi.stubEnv('npm_config_user_agent', 'npm/10.8.2 node/v20.20.2');
+    vi.stubEnv('npm_package_name', 'another');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const output = fakeOutput();
+    const log = createLog('info', output, {});
+    log.logger('warn', 'no leader: "raft-server storage recover" begins anew');
+    log.line('raft-server: damaged. `raft-server storage repair` repairs it');
+    expect([JSON.parse(output.lines[0]!).msg, output.lines[1]]).toEqual([
+      'no leader: "npx raft-server storage recover" begins anew',
+      'raft-server: damaged. `npx raft-server storage repair` repairs it\n',
+    ]);
+    expect(describeError(new Error('see `raft-server storage repair`'), 1, 'raft-server storage', false)).toBe(
+      'raft-server storage: see `npx raft-server storage repair`',
+    );
   });
 
   it('writes one JSON object a line, with level, time and fields', () => {

@@ -1,5 +1,6 @@
 import type { Logger } from '@raft/core';
 import { pino } from 'pino';
+import { withStartCommand } from '../flags/start-command.js';
 import { eventOf } from './log-events.js';
 
 export const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
@@ -48,8 +49,8 @@ export function createLog(
     { write: (line) => sink.write(render(line)) },
   );
   return {
-    logger: (at, message, fields) => log[at]({ event: eventOf(message), ...fields }, message),
-    line: (text) => sink.write(`${text.replaceAll(/\s*\n\s*/g, ' ')}\n`),
+    logger: (at, message, fields) => log[at]({ event: eventOf(message), ...fields }, withStartCommand(message)),
+    line: (text) => sink.write(`${withStartCommand(text).replaceAll(/\s*\n\s*/g, ' ')}\n`),
     flush: async (timeoutMs) => sink.flush(timeoutMs),
   };
 }
