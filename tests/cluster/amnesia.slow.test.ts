@@ -13,7 +13,7 @@ import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
 
 // X is acknowledged by 1 and 2 while 3 is cut off; all stop, or 2 is killed. What 2 knew of X is damaged, or its directory is gone; then 2
-// and 3 start alone. Whoever leads without X was elected by forgetting.
+// and 3 start alone. A node that leads without X was elected by forgetting.
 
 const key = new TextEncoder().encode('x');
 const value = 'a value that stands in the files as it is';
@@ -38,7 +38,7 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
   cluster = made;
   await made.start();
   await made.leader();
-  // It writes through whoever leads: a busy machine may change the leader at any time.
+  // It writes through the current leader: a busy machine may change the leader at any time.
   const caller = new Caller(made);
   await caller.setSurely('x', 'before');
   // All know by then with which storage each of them takes part: the leader has written it to the log.

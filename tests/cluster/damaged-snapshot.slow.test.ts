@@ -12,7 +12,7 @@ import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
 
 // A bit of a snapshot flips: on the disk of the leader that is to send it, on that of the follower that is installing it, and on that of a
-// node that is down. Nobody stops for it, and nobody shows anything of it.
+// node that is down. No node stops for it, and none shows anything of it.
 
 /** What happens to the snapshots of one node's storage, from one life to the next. */
 interface Rot {
@@ -105,7 +105,7 @@ function damagedReader(reader: SnapshotReader): SnapshotReader {
 
 const valueOf = (i: number): string => `${i}: ${'x'.repeat(2000)}`;
 
-/** Through whoever leads: a busy machine may change the leader at any time. */
+/** Through the current leader: a busy machine may change the leader at any time. */
 async function write(made: Cluster, from: number, to: number): Promise<void> {
   const caller = new Caller(made);
   for (let i = from; i < to; i++) await caller.setSurely(`key-${i}`, valueOf(i));

@@ -54,7 +54,7 @@ async function start(transport: string, size: number, room: { isFull: boolean })
 }
 
 /**
- * A leader that stands still for an election timeout steps down, and nobody campaigns with a full disk: there would be no leader to
+ * A leader that stands still for an election timeout steps down, and no node campaigns with a full disk: there would be no leader to
  * report it. The timeout is below that of a `set`, as a leader tries for so long to hand over before it rejects commands.
  */
 async function keepLeader(peers: string, transport: string): Promise<void> {
