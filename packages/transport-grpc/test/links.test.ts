@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { connect, createServer } from 'node:http2';
+import type { Http2Session } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { startLink } from '../../../scripts/link.mjs';
 import type { Link, LinkShape } from '../../../scripts/link.mjs';
@@ -37,6 +41,42 @@ test('a link with high latency carries megabytes per round trip, in both directi
   const toServer = await timed(() => channel.request(new Uint8Array(bytes), { timeoutMs: 60_000 }));
   const toClient = await timed(() => channel.request(new Uint8Array(1), { timeoutMs: 60_000 }));
   for (const roundTrips of [toPeer, toServer, toClient]) expect(roundTrips).toBeLessThan(75);
+});
+
+/** What is in flight on a link of 1 Gbit/s with a round trip of 100 ms. */
+const bytesInFlight = 12_500_000;
+const patient = { handshakeTimeoutMs: 60_000 };
+
+/** Checks the windows of flow control that the other side has advertised, once its first frames have arrived. */
+async function expectWideWindows(session: Http2Session): Promise<void> {
+  // The answer to the first ping may overtake frames that are sent along with it.
+  for (let count = 0; count < 2; count++) await new Promise((resolve) => void session.ping(resolve));
+  expect(session.remoteSettings.initialWindowSize, 'of a stream').toBeGreaterThanOrEqual(bytesInFlight);
+  expect(session.state.remoteWindowSize, 'of the session').toBeGreaterThanOrEqual(bytesInFlight);
+}
+
+test('a server advertises windows for 1 Gbit/s with a round trip of 100 ms', async () => {
+  const { address } = await startNode({ limits: patient });
+  const session = connect(`http://${address}`).on('error', () => {});
+  onTestFinished(() => session.destroy());
+  await once(session, 'remoteSettings');
+  await expectWideWindows(session);
+});
+
+test.each(['peer', 'client'])('a %s that dials advertises such windows too', async (kind) => {
+  const server = createServer();
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const dialled = new Promise<Http2Session>((resolve) => {
+    server.on('stream', (stream) => resolve(stream.on('error', () => {}).session!));
+  });
+  if (kind === 'peer') (await startNode({ limits: patient })).transport.setPeers('g', new Map([['2', address]]));
+  else
+    openChannel(address, { limits: patient })
+      .request(new Uint8Array(1))
+      .catch(() => {});
+  await expectWideWindows(await dialled);
 });
 
 test('slowly arriving data keep a connection alive, for peers and clients, in both directions', async () => {
