@@ -47,6 +47,19 @@ function lines(changes: readonly KvChange[]): string[] {
   });
 }
 
+/** Runs `cause` after the first turn, and waits until all have ended. A turn as it is counted here may span two of the server's. */
+async function mostEndsInTurn(outcomes: readonly { settled: boolean }[], cause?: () => unknown): Promise<number> {
+  let most = 0;
+  for (let turn = 0, ended = 0; ended < outcomes.length; turn++) {
+    if (turn === 1) cause?.();
+    await settled();
+    const before = ended;
+    ended = outcomes.filter((outcome) => outcome.settled).length;
+    most = Math.max(most, ended - before);
+  }
+  return most;
+}
+
 describe('the history of the map', () => {
   it('returns the changes since any retained revision, and reports the first one', () => {
     const property = fc.property(
@@ -319,6 +332,82 @@ describe('a watch at a server', () => {
     clearImmediate(timer);
     // A mebibyte.
     expect(longestTurn).toBeLessThanOrEqual(11);
+  });
+
+  it.each<[string, number, string, (node: LiveNode, abort: AbortController) => unknown]>([
+    ['are not to wait', 0, 'done', () => {}],
+    ['reach their deadline', 20_000, 'done', () => vi.runAllTimers()],
+    ['lose their client', 20_000, 'done', (_, abort) => abort.abort()],
+    [
+      'lose their history',
+      20_000,
+      new HistoryGoneError(1, 2).code,
+      (node) => node.apply(encodeSet('a', 'v'), encodeSet('b', 'v')),
+    ],
+    [
+      'lose their node',
+      20_000,
+      'RAFT_NODE_STOPPED',
+      (node) => {
+        node.onRead = () => Promise.reject(new NodeStoppedError('stopped'));
+        node.apply();
+      },
+    ],
+  ])('ends with some hundred others in each turn, when thousands %s', async (_, waitMs, code, cause) => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const node = new LiveNode({ maxHistoryChanges: 1 });
+    const watches = new Watches(node, 10_000);
+    const abort = new AbortController();
+    const request = { select: key('k'), from: 1, waitMs };
+    const outcomes = Array.from({ length: 1500 }, () => watch(watches.next(request, { signal: abort.signal })));
+    expect(await mostEndsInTurn(outcomes, () => cause(node, abort))).toBeLessThanOrEqual(1024);
+    expect(new Set(outcomes.map((outcome) => outcome.code))).toEqual(new Set([code]));
+  });
+
+  it('is rejected with some hundred others in each turn, when thousands catch up and find no place', async () => {
+    const watches = new Watches(new LiveNode(), 1500);
+    const abort = new AbortController();
+    onTestFinished(() => abort.abort());
+    const request = { select: key('k'), from: 1, waitMs: 60_000 };
+    const crowd = () => Array.from({ length: 1500 }, () => watch(watches.next(request, { signal: abort.signal })));
+    crowd();
+    await settled();
+    const outcomes = crowd();
+    expect(await mostEndsInTurn(outcomes)).toBeLessThanOrEqual(1024);
+    expect(new Set(outcomes.map(({ code }) => code))).toEqual(new Set(['RAFT_OVERLOADED']));
+  });
+
+  it('is cancelled with some hundred others in each turn, when a connection with thousands closes', async () => {
+    const aborts = vi.spyOn(AbortController.prototype, 'abort');
+    onTestFinished(() => aborts.mockRestore());
+    // No call waits for so long that it is rejected, even on a machine that stalls.
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const handler = kvService(new LiveNode());
+    const request = otherRequest({ watch: { fromRevision: 1, waitMs: 60_000 } })({ timeoutMs: 60_000 });
+    const calls = Array.from({ length: 1500 }, () => ask(handler, request));
+    while (calls.at(-1)!.oncancel === undefined) await settled();
+    for (const call of calls) call.oncancel!();
+    expect(aborts.mock.calls.length).toBeLessThanOrEqual(512);
+    for (let turn = 0; turn < 10; turn++) await settled();
+    expect(aborts).toHaveBeenCalledTimes(calls.length);
+    expect(calls.filter(({ ends }) => ends > 0)).toEqual([]);
+  });
+
+  it('skips no change that is made while its empty answer waits for a turn', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const node = new LiveNode();
+    const watches = new Watches(node, 10_000);
+    const request = { select: key('k'), from: 1, waitMs: 10_000 };
+    const answers = Array.from({ length: 1500 }, () => watches.next(request, {}));
+    const patient = watches.next({ ...request, waitMs: 60_000 }, {});
+    await settled();
+    vi.advanceTimersByTime(10_000);
+    node.apply(encodeSet('k', 'v'));
+    expect((await patient).next).toBe(2);
+    expect(new Set((await Promise.all(answers)).map(({ next }) => next))).toEqual(new Set([1]));
   });
 
   it('loses no change when its wait ends between two parts of a scan', async () => {

@@ -93,6 +93,11 @@ export class KvOperations {
     this.logger = options.logger ?? silent;
   }
 
+  /** Aborts the signal of a watch, perhaps in a later turn. */
+  cancelWatch(abort: AbortController): void {
+    this.#watches.cancel(abort);
+  }
+
   /** The timeout of a request in milliseconds; 0 stands for the default. */
   timeout(timeoutMs: number): number {
     return timeoutMs === 0 ? this.#defaultTimeoutMs : Math.min(timeoutMs, maxTimeoutMs);

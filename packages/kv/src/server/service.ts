@@ -62,7 +62,8 @@ function serve(call: Call, { type, body, timeoutMs, session, forward }: ParsedRe
       const abort = new AbortController();
       const performing = operations.perform(type, body, { ...options, signal: abort.signal });
       // The changes of a watch had their turn when they were copied.
-      serveOther(call, performing, () => abort.abort(), operations, type === 'watch');
+      if (type === 'watch') serveOther(call, performing, () => operations.cancelWatch(abort), operations, true);
+      else serveOther(call, performing, () => abort.abort(), operations);
       return;
     }
   }

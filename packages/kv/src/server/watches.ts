@@ -23,6 +23,9 @@ const answerBytesPerTurn = 512 * 1024;
 const answerOverheadBytes = 4096;
 const changeOverheadBytes = 256;
 
+/** Watches that end without changes in one turn of the event loop: some ten milliseconds of work, with their answers. */
+const endsPerTurn = 512;
+
 /** Most changes in one answer, and about as many as all watches hold together: if many find some, each gets fewer at a time. */
 const maxAnswerChanges = 1000;
 const maxFoundChanges = 1_000_000;
@@ -61,6 +64,8 @@ export class Watches {
   #isReading = false;
   #isListening = false;
   readonly #answers = new AnswerTurns(answerBytesPerTurn);
+  /** Each end counts as 1. They have turns of their own, so that they do not wait behind long answers. */
+  readonly #ends = new AnswerTurns(endsPerTurn);
   /** The watches of all scans, and those whose answers wait. */
   #size = 0;
 
@@ -120,6 +125,11 @@ export class Watches {
     }
   }
 
+  /** Aborts the signal of a watch, perhaps in a later turn: a connection that closes may have thousands, and each abort makes an error. */
+  cancel(abort: AbortController): void {
+    this.#ends.schedule(undefined, 1, () => abort.abort());
+  }
+
   /** Throws {@link NotLeaderError} on a node that receives no changes: its watches would wait for ever. */
   #checkFollows(): void {
     const { leaderId, removed } = this.#node.status();
@@ -136,10 +146,11 @@ export class Watches {
     this.#next.add(watch);
   }
 
+  /** Takes a watch out of its scan at once. `settle` may run in a later turn, as thousands may end for one reason. */
   #end(watch: WaitingWatch, settle: () => void): void {
     for (const scan of [this.#caughtUp, this.#catchingUp, this.#next]) scan.delete(watch);
     clearTimeout(watch.timer);
-    settle();
+    this.#ends.schedule(undefined, 1, settle);
   }
 
   #listen(): void {
@@ -229,7 +240,7 @@ export class Watches {
       if (leftMs <= 0) this.#expire(watch);
       // The other scan has gone further in the meantime: this watch has to catch up again.
       else if (this.#caughtUp.next > next) this.#add(watch);
-      else if (this.#caughtUp.size >= this.#maxWaiting) watch.reject(this.#overloaded());
+      else if (this.#caughtUp.size >= this.#maxWaiting) this.#end(watch, () => watch.reject(this.#overloaded()));
       else {
         this.#caughtUp.add(watch);
         // A waiting watch does not keep the process alive.
@@ -240,13 +251,15 @@ export class Watches {
   }
 
   #expire(watch: WaitingWatch): void {
+    // Until the answer has its turn, the scan goes on without this watch.
+    const next = Math.max(watch.from, watch.timer ? this.#caughtUp.next : 0);
     this.#end(watch, () => {
       // The scan may be between two of its parts, and beyond changes that it has found for this watch.
       const last = watch.found.at(-1);
       if (last !== undefined) return this.#answer(watch, last.revision + 1);
       try {
         this.#checkFollows();
-        watch.resolve({ changes: [], next: Math.max(watch.from, watch.timer ? this.#caughtUp.next : 0) });
+        watch.resolve({ changes: [], next });
       } catch (error) {
         watch.reject(error);
       }
