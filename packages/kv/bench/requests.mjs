@@ -1,5 +1,5 @@
 // How long the event loop of a server stands still for what clients may ask of it, each at the largest size that the limits allow:
-//   pnpm build && node --expose-gc packages/kv/bench/requests.mjs [--only watch] [--watches 1000] [--keys 300000]
+//   pnpm build && node --expose-gc packages/kv/bench/requests.mjs [--only watch] [--watches 10000] [--keys 300000]
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createNode } from '@raft/core';
@@ -13,7 +13,7 @@ const { values } = parseArgs({
   options: {
     // Of the names below: those that contain it.
     only: { type: 'string', default: '' },
-    watches: { type: 'string', default: '1000' },
+    watches: { type: 'string', default: '10000' },
     keys: { type: 'string', default: '300000' },
   },
 });
@@ -55,7 +55,7 @@ async function serve() {
     await node.stop();
     await transport.close();
   };
-  return { node, ask, send, close };
+  return { node, handler, ask, send, close };
 }
 
 const key = (n) => Buffer.from(`key/${String(n).padStart(10, '0')}`);
@@ -89,12 +89,15 @@ await measure('list: all keys, page by page', async () => {
   return { pages };
 });
 
-/** A watch that goes on from an old revision, and finds nothing until the last write. */
-const resume = (n) =>
-  server.ask({ watch: { prefix: Buffer.from(`none/${n}/`), fromRevision: latest - 90_000, waitMs: 0 } });
-await measure('watch: one from 90,000 changes ago', () => resume(0));
+/** Requests for prefixes without changes. They are encoded before the measurement: that is the work of clients. */
+const inVain = (fromRevision, waitMs) =>
+  Array.from({ length: watches }, (_, n) =>
+    encode({ watch: { prefix: Buffer.from(`none/${n}/`), fromRevision, waitMs } }),
+  );
+const resuming = inVain(latest - 90_000, 0);
+await measure('watch: one from 90,000 changes ago', () => server.send(resuming[0]));
 await measure(`watch: ${watches} from 90,000 changes ago, and a write`, async () => {
-  const resumed = Array.from({ length: watches }, (_, n) => resume(n));
+  const resumed = resuming.map(server.send);
   await nextTurn();
   const began = performance.now();
   await server.ask({ set: { key: key(0), value: Buffer.from('v') } });
@@ -102,9 +105,24 @@ await measure(`watch: ${watches} from 90,000 changes ago, and a write`, async ()
   await Promise.all(resumed);
   return { writeMs };
 });
+const staying = inVain(latest - 90_000, 3000);
+await measure(`watch: ${watches} from 90,000 changes ago that wait in vain`, () =>
+  Promise.all(staying.map(server.send)),
+);
+if (`watch: ${watches} whose client leaves`.includes(values.only)) {
+  const calls = inVain(latest + 1, 60_000).map((payload) => ({ payload, respond() {}, fail() {} }));
+  for (const [n, call] of calls.entries()) {
+    server.handler(call);
+    if (n % 500 === 0) await nextTurn();
+  }
+  await measure(`watch: ${watches} whose client leaves`, async () => {
+    for (const call of calls) call.oncancel();
+    await sleep(500);
+  });
+}
 await measure(`watch: ${watches} that each find all of 90,000 changes`, async () => {
-  const request = { watch: { fromRevision: latest - 90_000 } };
-  await Promise.all(Array.from({ length: watches }, async () => void (await server.ask(request))));
+  const request = encode({ watch: { fromRevision: latest - 90_000 } });
+  await Promise.all(Array.from({ length: watches }, async () => void (await server.send(request))));
 });
 await measure('watch: 10 that read 90,000 changes each', async () => {
   const read = async () => {
@@ -114,15 +132,17 @@ await measure('watch: 10 that read 90,000 changes each', async () => {
   };
   await Promise.all(Array.from({ length: 10 }, read));
 });
-await measure('watch: 1000 that wait for a value of a mebibyte', async () => {
+await measure(`watch: ${watches} that wait for a value of a mebibyte`, async () => {
   const { nextRevision: fromRevision } = answerOf(await server.ask({ watch: {} })).watch;
+  const request = encode({ watch: { fromRevision, waitMs: 60_000 } });
   let bytes = 0;
   // What is answered is let go of at once, as a connection does that is read.
-  const waiting = Array.from({ length: 1000 }, async () => {
-    const { length } = await server.ask({ watch: { fromRevision, waitMs: 60_000 } });
+  const waiting = Array.from({ length: watches }, async () => {
+    const { length } = await server.send(request);
     bytes += length;
   });
-  await nextTurn();
+  // A write behind so many calls might be rejected.
+  for (let started = 0; started < watches; started += 1000) await nextTurn();
   await server.ask({ set: { key: key(0), value: Buffer.alloc(MiB) } });
   await Promise.all(waiting);
   return { answeredGiB: bytes / 2 ** 30 };
