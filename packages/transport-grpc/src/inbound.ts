@@ -180,7 +180,7 @@ export class Inbound {
     if (this.#closed) return `node ${self.nodeId} is stopping`;
     if (this.#clients.size < limits.maxClients) return undefined;
     const idle = this.#isStranger(stream, hello) ? undefined : this.#idleClients.next(this.#clients);
-    idle?.finish('it was idle, and another client needs its place');
+    idle?.makeRoom();
     return idle === undefined ? `${limits.maxClients} clients are connected, more are not served` : undefined;
   }
 

@@ -53,6 +53,8 @@ export class ServedClient {
   #halfClosed = false;
   /** Further requests are ignored. */
   #finishing = false;
+  /** Another client has got its place. */
+  #isReplaced = false;
   /** How the client has broken the protocol. */
   #fault: string | undefined;
   #ended = false;
@@ -84,8 +86,9 @@ export class ServedClient {
     return this.#calls.size;
   }
 
-  /** Milliseconds without a request. */
+  /** Milliseconds without a request. 0 for a client that has no place left to give. */
   get idleMs(): number {
+    if (this.#isReplaced) return 0;
     if (this.#events.isStranger) return strangerIdleMs;
     return this.#isBusy ? 0 : this.#clock.now() - this.#usedAt;
   }
@@ -113,6 +116,12 @@ export class ServedClient {
   /** Sends the answers that are ready, then ends the stream with a reason. */
   finish(reason: string): void {
     this.#endAfterAnswers(Status.UNAVAILABLE, reason);
+  }
+
+  /** Gives its place to another client. It counts until it has read its answers, but makes room only this once. */
+  makeRoom(): void {
+    this.#isReplaced = true;
+    this.finish('it was idle, and another client needs its place');
   }
 
   /** A status waits behind the answers. Until they are read, the client keeps its place and stays under the limits. */

@@ -396,6 +396,22 @@ describe('a stream that this side ends while its client keeps it open', () => {
     await until(() => statuses.length > 0 || stream.closed, 'the end');
     expect(statuses).toEqual([status.INVALID_ARGUMENT]);
   });
+
+  test('makes room for one client only, however long its answers stay unread', async () => {
+    const { clock, node, session, stream, statuses, send } = await start(0);
+    await send(oneCall);
+    const counts: number[] = [];
+    for (let newcomer = 0; newcomer < 4; newcomer++) {
+      await once(open(session, callPath, { authorization: 'Bearer valid' }), 'response');
+      counts.push(node.transport.stats().clients);
+      // Long enough for another search for idle clients, and too short for a newcomer to become one.
+      clock.advance(stepMs);
+    }
+    expect(counts).toEqual([2, 2, 2, 2]);
+    session.settings({ initialWindowSize: 65_535 });
+    await until(() => statuses.length > 0 || stream.closed, 'the end');
+    expect([statuses, node.transport.stats().clients]).toEqual([[status.UNAVAILABLE], 1]);
+  });
 });
 
 test('grpc-js reads one message ahead for a client that has too many requests in flight', async () => {
