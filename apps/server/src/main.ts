@@ -26,13 +26,20 @@ const output = outputTo(process.stdout);
 process.exitCode = await main();
 
 async function main(): Promise<number> {
-  const [first, ...rest] = process.argv.slice(2);
+  const [first, ...rest] = withHelpLast(process.argv.slice(2));
   if (first === 'storage') return storageMain(rest);
   if (first === 'certs') return (await import('./certs/run.js')).certificatesMain(rest, output);
   if (first === 'completion') return completionMain(rest);
   if (first === 'token')
     return run(tokenProgram, rest, async (values) => print(await runToken(readTokenOptions(values))));
   return run(program, process.argv.slice(2), serve);
+}
+
+/** `help COMMAND` is `COMMAND help`, for the commands that have a help of their own. */
+function withHelpLast(args: readonly string[]): readonly string[] {
+  const [first = '', command = ''] = args.map((arg) => arg.toLowerCase());
+  const isHelp = ['help', '--help', '-h'].includes(first);
+  return isHelp && ['storage', 'certs', 'token'].includes(command) ? [command, 'help'] : args;
 }
 
 async function completionMain([shell]: readonly string[]): Promise<number> {

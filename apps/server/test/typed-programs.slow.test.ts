@@ -180,6 +180,12 @@ describe('a node with data', () => {
 });
 
 describe('what the programs say', () => {
+  it.each(['storage', 'certs', 'token'])('to `help %s` is the help of that command', async (command) => {
+    const [before, after] = await Promise.all([run('server', ['help', command]), run('server', [command, 'help'])]);
+    expect(after.stdout).toMatch(new RegExp(`^raft-server ${command} `));
+    expect([before.code, before.stdout]).toEqual([0, after.stdout]);
+  });
+
   it('names variables that are unknown, and a priority that elects late', async () => {
     const program = typed('raft-server --id 1 --peers 1=a:1 --transport inmemory --priority 0', {
       env: { RAFT_ELCTION_TIMEOUT: '5-9', RAFT_CLUSTER_NODES: '3' },
