@@ -2,11 +2,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { ChannelError } from '@raft/core';
-import type { ChannelErrorCode, Connector, Transport } from '@raft/core';
+import { ChannelError, RaftError } from '@raft/core';
+import type { Call, ChannelErrorCode, Connector, Transport } from '@raft/core';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { afterEach, describe, expect, it } from 'vitest';
+import { encodeError } from '../../../packages/kv/src/wire/response.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { Attempts } from '../src/connection/attempts.js';
 import { runClient } from '../src/cli.js';
@@ -172,6 +173,30 @@ describe('a client that reaches no server', () => {
     };
     for (const [code, message] of errors) expect([code, await connectionsAfter(code, message)]).toEqual([code, 0]);
     expect(await connectionsAfter('RAFT_CHANNEL_LOST', 'it does not speak gRPC as this side does')).toBeGreaterThan(0);
+  });
+
+  it('names the transport of the one server that runs', async () => {
+    const port = await freeBasePort();
+    const addresses = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`] as const;
+    const onCall = (call: Call): void => call.respond(encodeError(new RaftError('RAFT_UNAUTHENTICATED', 'no token')));
+    const server = grpcTransport({ nodeId: '1', clusterId: 'raft', listen: addresses[1], onCall });
+    await server.start();
+    closing.push(async () => server.close());
+    // The check of what a server speaks has a second, which a busy machine may miss.
+    const explain = async (): Promise<string> => {
+      const attempts = new Attempts({ addresses, transport: 'tcp' }, tcpConnector());
+      for (const channel of addresses.map((address) => attempts.connect(address))) {
+        await expect(channel.request(new Uint8Array(1))).rejects.toThrow('cannot reach');
+        channel.close();
+      }
+      await attempts.checked();
+      return attempts.explain('');
+    };
+    await expect
+      .poll(explain, { timeout: 8000 })
+      .toBe(
+        `no server answers over tcp: ${addresses[0]} (connection refused), ${addresses[1]} speaks grpc; add --transport grpc`,
+      );
   });
 
   it('knows a server that speaks the other transport, and does not wait for it', async () => {

@@ -34,6 +34,10 @@ function advise(reasons: readonly string[]): string {
   return remedy?.[1] ?? 'see that they run, and that --peers and --transport are theirs';
 }
 
+function adviseToSpeak(spoken: string): string {
+  return spoken === 'TLS' ? 'add --tls-ca, --tls-cert and --tls-key' : `add --transport ${spoken}`;
+}
+
 /**
  * A connector that records how the last attempt at each server ended, so that the error of a failed call can list them.
  */
@@ -95,7 +99,10 @@ export class Attempts implements Connector {
       return `${address} ${spoken === undefined ? `(${why})` : `speaks ${spoken}`}`;
     });
     if (this.#answered.size > 0) return `${reason}; not reached over ${transport}: ${each.join(', ')}`;
-    return `no server answers over ${transport}: ${each.join(', ')}; ${advise(failures.map(([, why]) => why))}`;
+    // A server that runs says more about the cluster than those that are down.
+    const spoken = failures.map(([address]) => this.#speaks.get(address)).find((one) => one !== undefined);
+    const advice = spoken === undefined ? advise(failures.map(([, why]) => why)) : adviseToSpeak(spoken);
+    return `no server answers over ${transport}: ${each.join(', ')}; ${advice}`;
   }
 
   #failed(address: Address, error: unknown): void {
@@ -124,9 +131,8 @@ export class Attempts implements Connector {
     }
     const spoken = this.#speaks.get(address);
     if (spoken === undefined || !addresses.every((one) => this.#speaks.get(one) === spoken)) return;
-    const remedy = speaksTls ? '--tls-ca, --tls-cert and --tls-key' : `--transport ${other}`;
     const what = `${addresses.join(', ')} ${addresses.length > 1 ? 'speak' : 'speaks'} ${spoken}`;
-    const message = `${what}${speaksTls ? '' : `, not ${transport}`}: add ${remedy}`;
+    const message = `${what}${speaksTls ? '' : `, not ${transport}`}: ${adviseToSpeak(spoken)}`;
     this.#rejectAll(new RaftError('RAFT_CHANNEL_REFUSED', message));
   }
 }
