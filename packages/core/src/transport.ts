@@ -160,6 +160,12 @@ export interface RequestOptions {
    */
   readonly receivingTimeoutMs?: number | undefined;
   /**
+   * The same for as long as a long request or answer is seen to move, and no later request is answered first. The error
+   * of a request that ends so says that bytes were still moving. At least `receivingTimeoutMs`. A channel may ignore it.
+   * Default: none.
+   */
+  readonly movingTimeoutMs?: number | undefined;
+  /**
    * Gets an answer that comes after the request has rejected with `RAFT_TIMEOUT`, until `receivingTimeoutMs`. The
    * server is then not notified that no caller waits. A channel may ignore it.
    */

@@ -39,6 +39,8 @@ export class GrpcChannel implements Channel {
   #openedAt = 0;
   /** No attempt is made before `until`. `reason` is that of the failure. */
   #pause = { until: -Infinity, reason: '' };
+  /** Empty messages, by which the server reports that a long request is arriving. Bytes would count pings too. */
+  #reports = 0;
   #closed = false;
 
   constructor(address: Address, context: ChannelContext, token: string | undefined) {
@@ -51,6 +53,7 @@ export class GrpcChannel implements Channel {
       ...{ address, clock: context.clock, headerBytes: requestHeaderBytes },
       isReceiving: () => this.#dialled?.isReceiving === true,
       receivedBytes: () => this.#dialled?.receivedBytes,
+      receivedReports: () => this.#reports,
       wake: () => this.#writer?.wake(),
     });
   }
@@ -137,6 +140,7 @@ export class GrpcChannel implements Channel {
   }
 
   #onReplies(bytes: Uint8Array): void {
+    if (bytes.length === 0) this.#reports++;
     for (const { id, payload, error } of decodeReplies(bytes)) {
       const isCopied = payload !== undefined && bytes.length > maxSharedBytes && payload.length < bytes.length / 2;
       const answer = isCopied ? payload.slice() : payload;

@@ -14,15 +14,37 @@ const receivingStepMs = 100;
 const longRequestBytes = 32 * 1024;
 /** Signs of life do not show whether a request still arrives, so it gets no more time than a link of 256 kbit/s needs. */
 const slowestBytesPerMs = 32;
+/** A long message that has not moved for this long stands still. After a request, this is the time for its answer. */
+const standstillMs = 5000;
+/** Pings and their answers take less than this in that time. */
+const minMovedBytes = 1024;
 const noPayload = new Uint8Array(0);
+
+interface Counts {
+  readonly bytes: number;
+  readonly reports: number;
+}
+
+interface Progress {
+  /** What the link had received when it last moved, or else at the first look. */
+  counts: Counts;
+  movedAt: number;
+  /** A later request was answered first. */
+  isOvertaken: boolean;
+}
 
 interface Request {
   readonly id: number;
   /** Emptied once the request is taken, to free its memory. */
   payload: Uint8Array;
   deadline: number;
-  /** The final deadline, which applies while something long crosses the link. */
+  /** Applies while something long may be crossing the link. */
   readonly lastDeadline: number;
+  /** Applies while something long is seen to move. */
+  readonly movingDeadline: number;
+  /** From then on the link is watched for this request: it takes two looks to see that something moves. */
+  readonly watchFrom: number;
+  progress: Progress | undefined;
   readonly timeoutMs: number;
   readonly onLateAnswer: RequestOptions['onLateAnswer'];
   readonly resolve: (answer: Uint8Array) => void;
@@ -44,6 +66,8 @@ export interface RequestsContext {
   readonly isReceiving: () => boolean;
   /** Bytes that the connection has received. A server sends some regularly while a long request arrives. */
   readonly receivedBytes?: (() => number | undefined) | undefined;
+  /** Grows when the server reports that a long request is arriving. Default: `receivedBytes`. */
+  readonly receivedReports?: (() => number) | undefined;
   /** There is a cancellation to send. */
   readonly wake: () => void;
 }
@@ -60,6 +84,8 @@ export class Requests {
   /** Calls that cancel requests whose answers are no longer needed. */
   #cancels: EncodedCall[] = [];
   #lastId = 0;
+  /** The highest id that was answered since deadlines were last checked. */
+  #answeredId = 0;
   #timer: { readonly at: number; readonly handle: Timer } | undefined;
 
   constructor(context: RequestsContext) {
@@ -75,7 +101,13 @@ export class Requests {
   }
 
   add(payload: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
-    const { timeoutMs = defaultTimeoutMs, receivingTimeoutMs = timeoutMs, signal, onLateAnswer } = options;
+    const {
+      timeoutMs = defaultTimeoutMs,
+      receivingTimeoutMs = timeoutMs,
+      movingTimeoutMs,
+      signal,
+      onLateAnswer,
+    } = options;
     return new Promise((resolve, reject) => {
       const now = this.#context.clock.now();
       const request: Request = {
@@ -83,6 +115,9 @@ export class Requests {
         payload,
         deadline: now + timeoutMs,
         lastDeadline: now + receivingTimeoutMs,
+        movingDeadline: now + (movingTimeoutMs ?? 0),
+        watchFrom: movingTimeoutMs === undefined ? Infinity : now + Math.min(timeoutMs, receivingTimeoutMs / 2),
+        progress: undefined,
         timeoutMs,
         onLateAnswer,
         resolve,
@@ -96,7 +131,7 @@ export class Requests {
       this.#requests.set(request.id, request);
       this.#queue.push(request);
       this.#queuedBytes += payload.length + this.#context.headerBytes;
-      this.#setTimer(request.deadline);
+      this.#setTimer(Math.min(request.deadline, request.watchFrom));
     });
   }
 
@@ -127,6 +162,7 @@ export class Requests {
 
   /** Without a payload the server has refused the request, and `error` says why. */
   receive(id: number, payload: Uint8Array | undefined, error: string | undefined): void {
+    if (id > this.#answeredId) this.#answeredId = id;
     // The caller may have stopped waiting, so that the id is unknown.
     const request = this.#requests.get(id);
     if (request !== undefined) this.#settle(request);
@@ -176,19 +212,47 @@ export class Requests {
 
   #onDeadline(): void {
     this.#timer = undefined;
-    const { address, clock, isReceiving } = this.#context;
+    const { address, clock, receivedBytes, receivedReports } = this.#context;
     const now = clock.now();
-    const received = this.#context.receivedBytes?.() ?? 0;
-    let mayWait = isReceiving();
+    const bytes = receivedBytes?.() ?? 0;
+    const counts = { bytes, reports: receivedReports?.() ?? bytes };
+    const isReceiving = this.#context.isReceiving();
+    let isSending = false;
     let next = Infinity;
     for (const request of this.#requests.values()) {
       // To repeat a long request while its server is alive would only fill the link. Later ones wait behind it.
-      const { upload } = request;
-      mayWait ||= upload !== undefined && received > upload.receivedBefore && now < upload.endsAt;
-      if (mayWait && request.deadline <= now) request.deadline = Math.min(request.lastDeadline, now + receivingStepMs);
-      if (request.deadline > now) next = Math.min(next, request.deadline);
+      const { upload, watchFrom } = request;
+      isSending ||= upload !== undefined && bytes > upload.receivedBefore && now < upload.endsAt;
+      const isMoving = watchFrom <= now && now - this.#movedAt(request, counts, isReceiving, isSending) < standstillMs;
+      if (request.deadline <= now && (isMoving || isReceiving || isSending)) {
+        request.deadline = Math.min(isMoving ? request.movingDeadline : request.lastDeadline, now + receivingStepMs);
+      }
+      if (request.deadline > now) next = Math.min(next, request.deadline, watchFrom > now ? watchFrom : Infinity);
+      else if (isMoving)
+        this.#fail(request, 'RAFT_TIMEOUT', `bytes were still moving to or from ${address}: raise the timeout`);
       else this.#fail(request, 'RAFT_TIMEOUT', `${address} gave no answer within ${Math.round(request.timeoutMs)} ms`);
     }
+    this.#answeredId = 0;
     this.#setTimer(Math.max(next, now + deadlineStepMs));
+  }
+
+  /**
+   * Looks at the link, and returns when it last moved something that the request may be waiting for. Whose answer is
+   * arriving shows only at its end. But once a later request is answered first, the link is not what holds this one up.
+   */
+  #movedAt(request: Request, counts: Counts, isReceiving: boolean, isSending: boolean): number {
+    const { progress } = request;
+    if (progress === undefined) {
+      request.progress = { counts, movedAt: -Infinity, isOvertaken: false };
+      return -Infinity;
+    }
+    progress.isOvertaken ||= this.#answeredId > request.id;
+    const { bytes, reports } = progress.counts;
+    const hasMoved = (isReceiving && counts.bytes - bytes >= minMovedBytes) || (isSending && counts.reports > reports);
+    if (hasMoved && !progress.isOvertaken) {
+      progress.counts = counts;
+      progress.movedAt = this.#context.clock.now();
+    }
+    return progress.movedAt;
   }
 }
