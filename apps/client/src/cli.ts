@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { TimeoutError } from '@raft/core';
+import { RaftError, TimeoutError } from '@raft/core';
 import { completionScript, describeUnknownVariables, OutputError, showWait, UsageError } from '@raft/kv/program';
 import { execute } from './commands/execute.js';
 import type { CommandContext } from './commands/execute.js';
@@ -44,6 +44,9 @@ const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'l
 
 /** Commands that have a result for each server, and so end before it is known what the servers speak. */
 const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);
+
+/** What a channel says when the time was too short for a long request or answer. */
+const stillMoving = /(bytes were still moving to or from \S+): raise the timeout/;
 
 /** The environment of the program, which a test replaces. */
 export interface ProgramContext {
@@ -146,6 +149,11 @@ async function perform(
     }
     return result;
   } catch (error) {
+    // That is the whole reason, and questions to the servers would only wait behind those bytes.
+    if (error instanceof RaftError && stillMoving.test(error.message)) {
+      error.message = error.message.replace(stillMoving, '$1: give more time with --timeout');
+      throw error;
+    }
     if (!(error instanceof TimeoutError)) throw error;
     const [, begin = '', reason = error.message] = /^(.*?not done within \d+ ms: )(.*)$/s.exec(error.message) ?? [];
     const known = await explainNoLeader(cluster.addresses, client);

@@ -49,7 +49,8 @@ export class Connections {
       peers: cluster.addresses,
       connector: attempts,
       token,
-      timeoutMs: given.timeoutMs,
+      // The client extends only its own default.
+      timeoutMs: given.isTimeoutGiven ? given.timeoutMs : undefined,
       // The servers check their own limits. A benchmark may have as many calls in flight as it has callers.
       maxKeyBytes: 2 ** 16,
       maxValueBytes: 2 ** 21,

@@ -24,7 +24,7 @@ const common: Readonly<Record<CommonFlag, Flag>> = {
     default: 'a cluster on this machine',
   },
   transport: { describe: 'How to reach them: grpc or tcp', default: 'grpc' },
-  timeout: { describe: 'Milliseconds until a request fails', default: '5000' },
+  timeout: { describe: 'Milliseconds until a request fails', default: '5000, up to 60000 while a long value moves' },
   output: { describe: 'text, json, or raw: the very bytes of a value that get finds', default: 'text' },
   encoding: { describe: 'How keys and values are given and shown: utf8 or base64', default: 'utf8' },
   ...tlsFlags,

@@ -8,6 +8,8 @@ export class Call {
   readonly request: PreparedRequest;
   readonly timeoutMs: number;
   readonly deadline: number;
+  /** Milliseconds by which an attempt may outlast the deadline while a long request or answer is moving. */
+  readonly overtimeMs: number;
   readonly signal: AbortSignal | undefined;
   /** Set while a command has a place in a session. */
   slot: CommandSlot | undefined;
@@ -21,10 +23,17 @@ export class Call {
   lateAnswer: Promise<Uint8Array> | undefined;
   #giveLateAnswer: ((answer: Uint8Array) => void) | undefined;
 
-  constructor(request: PreparedRequest, timeoutMs: number, now: number, signal: AbortSignal | undefined) {
+  constructor(
+    request: PreparedRequest,
+    timeoutMs: number,
+    overtimeMs: number,
+    now: number,
+    signal: AbortSignal | undefined,
+  ) {
     this.request = request;
     this.timeoutMs = timeoutMs;
     this.deadline = now + timeoutMs;
+    this.overtimeMs = overtimeMs;
     this.signal = signal;
   }
 

@@ -72,12 +72,14 @@ export class Caller {
    */
   async call<Type extends Answer['type']>(
     request: PreparedRequest<Type>,
-    { timeoutMs = this.#options.timeoutMs, signal }: CallOptions,
+    { timeoutMs: givenMs, signal }: CallOptions,
     origin: 'user' | 'own' = 'user',
   ): Promise<AnswerOf<Type>> {
+    const timeoutMs = givenMs ?? this.#options.timeoutMs;
     checkTimeout(timeoutMs);
+    const overtimeMs = givenMs === undefined ? this.#options.movingTimeoutMs - timeoutMs : 0;
     if (origin === 'user') this.#admit();
-    const call = new Call(request, timeoutMs, this.#options.clock.now(), signal);
+    const call = new Call(request, timeoutMs, overtimeMs, this.#options.clock.now(), signal);
     try {
       for (;;) {
         while (request.kind === 'command' && this.#options.sessions && call.slot === undefined) {
@@ -179,7 +181,8 @@ export class Caller {
     }
     const leftMs = call.deadline - this.#options.clock.now();
     if (leftMs > 0) return leftMs;
-    throw call.finalError(new TimeoutError(`not done within ${call.timeoutMs} ms: ${call.reason}`));
+    const limitMs = call.timeoutMs + (-leftMs >= call.overtimeMs ? call.overtimeMs : 0);
+    throw call.finalError(new TimeoutError(`not done within ${limitMs} ms: ${call.reason}`));
   }
 
   /** Sends the request once, for a part of the time that is left. */
@@ -199,6 +202,7 @@ export class Caller {
       timeoutMs,
       // An answer that is arriving may take the whole time of the call: starting again at another server would take longer.
       receivingTimeoutMs: leftMs,
+      movingTimeoutMs: leftMs + call.overtimeMs,
       signal,
       onLateAnswer: slot && ((answer) => call.answeredLate(answer, address)),
     });

@@ -167,7 +167,7 @@ export class KvClient {
    */
   async changes(select: WatchSelection, from: LogIndex, options: CallOptions = {}): Promise<KvChanges> {
     const { timeoutMs = this.#options.timeoutMs, signal } = options;
-    return this.#watch(select, { from, timeoutMs, signal }).present();
+    return this.#watch(select, { from, timeoutMs, signal }).present(options);
   }
 
   /**

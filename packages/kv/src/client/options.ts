@@ -13,7 +13,10 @@ export interface KvClientOptions extends KvLimitOptions {
    * environment, not from the source. Default: none.
    */
   readonly token?: string | undefined;
-  /** Milliseconds until a call fails. Default 5000. */
+  /**
+   * Milliseconds until a call fails. Default 5000, and up to 60,000 while its long request or answer is still moving. A
+   * timeout that is given, here or to the call, is never extended.
+   */
   readonly timeoutMs?: number | undefined;
   /** Calls in flight; the client rejects more with `RAFT_OVERLOADED`. Default 10,000. */
   readonly maxInFlight?: number | undefined;
@@ -45,6 +48,8 @@ export interface KvClientOptions extends KvLimitOptions {
 
 export interface ResolvedClientOptions {
   readonly timeoutMs: number;
+  /** Takes the place of `timeoutMs` while a long request or answer is moving. */
+  readonly movingTimeoutMs: number;
   readonly maxInFlight: number;
   readonly backoffMs: { readonly min: number; readonly max: number };
   readonly sessions: boolean;
@@ -75,6 +80,6 @@ export function resolveClientOptions(options: KvClientOptions): ResolvedClientOp
   checkTimeout(keepAliveMs, 'keepAliveMs');
   if (refreshMs !== 0) checkTimeout(refreshMs, 'refreshMs');
   const { random = Math.random, clock = systemClock() } = options;
-  const times = { timeoutMs, backoffMs, keepAliveMs, refreshMs };
+  const times = { timeoutMs, movingTimeoutMs: options.timeoutMs ?? 60_000, backoffMs, keepAliveMs, refreshMs };
   return { ...times, maxInFlight, sessions, random, clock, limits: resolveLimits(options) };
 }

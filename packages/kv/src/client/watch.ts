@@ -1,4 +1,4 @@
-import { type LogIndex, RaftError } from '@raft/core';
+import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
 import { type Bytes, detached } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
 import { checkTimeout } from '../limits.js';
@@ -56,9 +56,10 @@ export class Watch implements KvWatch {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<KvChange, void, void> {
+    const options = { timeoutMs: this.#timeoutMs, signal: this.#signal };
     for (;;) {
       // A read goes to another server after half of its time, so this one must have answered by then.
-      const { changes, next } = await this.#poll(Math.floor(Math.min(waitMs, this.#timeoutMs / 4)));
+      const { changes, next } = await this.#poll(Math.floor(Math.min(waitMs, this.#timeoutMs / 4)), options);
       for (const [at, change] of changes.entries()) {
         // Another watch that starts at `next` must see a whole revision, so `next` moves on only after its last change.
         this.#next = changes[at + 1]?.revision === change.revision ? change.revision : change.revision + 1;
@@ -69,14 +70,13 @@ export class Watch implements KvWatch {
   }
 
   /** Fetches the changes that are there, without waiting for later ones. */
-  async present(): Promise<KvChanges> {
-    const { changes, next } = await this.#poll(0);
+  async present(options: CallOptions): Promise<KvChanges> {
+    const { changes, next } = await this.#poll(0, options);
     return { changes: changes.map(detachedChange), next };
   }
 
-  async #poll(waitMs: number): Promise<KvChanges> {
+  async #poll(waitMs: number, options: CallOptions): Promise<KvChanges> {
     const request = this.#request(waitMs);
-    const options = { timeoutMs: this.#timeoutMs, signal: this.#signal };
     const asked = this.#servers.target;
     try {
       return await this.#caller.call(request, options);

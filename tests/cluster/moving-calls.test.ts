@@ -1,0 +1,152 @@
+import { getEventListeners } from 'node:events';
+import { KvClient } from '@raft/kv';
+import type { KvClientOptions } from '@raft/kv';
+import { kvV1 } from '@raft/proto';
+import { Requests } from '@raft/proto/transport';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { virtualClock } from '../../packages/kv/test/support/clock.js';
+import { watch } from '../../packages/kv/test/support/outcome.js';
+
+const megabyte = new Uint8Array(1_000_000);
+const moving = 'bytes were still moving to or from a: raise the timeout';
+
+interface Link {
+  isReceiving: boolean;
+  bytes: number;
+  reports: number;
+}
+
+/** A client on the requests that both transports use, with a link and a clock that the test moves. */
+function connect(options: Partial<KvClientOptions> = {}) {
+  const clock = virtualClock();
+  const link: Link = { isReceiving: false, bytes: 0, reports: 0 };
+  const requests = new Requests({
+    ...{ address: 'a', clock, headerBytes: 0, wake: () => {} },
+    isReceiving: () => link.isReceiving,
+    receivedBytes: () => link.bytes,
+    receivedReports: () => link.reports,
+  });
+  const client = new KvClient({
+    ...{ peers: ['a'], clock, sessions: false, refreshMs: 0, ...options },
+    connector: {
+      connect: () => ({
+        closed: false,
+        request(payload, requestOptions = {}) {
+          const answer = requests.add(payload, requestOptions);
+          requests.take();
+          return answer;
+        },
+        close: () => requests.failAll('RAFT_CHANNEL_LOST', 'closed'),
+      }),
+    },
+  });
+  onTestFinished(() => client.close());
+  return {
+    client,
+    clock,
+    /** Lets time pass, with `step` before each half of a second. */
+    async pass(ms: number, step: (state: Link) => void = () => {}): Promise<void> {
+      for (let at = 0; at < ms; at += 500) {
+        step(link);
+        await clock.advance(500);
+      }
+    },
+    async answer(id: number, response: kvV1.Response.$Properties = { get: {} }): Promise<void> {
+      requests.receive(id, kvV1.Response.encode(response).finish(), undefined);
+      await clock.settle();
+    },
+  };
+}
+
+const download = (link: Link): void => void Object.assign(link, { isReceiving: true, bytes: link.bytes + 60_000 });
+const ping = (link: Link): void => void (link.bytes += 17);
+const upload = (link: Link): void => void Object.assign(link, { bytes: link.bytes + 17, reports: link.reports + 1 });
+
+describe('a call without a given timeout', () => {
+  test('waits for its long answer, also behind that of an earlier call', async () => {
+    const { client, pass, answer } = connect();
+    const calls = [watch(client.get('k')), watch(client.changes({ prefix: '' }, 1))];
+    await pass(8000, download);
+    await answer(1);
+    await pass(500, (link) => (link.isReceiving = false));
+    await pass(8000, download);
+    await answer(2, { watch: {} });
+    expect(calls.map(({ code }) => code)).toEqual(['done', 'done']);
+  });
+
+  test('waits while its long request arrives, and then for the answer, which a later one may overtake', async () => {
+    const { client, pass, answer } = connect();
+    const call = watch(client.set('k', megabyte));
+    await pass(8000, upload);
+    watch(client.get('k'));
+    await answer(2);
+    await pass(4000);
+    await answer(1, { set: { revision: 1 } });
+    expect(call.code).toBe('done');
+  });
+
+  test('ends after a minute, whatever moves', async () => {
+    const { client, pass } = connect();
+    const call = watch(client.get('k'));
+    await pass(59_500, download);
+    expect(call.code).toBe('pending');
+    await pass(1000, download);
+    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `not done within 60000 ms: ${moving}`]);
+  });
+
+  test('ends five seconds after its answer has stopped', async () => {
+    const { client, pass } = connect();
+    const call = watch(client.get('k'));
+    await pass(8000, download);
+    await pass(5500, ping);
+    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('gave no answer')]);
+  });
+
+  test('is not kept alive by pings', async () => {
+    const { client, pass } = connect();
+    const calls = [watch(client.set('k', megabyte)), watch(client.get('k'))];
+    await pass(5500, ping);
+    expect(calls.map(({ code }) => code)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_TIMEOUT']);
+    expect(calls.map(({ message }) => message).join()).not.toContain('moving');
+  });
+
+  test('is not kept alive by the long answers of later calls', async () => {
+    const { client, pass, answer } = connect();
+    const call = watch(client.get('unanswered'));
+    for (let id = 2; id <= 12; id++) {
+      watch(client.get('k'));
+      await pass(500, download);
+      await answer(id);
+    }
+    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('gave no answer')]);
+  });
+});
+
+test.each([
+  ['the client', { timeoutMs: 5000 }, {}],
+  ['the call', {}, { timeoutMs: 5000 }],
+])('a timeout that is given to %s is not extended, and its error says what moved', async (_, ofClient, ofCall) => {
+  const { client, pass } = connect(ofClient);
+  const call = watch(client.get('k', ofCall));
+  await pass(5500, download);
+  expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `not done within 5000 ms: ${moving}`]);
+});
+
+test('calls that share a signal cause no warning of too many listeners, in flight or in a pause', async () => {
+  const { client, clock, answer } = connect();
+  const warnings: string[] = [];
+  const onWarning = ({ name }: Error): void => void warnings.push(name);
+  process.on('warning', onWarning);
+  onTestFinished(() => void process.off('warning', onWarning));
+  const controller = new AbortController();
+  const { signal } = controller;
+  const calls = Array.from({ length: 40 }, () => watch(client.get('k', { signal })));
+  // An answer of the wrong type makes the call pause before its next attempt.
+  for (let id = 1; id <= 20; id++) await answer(id, { set: {} });
+  expect(clock.timers).toBe(21);
+  expect(warnings).not.toContain('MaxListenersExceededWarning');
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1);
+  controller.abort();
+  await clock.settle();
+  expect(calls.map(({ code }) => code)).toEqual(Array(40).fill('RAFT_ABORTED'));
+});
