@@ -8,7 +8,8 @@ import { start } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 
-const value = Buffer.alloc(250_000, 'v');
+// Two of these fit in a page of V8's heap, and leave a quarter of it empty.
+const value = Buffer.alloc(100_000, 'v');
 
 it('a server whose map fills its memory warns, then refuses writes, reads and deletes on, and has all after a restart', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-memory-'));
@@ -30,7 +31,7 @@ it('a server whose map fills its memory warns, then refuses writes, reads and de
   program = serve();
   const written = new Set<string>();
   let refusal: unknown;
-  for (let n = 0; refusal === undefined && n < 1000; n += 8) {
+  for (let n = 0; refusal === undefined && n < 2000; n += 8) {
     const keys = Array.from({ length: 8 }, (_, place) => `k${n + place}`);
     const writing = keys.map(async (key) => client.set(key, value).then(() => written.add(key)));
     for (const outcome of await Promise.allSettled(writing)) {

@@ -1,6 +1,7 @@
 import type { LogIndex } from '@raft/core';
 import { fromBinary } from '../bytes.js';
 import type { KvChange, StoredChange } from '../types.js';
+import { Unreported } from './unreported.js';
 
 export interface HistoryLimits {
   readonly maxChanges: number;
@@ -18,6 +19,8 @@ const overheadBytes = 100;
  * at a time.
  */
 export class History {
+  /** Of the keys and values, also those that are still in the map. */
+  readonly unreported: Unreported = new Unreported();
   readonly #limits: HistoryLimits;
   /**
    * A change has one position in these arrays, from {@link #first} on: those before it are dropped already. An object for
@@ -59,6 +62,8 @@ export class History {
     this.#keys.push(key);
     this.#values.push(value);
     this.#bytes += bytesOf(key, value);
+    this.unreported.add(key.length);
+    this.unreported.add(value?.length ?? 0);
     this.#latest = revision;
     while (this.#revisions.length - this.#first > this.#limits.maxChanges || this.#bytes > this.#limits.maxBytes) {
       this.#dropOldest();
@@ -75,7 +80,11 @@ export class History {
   #dropOldest(): void {
     const revision = this.#revisions[this.#first]!;
     for (; this.#revisions[this.#first] === revision; this.#first++) {
-      this.#bytes -= bytesOf(this.#keys[this.#first]!, this.#values[this.#first]);
+      const key = this.#keys[this.#first]!;
+      const value = this.#values[this.#first];
+      this.#bytes -= bytesOf(key, value);
+      this.unreported.remove(key.length);
+      this.unreported.remove(value?.length ?? 0);
       this.#keys[this.#first] = '';
       this.#values[this.#first] = undefined;
     }

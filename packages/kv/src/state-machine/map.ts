@@ -2,6 +2,7 @@ import type { LogIndex } from '@raft/core';
 import { toBinary } from '../bytes.js';
 import type { Stored, Tree } from '../types.js';
 import { BTree } from './btree.js';
+import { Unreported } from './unreported.js';
 
 /** Bytes of heap for each key beside the key and its value: two strings, an object, and a place in the tree. */
 const overheadBytes = 123;
@@ -15,6 +16,9 @@ const maxSlots = 2 ** 16;
  * stop the event loop whenever it grows.
  */
 export class KvMap {
+  readonly unreported: Unreported = new Unreported();
+  /** What the map has dropped since the latest {@link view}, which still holds it. */
+  dropped: { bytes: number; readonly unreported: Unreported } = { bytes: 0, unreported: new Unreported() };
   readonly #tree: Tree = new BTree<string, Stored>(undefined, (a, b) => (a < b ? -1 : a > b ? 1 : 0));
   /** Holds only what the tree holds. Each key has one slot, and takes it from any other key with the same. */
   #cache = emptySlots(16);
@@ -49,6 +53,8 @@ export class KvMap {
   add(key: string, value: string, revision: LogIndex): void {
     this.#tree.set(key, { key, value, revision });
     this.#bytes += key.length + value.length + overheadBytes;
+    this.unreported.add(key.length);
+    this.unreported.add(value.length);
     const slots = this.#cache.length;
     if (slots >= maxSlots || slots >= 4 * this.#tree.size) return;
     this.#cache = emptySlots(2 * slots);
@@ -57,20 +63,30 @@ export class KvMap {
 
   update(stored: Stored, value: string, revision: LogIndex): void {
     this.#bytes += value.length - stored.value.length;
+    this.unreported.add(value.length);
+    this.unreported.remove(stored.value.length);
     if (stored.revision > this.#sharedThrough) {
       stored.value = value;
       stored.revision = revision;
       return;
     }
+    this.dropped.bytes += stored.value.length;
+    this.dropped.unreported.add(stored.value.length);
     const copy = { key: stored.key, value, revision };
     this.#tree.set(copy.key, copy);
     this.#remember(hashOf(copy.key), copy);
   }
 
-  delete({ key, value }: Stored): void {
+  delete({ key, value, revision }: Stored): void {
     this.#tree.delete(key);
     this.#remember(hashOf(key), undefined);
     this.#bytes -= key.length + value.length + overheadBytes;
+    this.unreported.remove(key.length);
+    this.unreported.remove(value.length);
+    if (revision > this.#sharedThrough) return;
+    this.dropped.bytes += key.length + value.length + overheadBytes;
+    this.dropped.unreported.add(key.length);
+    this.dropped.unreported.add(value.length);
   }
 
   /** From `lowestKey` on, in order. */
@@ -81,6 +97,7 @@ export class KvMap {
   /** Returns the present content, whose latest revision is `latest`. Later changes copy the pages and items that they touch. */
   view(latest: LogIndex): Tree {
     this.#sharedThrough = latest;
+    this.dropped = { bytes: 0, unreported: new Unreported() };
     return this.#tree.clone();
   }
 

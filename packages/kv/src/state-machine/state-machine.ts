@@ -6,6 +6,7 @@ import { KvMap } from './map.js';
 import type { KvMemory } from './memory.js';
 import { resultCodec } from './result-codec.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
+import { sumOf } from './unreported.js';
 import type {
   KvAnswer,
   KvChange,
@@ -46,6 +47,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   readonly #memory: KvMemory | undefined;
   #map = new KvMap();
   #history: History;
+  /** Snapshots that are being read. */
+  #readers = 0;
 
   constructor(options: KvStateMachineOptions = {}) {
     this.#historyLimits = {
@@ -63,7 +66,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
 
   apply(entries: readonly Applied<Uint8Array>[]): readonly KvResult[] {
     const results = entries.map((entry) => this.#applyOne(entry.command, entry.index));
-    this.#memory?.hold(this.#map.bytes + this.#history.bytes);
+    this.#hold(this.#map);
     return results;
   }
 
@@ -85,7 +88,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
    */
   snapshot(): AsyncIterable<Uint8Array> {
     const { latest } = this.#history;
-    return writeSnapshot(this.#map.view(latest), latest);
+    return this.#read(writeSnapshot(this.#map.view(latest), latest));
   }
 
   /**
@@ -100,11 +103,33 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     const map = new KvMap();
     const latest = await readSnapshot(chunks, (key, value, revision) => {
       map.add(key, value, revision);
-      if (map.size % 1024 === 0 || value.length > 64 * 1024) this.#memory?.hold(map.bytes);
+      if (map.size % 1024 === 0 || key.length + value.length > 1024) this.#hold(map);
     });
-    this.#memory?.hold(map.bytes);
+    this.#hold(map);
     this.#map = map;
     this.#history = new History(latest, this.#historyLimits);
+  }
+
+  async *#read(snapshot: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    this.#readers++;
+    try {
+      yield* snapshot;
+    } finally {
+      this.#readers--;
+      try {
+        // While writes are rejected, no command may come to report the room.
+        this.#hold(this.#map);
+      } catch {
+        // The snapshot is good even if the map is too large, which the next command reports.
+      }
+    }
+  }
+
+  #hold(map: KvMap): void {
+    const bytes = map.bytes + this.#history.bytes;
+    const unreported = sumOf(map.unreported, this.#history.unreported);
+    if (this.#readers === 0) this.#memory?.hold(bytes, unreported);
+    else this.#memory?.hold(bytes + map.dropped.bytes, sumOf(unreported, map.dropped.unreported));
   }
 
   #applyOne(bytes: Uint8Array, index: LogIndex): KvResult {
