@@ -15,7 +15,7 @@ export function findNamesByLookupHostOnly(): void {
     else process.nextTick(rest.at(-1) as () => void, new Error(`${name} was not looked up by lookupHost`));
   };
   const mocks = [
-    vi.spyOn(dns, 'lookup').mockImplementation(own as never),
+    vi.spyOn(dns, 'lookup').mockImplementation(own),
     vi.spyOn(dns.promises, 'lookup').mockResolvedValue([{ address: '127.0.0.1', family: 4 }] as never),
   ];
   syncBuiltinESMExports();
