@@ -6,14 +6,20 @@ import { strangerIdleMs } from '@raft/proto/transport';
 import type { ThrottledLog } from '@raft/proto/transport';
 import type { MethodKind } from './internals.js';
 import type { Limits } from './limits.js';
-import { checksPerTimeout, Liveness } from './liveness.js';
+import { checksPerTimeout, isWriteBlocked, Liveness } from './liveness.js';
 import { RequestProgress } from './request-progress.js';
+
+/**
+ * Timeouts of silence for which a write may wait. The system accepts more only when a third of its buffer of up to 4 MiB
+ * is free, which takes 45 s at 256 kbit/s.
+ */
+const blockedTimeouts = 12;
 
 /** Bytes of requests and answers that the anonymous calls of one connection may hold together. */
 const maxAnonymousBytes = 1024 * 1024;
 
 /**
- * `isSending`: the other side has accepted bytes since the last check. `now` is in milliseconds of the clock. Returns
+ * `isSending`: the other side has accepted bytes since the last check, or may be taking them from the system's buffer. `now` is in milliseconds of the clock. Returns
  * whether the connection is in use, and so has to be checked again.
  */
 export type SendingCheck = (isSending: boolean, now: number) => boolean;
@@ -143,7 +149,10 @@ export class AcceptedConnection {
       return;
     }
     this.#usedAt = now;
-    const { silentMs, isReceiving, isSending } = this.#liveness.check(now, isLate);
+    const progress = this.#liveness.check(now, isLate);
+    const { silentMs, isReceiving } = progress;
+    const isPatient = isWriteBlocked(this.socket) && silentMs < blockedTimeouts * limits.silenceTimeoutMs;
+    const isSending = progress.isSending || isPatient;
     if (isReceiving) this.report?.();
     let isServed = false;
     for (const check of this.#checks) isServed = check(isSending || isLate, now) || isServed;
@@ -160,7 +169,7 @@ export class AcceptedConnection {
     // A stream that waits for the other side has a deadline of its own.
     if (isAwaited) return;
     if (!isServed) this.#onIdle(this.#session, now);
-    else if (this.#isPinging && silentMs > limits.silenceTimeoutMs - stepMs) this.socket.destroy();
+    else if (this.#isPinging && !isPatient && silentMs > limits.silenceTimeoutMs - stepMs) this.socket.destroy();
     else if (silentMs >= limits.silenceTimeoutMs / checksPerTimeout) this.#ping(this.#session);
   }
 

@@ -44,11 +44,17 @@ export class Liveness {
   }
 }
 
+/** Whether a write waits for the operating system. Node's HTTP/2 reads nothing meanwhile, not even signs of life. */
+export function isWriteBlocked(socket: Socket): boolean {
+  return (handleOf(socket)?.writeQueueSize ?? 0) > 0;
+}
+
 /** Bytes that the operating system has accepted. HTTP/2 bypasses the socket's own counters. */
 function acceptedBytes(socket: Socket): number {
-  const handle = Reflect.get(socket, '_handle') as
-    | { bytesWritten?: number; writeQueueSize?: number }
-    | null
-    | undefined;
+  const handle = handleOf(socket);
   return (handle?.bytesWritten ?? 0) - (handle?.writeQueueSize ?? 0);
+}
+
+function handleOf(socket: Socket): { bytesWritten?: number; writeQueueSize?: number } | null | undefined {
+  return Reflect.get(socket, '_handle') as ReturnType<typeof handleOf>;
 }

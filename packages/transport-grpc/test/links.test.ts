@@ -96,3 +96,14 @@ test('slowly arriving data keep a connection alive, for peers and clients, in bo
   expect(b.received.map(({ type }) => type)).toEqual(['requestVoteResponse', 'appendEntries']);
   expect(a.log.filter((line) => line.startsWith('warn'))).toEqual([]);
 });
+
+test('a client keeps its connection while more answers wait than the buffers of the system take', async () => {
+  const silent = { ...quick, silenceTimeoutMs: 600 };
+  const megabyte = new Uint8Array(1_000_000);
+  const b = await startNode({ limits: silent, onCall: (call) => call.whenRoom!(1e6, () => call.respond(megabyte)) });
+  // A full buffer takes more about once a second.
+  const { address } = await linkTo(b.address, { roundTripMs: 20, bitsPerSecond: 8_000_000 });
+  const channel = openChannel(address, { limits: silent });
+  const answers = Array.from({ length: 7 }, () => channel.request(new Uint8Array(1), { timeoutMs: 60_000 }));
+  expect((await Promise.all(answers)).map(({ length }) => length)).toEqual(Array(7).fill(1e6));
+});
