@@ -116,9 +116,20 @@ describe('a call without a given timeout', () => {
     for (let id = 2; id <= 12; id++) {
       watch(client.get('k'));
       await pass(500, download);
-      await answer(id);
+      await answer(id, { get: { value: new Uint8Array(60_000) } });
     }
     expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('gave no answer')]);
+  });
+
+  test('waits for its long answer though short ones overtake it', async () => {
+    const { client, pass, answer } = connect();
+    const call = watch(client.get('long'));
+    await pass(3000, download);
+    watch(client.get('short'));
+    await answer(2);
+    await pass(12_000, download);
+    await answer(1);
+    expect(call.code).toBe('done');
   });
 });
 

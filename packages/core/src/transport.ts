@@ -160,7 +160,7 @@ export interface RequestOptions {
    */
   readonly receivingTimeoutMs?: number | undefined;
   /**
-   * The same for as long as a long request or answer is seen to move, and no later request is answered first. The error
+   * The same for as long as a long request or answer is seen to move, and no later request gets a long answer first. The error
    * of a request that ends so says that bytes were still moving. At least `receivingTimeoutMs`. A channel may ignore it.
    * Default: none.
    */

@@ -18,6 +18,8 @@ const slowestBytesPerMs = 32;
 const standstillMs = 5000;
 /** Pings and their answers take less than this in that time. */
 const minMovedBytes = 1024;
+/** A server sends longer answers in order as the link has room, and shorter ones overtake them. */
+const shortAnswerBytes = 4096;
 const noPayload = new Uint8Array(0);
 
 interface Counts {
@@ -29,7 +31,9 @@ interface Progress {
   /** What the link had received when it last moved, or else at the first look. */
   counts: Counts;
   movedAt: number;
-  /** A later request was answered first. */
+  /** A later request was answered first, so this one has arrived. */
+  hasArrived: boolean;
+  /** A later request got a long answer first. */
   isOvertaken: boolean;
 }
 
@@ -84,8 +88,9 @@ export class Requests {
   /** Calls that cancel requests whose answers are no longer needed. */
   #cancels: EncodedCall[] = [];
   #lastId = 0;
-  /** The highest id that was answered since deadlines were last checked. */
+  /** The highest id that was answered since deadlines were last checked; the same for long answers. */
   #answeredId = 0;
+  #longAnsweredId = 0;
   #timer: { readonly at: number; readonly handle: Timer } | undefined;
 
   constructor(context: RequestsContext) {
@@ -163,6 +168,7 @@ export class Requests {
   /** Without a payload the server has refused the request, and `error` says why. */
   receive(id: number, payload: Uint8Array | undefined, error: string | undefined): void {
     if (id > this.#answeredId) this.#answeredId = id;
+    if ((payload?.length ?? 0) > shortAnswerBytes) this.#longAnsweredId = Math.max(this.#longAnsweredId, id);
     // The caller may have stopped waiting, so that the id is unknown.
     const request = this.#requests.get(id);
     if (request !== undefined) this.#settle(request);
@@ -233,22 +239,26 @@ export class Requests {
       else this.#fail(request, 'RAFT_TIMEOUT', `${address} gave no answer within ${Math.round(request.timeoutMs)} ms`);
     }
     this.#answeredId = 0;
+    this.#longAnsweredId = 0;
     this.#setTimer(Math.max(next, now + deadlineStepMs));
   }
 
   /**
    * Looks at the link, and returns when it last moved something that the request may be waiting for. Whose answer is
-   * arriving shows only at its end. But once a later request is answered first, the link is not what holds this one up.
+   * arriving shows only at its end. But once a later request gets a long answer first, the link is not what holds this one up.
    */
   #movedAt(request: Request, counts: Counts, isReceiving: boolean, isSending: boolean): number {
     const { progress } = request;
     if (progress === undefined) {
-      request.progress = { counts, movedAt: -Infinity, isOvertaken: false };
+      request.progress = { counts, movedAt: -Infinity, hasArrived: false, isOvertaken: false };
       return -Infinity;
     }
-    progress.isOvertaken ||= this.#answeredId > request.id;
+    progress.hasArrived ||= this.#answeredId > request.id;
+    progress.isOvertaken ||= this.#longAnsweredId > request.id;
     const { bytes, reports } = progress.counts;
-    const hasMoved = (isReceiving && counts.bytes - bytes >= minMovedBytes) || (isSending && counts.reports > reports);
+    const hasMoved =
+      (isReceiving && counts.bytes - bytes >= minMovedBytes) ||
+      (isSending && !progress.hasArrived && counts.reports > reports);
     if (hasMoved && !progress.isOvertaken) {
       progress.counts = counts;
       progress.movedAt = this.#context.clock.now();
