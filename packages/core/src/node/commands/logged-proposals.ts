@@ -9,14 +9,21 @@ import type { Proposal } from './proposal.js';
 /**
  * Commands of this node's callers that are in a log, here or on the leader, and not applied yet. An index alone does
  * not make an entry the caller's: another leader may have replaced it, which its term shows (paper, section 5.3).
+ *
+ * A proposal is reported as dropped only after a conflicting entry was applied, and is therefore committed. It is not
+ * enough that a later leader uses the same index: that leader can fail before it replicates its entry, and a node that
+ * still has the earlier entry can then be elected and commit it (paper, figure 8).
  */
 export class LoggedProposals {
   readonly #byIndex = new BusyMap<LogIndex, Proposal>();
+  /** Proposals of earlier terms whose index was used again. This is rare, so only these need a set for each index. */
+  readonly #contested = new Map<LogIndex, Set<Proposal>>();
   #appliedTerm: Term = 0;
 
   add(proposal: Proposal, index: LogIndex, term: Term): void {
-    // A later leader has used the index again, so the entry that an earlier one had there was not committed.
-    this.#byIndex.get(index)?.call.reject(new ProposalDroppedError(index));
+    const earlier = this.#byIndex.get(index);
+    if (earlier !== undefined)
+      this.#contested.set(index, (this.#contested.get(index) ?? new Set<Proposal>()).add(earlier));
     proposal.state = 'logged';
     proposal.index = index;
     proposal.term = term;
@@ -26,14 +33,23 @@ export class LoggedProposals {
     if (onAppended !== undefined) queueMicrotask(() => onAppended(index));
   }
 
-  delete({ index }: Proposal): void {
-    this.#byIndex.delete(index);
+  delete(proposal: Proposal): void {
+    const { index } = proposal;
+    if (this.#byIndex.get(index) === proposal) return void this.#byIndex.delete(index);
+    const contested = this.#contested.get(index);
+    contested?.delete(proposal);
+    if (contested?.size === 0) this.#contested.delete(index);
   }
 
-  applied({ index, term }: Entry, outcome: unknown): void {
-    const proposal = this.#byIndex.get(index);
-    if (proposal === undefined) return;
-    this.#byIndex.delete(index);
+  applied(entry: Entry, outcome: unknown): void {
+    const proposal = this.#byIndex.get(entry.index);
+    if (proposal !== undefined) this.#settle(proposal, entry, outcome);
+    if (this.#contested.size === 0) return;
+    for (const earlier of this.#contested.get(entry.index) ?? []) this.#settle(earlier, entry, outcome);
+  }
+
+  #settle(proposal: Proposal, { index, term }: Entry, outcome: unknown): void {
+    this.delete(proposal);
     if (proposal.term !== term) proposal.call.reject(new ProposalDroppedError(index));
     else if (outcome instanceof Rejection) proposal.call.reject(outcome.error);
     else if (outcome instanceof CommandRejectedError) proposal.call.reject(outcome);
@@ -47,18 +63,18 @@ export class LoggedProposals {
   appliedTerm({ index: applied, term }: Entry): void {
     if (term <= this.#appliedTerm) return;
     this.#appliedTerm = term;
-    for (const [index, proposal] of this.#byIndex.entries()) {
-      if (index <= applied || proposal.term >= term) continue;
-      this.#byIndex.delete(index);
-      proposal.call.reject(new ProposalDroppedError(index));
+    for (const proposal of this.#all()) {
+      if (proposal.index <= applied || proposal.term >= term) continue;
+      this.delete(proposal);
+      proposal.call.reject(new ProposalDroppedError(proposal.index));
     }
   }
 
   /** A snapshot has replaced the entries up to `appliedIndex`, so this node does not see their outcomes. */
   skippedTo(appliedIndex: LogIndex): void {
-    for (const [index, proposal] of this.#byIndex.entries()) {
-      if (index > appliedIndex) continue;
-      this.#byIndex.delete(index);
+    for (const proposal of this.#all()) {
+      if (proposal.index > appliedIndex) continue;
+      this.delete(proposal);
       proposal.call.reject(new UnknownOutcomeError('a snapshot came in place of the entry'));
     }
   }
@@ -68,16 +84,22 @@ export class LoggedProposals {
    * did not commit.
    */
   failDeposed(raft: Raft): void {
-    for (const [index, proposal] of this.#byIndex.entries()) {
+    for (const proposal of this.#all()) {
       const stillLeads = raft.role === 'leader' && raft.term === proposal.term;
-      if (!proposal.isOwn || stillLeads || index <= raft.commitIndex) continue;
-      this.#byIndex.delete(index);
+      if (!proposal.isOwn || stillLeads || proposal.index <= raft.commitIndex) continue;
+      this.delete(proposal);
       proposal.call.reject(new UnknownOutcomeError('this node lost the leadership'));
     }
   }
 
   stop(error: () => RaftError): void {
-    for (const proposal of this.#byIndex.values()) proposal.call.reject(error());
+    for (const proposal of this.#all()) proposal.call.reject(error());
     this.#byIndex.clear();
+    this.#contested.clear();
+  }
+
+  *#all(): Generator<Proposal, void, void> {
+    for (const contested of this.#contested.values()) yield* contested;
+    yield* this.#byIndex.values();
   }
 }

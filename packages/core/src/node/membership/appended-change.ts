@@ -31,10 +31,14 @@ export class AppendedChange {
    * is complete when a committed configuration without a joint phase has followed it (thesis, section 4.3).
    */
   outcome(raft: Raft): true | RaftError | undefined {
+    const { configurationIndex, commitIndex, configuration } = raft;
+    // Only committed entries decide. Another leader may have overwritten the entry here, but a node that still has it
+    // can be elected and commit it (paper, figure 8). That ends once an entry of a later term is committed before it.
+    if (commitIndex < this.index) {
+      return (raft.termAt(commitIndex) ?? 0) > this.#term ? new ProposalDroppedError(this.index) : undefined;
+    }
     const term = raft.termAt(this.index);
     if ((term ?? this.#term) !== this.#term) return new ProposalDroppedError(this.index);
-    const { configurationIndex, commitIndex, configuration } = raft;
-    if (commitIndex < this.index) return undefined;
     this.#isCommitted ||= term === this.#term;
     if (!this.#isCommitted) return new UnknownOutcomeError('a snapshot came in place of the change');
     if (commitIndex < configurationIndex) return undefined;
