@@ -110,7 +110,7 @@ export class OverloadedError extends RaftError {
   }
 }
 
-/** An entry of another leader replaced the command in the log. The command was not applied: propose it again. */
+/** A conflicting entry of another leader was committed, so the command will never be applied: propose it again. */
 export class ProposalDroppedError extends RaftError {
   constructor(index: LogIndex) {
     super(
@@ -158,16 +158,19 @@ export class NodeStoppedError extends RaftError {
   }
 }
 
-/** A call did not finish in time, and has changed nothing. */
+/** A call did not finish in time. It changed nothing, except that a snapshot may still be taken (`maybeDone`). */
 export class TimeoutError extends RaftError {
-  constructor(message: string) {
-    super('RAFT_TIMEOUT', message);
+  constructor(message: string, options?: { maybeDone?: boolean }) {
+    super('RAFT_TIMEOUT', message, options);
   }
 }
 
-/** The caller's signal fired before the call had changed anything. */
+/**
+ * The caller's signal fired. The call changed nothing, except that a snapshot or a leadership transfer that has started
+ * may still complete (`maybeDone`).
+ */
 export class AbortedError extends RaftError {
-  constructor(message: string, options?: { cause?: unknown }) {
+  constructor(message: string, options?: { cause?: unknown; maybeDone?: boolean }) {
     super('RAFT_ABORTED', message, options);
   }
 }
@@ -199,10 +202,10 @@ export class ResultForgottenError extends RaftError {
   }
 }
 
-/** The leadership was not transferred. Try again, or name another target. */
+/** Leadership was not transferred. With `maybeDone`, the target may still take over. Retry, or name another target. */
 export class TransferError extends RaftError {
-  constructor(message: string) {
-    super('RAFT_TRANSFER_FAILED', message);
+  constructor(message: string, options?: { maybeDone?: boolean }) {
+    super('RAFT_TRANSFER_FAILED', message, options);
   }
 }
 

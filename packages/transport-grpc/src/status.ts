@@ -59,15 +59,18 @@ const maxTextLength = 1024;
 export function statusFrom(error: unknown): CallStatus {
   const metadata = new Metadata();
   const message = error instanceof Error ? error.message : String(error);
+  // An unexpected error may come after the request has taken effect.
+  if (!(error instanceof RaftError) || error.maybeDone || error.code === 'RAFT_UNKNOWN_OUTCOME')
+    metadata.set(maybeDoneKey, 'true');
   if (!(error instanceof RaftError)) return { code: Status.INTERNAL, details: headerText(message), metadata };
   metadata.set(codeKey, error.code);
   if (error instanceof NotLeaderError) {
     if (error.leaderId !== undefined) metadata.set(leaderIdKey, asciiText(error.leaderId));
     if (error.leaderAddress !== undefined) metadata.set(leaderAddressKey, asciiText(error.leaderAddress));
   }
-  const maybeDone = error.code === 'RAFT_UNKNOWN_OUTCOME' || (error instanceof NodeStoppedError && error.maybeDone);
-  if (maybeDone) metadata.set(maybeDoneKey, 'true');
-  return { code: maybeDone ? Status.UNKNOWN : statusOf[error.code], details: headerText(message), metadata };
+  // gRPC clients retry on UNAVAILABLE, which is the usual status of a stopped node.
+  const isUnknown = error instanceof NodeStoppedError && error.maybeDone;
+  return { code: isUnknown ? Status.UNKNOWN : statusOf[error.code], details: headerText(message), metadata };
 }
 
 /** Returns the status of an interrupted call, whose request may be done all the same. */

@@ -6,6 +6,7 @@ import {
   NotLeaderError,
   OverloadedError,
   ProposalDroppedError,
+  ResultForgottenError,
   TimeoutError,
   UnknownOutcomeError,
 } from '@raft/core';
@@ -58,6 +59,15 @@ describe('a unary method', () => {
     expect(ended.metadata.get('raft-code')).toEqual([error.code]);
     const maybeDone = error === stopped || error instanceof UnknownOutcomeError;
     expect(ended.metadata.get('raft-maybe-done')).toEqual(maybeDone ? ['true'] : []);
+  });
+
+  test.each([
+    [new ResultForgottenError(5, 1, 'not kept'), status.ALREADY_EXISTS],
+    [new TypeError('oops'), status.INTERNAL],
+  ])('that rejects with %s reports that the request may be done', async (error, code) => {
+    const node = await serve(() => Promise.reject(error));
+    const ended = await failure(rawUnary(rawClient(node.address), run, Uint8Array.of(1)));
+    expect([ended.code, ended.metadata.get('raft-maybe-done')]).toEqual([code, ['true']]);
   });
 
   test('on a follower names the leader', async () => {

@@ -1,7 +1,7 @@
 import type { Membership, MembershipChange, MembershipPreview } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import { UsageError } from '@raft/kv/program';
-import { exitCodes } from '../output/exit-codes.js';
+import { exitCodeOfServers, exitCodes, serverFailure } from '../output/exit-codes.js';
 import type { CommonOptions } from '../flags/options.js';
 import { table } from '../output/print.js';
 import type { Request } from '../flags/request.js';
@@ -116,16 +116,15 @@ export async function snapshot(
       try {
         return { address, ...(await client.snapshot(address, { timeoutMs })) };
       } catch (error) {
-        return { address, error: error instanceof Error ? error.message : String(error) };
+        return { address, ...serverFailure(error) };
       }
     }),
   );
   const rows = taken.map((one) =>
     'error' in one ? [one.address, '-', one.error] : [one.address, String(one.index), 'ok'],
   );
-  const failed = taken.some((one) => 'error' in one);
   const text = `${table([['ADDRESS', 'INDEX', 'OUTCOME'], ...rows]).join('\n')}\n`;
-  return result(options, text, { snapshots: taken }, failed ? exitCodes.failed : exitCodes.done);
+  return result(options, text, { snapshots: taken }, exitCodeOfServers(taken));
 }
 
 /**

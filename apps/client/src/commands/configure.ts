@@ -3,14 +3,15 @@ import type { NodeSettings } from '@raft/core';
 import type { ConfigureRequest } from '../flags/configure-request.js';
 import { settingNames } from '../flags/configure-request.js';
 import type { CommonOptions } from '../flags/options.js';
-import { exitCodes } from '../output/exit-codes.js';
+import { exitCodeOfServers, serverFailure } from '../output/exit-codes.js';
+import type { ServerFailure } from '../output/exit-codes.js';
 import { table } from '../output/print.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 import { addressesOf } from './administer.js';
 import type { AdministeredCluster } from './administer.js';
 
-type Answer = { readonly address: string } & ({ readonly settings: NodeSettings } | { readonly error: string });
+type Answer = { readonly address: string } & ({ readonly settings: NodeSettings } | ServerFailure);
 
 /**
  * Changes settings of one server, or of all, and shows what holds there now. All that answer are asked first what holds, so that none is changed
@@ -29,9 +30,8 @@ export async function configure(
     for (const answer of answers) if ('settings' in answer) checkChanges(answer, changes);
     answers = await configureAll(changes);
   }
-  const failed = answers.some((answer) => 'error' in answer);
   const json = { servers: answers, holdsUntil: 'restart' };
-  return result(options, describe(answers), json, failed ? exitCodes.failed : exitCodes.done);
+  return result(options, describe(answers), json, exitCodeOfServers(answers));
 }
 
 async function configureOne(
@@ -42,7 +42,9 @@ async function configureOne(
   try {
     return { address, settings: await client.configure(address, changes) };
   } catch (error) {
-    return { address, error: withSettingNames(error instanceof Error ? error.message : String(error)) };
+    const failure = serverFailure(error);
+    // A request without changes only reads the settings.
+    return { address, ...(Object.keys(changes).length > 0 && failure), error: withSettingNames(failure.error) };
   }
 }
 
@@ -70,7 +72,10 @@ function describe(answers: readonly Answer[]): string {
     ...known.map(({ settings }) => shown(settings[key])),
   ]);
   const lines = known.length === 0 ? [] : table([['SETTING', ...known.map(({ address }) => address)], ...rows]);
-  for (const answer of answers) if ('error' in answer) lines.push(`${answer.address} was not changed: ${answer.error}`);
+  for (const answer of answers) {
+    if (!('error' in answer)) continue;
+    lines.push(`${answer.address} ${answer.maybeDone ? 'may have been' : 'was not'} changed: ${answer.error}`);
+  }
   if (known.length > 0) lines.push('until a server restarts: then its flags hold');
   return `${lines.join('\n')}\n`;
 }

@@ -1,4 +1,4 @@
-import { NodeStoppedError, RaftError } from '@raft/core';
+import { RaftError } from '@raft/core';
 import { OutputError, UsageError } from '@raft/kv/program';
 
 export const exitCodes = {
@@ -35,10 +35,27 @@ export function exitCodeOf(error: unknown): number | undefined {
   if (error instanceof UsageError) return exitCodes.usage;
   if (error instanceof OutputError) return exitCodes.output;
   if (!(error instanceof RaftError)) return undefined;
-  if (error.code === 'RAFT_UNKNOWN_OUTCOME') return exitCodes.unknown;
+  if (error.code === 'RAFT_UNKNOWN_OUTCOME' || error.maybeDone) return exitCodes.unknown;
   if (error.code === 'RAFT_HISTORY_GONE') return exitCodes.historyGone;
-  if (error instanceof NodeStoppedError && error.maybeDone) return exitCodes.unknown;
   return error.code === 'RAFT_INVALID_ARGUMENT' ? exitCodes.usage : exitCodes.failed;
+}
+
+/** Why a request to one of several servers failed. */
+export interface ServerFailure {
+  readonly error: string;
+  /** Present if the request may have taken effect on that server. */
+  readonly maybeDone?: true;
+}
+
+export function serverFailure(error: unknown): ServerFailure {
+  const message = error instanceof Error ? error.message : String(error);
+  return exitCodeOf(error) === exitCodes.unknown ? { error: message, maybeDone: true } : { error: message };
+}
+
+/** The exit code of a command that has a result or a {@link ServerFailure} for each server. */
+export function exitCodeOfServers(results: readonly object[]): number {
+  if (results.some((one) => 'maybeDone' in one)) return exitCodes.unknown;
+  return results.some((one) => 'error' in one) ? exitCodes.failed : exitCodes.done;
 }
 
 /** Returns one line for stderr. */

@@ -35,6 +35,7 @@ export function decodeAnswer(answer: Uint8Array, address: string, request: Prepa
     if (!(error instanceof DecodeError)) throw error;
     const message = `${address} answers what is no answer: ${error.message}`;
     // The server may have done a change whose answer cannot be read.
-    return { type: 'error', error: new RaftError('RAFT_CHANNEL_REFUSED', message), maybeDone: request.kind !== 'read' };
+    const unreadable = new RaftError('RAFT_CHANNEL_REFUSED', message, { maybeDone: true });
+    return { type: 'error', error: unreadable, maybeDone: request.kind !== 'read' };
   }
 }

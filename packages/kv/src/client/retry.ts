@@ -36,10 +36,12 @@ export function decideRetry(error: RaftError, isUncertain: boolean, mayRepeat: b
 /** Whether a change whose attempt ended in this error may be done. `maybeDone` is what the server reports with its own errors. */
 export function isMaybeDone(error: RaftError, maybeDone: boolean): boolean {
   if (maybeDone) return true;
-  // A server of the map rejects only what it has not done.
+  // The service fails a call without a response only before it has started a change.
   return error instanceof ChannelError && error.delivered === 'maybe' && error.code !== 'RAFT_CHANNEL_REFUSED';
 }
 
-export function unknownOutcome(error: RaftError): UnknownOutcomeError {
-  return error instanceof UnknownOutcomeError ? error : new UnknownOutcomeError(error.message);
+/** The error for a change that may have taken effect. A failed leadership transfer keeps its code if it says so itself. */
+export function unknownOutcome(error: RaftError): RaftError {
+  const saysSo = error instanceof UnknownOutcomeError || (error.code === 'RAFT_TRANSFER_FAILED' && error.maybeDone);
+  return saysSo ? error : new UnknownOutcomeError(error.message);
 }

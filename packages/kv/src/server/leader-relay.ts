@@ -1,5 +1,5 @@
 import { type CallOptions, ChannelError, type Connector, NotLeaderError, UnknownOutcomeError } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { errorFrom } from '../wire/errors.js';
 import { serializedRequest } from '../wire/request.js';
 import type { Body } from '../wire/response.js';
@@ -60,7 +60,8 @@ async function forward(
     return response;
   } catch (error) {
     const isChange = type === 'changeMembers' || type === 'transferLeadership';
-    if (!isChange || !(error instanceof ChannelError) || error.delivered === 'no') throw error;
+    const isLost = error instanceof DecodeError || (error instanceof ChannelError && error.delivered === 'maybe');
+    if (!isChange || !isLost) throw error;
     throw new UnknownOutcomeError(`the leader at ${address} was asked, and its answer is lost`);
   } finally {
     channel.close();

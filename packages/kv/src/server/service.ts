@@ -19,6 +19,12 @@ import type { KvServiceOptions } from './options.js';
 const shortAnswerBytes = 1024;
 
 /**
+ * Requests other than writes that are not safe to retry. Clients take a failed call to mean that nothing was changed, so
+ * an internal error in one of these is reported as an unknown outcome.
+ */
+const changes: ReadonlySet<ParsedRequest['type']> = new Set(['changeMembers', 'transferLeadership']);
+
+/**
  * Serves clients' requests (kv.proto's Request and Response) with a node. An error of the node is an answer; only a malformed request and a
  * mistake in the server fail the call. Throws {@link InvalidArgumentError} for limits that cannot work.
  */
@@ -56,14 +62,15 @@ function serve(call: Call, { type, body, timeoutMs, session, forward }: ParsedRe
     case 'get':
     case 'list':
       // A long value had its turn when it was read.
-      serveOther(call, operations.perform(type, body, options), () => {}, operations, type === 'get');
+      serveOther(call, operations.perform(type, body, options), () => {}, operations, { hadTurn: type === 'get' });
       return;
     default: {
       const abort = new AbortController();
       const performing = operations.perform(type, body, { ...options, signal: abort.signal });
       // The changes of a watch had their turn when they were copied.
-      if (type === 'watch') serveOther(call, performing, () => operations.cancelWatch(abort), operations, true);
-      else serveOther(call, performing, () => abort.abort(), operations);
+      if (type === 'watch')
+        serveOther(call, performing, () => operations.cancelWatch(abort), operations, { hadTurn: true });
+      else serveOther(call, performing, () => abort.abort(), operations, { isChange: changes.has(type) });
       return;
     }
   }
@@ -75,7 +82,7 @@ function serveWrite(call: Call, command: Uint8Array, options: WriteOptions, oper
   operations.write(command, options).then((result) => {
     try {
       // The answer to a compare-and-set may hold the current value, and so be long.
-      if (result.type === 'compareAndSet') respond(call, resultBody(result), operations);
+      if (result.type === 'compareAndSet') respond(call, resultBody(result), operations, fail);
       else call.respond(encodeResult(result));
     } catch (error) {
       fail(error);
@@ -88,7 +95,7 @@ function serveOther(
   performing: Promise<Body>,
   cancel: () => void,
   operations: KvOperations,
-  hadTurn = false,
+  { hadTurn = false, isChange = false }: { readonly hadTurn?: boolean; readonly isChange?: boolean },
 ): void {
   let isCancelled = false;
   // V8 puts a function that is written into a property in the old generation, where it would keep each call alive.
@@ -97,19 +104,28 @@ function serveOther(
     cancel();
   };
   call.oncancel = oncancel;
-  const fail = (error: unknown): void => respondError(call, error, operations);
+  const fail = (error: unknown): void => {
+    const mayHaveStarted = isChange && !(error instanceof DecodeError);
+    respondError(call, mayHaveStarted ? proposalError(error, operations) : error, operations);
+  };
   performing.then((body) => {
     if (isCancelled) return;
     try {
       if (hadTurn) call.respond(encodeBody(body));
-      else respond(call, body, operations, () => isCancelled);
+      else respond(call, body, operations, fail, () => isCancelled);
     } catch (error) {
       fail(error);
     }
   }, fail);
 }
 
-function respond(call: Call, body: Body, operations: KvOperations, isCancelled = (): boolean => false): void {
+function respond(
+  call: Call,
+  body: Body,
+  operations: KvOperations,
+  fail: (error: unknown) => void,
+  isCancelled = (): boolean => false,
+): void {
   const bytes = bodyBytes(body);
   if (bytes <= shortAnswerBytes) return call.respond(encodeBody(body));
   operations.answers.schedule(call, bytes, () => {
@@ -117,7 +133,7 @@ function respond(call: Call, body: Body, operations: KvOperations, isCancelled =
     try {
       call.respond(encodeBody(body));
     } catch (error) {
-      respondError(call, error, operations);
+      fail(error);
     }
   });
 }

@@ -13,9 +13,12 @@ import {
 import type { kvV1 } from '@raft/proto';
 import { HistoryGoneError } from '../errors.js';
 
-/** Whether a command that failed with this error may be done all the same. */
-export function mayBeDone(error: RaftError): boolean {
-  return error instanceof UnknownOutcomeError || (error instanceof NodeStoppedError && error.maybeDone);
+/**
+ * Whether the request that failed with this error may have taken effect. An expired session rejects this attempt for
+ * certain. Only the client knows whether there were earlier ones, and if not, it retries in a new session.
+ */
+function mayBeDone(error: RaftError): boolean {
+  return error.maybeDone && error.code !== 'RAFT_SESSION_EXPIRED';
 }
 
 export function errorToProto(error: RaftError): kvV1.Error.$Properties {
@@ -48,7 +51,7 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
     case 'RAFT_SESSION_EXPIRED':
       return new SessionExpiredError(numberIn(message));
     case 'RAFT_TRANSFER_FAILED':
-      return new TransferError(message);
+      return new TransferError(message, { maybeDone });
     case 'RAFT_CHANGE_IN_PROGRESS':
     case 'RAFT_CONFIGURATION_CONFLICT':
     case 'RAFT_LEARNER_BEHIND':
@@ -59,7 +62,7 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
     case 'RAFT_UNKNOWN_OUTCOME':
       return new UnknownOutcomeError(withoutAdvice(message));
     default:
-      return new RaftError((proto.code || 'RAFT_CHANNEL_REFUSED') as RaftErrorCode, message);
+      return new RaftError((proto.code || 'RAFT_CHANNEL_REFUSED') as RaftErrorCode, message, { maybeDone });
   }
 }
 

@@ -19,6 +19,8 @@ export interface PendingCall<T> {
 /** A caller with a deadline, on the clock of the node. */
 export interface TimedCall<T> extends PendingCall<T> {
   readonly deadline: number;
+  /** Records that the call may take effect from now on, so that the error of a stopped node says so. */
+  markStarted(): void;
 }
 
 /** Why a call ends before its outcome is known. */
@@ -74,12 +76,12 @@ export class PendingCalls {
   }
 
   /** Rejects every call that is left, and those that still come. */
-  stop(error: () => RaftError): void {
-    this.#stopError = error;
+  stop(error: (maybeDone: boolean) => RaftError): void {
+    this.#stopError = () => error(false);
     this.#timer?.cancel();
     this.#timerAt = Number.NEGATIVE_INFINITY;
     let call: Pending | undefined;
-    while ((call = this.#takeUpTo(Number.POSITIVE_INFINITY)) !== undefined) call.reject(error());
+    while ((call = this.#takeUpTo(Number.POSITIVE_INFINITY)) !== undefined) call.reject(error(call.isStarted));
   }
 
   #setTimer(at: number): void {
@@ -117,6 +119,7 @@ export class PendingCalls {
 class Pending implements TimedCall<unknown>, Cancellable {
   readonly deadline: number;
   isCancelled = false;
+  isStarted = false;
   /** Stops listening to the caller's signal. */
   unwatch: (() => void) | undefined;
   #caller: PendingCall<unknown> | undefined;
@@ -133,6 +136,10 @@ class Pending implements TimedCall<unknown>, Cancellable {
     this.#caller = caller;
     this.#expired = expired;
     this.#ended = ended;
+  }
+
+  markStarted(): void {
+    this.isStarted = true;
   }
 
   resolve(value: unknown): void {

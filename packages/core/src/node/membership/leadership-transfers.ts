@@ -4,11 +4,11 @@ import { AbortedError, InvalidArgumentError, TransferError } from '../../errors.
 import type { NotLeaderError } from '../../errors.js';
 import type { NodeId } from '../../types.js';
 import type { CallOptions } from '../api.js';
-import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
+import type { PendingCall, PendingCalls, TimedCall } from '../calls/pending-calls.js';
 
 interface Transfer {
   readonly target: NodeId | undefined;
-  call: PendingCall<void>;
+  call: TimedCall<void>;
   hasEnded: boolean;
 }
 
@@ -28,9 +28,11 @@ export class LeadershipTransfers {
     const transfer = { target, hasEnded: false } as Transfer;
     transfer.call = this.#calls.add(caller, options, (why) => {
       transfer.hasEnded = true;
+      const outcome = { maybeDone: transfer === this.#present };
+      const detail = outcome.maybeDone ? 'leadership may still be transferred' : 'the transfer had not started';
       return why === 'abort'
-        ? new AbortedError('the caller gave up; the leadership may still be transferred')
-        : new TransferError('no other node is known to have taken over in time; it may still do so');
+        ? new AbortedError(`the caller gave up; ${detail}`, outcome)
+        : new TransferError(`no other node is known to have taken over in time; ${detail}`, outcome);
     });
     this.#queue.push(transfer);
   }
@@ -46,6 +48,7 @@ export class LeadershipTransfers {
     const rejection = raft.transferLeadership(transfer.target, now);
     if (rejection === undefined) {
       this.#present = transfer;
+      transfer.call.markStarted();
       return;
     }
     transfer.hasEnded = true;
@@ -60,8 +63,13 @@ export class LeadershipTransfers {
     if (transfer === undefined || transfer.hasEnded) return;
     transfer.hasEnded = true;
     const isDone = leaderId !== undefined && (transfer.target === undefined || transfer.target === leaderId);
-    if (isDone) transfer.call.resolve();
-    else transfer.call.reject(new TransferError(`the leadership was not transferred as requested: ${reason}`));
+    if (isDone) return transfer.call.resolve();
+    // Unless another leader is known, the target may have won already, or may still receive a delayed TimeoutNow.
+    const maybeDone = leaderId === undefined;
+    const what = maybeDone
+      ? 'the leadership transfer was not confirmed'
+      : 'leadership was not transferred as requested';
+    transfer.call.reject(new TransferError(`${what}: ${reason}`, { maybeDone }));
   }
 }
 

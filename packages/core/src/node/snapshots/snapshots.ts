@@ -162,10 +162,15 @@ export class Snapshots {
   request(options: CallOptions, caller: PendingCall<SnapshotInfo>): void {
     const call = this.#host.calls.add(caller, options, (why) =>
       why === 'abort'
-        ? new AbortedError('the caller gave up; the snapshot may still be taken')
-        : new TimeoutError('the snapshot was not finished in time; it may still be taken'),
+        ? new AbortedError('the caller gave up; the snapshot may still be taken', { maybeDone: true })
+        : new TimeoutError('the snapshot was not finished in time; it may still be taken', { maybeDone: true }),
     );
-    this.#taker.request(call);
+    call.markStarted();
+    // When the node stops, `PendingCalls` rejects the call: the snapshot may have reached the disk by then.
+    this.#taker.request({
+      resolve: (info) => call.resolve(info),
+      reject: (error) => void (this.#isStopped || call.reject(error)),
+    });
   }
 
   #begin(): BegunSnapshot {
