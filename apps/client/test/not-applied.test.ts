@@ -24,7 +24,7 @@ describe('exit code 1 means that nothing was done', () => {
     ['maybe', { maxPending: 5 }, 3, 'may have been changed'],
     ['maybe', {}, 1, 'was not changed'],
   ] as const)('for configure, delivered: %s, changes: %j', async (delivered, changes, exitCode, text) => {
-    const result = await configure({ command: 'configure', server: 'h:1', changes }, losing(delivered), options);
+    const result = await configure({ server: 'h:1', changes }, losing(delivered), options);
     expect(result).toMatchObject({ exitCode, output: `h:1 ${text}: lost\n` });
   });
 

@@ -41,7 +41,9 @@ describe('an error of a request that may have taken effect', () => {
 describe('the service reports an unknown outcome', () => {
   it.each(['changeMembers', 'transferLeadership'] as const)('after an internal error in %s', async (type) => {
     const node = new FakeNode();
-    node.changeMembership = node.transferLeadership = () => Promise.reject(new TypeError('oops'));
+    const fail = (): Promise<never> => Promise.reject(new TypeError('oops'));
+    node.changeMembership = fail;
+    node.transferLeadership = fail;
     const call = ask(kvService(node), otherRequest({ [type]: {} })({ timeoutMs: 700 }));
     await settled();
     expect(call.response?.error).toMatchObject(unknown);
