@@ -112,6 +112,8 @@ export type {
   GroupVerification,
   Verification,
 } from './inspection.js';
+export { encodeRecoveryEntry } from './recovery.js';
+export type { RecoveryEntryOptions } from './recovery.js';
 export type { LogBatch, Restored, SnapshotReader, SnapshotWriter, Storage, StorageIdentity } from './storage.js';
 export type {
   Call,

@@ -47,6 +47,9 @@ export interface StorageInspector {
    * the given configuration, in a later term, and records the new cluster id, so that nodes of the old cluster are
    * rejected. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for a damaged storage: repair it first, or use another
    * node's if damage is left.
+   *
+   * The entry's data come from `encodeRecoveryEntry`. At its next start, the node ends all sessions and continues the
+   * log at a much higher index, so that it reuses no index of the old cluster.
    */
   recover(options: RecoverOptions): Promise<RecoverPlan>;
 
@@ -153,6 +156,8 @@ export interface RecoverOptions extends ChangeOptions {
   readonly clusterId: string;
   /**
    * Members of the new cluster, with this node among the voters. A cluster UUID is made at random unless it has one.
+   * Recover one storage and start the other members empty. Several storages may be given the same UUID only if their
+   * logs are identical; the log then jumps by a fixed amount, so two such recoveries of one backup reuse indexes.
    */
   readonly configuration: Configuration;
 }

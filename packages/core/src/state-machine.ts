@@ -93,4 +93,11 @@ export interface StateMachine<
    * start restores the snapshot again.
    */
   restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void>;
+  /**
+   * Called at the first start after `storage recover`, when the surviving log has been applied. Commands that the old
+   * cluster acknowledged may be lost, and the log continues after `index`, which is above every index that it used.
+   * Invalidate whatever assumes an unbroken history, such as a change feed. The node then takes a snapshot and restores
+   * it, and other members receive that snapshot instead of this call. A crash may cause a second call.
+   */
+  recovered?(index: LogIndex): void;
 }

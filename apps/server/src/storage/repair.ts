@@ -96,6 +96,7 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
     `what other nodes had acknowledged after entry ${lastIndex} IS LOST, and its amount is unknown: ` +
       'compare with the other directories that are left (`storage diff`), and recover the one whose last entry has the ' +
       'latest term, and of several such the one that goes furthest',
+    'at the first start, all sessions end and revisions jump ahead, based on the system clock: make sure that it is correct',
     `nodes of cluster ${before.clusterId} can never come back to it: let them join empty, with --join, and \`${startCommand('raft-client')} members add\``,
     `start this one with ${startFlags(after, configuration)}`,
   );

@@ -110,6 +110,14 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     this.#history = new History(latest, this.#historyLimits);
   }
 
+  /**
+   * Drops the history up to `index`, because it lacks the changes that the old cluster made after its backup. Snapshots
+   * record where the history ends, so every replica rejects a watch from an earlier revision.
+   */
+  recovered(index: LogIndex): void {
+    this.#history = new History(index, this.#historyLimits);
+  }
+
   async *#read(snapshot: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     this.#readers++;
     try {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { encodeConfiguration, EntryType, InvalidArgumentError, StorageError } from '@raft/core';
+import { encodeRecoveryEntry, EntryType, InvalidArgumentError, StorageError } from '@raft/core';
 import type { LogBatch, RecoverOptions, RecoverPlan, StoreIdentity } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
 import { reopenSuperblock } from '../disk/superblock-file.js';
@@ -46,8 +46,12 @@ export async function recover(
     `call the cluster ${clusterId} instead of ${before.clusterId}: its old nodes are strangers from now on, and are to be wiped before they are added`,
   ];
   const plan = { steps, before, after, commitIndex, lastIndex, entry, applied: apply };
+  const data = encodeRecoveryEntry(configuration, {
+    index: entry.index,
+    wallNow: Date.now(),
+    randomUuid: randomUUID(),
+  });
   if (!apply) return plan;
-  const data = encodeConfiguration({ ...configuration, clusterUuid: configuration.clusterUuid ?? randomUUID() });
   const batch = {
     hardState: { term: entry.term, votedFor: undefined, commitIndex },
     entries: [{ ...entry, type: EntryType.configuration, data }],

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { encodeConfiguration, EntryType, InvalidArgumentError } from '@raft/core';
-import type { GroupId, RecoverOptions, RecoverPlan, StoreIdentity } from '@raft/core';
+import { encodeRecoveryEntry, EntryType, InvalidArgumentError, StorageError } from '@raft/core';
+import type { Configuration, GroupId, RecoverOptions, RecoverPlan, StoreIdentity } from '@raft/core';
 import type { PlannedChange } from './apply-change.js';
 import type { Findings } from './examine.js';
 import type { GroupFindings } from './examine-group.js';
@@ -26,8 +26,8 @@ export function planRecovery(
   if (!configuration.voters.includes(before.nodeId)) {
     throw new InvalidArgumentError(`node ${before.nodeId}, whose data these are, must be among the voters`);
   }
-  const data = encodeConfiguration({ ...configuration, clusterUuid: configuration.clusterUuid ?? randomUUID() });
-  const groups = [...findings.groups.values()].map((group) => appendConfiguration(group, data));
+  const randomUuid = randomUUID();
+  const groups = [...findings.groups.values()].map((group) => appendConfiguration(group, configuration, randomUuid));
   const { voters, learners } = configuration;
   const members = `the voters are ${voters.join(', ')}${learners.length > 0 ? `, learners ${learners.join(', ')}` : ''}`;
   const steps = groups.map(
@@ -47,12 +47,20 @@ export function planRecovery(
 
 function appendConfiguration(
   { id, record }: GroupFindings,
-  data: Uint8Array,
+  configuration: Configuration,
+  randomUuid: string,
 ): GroupChange & { append: NonNullable<GroupChange['append']> } {
-  const { hardState, last } = record;
+  const { hardState, last, snapshot } = record;
+  // The next start would drop the log in favor of the snapshot, and the new entry with it.
+  if (snapshot !== undefined && snapshot.meta.index > last.index) {
+    const message = `group ${id} has a snapshot that is not fully installed: start the node once with its current cluster id, then recover`;
+    throw new StorageError('RAFT_STORAGE_CORRUPT', message);
+  }
   // The entry needs a term of its own, so that no node of the old cluster has another entry with this index and term.
   const term = Math.max(hardState.term, last.term) + 1;
-  const entry = { index: last.index + 1, term, type: EntryType.configuration, data };
+  const index = last.index + 1;
+  const data = encodeRecoveryEntry(configuration, { index, wallNow: Date.now(), randomUuid });
+  const entry = { index, term, type: EntryType.configuration, data };
   const changed = {
     ...record,
     last: { index: entry.index, term },
