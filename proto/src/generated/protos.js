@@ -4858,11 +4858,18 @@ export const kv = $root.kv = (() => {
             Request.prototype.configure = null;
             Request.prototype.session = null;
             Request.prototype.forward = false;
+            Request.prototype.historyId = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(Request.prototype, "body", {
                 get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Request.prototype, "_historyId", {
+                get: $util.oneOfGetter($oneOfFields = ["historyId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4911,6 +4918,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(144).bool(message.forward);
                 if (message.configure != null && $Object.hasOwnProperty.call(message, "configure"))
                     $root.kv.v1.ConfigureRequest.encode(message.configure, writer.uint32(154).fork(), _depth + 1).ldelim();
+                if (message.historyId != null && $Object.hasOwnProperty.call(message, "historyId"))
+                    writer.uint32(160).uint64(message.historyId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5078,6 +5087,13 @@ export const kv = $root.kv = (() => {
                                 message.forward = value;
                             else
                                 delete message.forward;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            message.historyId = $readUint64(reader);
+                            message._historyId = "historyId";
                             continue;
                         }
                     }
@@ -5468,6 +5484,7 @@ export const kv = $root.kv = (() => {
             Error.prototype.leaderAddress = "";
             Error.prototype.maybeDone = false;
             Error.prototype.oldestRevision = 0;
+            Error.prototype.historyId = 0;
 
             Error.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5488,6 +5505,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(40).bool(message.maybeDone);
                 if (message.oldestRevision != null && $Object.hasOwnProperty.call(message, "oldestRevision") && (typeof message.oldestRevision === "object" ? message.oldestRevision.low || message.oldestRevision.high : message.oldestRevision !== 0))
                     writer.uint32(48).uint64(message.oldestRevision);
+                if (message.historyId != null && $Object.hasOwnProperty.call(message, "historyId") && (typeof message.historyId === "object" ? message.historyId.low || message.historyId.high : message.historyId !== 0))
+                    writer.uint32(56).uint64(message.historyId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5573,6 +5592,15 @@ export const kv = $root.kv = (() => {
                                 message.oldestRevision = value;
                             else
                                 delete message.oldestRevision;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.historyId = value;
+                            else
+                                delete message.historyId;
                             continue;
                         }
                     }

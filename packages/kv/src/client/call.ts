@@ -13,7 +13,11 @@ export class Call {
   readonly signal: AbortSignal | undefined;
   /** Set while a command has a place in a session. */
   slot: CommandSlot | undefined;
+  /** The `KnownHistory.epoch` of the attempts so far. */
+  epoch = 0;
   failures = 0;
+  /** Attempts that were rejected for their history id. */
+  historyRejections = 0;
   lostSessions = 0;
   /** Why the last attempt failed. */
   reason = 'no server was asked';

@@ -7,11 +7,13 @@ import {
   RaftError,
   TimeoutError,
 } from '@raft/core';
+import { HistoryChangedError } from '../errors.js';
 import { checkTimeout } from '../limits.js';
 import { otherRequest } from '../wire/request.js';
 import type { KvResponse } from '../wire/response.js';
 import { Call } from './call.js';
 import { Discovery, reachTimeoutMs } from './discovery.js';
+import { KnownHistory } from './known-history.js';
 import type { ResolvedClientOptions } from './options.js';
 import { Pauses } from './pauses.js';
 import { type Answer, type AnswerOf, decodeAnswer, type PreparedRequest, statusRequest } from './request.js';
@@ -34,6 +36,7 @@ const canForward: ReadonlySet<Answer['type']> = new Set([
 
 /** Sends calls to the leader, and repeats them at other servers until their deadlines. */
 export class Caller {
+  readonly history: KnownHistory = new KnownHistory();
   readonly #servers: Servers;
   readonly #options: ResolvedClientOptions;
   readonly #sessions: Sessions;
@@ -80,17 +83,23 @@ export class Caller {
     const overtimeMs = givenMs === undefined ? this.#options.movingTimeoutMs - timeoutMs : 0;
     if (origin === 'user') this.#admit();
     const call = new Call(request, timeoutMs, overtimeMs, this.#options.clock.now(), signal);
+    call.epoch = request.epoch ?? this.history.epoch;
     try {
       for (;;) {
         while (request.kind === 'command' && this.#options.sessions && call.slot === undefined) {
           call.slot = this.#sessions.takeSlot();
           if (call.slot === undefined) await this.#waitForSlot(call);
         }
+        if (call.epoch !== this.history.epoch) {
+          this.#enterHistory(call);
+          continue;
+        }
+        const historyId = this.history.id;
         const leftMs = this.#timeLeft(call);
         const address = this.#servers.target;
         let response: KvResponse;
         try {
-          const attempt = this.#attempt(address, call, leftMs);
+          const attempt = this.#attempt(address, call, leftMs, historyId);
           const answer = await (call.lateAnswer === undefined ? attempt : Promise.race([attempt, call.lateAnswer]));
           response = decodeAnswer(answer, address, request);
         } catch (error) {
@@ -98,12 +107,17 @@ export class Caller {
           response = { type: 'error', error, maybeDone: false };
         }
         if (response.type !== 'error') {
+          this.history.observe(response, request, call.epoch);
           this.#discovery.onAnswer(address);
           return response as AnswerOf<Type>;
         }
+        if (response.error instanceof HistoryChangedError && this.#learnHistory(call, historyId, response.error))
+          continue;
         const pause = this.#failed(address, call, response);
         const lateAnswer = pause && (await pause);
-        if (lateAnswer !== undefined) return lateAnswer as AnswerOf<Type>;
+        if (lateAnswer === undefined) continue;
+        this.history.observe(lateAnswer, request, call.epoch);
+        return lateAnswer as AnswerOf<Type>;
       }
     } finally {
       call.slot?.release();
@@ -120,8 +134,11 @@ export class Caller {
     const { timeoutMs = this.#options.timeoutMs, signal } = options;
     checkTimeout(timeoutMs);
     this.#checkOpen(signal);
+    const { epoch, id } = this.history;
+    if ((request.epoch ?? epoch) !== epoch) throw new HistoryChangedError(id);
     const response = await this.#sendOnce(address, request, timeoutMs, signal);
     if (response.type === 'error') throw response.error;
+    this.history.observe(response, request, epoch);
     return response as AnswerOf<Type>;
   }
 
@@ -151,6 +168,27 @@ export class Caller {
       throw new OverloadedError(`${this.#inFlight} calls are in flight: wait for some to end`);
     }
     this.#inFlight++;
+  }
+
+  /** Handles the rejection of an attempt with the history id `sent`. Returns whether to retry immediately. */
+  #learnHistory(call: Call, sent: number, error: HistoryChangedError): boolean {
+    // The id was right, so the server objects to a number in the request.
+    if (error.historyId === sent) throw call.finalError(error);
+    if (this.history.learn(sent, error.historyId)) {
+      this.#sessions.drop();
+      this.#servers.forgetIndex();
+    }
+    // Back off if one address keeps leading to different clusters.
+    return ++call.historyRejections === 1;
+  }
+
+  /** Moves a call to the current history, or throws if its numbers or an earlier attempt tie it to another one. */
+  #enterHistory(call: Call): void {
+    const { epoch, id } = this.history;
+    if (call.isUncertain || call.request.epoch !== undefined) throw call.finalError(new HistoryChangedError(id));
+    call.slot?.release();
+    call.slot = undefined;
+    call.epoch = epoch;
   }
 
   /** Waits for a slot until the call's deadline. If the call has none afterwards, it tries again. */
@@ -186,18 +224,18 @@ export class Caller {
   }
 
   /** Sends the request once, for a part of the time that is left. */
-  #attempt(address: string, call: Call, leftMs: number): Promise<Uint8Array> {
+  #attempt(address: string, call: Call, leftMs: number, historyId: number): Promise<Uint8Array> {
     const timeoutMs = call.mayRepeat ? Math.min(leftMs, Math.max(minAttemptMs, leftMs / 2)) : leftMs;
     const { request, signal, slot } = call;
     if (this.#servers.isUntried(address)) {
       return this.#reach(address, Math.min(reachTimeoutMs, timeoutMs), signal).then(() =>
-        this.#attempt(address, call, Math.max(1, call.deadline - this.#options.clock.now())),
+        this.#attempt(address, call, Math.max(1, call.deadline - this.#options.clock.now()), historyId),
       );
     }
     // If no server has led so far, the leader may be reachable from one of them but not from here.
     const mustForward = call.failures >= this.#servers.count || this.#servers.isRelay(address);
     const forward = mustForward && canForward.has(request.type);
-    const payload = request.encode({ timeoutMs: leftMs, session: slot?.position, forward });
+    const payload = request.encode({ timeoutMs: leftMs, session: slot?.position, forward, historyId });
     return this.#servers.channel(address).request(payload, {
       timeoutMs,
       // An answer that is arriving may take the whole time of the call: starting again at another server would take longer.
@@ -258,7 +296,10 @@ export class Caller {
     timeoutMs: number,
     signal: AbortSignal | undefined,
   ): Promise<KvResponse> {
-    const answer = await this.#servers.channel(address).request(request.encode({ timeoutMs }), { timeoutMs, signal });
+    const historyId = request.epoch === undefined || this.history.id === 0 ? undefined : this.history.id;
+    const answer = await this.#servers
+      .channel(address)
+      .request(request.encode({ timeoutMs, historyId }), { timeoutMs, signal });
     return decodeAnswer(answer, address, request);
   }
 

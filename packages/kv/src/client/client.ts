@@ -56,6 +56,9 @@ export interface ListOptions extends ReadOptions {
  * - Every other code means that the change is certainly not done: `RAFT_TIMEOUT` (no leader answered in time; the
  *   message has the last reason), `RAFT_INVALID_ARGUMENT` (limits), `RAFT_OVERLOADED` (too many calls in flight here),
  *   `RAFT_ABORTED` (the signal, or the client was closed), and codes of the server, such as `RAFT_STORAGE_FULL`.
+ *
+ * After the cluster was restored from a backup or restarted empty, the client opens a new session. A call with a revision
+ * or membership index from before rejects with `RAFT_HISTORY_CHANGED`: read the current state again.
  */
 export class KvClient {
   readonly #servers: Servers;
@@ -79,19 +82,21 @@ export class KvClient {
     // The usual request is on the hot path and needs no generated encoder.
     const request =
       level === undefined ? keyValueRequest(BodyTag.get, bytes) : otherRequest({ get: { key: bytes, level } });
-    const { found } = await this.#read('get', request, options);
+    const { found } = await this.#read('get', request, options, this.#epochOfLevel(options), bytes);
     return found && { value: detached(found.value), revision: found.revision };
   }
 
   async set(key: Bytes, value: Bytes, options: CallOptions = {}): Promise<SetResult> {
-    const request = keyValueRequest(BodyTag.set, this.#key(key), this.#value(value));
-    const { revision } = await this.#command('set', request, options);
+    const bytes = this.#key(key);
+    const request = keyValueRequest(BodyTag.set, bytes, this.#value(value));
+    const { revision } = await this.#command('set', request, options, bytes);
     return { revision };
   }
 
   async delete(key: Bytes, options: CallOptions = {}): Promise<DeleteResult> {
-    const request = keyValueRequest(BodyTag.delete, this.#key(key));
-    const { existed, revision } = await this.#command('delete', request, options);
+    const bytes = this.#key(key);
+    const request = keyValueRequest(BodyTag.delete, bytes);
+    const { existed, revision } = await this.#command('delete', request, options, bytes);
     return { existed, revision };
   }
 
@@ -103,8 +108,10 @@ export class KvClient {
     options: CallOptions = {},
   ): Promise<CompareAndSetResult> {
     if ('value' in expected) this.#value(expected.value);
-    const compareAndSet = compareAndSetRequest(this.#key(key), expected, this.#value(value));
-    const result = await this.#command('compareAndSet', otherRequest({ compareAndSet }), options);
+    const bytes = this.#key(key);
+    const epoch = 'revision' in expected ? this.#epochOf(expected.revision, bytes) : undefined;
+    const compareAndSet = compareAndSetRequest(bytes, expected, this.#value(value));
+    const result = await this.#command('compareAndSet', otherRequest({ compareAndSet }), options, bytes, epoch);
     if (result.swapped) return { swapped: true, revision: result.revision };
     const { current } = result;
     return { swapped: false, current: current && { value: detached(current.value), revision: current.revision } };
@@ -117,8 +124,11 @@ export class KvClient {
   async *list(prefix: Bytes, options: ListOptions = {}): AsyncGenerator<KvItem, void, void> {
     let { after, limit = Number.POSITIVE_INFINITY } = options;
     checkLimit(limit);
+    // Pages from two histories must not be joined into one listing.
+    let epoch = this.#epochOfLevel(options);
     while (limit > 0) {
-      const page = await this.listPage(prefix, { ...options, after, limit: Math.min(limit, maxPageItems) });
+      const page = await this.#listPage(prefix, { ...options, after, limit: Math.min(limit, maxPageItems) }, epoch);
+      epoch ??= this.#caller.history.epoch;
       yield* page.items;
       const last = page.items.at(-1);
       if (!page.more || last === undefined) return;
@@ -132,13 +142,17 @@ export class KvClient {
    * limit of 0 means no limit.
    */
   async listPage(prefix: Bytes, options: ListOptions = {}): Promise<KvPage> {
+    return this.#listPage(prefix, options, this.#epochOfLevel(options));
+  }
+
+  async #listPage(prefix: Bytes, options: ListOptions, epoch: number | undefined): Promise<KvPage> {
     const { after = '', limit = 0 } = options;
     checkLimit(limit);
     const list = {
       ...{ prefix: this.#begin(prefix), after: this.#begin(after), limit: Math.min(limit, maxPageItems) },
       level: readLevelToProto(options.level) ?? null,
     };
-    const { items, more } = await this.#read('list', otherRequest({ list }), options);
+    const { items, more } = await this.#read('list', otherRequest({ list }), options, epoch);
     return {
       items: items.map(({ key, value, revision }) => ({ key: detached(key), value: detached(value), revision })),
       more,
@@ -217,7 +231,8 @@ export class KvClient {
     options: CallOptions & Pick<MembershipOptions, 'expected'> = {},
   ): Promise<MembershipPreview> {
     const body = { change: changeToProto(change), expectedIndex: options.expected ?? null };
-    return (await this.#read('previewMembers', otherRequest({ previewMembers: body }), options)).preview;
+    const epoch = this.#epochOf(options.expected);
+    return (await this.#read('previewMembers', otherRequest({ previewMembers: body }), options, epoch)).preview;
   }
 
   /**
@@ -232,7 +247,8 @@ export class KvClient {
       failIfBehind: options.failIfBehind ?? false,
       allowUnreachable: options.allowUnreachable ?? false,
     };
-    const { membership } = await this.#change('changeMembers', otherRequest({ changeMembers: body }), options);
+    const epoch = this.#epochOf(options.expected);
+    const { membership } = await this.#change('changeMembers', otherRequest({ changeMembers: body }), options, epoch);
     this.#servers.learn(membership);
     return membership;
   }
@@ -246,7 +262,7 @@ export class KvClient {
   }
 
   /**
-   * Log index of the session in which changes are made; undefined before the first change and with `sessions: false`.
+   * Opaque id of the session in which changes are made; undefined before the first change and with `sessions: false`.
    */
   get sessionId(): LogIndex | undefined {
     return this.#caller.sessionId;
@@ -269,16 +285,41 @@ export class KvClient {
     }
   }
 
-  #read<Type extends PreparedRequest['type']>(type: Type, encode: EncodeRequest, options: CallOptions) {
-    return this.#caller.call<Type>({ type, encode, kind: 'read' }, options);
+  #read<Type extends PreparedRequest['type']>(
+    type: Type,
+    encode: EncodeRequest,
+    options: CallOptions,
+    epoch?: number,
+    key?: Uint8Array,
+  ) {
+    return this.#caller.call<Type>({ type, encode, kind: 'read', key, epoch }, options);
   }
 
-  #command<Type extends 'set' | 'delete' | 'compareAndSet'>(type: Type, encode: EncodeRequest, options: CallOptions) {
-    return this.#caller.call<Type>({ type, encode, kind: 'command' }, options);
+  #command<Type extends 'set' | 'delete' | 'compareAndSet'>(
+    type: Type,
+    encode: EncodeRequest,
+    options: CallOptions,
+    key: Uint8Array,
+    epoch?: number,
+  ) {
+    return this.#caller.call<Type>({ type, encode, kind: 'command', key, epoch }, options);
   }
 
-  #change<Type extends PreparedRequest['type']>(type: Type, encode: EncodeRequest, options: CallOptions) {
-    return this.#caller.call<Type>({ type, encode, kind: 'change' }, options);
+  #change<Type extends PreparedRequest['type']>(
+    type: Type,
+    encode: EncodeRequest,
+    options: CallOptions,
+    epoch?: number,
+  ) {
+    return this.#caller.call<Type>({ type, encode, kind: 'change', epoch }, options);
+  }
+
+  #epochOf(index: LogIndex | undefined, key?: Uint8Array): number | undefined {
+    return index === undefined || index === 0 ? undefined : this.#caller.history.epochOf(index, key);
+  }
+
+  #epochOfLevel({ level }: ReadOptions): number | undefined {
+    return typeof level === 'object' && 'atLeast' in level ? this.#epochOf(level.atLeast) : undefined;
   }
 
   #key(key: Bytes): Uint8Array {

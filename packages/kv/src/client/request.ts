@@ -14,6 +14,10 @@ export interface PreparedRequest<Type extends Answer['type'] = Answer['type']> {
    * - `change`: is repeated only if it was certainly not done.
    */
   readonly kind: 'read' | 'command' | 'change';
+  /** The key whose revision the response contains. */
+  readonly key?: Uint8Array | undefined;
+  /** Set if the request contains a number from an earlier response: it is valid only in this `KnownHistory.epoch`. */
+  readonly epoch?: number | undefined;
 }
 
 export type Answer = Exclude<KvResponse, { type: 'error' }>;

@@ -91,6 +91,11 @@ export class Servers {
     this.#turn = Math.max(0, this.#addresses.indexOf(current ?? ''));
   }
 
+  /** The cluster has a new history, whose membership may have a lower index. */
+  forgetIndex(): void {
+    this.#learnedIndex = 0;
+  }
+
   channel(address: Address): Channel {
     const open = this.#channels.get(address);
     if (open !== undefined && !open.closed) return open;

@@ -69,6 +69,11 @@ export class Sessions {
 
   close(): void {
     this.#isClosed = true;
+    this.drop();
+  }
+
+  /** Abandons the session. The next command opens a new one. */
+  drop(): void {
     this.#current?.end();
     this.#current = undefined;
   }

@@ -1,6 +1,6 @@
 import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
 import { type Bytes, detached } from '../bytes.js';
-import { HistoryGoneError } from '../errors.js';
+import { HistoryChangedError, HistoryGoneError } from '../errors.js';
 import { checkTimeout } from '../limits.js';
 import { otherRequest } from '../wire/request.js';
 import type { KvChange, KvChanges, KvSelection } from '../types.js';
@@ -39,6 +39,8 @@ export class Watch implements KvWatch {
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
   #next: LogIndex;
+  /** The history that `#next` belongs to; undefined until the watch has a revision. */
+  #epoch: number | undefined;
 
   constructor(caller: Caller, servers: Servers, select: KvSelection, options: WatchOptions) {
     const { from = 0, timeoutMs = 60_000, signal } = options;
@@ -49,6 +51,7 @@ export class Watch implements KvWatch {
     this.#timeoutMs = timeoutMs;
     this.#signal = signal;
     this.#next = from;
+    this.#epoch = from === 0 ? undefined : caller.history.epochOfStart(from);
   }
 
   get next(): LogIndex {
@@ -79,11 +82,21 @@ export class Watch implements KvWatch {
     const request = this.#request(waitMs);
     const asked = this.#servers.target;
     try {
-      return await this.#caller.call(request, options);
+      const found = await this.#caller.call(request, options);
+      this.#epoch ??= this.#caller.history.epoch;
+      return found;
     } catch (error) {
+      if (error instanceof HistoryChangedError) throw await this.#goneWithHistory(options);
       if (error instanceof HistoryGoneError) return this.#pollElsewhere(asked, error);
       throw error;
     }
+  }
+
+  /** Reports a change of history like any other gap, which applications handle already: they list the keys again. */
+  async #goneWithHistory(options: CallOptions): Promise<HistoryGoneError> {
+    const encode = otherRequest({ watch: { ...this.#select, fromRevision: 0 } });
+    const { next } = await this.#caller.call({ type: 'watch', encode, kind: 'read' }, options);
+    return new HistoryGoneError(this.#next, next);
   }
 
   /** Looks for a server that still has the changes: a server that was restarted has only later ones. */
@@ -101,12 +114,13 @@ export class Watch implements KvWatch {
         if (!(error instanceof RaftError) || error.code === 'RAFT_ABORTED') throw error;
       }
     }
+    if (this.#epoch === this.#caller.history.epoch) this.#caller.history.observeStart(best.oldest);
     throw best;
   }
 
   #request(waitMs: number): PreparedRequest<'watch'> {
     const watch = { ...this.#select, fromRevision: this.#next, waitMs };
-    return { type: 'watch', encode: otherRequest({ watch }), kind: 'read' };
+    return { type: 'watch', encode: otherRequest({ watch }), kind: 'read', epoch: this.#epoch };
   }
 }
 

@@ -8,6 +8,7 @@ import {
 } from '@raft/core';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { detached } from '../bytes.js';
+import { HistoryGoneError } from '../errors.js';
 import {
   checkKeyBytes,
   checkStartKey,
@@ -23,6 +24,7 @@ import type { RequestType } from '../wire/request.js';
 import { type Body, changesBody, statusBody } from '../wire/response.js';
 import { settingsFromProto, settingsToProto } from '../wire/settings.js';
 import { Access } from './access.js';
+import { HistoryGuard } from './history-guard.js';
 import { LeaderOperations } from './leader-operations.js';
 import { performAtLeader } from './leader-relay.js';
 import type { KvNode } from './node.js';
@@ -56,6 +58,7 @@ export interface WriteOptions extends ProposeOptions {
 export class KvOperations {
   readonly logger: Logger;
   readonly access: Access;
+  readonly history: HistoryGuard;
   readonly answers: AnswerTurns = new AnswerTurns(answerBytesPerTurn);
   readonly #node: KvNode;
   readonly #role: NodeRole;
@@ -73,10 +76,12 @@ export class KvOperations {
   constructor(node: KvNode, options: KvServiceOptions) {
     this.#node = node;
     this.access = new Access(options.tokens);
+    this.history = new HistoryGuard(node);
     this.#role = new NodeRole(node);
     this.#limits = resolveLimits(options);
     this.#reads = new Reads(node, {
       role: this.#role,
+      history: this.history,
       answers: this.answers,
       limits: this.#limits,
       leaseReads: options.leaseReads ?? false,
@@ -123,8 +128,10 @@ export class KvOperations {
 
   #propose(command: Uint8Array, options: WriteOptions): Promise<KvResult> {
     // The entry of a command in a session has a copy anyway.
-    const own = options.session === undefined ? detached(command) : command;
-    return this.#throughLeader(options.forward, options, (left) => this.#node.propose(own, left));
+    const { session, forward } = options;
+    const own = session === undefined ? detached(command) : command;
+    const indexed = session && { ...options, session: { ...session, id: this.history.sessionIndex(session.id) } };
+    return this.#throughLeader(forward, indexed ?? options, (left) => this.#node.propose(own, left));
   }
 
   /**
@@ -212,22 +219,29 @@ export class KvOperations {
     if (select !== undefined && 'key' in select) checkKeyBytes(select.key.length, this.#limits);
     else if (select !== undefined) checkStartKey(select.prefix.length, this.#limits);
     const { fromRevision: from, waitMs } = request;
+    if (!this.history.has(from - 1)) {
+      // Waiting for the log to get there would silently skip every change on the way.
+      this.#role.checkHasLeader('linearizable');
+      this.#role.checkMember();
+      const next = await this.history.nextIfUnreached(from - 1, options);
+      if (next !== undefined) throw new HistoryGoneError(from, next);
+    }
     return changesBody(await this.#watches.next({ select, from, waitMs }, options));
   }
 
   async #openSession(options: CallOptions): Promise<Body> {
-    return { openSession: { id: await this.#node.registerSession(options) } };
+    return { openSession: { id: await this.history.openSession(options) } };
   }
 
   async #keepSession(body: Uint8Array, options: CallOptions): Promise<Body> {
     const { id } = decodeMessage(kvV1.KeepSessionRequest, body, 'keep-session request');
-    await this.#node.keepSession(id, options);
+    await this.#node.keepSession(this.history.sessionIndex(id), options);
     return { keepSession: {} };
   }
 
   async #closeSession(body: Uint8Array, options: CallOptions): Promise<Body> {
     const { id } = decodeMessage(kvV1.CloseSessionRequest, body, 'close-session request');
-    await this.#node.closeSession(id, options);
+    await this.#node.closeSession(this.history.sessionIndex(id), options);
     return { closeSession: {} };
   }
 

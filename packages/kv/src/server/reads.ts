@@ -6,6 +6,7 @@ import type { KvAnswer, KvQuery } from '../types.js';
 import { readLevelFrom } from '../wire/read-level.js';
 import { parseGet } from '../wire/request.js';
 import { answerBody, type Body, encodedValueBody } from '../wire/response.js';
+import type { HistoryGuard } from './history-guard.js';
 import type { KvNode } from './node.js';
 import type { NodeRole } from './node-role.js';
 import { type AnswerTurns, Turns, whenRoom } from './turns.js';
@@ -18,6 +19,7 @@ const longValueBytes = 4096;
 
 export interface ReadsOptions {
   readonly role: NodeRole;
+  readonly history: HistoryGuard;
   readonly answers: AnswerTurns;
   readonly limits: KvLimits;
   /** Grants the level `lease`; otherwise such reads are linearizable. */
@@ -97,9 +99,14 @@ export class Reads {
   }
 
   #read(query: KvQuery, level: ReadLevel, { timeoutMs, signal }: CallOptions): Promise<KvAnswer> {
-    const { role, leaseReads } = this.#options;
+    const { role, history, leaseReads } = this.#options;
     if (level !== 'local') role.checkMember();
     const granted = level === 'lease' && !leaseReads ? 'linearizable' : level;
-    return this.#node.read(query, { timeoutMs, signal, level: granted });
+    const options = { timeoutMs, signal, level: granted };
+    // A follower may simply lag, and must be able to wait without a leader.
+    if (typeof level === 'object' && 'atLeast' in level && role.isLeader && !history.has(level.atLeast)) {
+      return history.checkReached(level.atLeast, options).then(() => this.#node.read(query, options));
+    }
+    return this.#node.read(query, options);
   }
 }

@@ -47,8 +47,10 @@ export function kvService(node: KvNode, options: KvServiceOptions = {}): CallHan
   }, reject);
 }
 
-function serve(call: Call, { type, body, timeoutMs, session, forward }: ParsedRequest, operations: KvOperations): void {
+function serve(call: Call, request: ParsedRequest, operations: KvOperations): void {
+  const { type, body, timeoutMs, session, forward, historyId } = request;
   operations.access.check(type, call.caller);
+  if (historyId !== undefined) operations.history.check(historyId);
   const options = { timeoutMs: operations.timeout(timeoutMs), session, forward, call, caller: call.caller };
   switch (type) {
     case 'set':

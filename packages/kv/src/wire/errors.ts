@@ -11,7 +11,7 @@ import {
   UnknownOutcomeError,
 } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
-import { HistoryGoneError } from '../errors.js';
+import { HistoryChangedError, HistoryGoneError } from '../errors.js';
 
 /**
  * Whether the request that failed with this error may have taken effect. An expired session rejects this attempt for
@@ -24,6 +24,7 @@ function mayBeDone(error: RaftError): boolean {
 export function errorToProto(error: RaftError): kvV1.Error.$Properties {
   const { code, message } = error;
   if (error instanceof HistoryGoneError) return { code, message, oldestRevision: error.oldest };
+  if (error instanceof HistoryChangedError) return { code, message, historyId: error.historyId };
   if (!(error instanceof NotLeaderError)) return { code, message, maybeDone: mayBeDone(error) };
   return { code, message, leaderId: error.leaderId ?? '', leaderAddress: error.leaderAddress ?? '' };
 }
@@ -59,6 +60,8 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
       return new MembershipError(proto.code, message);
     case 'RAFT_HISTORY_GONE':
       return new HistoryGoneError(numberIn(message), proto.oldestRevision ?? 0);
+    case 'RAFT_HISTORY_CHANGED':
+      return new HistoryChangedError(proto.historyId ?? 0);
     case 'RAFT_UNKNOWN_OUTCOME':
       return new UnknownOutcomeError(withoutAdvice(message));
     default:

@@ -1,6 +1,13 @@
 import { type ReadLevel, type SessionPosition } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
-import { bytesFieldBytes, varintFieldBytes, WireReader, writeVarint, writeVarintField } from '@raft/proto/wire';
+import {
+  bytesFieldBytes,
+  varintBytes,
+  varintFieldBytes,
+  WireReader,
+  writeVarint,
+  writeVarintField,
+} from '@raft/proto/wire';
 import { concat } from '../bytes.js';
 import { BodyTag, encodeKeyValue } from './command.js';
 import { parseReadLevel } from './read-level.js';
@@ -8,6 +15,7 @@ import { parseReadLevel } from './read-level.js';
 const timeoutTag = 0x08;
 const sessionTag = 0x7a;
 const forwardTag = 0x90;
+const historyTag = 0xa0;
 const maxTimeoutMs = 0xffff_ffff;
 
 /** The fields of a request beside its body, which differ between attempts. */
@@ -18,6 +26,8 @@ export interface Envelope {
   readonly session?: SessionPosition | undefined;
   /** A server that does not lead forwards the request, instead of rejecting it. */
   readonly forward?: boolean | undefined;
+  /** A server in another history rejects the request. 0 asks for the id. */
+  readonly historyId?: number | undefined;
 }
 
 export type EncodeRequest = (envelope: Envelope) => Uint8Array;
@@ -26,21 +36,23 @@ export type EncodeRequest = (envelope: Envelope) => Uint8Array;
 export function keyValueRequest(tag: number, key: Uint8Array, value?: Uint8Array): EncodeRequest {
   return (envelope) => {
     const timeoutMs = wireTimeout(envelope.timeoutMs);
-    const { session, forward } = envelope;
+    const { session, forward, historyId } = envelope;
     const sessionBodyBytes = session === undefined ? 0 : measureSession(session);
     const sessionBytes = session === undefined ? 0 : bytesFieldBytes(sessionBodyBytes);
-    const before = varintFieldBytes(timeoutMs) + sessionBytes + (forward === true ? 3 : 0);
+    const historyBytes = historyId === undefined ? 0 : 2 + varintBytes(historyId);
+    const before = varintFieldBytes(timeoutMs) + sessionBytes + historyBytes + (forward === true ? 3 : 0);
     const out = encodeKeyValue(tag, key, value, before);
     let at = writeVarintField(out, 0, timeoutTag, timeoutMs);
     if (session !== undefined) at = writeSession(out, at, session, sessionBodyBytes);
-    // The tag of `forward` has two bytes.
+    // The tags of `history_id` and `forward` have two bytes.
+    if (historyId !== undefined) at = writeVarint(out, writeVarint(out, at, historyTag), historyId);
     if (forward === true) writeVarint(out, writeVarint(out, at, forwardTag), 1);
     return out;
   };
 }
 
 export function otherRequest(body: kvV1.Request.$Properties): EncodeRequest {
-  return ({ timeoutMs, session, forward }) =>
+  return ({ timeoutMs, session, forward, historyId }) =>
     kvV1.Request.encode({
       timeoutMs: wireTimeout(timeoutMs),
       ...body,
@@ -48,6 +60,7 @@ export function otherRequest(body: kvV1.Request.$Properties): EncodeRequest {
         ? {}
         : { session: { ...session, firstUnacknowledged: session.firstUnacknowledged ?? 0 } }),
       ...(forward === true ? { forward } : {}),
+      ...(historyId === undefined ? {} : { historyId }),
     }).finish();
 }
 
@@ -121,6 +134,8 @@ export interface ParsedRequest {
   readonly body: Uint8Array;
   readonly session: SessionPosition | undefined;
   readonly forward: boolean;
+  /** Undefined if the client does not track histories. */
+  readonly historyId: number | undefined;
 }
 
 const isCommand = (type: RequestType): boolean => type === 'set' || type === 'delete' || type === 'compareAndSet';
@@ -134,6 +149,7 @@ export function parseRequest(bytes: Uint8Array): ParsedRequest {
   let type: RequestType | undefined;
   let session: SessionPosition | undefined;
   let forward = false;
+  let historyId: number | undefined;
   let tagStart = 0;
   let bodyStart = 0;
   let end = 0;
@@ -152,13 +168,15 @@ export function parseRequest(bytes: Uint8Array): ParsedRequest {
       session = parseSession(reader.message());
     } else if (tag === forwardTag) {
       forward = reader.varint() !== 0;
+    } else if (tag === historyTag) {
+      historyId = reader.varint();
     } else {
       reader.skip(tag % 8);
     }
   }
   if (type === undefined) throw new DecodeError('malformed request: it asks for nothing that is known here');
   const body = bytes.subarray(isCommand(type) ? tagStart : bodyStart, end);
-  return { timeoutMs, type, body, session, forward };
+  return { timeoutMs, type, body, session, forward, historyId };
 }
 
 const noKey = new Uint8Array(0);
