@@ -1,8 +1,8 @@
 // What strangers cost others: eight clients write to three servers, alone and then in a crowd that is idle, stops within requests, and reads no
 // answers. Everything is on loopback.
 //   pnpm bench:strangers [--transport tcp,grpc] [--idle 10000] [--half 10000] [--readers 500] [--values 1] [--seconds 20] [--no-times]
-// Fails when a write fails, a leader changes, or a connection is left afterwards; and, unless --no-times, when the 99th percentile is more than
-// three times that of the same clients alone. Each process of the crowd needs as many open files as it has connections (ulimit -n).
+// Fails when a write fails or a connection is left afterwards; and, unless --no-times, when the leader changes or the 99th percentile is more
+// than three times that of the same clients alone. Each process of the crowd needs as many open files as it has connections (ulimit -n).
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -22,22 +22,35 @@ const { values: flags } = parseArgs({
   },
 });
 const program = join(import.meta.dirname, '../apps/client/dist/main.js');
-/** Every connection is gone so many milliseconds after its other end. */
-const releaseMs = 10_000;
+const isTimed = !flags['no-times'];
+/** With --no-times, this replaces every timeout that could expire because the machine stalls. */
+const longTimeoutMs = 60_000;
+const longTimeouts = (...names) => (isTimed ? [] : names.flatMap((name) => [name, String(longTimeoutMs)]));
+/** How long the servers may take to close a connection after the client has closed it. */
+const releaseMs = isTimed ? 10_000 : longTimeoutMs;
 
 const results = [];
 for (const transport of flags.transport.split(',')) results.push(await measure(transport));
 console.log(JSON.stringify(results, undefined, 2));
 const isBad = ({ errors, elections, connectionsLeft, p99Ms, p99AloneMs }) =>
-  errors > 0 || elections > 0 || connectionsLeft > 0 || (!flags['no-times'] && p99Ms > 3 * p99AloneMs);
+  errors > 0 || connectionsLeft > 0 || (isTimed && (elections > 0 || p99Ms > 3 * p99AloneMs));
 if (results.some(isBad)) process.exitCode = 1;
 
 async function measure(transport) {
-  const servers = await startServers({ transport });
+  const timeouts = longTimeouts('--handshake-timeout', '--silence-timeout', '--peer-timeout');
+  const servers = await startServers({ transport, flags: timeouts });
   const crowds = [];
   try {
     const client = async (...args) => {
-      const place = ['--peers', servers.peers, '--transport', transport, '--output', 'json'];
+      const place = [
+        '--peers',
+        servers.peers,
+        '--transport',
+        transport,
+        '--output',
+        'json',
+        ...longTimeouts('--timeout'),
+      ];
       // `bench` fails when a write does, and reports all the same.
       const { stdout } = await promisify(execFile)(process.execPath, [program, ...args, ...place]).catch(
         (error) => error,
@@ -46,16 +59,16 @@ async function measure(transport) {
     };
     const bench = () => client('bench', '--clients', '8', '--duration', flags.seconds, '--warm-up', '2');
     for (let at = 0; at < Number(flags.values); at++) await client('set', `long/${at}`, 'x'.repeat(100_000));
-    const alone = flags['no-times'] ? undefined : await bench();
+    const alone = isTimed ? await bench() : undefined;
     const [before, files] = [await servers.statuses(), servers.files()];
     const memoryBefore = sum(servers.memory());
 
     crowds.push(await crowd('idle', flags.idle));
-    await sleep(1000);
-    const idle = servers.files() - files;
+    const idle = crowds[0].connected;
     const idleMemory = sum(servers.memory()) - memoryBefore;
     const writing = bench();
-    await sleep(2000);
+    // The other crowds arrive after the warm-up, so that the latencies include their arrival.
+    if (isTimed) await sleep(2000);
     crowds.push(...(await Promise.all([crowd('half', flags.half), crowd('reader', flags.readers)])));
     const among = await writing;
     const memory = Math.max(...servers.memory());

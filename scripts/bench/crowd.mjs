@@ -46,6 +46,8 @@ async function enter(address) {
   if (kind === 'reader') return;
   // A client that leaves pings of gRPC without an answer is disconnected soon.
   socket.on('data', (chunk) => transport === 'grpc' && answerPings(socket, chunk));
+  // The first bytes from the server show that it has accepted the connection.
+  if (kind === 'idle') await new Promise((resolve) => void socket.once('data', resolve).once('close', resolve));
 }
 
 /** What a client of HTTP/2 sends when it opens a stream: every connection may begin with the same bytes. */

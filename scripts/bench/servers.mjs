@@ -9,7 +9,7 @@ import { freePorts } from './ports.mjs';
 const program = join(import.meta.dirname, '../../apps/server/dist/main.js');
 
 /** Without a `directory` they keep everything in memory. */
-export async function startServers({ transport, storage = 'inmemory', directory }) {
+export async function startServers({ transport, storage = 'inmemory', directory, flags = [] }) {
   const ports = await freePorts(6);
   const addresses = ports.slice(0, 3).map((port) => `127.0.0.1:${port}`);
   const peers = addresses.map((address, at) => `${at + 1}=${address}`).join(',');
@@ -18,7 +18,7 @@ export async function startServers({ transport, storage = 'inmemory', directory 
     const place = ['--id', String(at + 1), '--peers', peers, '--transport', transport, '--http', http];
     const data = directory === undefined ? [] : ['--data', join(directory, String(at + 1))];
     const all = [program, ...place, '--storage', storage, ...data, '--log-level', 'error', '--stop-on-stdin-end'];
-    return spawn(process.execPath, all, { stdio: ['pipe', 'ignore', 'inherit'] });
+    return spawn(process.execPath, [...all, ...flags], { stdio: ['pipe', 'ignore', 'inherit'] });
   });
   const statuses = async () =>
     Promise.all(pages.map(async (page) => (await fetch(`http://${page}/status`).catch(() => undefined))?.json()));

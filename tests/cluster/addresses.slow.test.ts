@@ -5,14 +5,14 @@ import { grpcTransport } from '@raft/transport-grpc';
 import { tcpTransport } from '@raft/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
+import { stallFreeClock } from '../support/stall-free-clock.js';
 import { eventually } from './support/eventually.js';
 
 type Book = Readonly<Record<NodeId, Address>>;
 type Node = RaftNode<Uint8Array, undefined, undefined, number>;
 
-const quick = { min: 250, max: 500 };
-/** Longer than a busy machine stands still. */
-const patient = { min: 4000, max: 6000 };
+/** A membership change fails if its leader is deposed, so a stall of the machine must not cause an election. */
+const clock = stallFreeClock();
 
 interface Running {
   readonly node: Node;
@@ -29,14 +29,14 @@ class Town {
   /** `peers`: as with the flag of this name; its own address there is where it listens. */
   async start(id: NodeId, peers: Book | undefined, listen: Address = peers?.[id] ?? ''): Promise<void> {
     const logger = (_: string, message: string): void => void this.log.push(`${id}: ${message}`);
-    const limits = { minBackoffMs: 10, maxBackoffMs: 100, handshakeTimeoutMs: 1000 };
-    const transport = this.makeTransport({ nodeId: id, clusterId: 'raft', listen, logger, limits });
+    const limits = { minBackoffMs: 10, maxBackoffMs: 100, handshakeTimeoutMs: 60_000, peerTimeoutMs: 60_000 };
+    const transport = this.makeTransport({ nodeId: id, clusterId: 'raft', listen, logger, limits, clock });
     await transport.start();
     const storage = this.#storages.get(id) ?? memoryStorage();
     this.#storages.set(id, storage);
     let applied = 0;
     const options: RaftNodeOptions<Uint8Array, undefined, undefined, number> = {
-      ...{ id, storage, transport, logger, heartbeatIntervalMs: 50, electionTimeoutMs: quick },
+      ...{ id, storage, transport, logger, clock, heartbeatIntervalMs: 50, electionTimeoutMs: { min: 250, max: 500 } },
       ...{ retainedEntries: 0, ...(peers === undefined ? {} : { bootstrap: peers }) },
       stateMachine: {
         apply: (commands) => commands.map(() => void applied++),
@@ -66,24 +66,15 @@ class Town {
   /** Waits until a majority of all that are to be there has taken a command. */
   async writes(): Promise<Node> {
     let leader: Node | undefined;
-    await eventually(
-      () => {
-        const leaders = [...this.running.values()]
-          .map(({ node }) => node)
-          .filter((each) => each.status().role === 'leader');
-        leader = leaders.toSorted((a, b) => b.status().term - a.status().term)[0];
-        return leader !== undefined;
-      },
-      'somebody leads',
-      15_000,
-    );
+    await eventually(() => {
+      const leaders = [...this.running.values()]
+        .map(({ node }) => node)
+        .filter((each) => each.status().role === 'leader');
+      leader = leaders.toSorted((a, b) => b.status().term - a.status().term)[0];
+      return leader !== undefined;
+    }, 'a node leads');
     await (leader as Node).propose(new Uint8Array(1), { timeoutMs: 10_000 });
     return leader as Node;
-  }
-
-  /** A change of members fails when its leader is deposed, so tests make the nodes `patient` before one. */
-  setElectionTimeout(electionTimeoutMs: typeof quick): void {
-    for (const { node } of this.running.values()) node.configure({ electionTimeoutMs });
   }
 
   async change(change: MembershipChange, timeoutMs = 10_000): Promise<unknown> {
@@ -97,7 +88,6 @@ class Town {
     await eventually(
       () => known().every((each) => JSON.stringify(each) === wanted),
       `all know ${wanted}: ${this.log.slice(-20).join('\n')}`,
-      15_000,
     );
   }
 }
@@ -125,11 +115,7 @@ test('a changed address survives the compaction of its entry, and outdated flags
   await town.stop('3');
   const moved = at(0, 1, 5);
   await town.start('3', undefined, moved['3']);
-  // Node 3 may have led: its successor is elected while that is quick.
-  await town.writes();
-  town.setElectionTimeout(patient);
   await town.change({ add: ['3'], addresses: { 3: moved['3'] ?? '' } });
-  town.setElectionTimeout(quick);
   await town.agree(moved);
   for (const { node } of town.running.values()) await node.snapshot();
   for (const id of ['1', '2']) {
@@ -168,7 +154,6 @@ test.each([
 test('mistyped member addresses are reported, and cost no vote', async () => {
   const peers = at(0, 1, 2);
   await found(peers);
-  town.setElectionTimeout(patient);
   const leader = (await town.writes()).id;
   const others = ['1', '2', '3'].filter((id) => id !== leader);
   const addresses = Object.fromEntries(others.map((id) => [id, `127.0.0.1:${port + 6 + Number(id)}`]));
@@ -186,7 +171,6 @@ test('a node of another cluster with the same name is not added, and the reason 
     await stranger.start('6', { 6: `127.0.0.1:${port + 6}` });
     await stranger.writes();
     await found(at(0, 1, 2));
-    town.setElectionTimeout(patient);
     await expect(town.change({ add: ['6'], addresses: { 6: `127.0.0.1:${port + 6}` } })).rejects.toMatchObject({
       code: 'RAFT_MEMBER_UNREACHABLE',
       message: expect.stringMatching(/6 .*it belongs to the cluster .*: a node joins another cluster with an empty/),
@@ -206,7 +190,8 @@ test('an unreachable member is reported with all addresses tried and the remedy'
     `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* nor at 127.0.0.1:${port + 6} .*: members move 2=HOST:PORT\\)$`,
   );
   const told = (): number => town.log.filter((each) => line.test(each)).length;
-  await eventually(() => told() > 0, 'it is told of', 10_000);
-  await new Promise((resolve) => void setTimeout(resolve, 500));
+  await eventually(() => told() > 0, 'the warning is logged');
+  // The maximum backoff is 100 ms, so several more attempts have failed when this timer fires.
+  await new Promise<void>((resolve) => void clock.setTimer(clock.now() + 500, resolve));
   expect(told()).toBe(1);
 });

@@ -14,7 +14,10 @@ import { rawClient, rawUnary } from '../../packages/transport-grpc/test/support/
 import { freeBasePort } from '../support/ports.js';
 import { ServerCluster } from './support/cluster.js';
 
-const connectors = { tcp: tcpConnector(), grpc: grpcConnector() };
+/** As long as the test runner waits for a test, so that no timeout expires because the machine stalls. */
+const timeoutMs = 60_000;
+const limits = { handshakeTimeoutMs: timeoutMs, silenceTimeoutMs: timeoutMs };
+const connectors = { tcp: tcpConnector({ limits }), grpc: grpcConnector({ limits }) };
 
 /** Takes connections and says nothing, as an address does whose packets a firewall drops. */
 async function silence(): Promise<Address> {
@@ -36,14 +39,13 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-any-'));
-    const flags = ['--heartbeat-interval', '50', '--election-timeout', '400-800'];
+    const timeouts = ['handshake', 'silence', 'peer'].flatMap((name) => [`--${name}-timeout`, `${timeoutMs}`]);
+    const flags = ['--heartbeat-interval', '50', '--election-timeout', '400-800', ...timeouts];
     servers = new ServerCluster({
       ...{ transport, storage: 'inmemory', directory, basePort: await freeBasePort(), flags },
     });
     servers.startAll();
-    await servers.leader(60_000);
-    // The tests need the follower to stay one, also when a busy machine holds up the leader.
-    await setElectionTimeout(4000, 6000);
+    await pinLeader();
   });
   afterAll(async () => {
     await servers.killAll();
@@ -51,19 +53,26 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
   });
 
   async function setElectionTimeout(min: number, max: number): Promise<void> {
-    await using client = new KvClient({
-      peers: servers.addresses,
-      connector: connectors[transport],
-      timeoutMs: 20_000,
-    });
+    await using client = new KvClient({ peers: servers.addresses, connector: connectors[transport], timeoutMs });
     const settings = { electionTimeoutMs: { min, max } };
     await Promise.all(servers.addresses.map(async (address) => client.configure(address, settings)));
-    // A read waits for a leader, should the former one have stepped down meanwhile.
-    await client.get('k');
+  }
+
+  /** The tests need a follower to stay a follower, so elections are turned off once all servers agree on a leader. */
+  async function pinLeader(): Promise<void> {
+    for (;;) {
+      await servers.leader(timeoutMs);
+      await setElectionTimeout(300_000, 400_000);
+      const statuses = await Promise.all(servers.ids.map(async (id) => servers.status(id)));
+      const leaderId = statuses[0]?.leaderId;
+      if (leaderId && statuses.every((status) => status?.leaderId === leaderId)) return;
+      // An election started before every server had the new timeout.
+      await setElectionTimeout(400, 800);
+    }
   }
 
   async function follower(): Promise<{ readonly id: string; readonly address: Address; readonly leader: string }> {
-    const leader = await servers.leader();
+    const leader = await servers.leader(timeoutMs);
     const id = servers.ids.find((id) => id !== leader)!;
     return { id, address: servers.addresses[servers.ids.indexOf(id)]!, leader };
   }
@@ -74,7 +83,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
     const only: Connector = {
       connect: (asked) => connectors[transport].connect(asked === address ? address : elsewhere),
     };
-    const client = new KvClient({ peers: [address], connector: only, sessions });
+    const client = new KvClient({ peers: [address], connector: only, sessions, timeoutMs });
     onTestFinished(() => client.close());
     return client;
   }
@@ -96,7 +105,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
     expect((await client.previewMembers(change)).after.voters).toEqual([id, leader].toSorted());
     const { learners } = await client.changeMembers(change, { expected: index });
     expect(learners).toEqual(change.learners);
-    await client.changeMembers({ add: change.learners }, { timeoutMs: 20_000 });
+    await client.changeMembers({ add: change.learners });
     await client.transferLeadership(id);
     expect((await client.status(address)).role).toBe('leader');
   });
@@ -106,7 +115,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
       const { id, address } = await follower();
       const client = rawClient(address);
       const call = async (method: string, request: Uint8Array): Promise<Uint8Array> =>
-        rawUnary(client, `/kv.v1.KV/${method}`, request, Date.now() + 10_000);
+        rawUnary(client, `/kv.v1.KV/${method}`, request, Date.now() + timeoutMs);
       const set = kvV1.SetRequest.encode({ key: bytes('plain'), value: bytes('v') }).finish();
       expect(kvV1.SetResponse.decode(await call('Set', set)).revision).toBeGreaterThan(0);
       const members = kvV1.MembersResponse.decode(await call('Members', new Uint8Array(0)));
