@@ -1,43 +1,103 @@
 import type { LogIndex, NodeId, SnapshotMeta } from '../types.js';
+import type { Laggard } from './effects.js';
 import type { Progress } from './progress.js';
 import type { RaftState } from './state.js';
 
 // Log compaction (section 7): a snapshot replaces the entries that it covers. `snapshot.ts` sends it to followers.
 
 export function snapshotTaken(state: RaftState, meta: SnapshotMeta): void {
-  if (meta.index <= (state.snapshot?.index ?? 0)) return;
+  const previous = state.snapshot?.index ?? 0;
+  if (meta.index <= previous) return;
   state.snapshot = meta;
   state.configurations.compact(meta.index);
+  releaseStuck(state);
+  releaseSlow(state, previous);
   compact(state);
 }
 
-/** Drops entries that the snapshot covers. The latest stay, so that a follower that lags a little needs no snapshot. */
+/** Drops entries that the snapshot covers, except those that are retained for followers. */
 export function compact(state: RaftState): void {
-  const { log, options, snapshot } = state;
-  if (snapshot === undefined) return;
-  const retainedAfter = Math.max(snapshot.index - options.retainedEntries, log.tailBefore(snapshot.index));
-  let through = Math.min(retainedAfter, log.commitIndex, log.durableIndex);
-  for (const progress of state.progress.values()) through = Math.min(through, neededAfter(state, progress));
+  const { log } = state;
+  let through = Math.min(retainedAfter(state), log.commitIndex, log.durableIndex);
+  for (const { keepsAfter } of state.progress.values()) through = Math.min(through, keepsAfter ?? through);
   if (through < log.firstIndex) return;
   log.compact(through);
   state.rareEffects.compactTo = through;
 }
 
-/** A follower that installs a snapshot needs the entries that follow it, or it would need the next snapshot at once. */
-function neededAfter(state: RaftState, progress: Progress): LogIndex {
-  const isGone = state.now - progress.contactAt > 4 * state.options.electionTimeoutMs.max;
-  return progress.keepsAfter === undefined || isGone ? Number.POSITIVE_INFINITY : progress.keepsAfter;
+/** The latest entries stay although the snapshot covers them, so that a follower that lags a little needs none. */
+function retainedAfter({ log, options, snapshot }: RaftState): LogIndex {
+  if (snapshot === undefined) return 0;
+  return Math.max(snapshot.index - options.retainedEntries, log.tailBefore(snapshot.index));
 }
 
 // Leader
+//
+// A follower that installs a snapshot needs the entries that follow it, or it would need the next snapshot immediately.
+// The leader retains them (`Progress.keepsAfter`), but not at any price: a follower with a full disk, a hung restore or
+// a link that is slower than the write load would otherwise fill the leader's disk.
+
+/** Election timeouts without progress after which a follower no longer holds back compaction. */
+const STUCK_TIMEOUTS = 4;
+/** The pause before a follower's next snapshot doubles with each failed catch-up, up to 32 election timeouts. */
+const MAX_PAUSE_DOUBLINGS = 5;
+
+/** Called with each heartbeat round. */
+export function releaseStuckFollowers(state: RaftState): void {
+  if (releaseStuck(state)) compact(state);
+}
+
+/** Returns whether a follower was released. */
+function releaseStuck(state: RaftState): boolean {
+  let hasReleased = false;
+  for (const [id, progress] of state.progress) {
+    if (!holdsBack(state, progress)) continue;
+    // A large snapshot takes long to restore, and the leader sees no progress meanwhile. Only the size limit applies.
+    const activeAt = progress.isStreaming ? progress.contactAt : progress.advancedAt;
+    if (state.now - activeAt <= STUCK_TIMEOUTS * state.options.electionTimeoutMs.max) continue;
+    release(state, id, progress, 'stuck');
+    hasReleased = true;
+  }
+  return hasReleased;
+}
+
+/**
+ * Limits the size of the entries that a follower holds back. It is measured up to the `previous` snapshot, so a follower
+ * is never released just because the leader takes one snapshot during its catch-up. The limit grows by two bytes for
+ * each byte of snapshot that is sent. A follower that receives faster than the log grows therefore stays within it
+ * however large the state is, and the snapshots for one that does not cost less than the log traffic they replace.
+ */
+function releaseSlow(state: RaftState, previous: LogIndex): void {
+  for (const [id, progress] of state.progress) {
+    if (holdsBack(state, progress) && progress.keepsAfter < state.log.tailBefore(previous, 2 * progress.snapshotBytes))
+      release(state, id, progress, 'slow');
+  }
+}
+
+function holdsBack(state: RaftState, progress: Progress): progress is Progress & { keepsAfter: LogIndex } {
+  return progress.keepsAfter !== undefined && progress.keepsAfter < retainedAfter(state);
+}
+
+/** A snapshot that is still being sent is useless without the entries that follow it, so its stream ends too. */
+function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard['why']): void {
+  const pauseMs = state.options.electionTimeoutMs.max * 2 ** Math.min(progress.failedCatchUps++, MAX_PAUSE_DOUBLINGS);
+  progress.keepsAfter = undefined;
+  progress.isStreaming = false;
+  progress.catchUpAgainAt = state.now + pauseMs;
+  (state.rareEffects.laggards ??= []).push({ id, why, pauseMs });
+}
 
 /** Asks the host, once, to send the snapshot to a follower that needs it and answers. */
 export function requestSnapshot(state: RaftState, peer: NodeId, progress: Progress): void {
   const isReachable = progress.hasAnswered && state.now - progress.contactAt < state.options.electionTimeoutMs.max;
   if (progress.isStreaming || !isReachable || state.now < progress.snapshotAgainAt) return;
+  // While entries are not being committed, the quorum may depend on this follower, so it does not have to wait.
+  const isCommitting = state.log.commitIndex >= state.catchUp.index;
+  if (state.now < progress.catchUpAgainAt && isCommitting) return;
   progress.isStreaming = true;
   progress.streamId = 0;
-  progress.keepsAfter = state.log.firstIndex - 1;
+  progress.snapshotBytes = 0;
+  progress.keepsAfter = state.snapshot?.index ?? state.log.firstIndex - 1;
   (state.rareEffects.snapshotsToSend ??= []).push({ peer, term: state.currentTerm });
 }
 
@@ -45,6 +105,7 @@ export function requestSnapshot(state: RaftState, peer: NodeId, progress: Progre
 export function caughtUp(state: RaftState, progress: Progress): void {
   const { log } = state;
   const { matchIndex } = progress;
+  progress.advancedAt = state.now;
   if (progress.keepsAfter !== undefined) progress.keepsAfter = Math.max(progress.keepsAfter, matchIndex);
   if (progress.state === 'snapshot' && matchIndex >= log.firstIndex - 1) {
     progress.isStreaming = false;
@@ -52,5 +113,6 @@ export function caughtUp(state: RaftState, progress: Progress): void {
   }
   if (progress.state === 'snapshot' || matchIndex < log.commitIndex) return;
   progress.keepsAfter = undefined;
+  progress.failedCatchUps = 0;
   compact(state);
 }

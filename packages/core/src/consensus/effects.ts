@@ -20,6 +20,8 @@ export interface Effects {
   readonly snapshotAcks: readonly InstallSnapshotResponse[];
   /** Chunks of the leader's snapshot to write, in order. The host answers each with `chunkReceived`. */
   readonly chunks: readonly InstallSnapshot[];
+  /** Followers for which this leader has stopped retaining entries. Each will need another snapshot. */
+  readonly laggards: readonly Laggard[];
   /** The leader's answers to commands that `forward` has sent. */
   readonly forwarded: readonly ProposeResponse[];
   readonly transfer: TransferOutcome | undefined;
@@ -41,6 +43,14 @@ export interface Effects {
 export interface SnapshotRequest {
   readonly peer: NodeId;
   readonly term: Term;
+}
+
+export interface Laggard {
+  readonly id: NodeId;
+  /** `stuck`: it has made no progress for several election timeouts. `slow`: it needs more entries than are retained. */
+  readonly why: 'stuck' | 'slow';
+  /** How long the leader waits before it sends the follower another snapshot. */
+  readonly pauseMs: number;
 }
 
 export interface MissingVotes {

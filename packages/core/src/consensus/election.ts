@@ -134,7 +134,7 @@ export function campaign(state: RaftState): void {
 
 /** The leader has sent TimeoutNow (thesis, section 3.10). */
 export function campaignAtOnce(state: RaftState): void {
-  if (!canCampaign(state)) return;
+  if (!canCampaign(state) || state.apply.isStalled) return;
   startCampaign(state, false, 'the leader has sent TimeoutNow');
   state.isTransferCampaign = true;
 }

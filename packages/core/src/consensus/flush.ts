@@ -40,6 +40,7 @@ export function flush(state: RaftState): Effects {
     snapshotsToSend: rare.snapshotsToSend ?? none,
     snapshotAcks: rare.snapshotAcks ?? none,
     chunks: rare.chunks ?? none,
+    laggards: rare.laggards ?? none,
     forwarded: rare.forwarded ?? none,
     transfer: rare.transfer,
     wiped: rare.wiped ?? none,

@@ -173,9 +173,9 @@ export class RaftLog {
     this.#unwrittenFrom = base.index + 1;
   }
 
-  /** The entries after the returned index, up to `index`, fit in the limit for retained entries. */
-  tailBefore(index: LogIndex): LogIndex {
-    return this.#retained.before(index);
+  /** The entries after the returned index, up to `index`, fit in the limit for retained entries plus `extraBytes`. */
+  tailBefore(index: LogIndex, extraBytes: number = 0): LogIndex {
+    return this.#retained.before(index, extraBytes);
   }
 
   /** The entries from `from` to `to` that fit in `maxBytes`, one at least; undefined if `from` left the memory. */

@@ -39,8 +39,15 @@ export class Progress {
   leavesAt: number = Number.POSITIVE_INFINITY;
 
   // Snapshots.
-  /** Entries after this one are retained until the follower has caught up, or its snapshot is aborted. */
+  /** Entries after this one are retained until the follower has caught up, within the limits in `compaction.ts`. */
   keepsAfter: LogIndex | undefined;
+  /** When the follower last acknowledged new entries or a snapshot while entries were retained for it. */
+  advancedAt = 0;
+  /** How much of its latest snapshot the follower was sent. */
+  snapshotBytes = 0;
+  /** How many times in a row the follower has failed to catch up, and when it may try again. */
+  failedCatchUps = 0;
+  catchUpAgainAt = 0;
   /** The host sends the snapshot, or is asked to. */
   isStreaming = false;
   streamId = 0;

@@ -5,6 +5,7 @@ import { assert } from './assert.js';
 import { snapshotTaken } from './compaction.js';
 import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from './effects.js';
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
+import { recordApplyWait } from './extensions/apply-health.js';
 import { isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { diskIsFull, writeAnswered } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
@@ -118,6 +119,15 @@ export class Raft extends RaftStatus {
   /** The host has applied the entries up to `index`. Without this call they stay in memory up to `cacheBytes`. */
   applied(index: LogIndex): void {
     releaseApplied(this.state, index);
+  }
+
+  /**
+   * The host has been waiting since `since` for the state machine to finish one batch or one restore; Infinity if it is
+   * not waiting. A host whose state machine is asynchronous calls this in every turn, and runs a turn when the wait
+   * reaches the maximum election timeout.
+   */
+  applying(since: number, now: number): void {
+    recordApplyWait(this.#at(now), since);
   }
 
   /** Returns the effects of all events since the last flush: one write, and at most a few messages for each peer. */

@@ -43,11 +43,11 @@ export class RetainedSize {
     this.#bytes = 0;
   }
 
-  /** The entries after the returned index, up to `index`, fit in the limit as far as their size is known. */
-  before(index: LogIndex): LogIndex {
+  /** The entries after the returned index, up to `index`, fit in the limit plus `extraBytes`, if their size is known. */
+  before(index: LogIndex, extraBytes: number = 0): LogIndex {
     const last = this.#marks.findLast((mark) => mark.index <= index);
     if (last === undefined) return 0;
-    const tooMany = last.bytes - this.#limitBytes;
+    const tooMany = last.bytes - this.#limitBytes - extraBytes;
     return tooMany <= 0 ? 0 : (this.#marks.find(({ bytes }) => bytes >= tooMany) as Mark).index;
   }
 }

@@ -108,6 +108,7 @@ export function snapshotChunk(
   const progress = state.progress.get(to);
   if (state.role !== 'leader' || state.currentTerm !== term || progress?.isStreaming !== true) return undefined;
   progress.streamId = chunk.streamId;
+  progress.snapshotBytes = Math.max(progress.snapshotBytes, chunk.offset + chunk.data.length);
   const { clusterUuid, id: from, round } = state;
   return { type: 'installSnapshot', from, to, term, round, ...chunk, clusterUuid };
 }

@@ -5,6 +5,7 @@ import { ConfigurationLog } from './configuration-log.js';
 import { decodeConfiguration, isVoter } from './configuration.js';
 import type { ActiveRole, Effects, LoadRequest, ReadOutcome, RoleChange } from './effects.js';
 import type {
+  ApplyHealth,
   DiskHealth,
   Forwarding,
   Founding,
@@ -127,6 +128,7 @@ export class RaftState {
   };
   readonly storeIdentity: StoreIdentity = { mustRecord: false, newClusterUuid: '' };
   readonly disk: DiskHealth;
+  readonly apply: ApplyHealth = { isStalled: false, slowUntil: Number.NEGATIVE_INFINITY, handoverAt: 0, handovers: 0 };
   readonly priority: PriorityTransfers = { nextAt: 0, attempts: 0 };
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
   /** The other voters' answers to the last campaign. */

@@ -138,9 +138,14 @@ export class RaftStatus {
     return this.state.attempts.campaigns > CAMPAIGNS_UNTIL_NOTICE;
   }
 
-  /** False while a write takes longer than an election timeout or the disk is full. Then this node should not lead. */
+  /** False while the disk is full, or the disk or the state machine is stalled. Then this node should not lead. */
   get isHealthy(): boolean {
-    return isDiskHealthy(this.state);
+    return isDiskHealthy(this.state) && !this.isApplyStalled;
+  }
+
+  /** The wait that the host reports with `applying` has reached the maximum election timeout. */
+  get isApplyStalled(): boolean {
+    return this.state.apply.isStalled;
   }
 
   /** Milliseconds that a durable write takes on this node, the latest counting most; undefined before the first. */

@@ -1,3 +1,4 @@
+import { releaseStuckFollowers } from './compaction.js';
 import { stepDown, campaign, canCampaign, quorumLostAt } from './election.js';
 import { diskRetryAt } from './extensions/disk-health.js';
 import { continueFounding } from './extensions/founding.js';
@@ -7,7 +8,7 @@ import { askForLeader, needsLeader, probeUnreachable } from './extensions/wake-u
 import { startHeartbeatRound } from './leader.js';
 import { readRetryAt } from './read-index.js';
 import type { RaftState } from './state.js';
-import { diskTimeoutAt, stepDownForDisk, transferByPriority } from './transfer.js';
+import { diskTimeoutAt, stepDownForDisk, transferByPriority, transferIfStalled } from './transfer.js';
 
 // Timers: the host calls `tick` when the next deadline has passed.
 
@@ -47,6 +48,8 @@ function tickLeader(state: RaftState): void {
   if (now >= quorumLostAt(state)) stepDown(state, 'no quorum answered within the election timeout');
   else if (now >= diskTimeoutAt(state)) stepDownForDisk(state);
   else if (now >= state.heartbeatAt) {
+    releaseStuckFollowers(state);
+    transferIfStalled(state);
     transferByPriority(state);
     startHeartbeatRound(state);
     announceIfIdle(state);

@@ -2,6 +2,7 @@ import type { TimeoutNow } from '../messages.js';
 import type { NodeId } from '../types.js';
 import type { ChangeRejection } from './effects.js';
 import { stepDown, campaignAtOnce } from './election.js';
+import { handoverTarget } from './extensions/apply-health.js';
 import { preferredLeader } from './extensions/priority.js';
 import { isReachable } from './extensions/quiescence.js';
 import type { Progress } from './progress.js';
@@ -75,6 +76,13 @@ export function transferIfReady(state: RaftState): void {
 
 export function transferByPriority(state: RaftState): void {
   const target = preferredLeader(state);
+  if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
+}
+
+/** A leader whose state machine is stalled keeps leading if the transfer fails: the others may be just as slow. */
+export function transferIfStalled(state: RaftState): void {
+  if (!state.apply.isStalled || state.transfer !== undefined) return;
+  const target = handoverTarget(state, bestSuccessor(state));
   if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
 }
 

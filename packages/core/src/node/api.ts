@@ -293,8 +293,9 @@ export interface NodeStatus {
   /** The `storeId` with which each member takes part, where it is known. */
   readonly stores?: Readonly<Record<NodeId, string>>;
   /**
-   * False while the disk is full or does not answer, or the event loop is late. Such a node transfers the leadership,
-   * or steps down.
+   * False while the disk is full or does not answer, the event loop is late, or one call of the state machine's `apply`
+   * or `restore` has been pending for an election timeout. Such a node transfers the leadership, or steps down. A leader
+   * whose state machine is stalled keeps leading only as long as no other voter can take over.
    */
   readonly healthy: boolean;
   /**
@@ -339,7 +340,10 @@ export interface NodeEvents {
   readonly diskFull: { readonly full: boolean };
   /** A member came back with another storage than before: it has lost its log and its votes. */
   readonly wiped: { readonly id: NodeId };
-  /** The role, the term or the known leader changed. `reason` says why in a few words. */
+  /**
+   * The role, the term or the known leader changed. `reason` says why in a few words. The latest event always agrees with
+   * {@link RaftNode.status}: a node that stops or fails becomes a `follower` without a leader, before `fatal` is emitted.
+   */
   readonly role: {
     readonly role: Role;
     readonly term: Term;

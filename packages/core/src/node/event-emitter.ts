@@ -7,6 +7,8 @@ type Listeners = { [Name in keyof NodeEvents]?: Set<(event: NodeEvents[Name]) =>
 export class EventEmitter {
   readonly #listeners: Listeners = {};
   readonly #logger: Logger;
+  /** The latest event of each name. */
+  readonly #latest: Partial<Record<keyof NodeEvents, unknown>> = {};
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -20,7 +22,11 @@ export class EventEmitter {
   }
 
   emit<Name extends keyof NodeEvents>(name: Name, event: NodeEvents[Name]): void {
+    this.#latest[name] = event;
     for (const listener of this.#listeners[name] ?? []) {
+      // A listener that stops the node causes a newer `role` event, which the remaining listeners have received by now.
+      // Delivering this one afterward would leave them believing that the node still leads.
+      if (this.#latest[name] !== event) return;
       try {
         const result: unknown = listener(event);
         if (result instanceof Promise) result.catch((error: unknown) => this.#threw(name, error));

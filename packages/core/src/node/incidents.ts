@@ -1,8 +1,8 @@
 import { membersOf } from '../consensus/configuration.js';
-import type { Effects, MissingVotes, Stranger } from '../consensus/effects.js';
+import type { Effects, Laggard, MissingVotes, Stranger } from '../consensus/effects.js';
 import type { Raft } from '../consensus/raft.js';
 import type { Logger } from '../logger.js';
-import type { Configuration, NodeId } from '../types.js';
+import type { Configuration, LogIndex, NodeId } from '../types.js';
 import type { EventEmitter } from './event-emitter.js';
 
 /** Members of other clusters of which the node remembers that they are in its log. */
@@ -25,6 +25,7 @@ export class Incidents {
   /** The reason that was last found why there is no leader, until there is one. */
   #obstacle: string | undefined;
   #isMissingResultCodec = false;
+  #isApplyStalled = false;
 
   constructor(id: NodeId, logger: Logger, events: EventEmitter) {
     this.#id = id;
@@ -43,7 +44,7 @@ export class Incidents {
 
   /** Once in each turn. */
   report(
-    { wiped, removed, missingVotes, diskFull, founding, strangers }: Effects,
+    { wiped, removed, missingVotes, diskFull, founding, strangers, laggards }: Effects,
     raft: Pick<Raft, 'clusterUuid' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
   ): void {
     if (raft.leaderId !== undefined) this.#obstacle = undefined;
@@ -51,6 +52,7 @@ export class Incidents {
     if (founding !== undefined) this.#logger('warn', (this.#obstacle = founding));
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     for (const stranger of strangers) this.#reportStranger(stranger, raft.clusterUuid);
+    for (const laggard of laggards) this.#reportLaggard(laggard);
     for (const id of wiped) {
       this.#logger('warn', `node ${id} has lost what its storage held: its votes and acknowledgements do not count`);
       this.#events.emit('wiped', { id });
@@ -63,6 +65,16 @@ export class Incidents {
     if (diskFull !== undefined) this.#reportDiskSpace(diskFull);
   }
 
+  reportApply(isStalled: boolean, appliedIndex: LogIndex): void {
+    if (isStalled === this.#isApplyStalled) return;
+    this.#isApplyStalled = isStalled;
+    if (!isStalled) return this.#logger('info', 'the state machine is applying entries again');
+    this.#logger(
+      'warn',
+      `the state machine is stalled after index ${appliedIndex}: applying a batch or restoring a snapshot is taking longer than an election timeout, so this node leads only if no other voter can`,
+    );
+  }
+
   /** The compiler asks for a `resultCodec` only where it sees the type of the state machine itself. */
   resultNotKept(): void {
     if (this.#isMissingResultCodec) return;
@@ -70,6 +82,17 @@ export class Incidents {
     this.#logger(
       'warn',
       'the state machine has no resultCodec: a session that has to repeat a command gets RAFT_RESULT_FORGOTTEN, not its result',
+    );
+  }
+
+  #reportLaggard({ id, why, pauseMs }: Laggard): void {
+    const cause =
+      why === 'stuck'
+        ? 'it has stopped making progress (check its disk and its connection)'
+        : 'the log grows faster than it can follow (check the node, reduce the write load, or raise retainedBytes)';
+    this.#logger(
+      'warn',
+      `node ${id} is not catching up: ${cause}; the entries it needs are being compacted, and its next snapshot is delayed by ${Math.round(pauseMs)} ms`,
     );
   }
 

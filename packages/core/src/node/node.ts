@@ -169,6 +169,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const stopped = this.#driver?.stop(() => this.#stoppedError(true));
     this.#calls.stop(() => this.#stoppedError(false));
     this.#closing = this.#closeStorage(stopped);
+    // This comes last, because a listener may call `stop` again.
+    if (wasRunning) this.#driver?.announceRole(this.#failure === undefined ? 'the node is stopped' : 'the node failed');
     return this.#closing;
   }
 

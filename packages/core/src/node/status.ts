@@ -56,7 +56,7 @@ export function membershipOf(raft: Raft | undefined): Membership {
   return { index: raft?.configurationIndex ?? 0, voters, learners, outgoing, addresses };
 }
 
-function roleOf(raft: Raft | undefined, id: NodeId): Role {
+export function roleOf(raft: Raft | undefined, id: NodeId): Role {
   if (raft === undefined) return 'follower';
   return raft.role === 'follower' && raft.configuration.learners.includes(id) ? 'learner' : raft.role;
 }

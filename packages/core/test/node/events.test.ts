@@ -85,7 +85,7 @@ test('a removed listener gets no more events', async () => {
 });
 
 for (const name of ['role', 'commit', 'applied', 'membership'] as const) {
-  test(`a listener of '${name}' may stop the node: all calls end, no timer is left, no more events are emitted`, async () => {
+  test(`a listener of '${name}' may stop the node: all calls end, no timer is left, only the last role is emitted`, async () => {
     cluster = testCluster({ ids: ['1'] });
     const { node } = cluster.member('1');
     const outcomes: Outcome<unknown>[] = [watch(node.propose('before'))];
@@ -101,7 +101,7 @@ for (const name of ['role', 'commit', 'applied', 'membership'] as const) {
     await cluster.clock.settle();
     expect(cluster.clock.timers).toBe(0);
     await cluster.clock.advance(2000);
-    expect(stops).toBe(1);
+    expect(stops).toBe(name === 'role' ? 2 : 1);
     expect(seen.at(-1)?.[0]).toBe(name);
     expect(new Set(outcomes.map((outcome) => outcome.end))).toEqual(new Set(['RAFT_NODE_STOPPED']));
   });

@@ -176,6 +176,6 @@ test('a state machine that fails on entries replayed at the start stops the node
   again.node.on('fatal', ({ error }) => fatal.push(error.message));
   await again.node.start();
   await cluster.clock.settle();
-  expect(fatal).toEqual(['node 1 stopped: applying the log failed: cannot']);
+  expect(fatal).toEqual(['node 1 stopped: applying the log failed at index 3: cannot']);
   expect(again.storage.isOpen).toBe(false);
 });

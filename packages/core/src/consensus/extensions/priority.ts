@@ -1,5 +1,6 @@
 import type { NodeId } from '../../types.js';
 import type { RaftState } from '../state.js';
+import { isApplySlow } from './apply-health.js';
 import { isDiskSlow } from './disk-health.js';
 import { hasCaughtUp } from '../followers.js';
 
@@ -9,13 +10,14 @@ import { hasCaughtUp } from '../followers.js';
 /** How often a node of priority 0 asks for a leader before it campaigns, which takes four election timeouts. */
 const LEADER_QUERIES = 2;
 
-export function leavesCampaignToOthers({ attempts, options }: RaftState): boolean {
-  return options.priority === 0 && attempts.leaderQueries < LEADER_QUERIES;
+/** A node whose state machine is stalled behaves as if its priority were 0. */
+export function leavesCampaignToOthers({ apply, attempts, options }: RaftState): boolean {
+  return (options.priority === 0 || apply.isStalled) && attempts.leaderQueries < LEADER_QUERIES;
 }
 
 /** The priority that this node reports to its leader; 0 while it could not take over. */
 export function reportedPriority(state: RaftState, canCampaign: boolean): number {
-  return canCampaign && !isDiskSlow(state) ? state.options.priority : 0;
+  return canCampaign && !isDiskSlow(state) && !isApplySlow(state) ? state.options.priority : 0;
 }
 
 export function victoryReason({ isTransferCampaign, options }: RaftState): string {

@@ -58,6 +58,7 @@ function hasNothingToDo(state: RaftState): boolean {
   const isWaitedFor = reads.waiting.length > 0 || reads.batch !== undefined || state.transfer !== undefined;
   if (!isLogSettled || isWaitedFor || state.mustStepDown || state.storeIdentity.mustRecord) return false;
   if (state.configuration.outgoing.length > 0) return false;
+  if (state.apply.isStalled) return false;
   for (const [id, follower] of progress) {
     if (follower.removedBy !== undefined) return false;
     if (quiescence.unreachable.has(id)) continue;

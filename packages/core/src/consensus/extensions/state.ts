@@ -43,6 +43,16 @@ export interface DiskHealth {
   retrySequence: number | undefined;
 }
 
+export interface ApplyHealth {
+  /** One batch or one restore has been running for at least an election timeout. */
+  isStalled: boolean;
+  /** Until then, this node tells its leader that it should not take over. */
+  slowUntil: number;
+  /** When a stalled leader may next try to hand over, and how many voters of priority 0 it has tried. */
+  handoverAt: number;
+  handovers: number;
+}
+
 export interface PriorityTransfers {
   /** When the leader next checks for a voter of a higher priority. */
   nextAt: number;

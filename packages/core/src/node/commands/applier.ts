@@ -20,7 +20,10 @@ export interface ApplierHost<Result> {
   applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void;
   /** A session cannot keep a result, as the state machine has no `resultCodec`. */
   resultNotKept(): void;
-  failed(error: unknown): void;
+  /** {@link Applier.waitingSince} has changed. */
+  waitChanged(): void;
+  /** `where` names the log index, such as "at index 7". */
+  failed(error: unknown, where: string): void;
 }
 
 /** Hands committed entries to the state machine, each once and in order, one batch at a time. */
@@ -32,7 +35,6 @@ export class Applier<Command, Result> {
   #target: LogIndex;
   /** Whether the next step follows by itself: a promise is awaited, or a step is deferred. */
   #isBusy = false;
-  #isPaused = false;
   #isStopped = false;
   /** Whether the state machine has a batch. Then `#afterBatch` runs when it has finished. */
   #isApplying = false;
@@ -41,6 +43,12 @@ export class Applier<Command, Result> {
   #batch: Promise<unknown> | undefined;
   /** Entries that were fetched with an earlier batch. They are committed, and so stay valid. */
   #fetched: readonly Entry[] = [];
+  /** When the pending batch or read began, and when the pause began; Infinity if there is none. */
+  #awaitedSince: number = Number.POSITIVE_INFINITY;
+  #pausedSince: number = Number.POSITIVE_INFINITY;
+  /** The first and last entry that an error can come from now; 0 outside of a batch. */
+  #suspectFrom: LogIndex = 0;
+  #suspectTo: LogIndex = 0;
   appliedIndex: LogIndex;
 
   constructor(
@@ -54,6 +62,15 @@ export class Applier<Command, Result> {
     this.#host = host;
     this.appliedIndex = appliedIndex;
     this.#target = appliedIndex;
+  }
+
+  /** Since when applying has been blocked by one batch, one read of the log or one restore; Infinity if it is not. */
+  get waitingSince(): number {
+    return Math.min(this.#awaitedSince, this.#pausedSince);
+  }
+
+  get #isPaused(): boolean {
+    return this.#pausedSince < Number.POSITIVE_INFINITY;
   }
 
   /** Lets entries up to `index` be applied. */
@@ -70,13 +87,15 @@ export class Applier<Command, Result> {
 
   /** Resolves once the state machine has no batch. It gets none until `resume`. */
   pause(): Promise<void> {
-    this.#isPaused = true;
+    this.#pausedSince = Math.min(this.#pausedSince, this.#host.clock.now());
+    this.#host.waitChanged();
     return new Promise((resolve) => this.betweenBatches(resolve));
   }
 
   /** The state machine was restored to its state at `appliedIndex`, unless it is further already. */
   resume(appliedIndex: LogIndex): void {
-    this.#isPaused = false;
+    this.#pausedSince = Number.POSITIVE_INFINITY;
+    this.#host.waitChanged();
     this.appliedIndex = Math.max(this.appliedIndex, appliedIndex);
     this.advance(this.appliedIndex);
   }
@@ -109,8 +128,22 @@ export class Applier<Command, Result> {
       });
       this.#await(loading, (loaded) => void (isWanted() && this.#apply(loaded)));
     } catch (error) {
-      this.#host.failed(error);
+      this.#fail(error);
     }
+  }
+
+  /** A state machine gets a whole batch, so only it can tell which command failed: by `logIndex` on the error. */
+  #fail(error: unknown): void {
+    const [from, to] = [this.#suspectFrom, this.#suspectTo];
+    if (from === 0) return this.#host.failed(error, `after index ${this.appliedIndex}`);
+    const named = error instanceof Error && 'logIndex' in error ? error.logIndex : undefined;
+    if (typeof named === 'number' && named >= from && named <= to) return this.#host.failed(error, `at index ${named}`);
+    this.#host.failed(error, from === to ? `at index ${from}` : `at an index from ${from} to ${to}`);
+  }
+
+  #suspect(from: LogIndex, to: LogIndex): void {
+    this.#suspectFrom = from;
+    this.#suspectTo = to;
   }
 
   #apply(fetched: readonly Entry[]): void {
@@ -121,6 +154,7 @@ export class Applier<Command, Result> {
     const steps: Step[] = [];
     for (const entry of entries) {
       const { type, index, term, data } = entry;
+      this.#suspect(index, index);
       if (type === EntryType.command) {
         commands.push({ index, term, command: this.#decode(data) });
       } else if (type === EntryType.session || type === EntryType.sessionCommand) {
@@ -129,6 +163,7 @@ export class Applier<Command, Result> {
         if (step.kind === 'run') commands.push({ index, term, command: this.#decode(step.command) });
       }
     }
+    this.#suspect(commands[0]?.index ?? 0, commands.at(-1)?.index ?? 0);
     this.#isApplying = true;
     const results = commands.length === 0 ? [] : this.#machine.apply(commands);
     const finish = (all: readonly Result[]): void => this.#finish(entries, commands.length, steps, all);
@@ -155,6 +190,7 @@ export class Applier<Command, Result> {
       throw new Error(`the state machine gave ${results.length} results for ${commands} commands`);
     }
     const outcomes = steps.length === 0 ? results : this.#outcomes(entries, steps, results);
+    this.#suspect(0, 0);
     this.appliedIndex += entries.length;
     this.#endBatch();
     this.#host.applied(entries, outcomes);
@@ -173,13 +209,17 @@ export class Applier<Command, Result> {
 
   #await<T>(promise: Promise<T>, then: (value: T) => void): void {
     this.#isBusy = true;
+    this.#awaitedSince = this.#host.clock.now();
+    this.#host.waitChanged();
     promise
       .then((value) => {
         this.#isBusy = false;
+        this.#awaitedSince = Number.POSITIVE_INFINITY;
         if (this.#isStopped) return;
+        this.#host.waitChanged();
         then(value);
         if (!this.#isBusy && this.appliedIndex < this.#target) this.#step();
       })
-      .catch((error: unknown) => this.#host.failed(error));
+      .catch((error: unknown) => this.#fail(error));
   }
 }

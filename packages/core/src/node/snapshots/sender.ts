@@ -89,6 +89,7 @@ export class SnapshotSender {
     const job = this.#jobs.get(answer.from);
     if (job?.meta === undefined || job.term !== answer.term || job.streamId !== answer.streamId) return;
     job.stream?.answered(answer);
+    this.#next();
     // A follower names a later index if it has compacted its log up to there, and needs a later snapshot. Chunks in
     // flight get the same answer.
     if (answer.outcome !== 'refused' || answer.index <= job.meta.index) return;
@@ -118,9 +119,14 @@ export class SnapshotSender {
     this.#jobs.delete(job.peer);
   }
 
+  /**
+   * A follower that has all bytes is restoring them, which uses no bandwidth and may never end. Its stream does not
+   * count against `maxStreams`, or it could keep other followers waiting forever.
+   */
   #next(): void {
     for (const job of this.#jobs.values()) {
-      if (this.#running.size >= this.#options.maxStreams) return;
+      const sending = [...this.#running.keys()].filter(({ stream }) => stream?.isDelivered !== true);
+      if (sending.length >= this.#options.maxStreams) return;
       if (!this.#running.has(job)) this.#running.set(job, this.#serve(job));
     }
   }

@@ -51,6 +51,8 @@ export class SnapshotStream {
   /** Chunks that were sent again although they may only have been late. As many answers show no loss. */
   #sentTwice = 0;
   #repeats = 0;
+  /** The highest offset that the follower has ever acknowledged. */
+  #furthest = 0;
   #answeredAt = 0;
   #advancedAt = 0;
   /** Milliseconds between the latest two advances: on a slow link, an answer is not overdue before twice that time. */
@@ -60,6 +62,11 @@ export class SnapshotStream {
 
   constructor(options: StreamOptions) {
     this.#options = options;
+  }
+
+  /** The follower has acknowledged every byte. It may still be restoring the snapshot. */
+  get isDelivered(): boolean {
+    return this.acked === this.#options.reader.size;
   }
 
   /**
@@ -100,7 +107,9 @@ export class SnapshotStream {
     const now = this.#options.clock.now();
     this.#stepMs = now - this.#advancedAt;
     this.#advancedAt = now;
-    this.#repeats = 0;
+    // A follower that keeps restarting and losing its partial snapshot makes no progress, and its stream has to end.
+    if (offset > this.#furthest) this.#repeats = 0;
+    this.#furthest = Math.max(this.#furthest, offset);
     this.acked = offset;
     // The follower has these bytes from an earlier attempt, so they need not be sent.
     if (offset > this.sent) this.#mustGoBack = true;

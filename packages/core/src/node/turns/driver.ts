@@ -6,7 +6,7 @@ import type { StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Transport } from '../../transport.js';
 import type { Configuration, Entry, LogIndex } from '../../types.js';
-import type { NodeStatus } from '../api.js';
+import type { NodeEvents, NodeStatus } from '../api.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
@@ -26,6 +26,7 @@ import type { Outcome } from '../sessions/outcomes.js';
 import type { SessionTable } from '../sessions/table.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { Startup } from '../start/startup.js';
+import { roleOf } from '../status.js';
 import { transportReceiver } from './transport-receiver.js';
 import { Turns } from './turns.js';
 import { WakeThrottle } from './wake-throttle.js';
@@ -62,6 +63,8 @@ export class Driver<Command, Result, Query, Answer> {
   readonly #sessionExpiry: SessionExpiry;
   readonly #wakeThrottle: WakeThrottle;
   #configuration: Configuration | undefined;
+  /** What listeners know: the last `role` event, or the status before the first one. */
+  #announced: Omit<NodeEvents['role'], 'reason'>;
   #isStopped = false;
 
   constructor(host: DriverHost<Command, Result, Query, Answer>, { restored, initial, appliedIndex }: Startup) {
@@ -74,6 +77,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.#host = host;
     this.turns = new Turns(clock, () => this.turn());
     this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, initial, clock.now());
+    this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
       ...{ forward, maxInflightBytes, maxMessageBytes, notLeader, noLeader, retryDelayMs },
       get maxUncommittedBytes() {
@@ -97,7 +101,8 @@ export class Driver<Command, Result, Query, Answer> {
         this.raft.cachedEntries(from, to, maxBytes) ?? storage.entries(from, to, maxBytes),
       applied: (entries, outcomes) => this.#applied(entries, outcomes),
       resultNotKept: () => incidents.resultNotKept(),
-      failed: (error) => failed('applying the log failed', error),
+      waitChanged: () => this.#applyWaitChanged(),
+      failed: (error, where) => failed(`applying the log failed ${where}`, error),
     });
     this.reads = new Reads(
       calls,
@@ -175,6 +180,7 @@ export class Driver<Command, Result, Query, Answer> {
     const { raft } = this;
     for (const message of this.turns.takeMessages()) raft.receive(message, now);
     for (const input of this.turns.takeInputs()) input(now);
+    raft.applying(this.#applier.waitingSince, now);
     this.#wakeThrottle.turn(raft, now, this.#host.calls.size > 0);
     if (now >= raft.deadline) raft.tick(now);
     this.proposals.propose(raft, now);
@@ -198,7 +204,9 @@ export class Driver<Command, Result, Query, Answer> {
     this.snapshots.execute(effects);
     if (effects.transfer !== undefined) this.transfers.settle(effects.transfer);
     incidents.report(effects, raft);
-    if (effects.roleChange !== undefined) this.#roleChanged(effects.roleChange);
+    incidents.reportApply(raft.isApplyStalled, this.appliedIndex);
+    if (effects.roleChange !== undefined) this.#roleChanged(effects.roleChange.reason);
+    else if (!this.#isRoleAnnounced) this.#roleChanged('the membership has changed');
     const now = options.clock.now();
     if (effects.forwarded.length > 0) this.proposals.forwarded(effects.forwarded, raft, now, this.appliedIndex);
     if (effects.reads.length > 0) this.reads.settle(effects.reads, raft, now);
@@ -212,7 +220,19 @@ export class Driver<Command, Result, Query, Answer> {
       this.changes.deadline,
       this.#sessionExpiry.deadline(this.raft),
       this.#wakeThrottle.deadline,
+      this.#applyStallsAt,
     );
+  }
+
+  /** An idle or quiescent node may have no other reason to run a turn that notices the stall. */
+  get #applyStallsAt(): number {
+    if (this.raft.isApplyStalled) return Number.POSITIVE_INFINITY;
+    return this.#applier.waitingSince + this.#host.options.raft.electionTimeoutMs.max;
+  }
+
+  #applyWaitChanged(): void {
+    if (this.raft.isApplyStalled) this.turns.plan();
+    else this.turns.planBy(this.#applyStallsAt);
   }
 
   #configurationChanged(configuration: Configuration): void {
@@ -231,14 +251,30 @@ export class Driver<Command, Result, Query, Answer> {
     return validateMemberVersion(this.#host.options.raft, configuration);
   }
 
-  #roleChanged({ term, leaderId, reason }: NonNullable<Effects['roleChange']>): void {
-    const { options, events, status } = this.#host;
-    const { role, membership } = status();
+  /** A follower becomes a learner, or the reverse, through the configuration alone: the Raft core reports no change. */
+  get #isRoleAnnounced(): boolean {
+    return roleOf(this.raft, this.#host.options.raft.id) === this.#announced.role;
+  }
+
+  #roleChanged(reason: string): void {
+    // A listener may have stopped the node earlier in this turn.
+    if (this.#isStopped) return;
+    const { options, status } = this.#host;
+    const { role, term, leaderId, membership } = status();
     this.proposals.failDeposed(this.raft);
     // A node that campaigns in vain for long would fill the log.
     const level = this.raft.isLongUnelected ? 'debug' : 'info';
     options.logger(level, `${role} in term ${term}: ${reason}`, { leaderId, voters: membership.voters });
-    events.emit('role', { role, term, leaderId, reason });
+    this.announceRole(reason);
+  }
+
+  /** Emits `role` from the status, so that the two cannot disagree. A stopped node emits it only if it has changed. */
+  announceRole(reason: string): void {
+    const { role, term, leaderId } = this.#host.status();
+    const before = this.#announced;
+    if (this.#isStopped && role === before.role && term === before.term && leaderId === before.leaderId) return;
+    this.#announced = { role, term, leaderId };
+    this.#host.events.emit('role', { role, term, leaderId, reason });
   }
 
   #applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {

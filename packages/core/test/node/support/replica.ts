@@ -62,6 +62,7 @@ export function replica({
     entries: (first) => log.slice(first - from, first - from + Math.max(1, sizes.shift() ?? 1)),
     applied: (_, results) => void outcomes.push(...results.map(describe)),
     resultNotKept() {},
+    waitChanged() {},
     failed(error) {
       throw error;
     },
