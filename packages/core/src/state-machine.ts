@@ -58,6 +58,9 @@ export interface StateMachine<
   /**
    * Applies a batch and returns one result for each command, in order. Return a promise only if something has to be
    * awaited. Do not write to the bytes of commands, as they are those of the log.
+   *
+   * If it throws, the node's error names the indexes of the batch. Set `logIndex` on the thrown error to name the exact
+   * command. A promise that is pending for an election timeout makes the node unhealthy until it settles.
    */
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]>;
   /**

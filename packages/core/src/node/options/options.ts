@@ -155,7 +155,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly retainedEntries?: number;
   /**
-   * Bytes, roughly, that `retainedEntries` may take; fewer are retained when they are larger.
+   * Bytes, roughly, that `retainedEntries` may take; fewer are retained when they are larger. Also the base of the limit
+   * on the entries that a leader retains for a follower that is catching up after a snapshot.
    * @defaultValue 64 MiB: the log stays small with large entries too.
    */
   readonly retainedBytes?: number;
