@@ -68,7 +68,7 @@ test('forget the round trips of a member that has left', async () => {
     listen: '2',
     transport: network.transport,
     storage: memoryStorage(),
-    stateMachine,
+    stateMachine: { ...stateMachine },
   });
   await node.changeMembership({ learners: [other.id], addresses: { 2: '2' } });
   await expect

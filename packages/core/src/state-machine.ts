@@ -42,6 +42,9 @@ type CodecProperty<
  *
  * The state may live in memory: then every start restores the latest snapshot, and applies the log after it. A machine
  * that keeps its state on a disk has the method {@link appliedIndex}, and continues from there.
+ *
+ * An instance belongs to one node at a time. A node refuses to start with an instance that an earlier node has changed,
+ * unless the instance has {@link appliedIndex} or the start restores a snapshot.
  */
 export interface StateMachine<
   Command = Uint8Array,

@@ -1,6 +1,7 @@
 import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError, RaftError } from '../errors.js';
 import type { StateMachine } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
+import { describeThrown } from '../thrown.js';
 import type { Transport } from '../transport.js';
 import { EntryType } from '../types.js';
 import type { Entry, LogIndex, NodeId } from '../types.js';
@@ -33,6 +34,7 @@ import type { ResolvedOptions } from './options/resolve-options.js';
 import { SessionCalls } from './sessions/calls.js';
 import { SessionTable } from './sessions/table.js';
 import { applySettings, checkSettings, settingsOf, withSettings } from './options/settings.js';
+import { MachineLease } from './start/machine-lease.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './start/startup.js';
 import { statusOf } from './status.js';
@@ -49,6 +51,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #options: ResolvedOptions;
   readonly #storage: Storage;
   readonly #transport: Transport;
+  readonly #lease: MachineLease<Command, Result, Query, Answer>;
+  /** The same object: every call of the state machine goes through the lease. */
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #commandVersions: CommandVersions<Command> | undefined;
   readonly #events: EventEmitter;
@@ -75,7 +79,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.id = options.id;
     this.#storage = options.storage;
     this.#transport = options.transport;
-    this.#machine = options.stateMachine;
+    this.#lease = new MachineLease(options.stateMachine, this.id);
+    this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
     this.#commandVersions = options.commandVersions;
     this.#events = new EventEmitter(logger);
     this.#incidents = new Incidents(this.id, logger, this.#events);
@@ -110,6 +115,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const { clock, clusterId, groupId, bootstrap, logger } = this.#options;
     const restored = await this.#storage.open({ clusterId, nodeId: this.id, groupId });
     this.#isStorageOpen = true;
+    this.#lease.acquire(restored.snapshot !== undefined);
     const { commandVersion } = this.#options.raft;
     const restorable = { clock, machine: this.#machine, sessions: this.#sessions, commandVersion };
     return prepareStartup(this.#storage, restored, { id: this.id, bootstrap, logger, ...restorable });
@@ -152,7 +158,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
    */
   #fail(what: string, cause: unknown): void {
     if (this.#state === 'stopped') return;
-    const detail = cause instanceof Error ? cause.message : String(cause);
+    const detail = describeThrown(cause);
     const error = new NodeStoppedError(`node ${this.id} stopped: ${what}: ${detail}`, { cause });
     this.#failure = error;
     this.#options.logger('error', error.message, { error: cause });
@@ -178,6 +184,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   async #closeStorage(stopped: Promise<void> | undefined): Promise<void> {
     await this.#startup?.catch(() => 'start rejects with it');
     await stopped;
+    this.#lease.release();
     if (this.#isStorageOpen) await this.#storage.close();
   }
 

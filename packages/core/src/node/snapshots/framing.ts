@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from '../../errors.js';
 import { crc32 } from './crc32.js';
 import { joined } from './chunks.js';
 
@@ -47,7 +48,7 @@ export function frameSnapshot(
       }
       const next = await (first ?? iterator.next());
       first = undefined;
-      if (next.done !== true) return counted(next.value);
+      if (next.done !== true) return counted(checkedChunk(next.value));
       state = 'end';
       return { done: false, value: uint32(checksum) };
     },
@@ -61,6 +62,13 @@ export function frameSnapshot(
     [Symbol.asyncIterator]: () => framed,
   };
   return framed;
+}
+
+/** A string, for example, might be stored with a checksum that does not match, and could never be restored. */
+function checkedChunk(chunk: unknown): Uint8Array {
+  if (ArrayBuffer.isView(chunk) && Reflect.get(chunk, 'BYTES_PER_ELEMENT') === 1) return chunk as Uint8Array;
+  const type = Object.prototype.toString.call(chunk).slice('[object '.length, -1);
+  throw new InvalidArgumentError(`the state machine's snapshot must yield Uint8Array chunks, not ${type}`);
 }
 
 function uint32(value: number): Uint8Array {

@@ -2,6 +2,7 @@ import type { Clock, Timer } from '../../clock.js';
 import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { SnapshotWriter } from '../../storage.js';
+import { describeThrown } from '../../thrown.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import type { SnapshotInfo } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
@@ -164,7 +165,7 @@ export class SnapshotTaker {
 
   #failed({ kind, error }: Failure): void {
     const { logger, broken, notTaken } = this.#host;
-    const detail = error instanceof Error ? error.message : String(error);
+    const detail = describeThrown(error);
     logger(kind === 'storage' ? 'error' : 'warn', `a snapshot could not be taken: ${detail}`, { error });
     this.#error = detail;
     notTaken(error);

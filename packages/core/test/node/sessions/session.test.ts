@@ -228,7 +228,8 @@ test('a node that stops while a session is being opened leaves no timer behind',
 
 test('a node warns once of a state machine without a resultCodec whose results no session can return again', async () => {
   const { resultCodec, ...machine } = recorder();
-  const leader = await start({ stateMachine: machine });
+  cluster = testCluster({ options: (id) => ({ sessionTimeoutMs, stateMachine: id === '1' ? machine : recorder() }) });
+  const leader = await cluster.elect();
   const warnings = (): string[] => leader.log.filter(({ level }) => level === 'warn').map(({ message }) => message);
   const session = await open(leader);
   expect([resultCodec, warnings()]).toEqual([textCodec, []]);

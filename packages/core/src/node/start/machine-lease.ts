@@ -1,0 +1,106 @@
+import { InvalidArgumentError } from '../../errors.js';
+import type { Applied, Codec, StateMachine } from '../../state-machine.js';
+import type { LogIndex, NodeId } from '../../types.js';
+
+/**
+ * A state machine whose state lives in a closure has a token under this key, so that a wrapper such as
+ * `{ ...machine, apply }` is recognized as the same machine.
+ */
+export const STATE_TOKEN: unique symbol = Symbol('state token');
+
+/** What the nodes of this process have done with one state machine. */
+interface Usage {
+  holder: { readonly id: NodeId } | undefined;
+  /** Whether it may have left its initial state. */
+  isChanged: boolean;
+  /** Calls of `apply` and `restore` that have not settled. A node may stop without waiting for them. */
+  pendingCalls: number;
+}
+
+const usages = new WeakMap<object, Usage>();
+
+/**
+ * A node's exclusive use of a state machine. The node calls the machine through its lease, which records whether the
+ * state was changed, so that a later node does not replay the log onto a state that already contains it.
+ */
+export class MachineLease<Command, Result, Query, Answer> implements Record<keyof StateMachine, unknown> {
+  readonly #machine: StateMachine<Command, Result, Query, Answer>;
+  readonly #holder: { readonly id: NodeId };
+  readonly #usage: Usage;
+
+  constructor(machine: StateMachine<Command, Result, Query, Answer>, id: NodeId) {
+    const key = (machine as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? machine;
+    this.#machine = machine;
+    this.#holder = { id };
+    this.#usage = usages.get(key) ?? { holder: undefined, isChanged: false, pendingCalls: 0 };
+    usages.set(key, this.#usage);
+  }
+
+  /**
+   * Throws {@link InvalidArgumentError} if this node could apply an entry twice. A used machine is safe if it reports
+   * its own position in the log, or if a snapshot replaces its state before anything is applied.
+   */
+  acquire(hasSnapshot: boolean): void {
+    const { holder, isChanged, pendingCalls } = this.#usage;
+    if (holder !== undefined) throw this.#reuseError(`is in use by node ${holder.id}`);
+    if (pendingCalls > 0) throw this.#reuseError('is still running apply or restore for a node that has stopped');
+    if (isChanged && !hasSnapshot && this.#machine.appliedIndex === undefined) {
+      throw this.#reuseError('was already used by another node, so log entries would be applied twice');
+    }
+    this.#usage.holder = this.#holder;
+  }
+
+  release(): void {
+    if (this.#usage.holder === this.#holder) this.#usage.holder = undefined;
+  }
+
+  get codec(): Codec<Command> | undefined {
+    return this.#machine.codec;
+  }
+
+  get resultCodec(): Codec<Result> | undefined {
+    return this.#machine.resultCodec;
+  }
+
+  get appliedIndex(): (() => LogIndex | Promise<LogIndex>) | undefined {
+    return this.#machine.appliedIndex?.bind(this.#machine);
+  }
+
+  get recovered(): ((index: LogIndex) => void) | undefined {
+    return this.#machine.recovered?.bind(this.#machine);
+  }
+
+  apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
+    this.#usage.isChanged = true;
+    return this.#track(this.#machine.apply(entries));
+  }
+
+  restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {
+    this.#usage.isChanged = true;
+    return this.#track(this.#machine.restore(chunks, index));
+  }
+
+  query(query: Query): Answer | Promise<Answer> {
+    return this.#machine.query(query);
+  }
+
+  snapshot(): AsyncIterable<Uint8Array> {
+    if (typeof this.#machine.restore !== 'function')
+      throw new InvalidArgumentError('the state machine has no restore method, so a snapshot cannot replace the log');
+    return this.#machine.snapshot();
+  }
+
+  #track<T>(result: T): T {
+    if (!(result instanceof Promise)) return result;
+    const settled = (): void => void this.#usage.pendingCalls--;
+    this.#usage.pendingCalls++;
+    result.then(settled, settled);
+    return result;
+  }
+
+  #reuseError(reason: string): InvalidArgumentError {
+    return new InvalidArgumentError(
+      `cannot start node ${this.#holder.id}: its stateMachine ${reason}; create a new state machine for each node and each start`,
+    );
+  }
+}

@@ -1,0 +1,44 @@
+const MAX_PREVIEW_CHARS = 500;
+
+/**
+ * Returns a message for any value that application code may throw. It never throws itself, although `String(value)`
+ * does for an object without a prototype, and even `instanceof` does for a revoked proxy.
+ */
+export function describeThrown(value: unknown): string {
+  const message = attempt(() => messageOf(value));
+  if (typeof message === 'string' && message !== '') return message;
+  const text = attempt(() => preview(value)) ?? 'an object that cannot be printed';
+  const shown = text.length > MAX_PREVIEW_CHARS ? `${text.slice(0, MAX_PREVIEW_CHARS)}...` : text;
+  return `a value that is not an Error was thrown: ${shown}`;
+}
+
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    // The caller falls back to a less specific description.
+    return undefined;
+  }
+}
+
+function messageOf(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (value instanceof Error) return attempt(() => `${value.message as unknown as string | number}`) || value.name;
+  const { message, toString } = value as { message?: unknown; toString?: unknown };
+  if (typeof message === 'string') return message;
+  const isCustom = typeof toString === 'function' && toString !== Object.prototype.toString && !Array.isArray(value);
+  return isCustom ? toString.call(value) : undefined;
+}
+
+function preview(value: unknown): string {
+  if (typeof value === 'function') return `function ${value.name}`;
+  if (typeof value !== 'object' && typeof value !== 'string') return String(value);
+  const seen = new Set<unknown>();
+  return JSON.stringify(value, (_, part: unknown) => {
+    if (typeof part === 'bigint' || typeof part === 'symbol') return part.toString();
+    if (typeof part !== 'object' || part === null) return part;
+    if (seen.has(part)) return '[repeated]';
+    seen.add(part);
+    return part instanceof Map || part instanceof Set ? [...part] : part;
+  });
+}
