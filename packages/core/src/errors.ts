@@ -1,3 +1,4 @@
+import { describeThrown } from './thrown.js';
 import type { Address, LogIndex, NodeId } from './types.js';
 
 /** The codes of all errors. Programs may rely on a code, but not on the message. */
@@ -123,13 +124,12 @@ export class ProposalDroppedError extends RaftError {
 
 /**
  * The state machine rejected the command, on every node alike: repeating it helps only once the state is another. A
- * state machine gives this as the result of a command; `cause` is what it threw, where that is known. `maybeDone` is
+ * state machine gives this as the result of a command; `cause` is a copy of what it threw, where that is known. `maybeDone` is
  * set, since what the command had changed before stays.
  */
 export class CommandRejectedError extends RaftError {
   constructor(reason: unknown) {
-    const message = reason instanceof Error ? reason.message : String(reason);
-    super('RAFT_COMMAND_REJECTED', message, { cause: reason, maybeDone: true });
+    super('RAFT_COMMAND_REJECTED', describeThrown(reason), { cause: reason, maybeDone: true });
   }
 }
 

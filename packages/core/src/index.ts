@@ -7,6 +7,7 @@ export type {
   StateFunctions,
   StateMachineDefinition,
 } from './functions/define-state-machine.js';
+export { structuredCodec } from './functions/structured-codec.js';
 export { startNode } from './functions/start-node.js';
 export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './functions/start-node.js';
 export { createNode } from './node/start/create-node.js';

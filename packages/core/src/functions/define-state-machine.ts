@@ -1,7 +1,9 @@
 import { CommandRejectedError, InvalidArgumentError } from '../errors.js';
 import { joined } from '../node/snapshots/chunks.js';
+import { STATE_TOKEN } from '../node/start/machine-lease.js';
 import type { Codec, StateMachine } from '../state-machine.js';
-import { codecFormat, jsonFormat } from './format.js';
+import { copyThrown } from './deep-copy.js';
+import { formatOf } from './format.js';
 import type { Format } from './format.js';
 
 /** Functions by name. Each gets the state and whatever else the caller gives; by default all of that is JSON. */
@@ -44,22 +46,23 @@ export interface StateMachineDefinition<State, Commands, Queries> {
    * Each changes the state that it is given and returns what the caller gets. They are deterministic: the same state and arguments lead to
    * the same on every node, so clocks and random numbers come in as arguments. An error that one throws reaches the caller as
    * {@link CommandRejectedError}; what it had changed before stays, so check first, then change.
-   * They put only plain objects, arrays, strings, numbers, booleans, null and undefined into the state: no snapshot can be taken of
+   * Without a codec, they put only plain objects, arrays, strings, numbers, booleans, null and undefined into the state: no snapshot can be taken of
    * anything else ({@link NodeStatus.snapshotError}).
    */
   readonly commands: Commands;
   /** Each answers from the state. One that would change it fails with {@link InvalidArgumentError}: only one node runs it. */
   readonly queries: Queries;
   /**
-   * Encodes commands, results and the state in place of JSON, so that they may hold whatever it can. Then nothing checks what it loses, or
-   * that queries leave the state alone. It must always decode what the cluster has stored.
+   * Encodes commands, results and the state in place of JSON. Use {@link structuredCodec} for `Map`, `Set`, `Date`, `bigint` and
+   * `Uint8Array`. With any other codec, each snapshot is decoded and compared with the state before it is stored, and nothing checks
+   * that queries leave the state alone. A codec must always decode what the cluster has stored.
    */
   readonly codec?: Codec<unknown>;
 }
 
 /**
- * Defines a state machine by functions, with JSON for commands, results and snapshots. Returns a function that makes one: each node needs its
- * own. Write a {@link StateMachine} instead when the state is large, since a snapshot writes it in one go. Throws {@link InvalidArgumentError}
+ * Defines a state machine by functions, with JSON for commands, results and snapshots. Returns a function that makes one: each node needs a new
+ * one each time it starts. Write a {@link StateMachine} instead when the state is large, since a snapshot writes it in one go. Throws {@link InvalidArgumentError}
  * for an initial state that JSON cannot hold.
  */
 export function defineStateMachine<
@@ -67,8 +70,8 @@ export function defineStateMachine<
   Commands extends StateFunctions<State>,
   Queries extends StateFunctions<State>,
 >(definition: StateMachineDefinition<State, Commands, Queries>): () => FunctionsStateMachine<Commands, Queries> {
-  const format = definition.codec === undefined ? jsonFormat : codecFormat(definition.codec);
-  const initial = format.encodeState(definition.initial, 'initial');
+  const format = formatOf(definition.codec);
+  const initial = format.encodeInitial(definition.initial);
   for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
     if (typeof functions !== 'object' || functions === null)
       throw new InvalidArgumentError(`${kind} is missing: functions by name, or {}`);
@@ -89,23 +92,28 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
 ): FunctionsStateMachine<Commands, Queries> {
   let state = format.decode(initial) as State;
 
-  function call(functions: StateFunctions<State>, [name, ...args]: readonly unknown[], given: State): unknown {
-    const result = functionOf(functions, name)(given, ...args);
-    // The caller may change its result, but never the state.
-    return format.copy(result, `the result of ${String(name)}`);
-  }
-
-  function execute(command: FunctionCall<Commands>): FunctionResult<Commands> {
+  // Results and thrown values are copied, so that a caller cannot change the state through them.
+  function execute([name, ...args]: readonly unknown[]): unknown {
     // A node that does not know what the others execute must stop, not skip it.
-    functionOf(commands, command[0]);
+    const command = functionOf(commands, name);
     try {
-      return call(commands, command, state) as FunctionResult<Commands>;
+      return format.copy(command(state, ...args), `the result of ${String(name)}`);
     } catch (error) {
-      return new CommandRejectedError(error) as FunctionResult<Commands>;
+      return Object.assign(new CommandRejectedError(error), { cause: copyThrown(error) });
     }
   }
 
-  return {
+  function answer([name, ...args]: readonly unknown[]): unknown {
+    const query = functionOf(queries, name);
+    try {
+      const result = format.runQuery(state, (view) => query(view, ...args));
+      return format.copy(result, `the result of ${String(name)}`);
+    } catch (error) {
+      throw copyThrown(error);
+    }
+  }
+
+  const machine: FunctionsStateMachine<Commands, Queries> = {
     codec: {
       encode(command) {
         const [name, ...args] = asCall(command);
@@ -124,10 +132,18 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
         return (error === undefined ? result : new CommandRejectedError(error)) as FunctionResult<Commands>;
       },
     },
-    apply: (entries) => entries.map(({ command }) => execute(command)),
-    query: (query) => call(queries, asCall(query), format.view(state)) as FunctionResult<Queries>,
+    apply: (entries) =>
+      entries.map(({ command, index }) => {
+        try {
+          return execute(command) as FunctionResult<Commands>;
+        } catch (error) {
+          // The node knows only the range of the batch unless the error names the entry.
+          throw Object.assign(error as Error, { logIndex: index });
+        }
+      }),
+    query: (query) => answer(asCall(query)) as FunctionResult<Queries>,
     async *snapshot() {
-      yield format.encodeState(state, 'state');
+      yield format.encodeState(state);
     },
     async restore(chunks) {
       const parts: Uint8Array[] = [];
@@ -135,6 +151,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
       state = format.decode(joined(parts)) as State;
     },
   };
+  return Object.assign(machine, { [STATE_TOKEN]: {} });
 }
 
 /** A string would be taken apart into its letters. */

@@ -1,27 +1,39 @@
 import { InvalidArgumentError } from '../errors.js';
 import type { Codec } from '../state-machine.js';
-import { copyJson, decodeJson, encodeJson, encodeState } from './json.js';
-import { readOnly } from './read-only.js';
+import { describeThrown } from '../thrown.js';
+import { findDifference } from './difference.js';
+import { copyJson, decodeJson, encodeJson } from './json.js';
+import { runReadOnly } from './read-only.js';
+import { structuredCodec } from './structured-codec.js';
 
 /** How a state machine of functions stores and copies its values. `what` names the value in an error. */
 export interface Format {
   encode(value: unknown, what: string): Uint8Array;
-  encodeState(state: unknown, what: 'initial' | 'state'): Uint8Array;
+  encodeInitial(initial: unknown): Uint8Array;
+  /** Throws unless decoding the result gives a state that behaves like this one. */
+  encodeState(state: unknown): Uint8Array;
   decode(bytes: Uint8Array): unknown;
   copy(value: unknown, what: string): unknown;
-  /** Returns the state as a query gets it. */
-  view<State>(state: State): State;
+  runQuery<State>(state: State, query: (state: State) => unknown): unknown;
 }
 
-export const jsonFormat: Format = {
-  encode: encodeJson,
-  encodeState: (state, what) => encodeState(state, what, what),
-  decode: decodeJson,
-  copy: copyJson,
-  view: readOnly,
-};
+export function formatOf(codec: Codec<unknown> | undefined): Format {
+  return codec === undefined || codec === structuredCodec() ? jsonFormat(codec !== undefined) : codecFormat(codec);
+}
 
-export function codecFormat(codec: Codec<unknown>): Format {
+function jsonFormat(structured: boolean): Format {
+  const callExtent = structured ? 'initial' : 'call';
+  return {
+    encode: (value, what) => encodeJson(value, what, callExtent, structured),
+    encodeInitial: (initial) => encodeJson(initial, 'initial', 'initial', structured),
+    encodeState: (state) => encodeJson(state, 'state', 'state', structured),
+    decode: decodeJson,
+    copy: (value, what) => copyJson(value, what, callExtent, structured),
+    runQuery: runReadOnly,
+  };
+}
+
+function codecFormat(codec: Codec<unknown>): Format {
   if (typeof codec?.encode !== 'function' || typeof codec.decode !== 'function')
     throw new InvalidArgumentError('codec needs the functions encode and decode: leave it out for JSON');
   const encode = (value: unknown, what: string): Uint8Array => {
@@ -34,10 +46,23 @@ export function codecFormat(codec: Codec<unknown>): Format {
   const decode = (bytes: Uint8Array): unknown => codec.decode(new Uint8Array(bytes));
   return {
     encode,
-    encodeState: encode,
+    encodeInitial: (initial) => encode(initial, 'initial'),
+    // The only way to learn what an arbitrary codec loses is to decode its output and compare.
+    encodeState(state) {
+      const bytes = encode(state, 'state');
+      let restored: unknown;
+      try {
+        restored = decode(bytes);
+      } catch (error) {
+        throw new InvalidArgumentError(`the codec cannot decode the state that it encoded: ${describeThrown(error)}`);
+      }
+      const difference = findDifference(state, restored, 'state');
+      if (difference === undefined) return bytes;
+      throw new InvalidArgumentError(`${difference}: store only values that the codec preserves`);
+    },
     decode,
     copy: (value, what) => (value === undefined ? value : decode(encode(value, what))),
-    // The methods of maps, dates and typed arrays do not work through a proxy.
-    view: (state) => state,
+    // The state may contain instances with private fields, which can be neither proxied nor copied.
+    runQuery: (state, query) => query(state),
   };
 }

@@ -1,32 +1,50 @@
-import { MARKED, Marker, unmark } from './marks.js';
+import { InvalidArgumentError } from '../errors.js';
+import { Marker } from './marks.js';
 import type { Extent } from './marks.js';
+import { unmark } from './unmark.js';
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+/** A piece may start with U+FEFF, which is then part of a string and not a byte order mark. */
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+const PIECE_BYTES = 1024 * 1024;
 
-function textOf(value: unknown, what: string, extent: Extent): string {
-  const marked = new Marker(what, extent).mark(value);
-  return marked === value ? JSON.stringify(value) : MARKED + JSON.stringify(marked);
+function textOf(value: unknown, what: string, extent: Extent, structured: boolean): string {
+  try {
+    return new Marker(what, extent, structured).stringify(value);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new InvalidArgumentError(`${what} is too large or too deeply nested to encode: ${error.message}`);
+  }
 }
 
 /**
- * Encodes what a caller gives or gets as JSON. Throws {@link InvalidArgumentError} for what JSON would lose or change, and names its place in
- * `what`. Only undefined properties are left out.
+ * Encodes a value as JSON with marks; `structured` allows the types of `structuredCodec`. Throws
+ * {@link InvalidArgumentError} for anything that `extent` requires and decoding would not restore, with its path in
+ * `what`.
  */
-export const encodeJson = (value: unknown, what: string): Uint8Array => encoder.encode(textOf(value, what, 'call'));
+export function encodeJson(value: unknown, what: string, extent: Extent, structured = false): Uint8Array {
+  return encoder.encode(textOf(value, what, extent, structured));
+}
 
 /**
- * Encodes the state of a state machine, so that a replica that decodes it goes on exactly like those that keep theirs. Throws
- * {@link InvalidArgumentError} for what cannot be had again.
+ * Decodes in pieces, because `TextDecoder` applies the maximum string length to the number of bytes. Non-ASCII text
+ * has up to three bytes per character, so a single call can fail for a text that was encoded without a problem.
  */
-export const encodeState = (state: unknown, what: string, extent: 'initial' | 'state'): Uint8Array =>
-  encoder.encode(textOf(state, what, extent));
-
-export const decodeJson = (bytes: Uint8Array): unknown => unmark(decoder.decode(bytes));
+export function decodeJson(bytes: Uint8Array): unknown {
+  if (bytes.length <= PIECE_BYTES) return unmark(decoder.decode(bytes));
+  let text = '';
+  for (let start = 0, end = 0; start < bytes.length; start = end) {
+    end = start + PIECE_BYTES;
+    // Keep the continuation bytes of a character in the same piece as its first byte.
+    while (((bytes[end] ?? 0) & 0xc0) === 0x80) end++;
+    text += decoder.decode(bytes.subarray(start, end));
+  }
+  return unmark(text);
+}
 
 /** A copy that shares nothing with `value`. Throws like {@link encodeJson}. */
-export function copyJson<T>(value: T, what: string): T {
+export function copyJson(value: unknown, what: string, extent: Extent, structured: boolean): unknown {
   if (value === undefined || value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number' && Number.isFinite(value)) return value;
-  return unmark(textOf(value, what, 'call')) as T;
+  return unmark(textOf(value, what, extent, structured));
 }

@@ -1,42 +1,69 @@
 import { InvalidArgumentError } from '../errors.js';
+import { lockOf, overlapping } from './objects.js';
+import type { Lock } from './objects.js';
+import { formatPath, formatValue } from './paths.js';
+import type { Path } from './paths.js';
 
-/** Begins a string that stands for what JSON has no word for. One that really begins so begins with two. */
-const MARK = '\0';
-/** Begins a text that has such strings. All other texts are the JSON that earlier versions have written, and are taken to the letter. */
+/** Starts a string that stands for something JSON cannot express. In ordinary strings it is escaped by doubling. */
+export const MARK: string = '\0';
+/** Starts a text that contains marks. A text without a prefix is plain JSON, and its strings are taken literally. */
 export const MARKED: string = MARK;
-/** First of two elements; the other is the object. */
-const BARE = `${MARK}without prototype`;
-const FROZEN = `${MARK}frozen`;
-const HOLE = `${MARK}hole`;
-const words = new Map<unknown, unknown>(
-  [-0, Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, undefined].map((value) => [word(value), value]),
-);
+/**
+ * Starts a text with marks that only `structuredCodec` writes. A node that does not know these marks fails to parse
+ * the text, instead of misreading it.
+ */
+export const STRUCTURED: string = '\x01';
 
-function word(value: unknown): string {
+/** Each of these, after {@link MARK}, is the first element of an array. The other elements are the contents. */
+export type Tag = Lock | 'without prototype' | 'Map' | 'Set' | 'Date' | 'bytes';
+export const HOLE: string = `${MARK}hole`;
+export const BIGINT: string = `${MARK}bigint:`;
+
+/** Every hole is written out, and more than this many do not fit into the longest string that V8 allows. */
+const MAX_HOLES = 42_000_000;
+/** Bytes that are passed to `String.fromCharCode` in one call. */
+const BYTES_PER_CALL = 8192;
+
+export function word(value: unknown): string {
   return MARK + (Object.is(value, -0) ? '-0' : String(value));
 }
 
 /**
- * How much is to be the same after the way through JSON. `call`: what a caller gives or gets, a tree of plain data. `initial`: besides, which
- * objects are one, and everything that a number or property can be. `state`: besides, which objects are frozen.
+ * What encoding has to preserve. `call`: a tree of plain data. `initial`: also shared references, holes, undefined and
+ * non-finite numbers. `state`: everything that a command can observe.
+ *
+ * Only the state is checked that strictly, because only there does one replica keep the original while another gets the
+ * decoded copy. All replicas decode commands and the initial state, so all of them lose the same details.
  */
 export type Extent = 'call' | 'initial' | 'state';
 
-/** Marks in a value what `JSON.stringify` would lose or change. Where there is nothing to mark, the value itself is the result. */
+/** Marks what `JSON.stringify` would lose or change. If there is nothing to mark, the result is the value itself. */
 export class Marker {
   readonly #what: string;
   readonly #extent: Extent;
-  readonly #path: string[] = [];
+  readonly #allowsStructured: boolean;
   /** The objects so far and their numbers; in a call only those that hold the present value. */
   readonly #seen = new Map<object, number>();
+  readonly #byteArrays: { readonly bytes: Uint8Array; readonly path: Path }[] = [];
+  #isStructured = false;
 
-  constructor(what: string, extent: Extent) {
+  constructor(what: string, extent: Extent, allowsStructured: boolean) {
     this.#what = what;
     this.#extent = extent;
+    this.#allowsStructured = allowsStructured;
   }
 
-  /** Throws {@link InvalidArgumentError} for what cannot be marked, with its place. */
-  mark(value: unknown): unknown {
+  /** Throws {@link InvalidArgumentError}, with the path, for a value that cannot be preserved. */
+  stringify(value: unknown): string {
+    const marked = this.#mark(value, undefined);
+    for (const [first, second] of overlapping(this.#byteArrays)) {
+      throw this.#unsupported(second.path, `a view of the same memory as ${formatPath(this.#what, first.path)}`);
+    }
+    if (marked === value) return JSON.stringify(value);
+    return (this.#isStructured ? STRUCTURED : MARKED) + JSON.stringify(marked);
+  }
+
+  #mark(value: unknown, path: Path): unknown {
     switch (typeof value) {
       case 'string':
         return value.startsWith(MARK) ? MARK + value : value;
@@ -44,109 +71,150 @@ export class Marker {
         return value;
       case 'number':
         if (Object.is(value, -0)) return word(value);
-        return Number.isFinite(value) ? value : this.#markWord(value);
+        return Number.isFinite(value) ? value : this.#markWord(value, path);
       case 'undefined':
-        return this.#markWord(value);
+        return this.#markWord(value, path);
+      case 'bigint':
+        this.#needStructured(path, 'a bigint');
+        return `${BIGINT}${value}`;
       case 'object':
-        return value === null ? null : this.#markObject(value);
+        return value === null ? null : this.#markObject(value, path);
       default:
-        throw this.#lost(`a ${typeof value}`);
+        throw this.#unsupported(path, `a ${typeof value}`);
     }
   }
 
-  #markWord(value: unknown): string {
-    if (this.#extent === 'call') throw this.#lost(String(value));
+  #markWord(value: unknown, path: Path): string {
+    if (this.#extent === 'call') throw this.#unsupported(path, String(value));
     return word(value);
   }
 
-  #markObject(value: object): unknown {
+  #markObject(value: object, path: Path): unknown {
     const number = this.#seen.get(value);
     if (number !== undefined) {
-      if (this.#extent === 'call') throw this.#lost('an object that contains itself');
+      if (this.#extent === 'call') throw this.#unsupported(path, 'an object that contains itself');
       return `${MARK}#${number}`;
     }
     this.#seen.set(value, this.#seen.size);
-    const marked = Array.isArray(value) ? this.#markElements(value) : this.#markProperties(value);
+    const lock = this.#extent === 'state' ? lockOf(value) : undefined;
+    const prototype: unknown = Object.getPrototypeOf(value);
+    let marked: unknown;
+    if (Array.isArray(value)) marked = this.#markElements(value, lock, path);
+    else if (prototype === Object.prototype) marked = this.#markProperties(value, lock, path);
+    else if (prototype === null) marked = tagged('without prototype', this.#markProperties(value, lock, path));
+    else marked = this.#markInstance(value, prototype, path);
     if (this.#extent === 'call') this.#seen.delete(value);
-    return this.#extent === 'state' && Object.isFrozen(value) ? [FROZEN, marked] : marked;
+    if (lock === undefined) return marked;
+    if (lock !== 'frozen') this.#needStructured(path, `a ${lock} object`);
+    return tagged(lock, marked);
   }
 
-  #markElements(value: readonly unknown[]): unknown {
+  #markElements(value: readonly unknown[], lock: Lock | undefined, path: Path): unknown {
+    const keys = Reflect.ownKeys(value).length;
+    if (value.length - keys > MAX_HOLES) throw this.#unsupported(path, 'an array with too many holes');
+    if (this.#extent === 'state') {
+      if (Object.getPrototypeOf(value) !== Array.prototype) throw this.#unsupported(path, formatValue(value));
+      if (lock !== 'frozen' && Reflect.getOwnPropertyDescriptor(value, 'length')?.writable !== true)
+        throw this.#unsupported(path, 'an array with a read-only length');
+    }
     let marked = value;
     let present = 0;
     for (let i = 0; i < value.length; i++) {
-      if (i in value) present++;
-      const element = i in value || this.#extent === 'call' ? this.#markAt(String(i), value[i]) : HOLE;
+      const at = { parent: path, step: String(i) };
+      if (i in value) {
+        present++;
+        if (this.#extent === 'state') this.#checkAttributes(Reflect.getOwnPropertyDescriptor(value, i), lock, at);
+      }
+      const element = i in value || this.#extent === 'call' ? this.#mark(value[i], at) : HOLE;
       if (element === value[i]) continue;
       if (marked === value) marked = [...value];
       (marked as unknown[])[i] = element;
     }
     // The length is a property too.
-    if (Reflect.ownKeys(value).length > present + 1) throw this.#lost('an array with other properties');
+    if (keys > present + 1) throw this.#unsupported(path, 'an array with other properties');
     return marked;
   }
 
-  #markProperties(value: object): unknown {
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype !== null && prototype !== Object.prototype) throw this.#lost(kindOf(value));
+  #markProperties(value: object, lock: Lock | undefined, path: Path): unknown {
     let marked = value as Record<string, unknown>;
     for (const key of Reflect.ownKeys(value)) {
-      const { enumerable, get } = Reflect.getOwnPropertyDescriptor(value, key) ?? {};
-      if (typeof key === 'symbol' || enumerable !== true) throw this.#lost(`an object with a hidden property`);
+      const descriptor = Reflect.getOwnPropertyDescriptor(value, key);
+      if (typeof key === 'symbol' || descriptor?.enumerable !== true)
+        throw this.#unsupported(path, 'an object with a hidden property');
+      const at = { parent: path, step: key };
+      if (this.#extent !== 'call') this.#checkAttributes(descriptor, lock, at);
       const property = (value as Record<string, unknown>)[key];
       if (this.#extent === 'call' && property === undefined) continue;
-      const one = this.#markAt(key, property, get);
+      const one = this.#mark(property, at);
       if (one === property) continue;
       // A copy by spreading has a key `__proto__` as its own, so that the next line writes that one.
       if (marked === value) marked = { ...value };
       marked[key] = one;
     }
-    return prototype === null ? [BARE, marked] : marked;
-  }
-
-  #markAt(key: string, value: unknown, getter?: unknown): unknown {
-    this.#path.push(key);
-    if (getter !== undefined && this.#extent !== 'call') throw this.#lost('computed by a getter');
-    const marked = this.mark(value);
-    this.#path.pop();
     return marked;
   }
 
-  #lost(what: string): InvalidArgumentError {
-    const place = this.#path.map((key) => (/^\d+$/.test(key) ? `[${key}]` : `.${key}`)).join('');
+  /** Decoding creates ordinary properties and then locks the whole object, so no other attributes survive. */
+  #checkAttributes(descriptor: PropertyDescriptor | undefined, lock: Lock | undefined, path: Path): void {
+    if (descriptor?.get !== undefined) throw this.#unsupported(path, 'computed by a getter');
+    if (this.#extent !== 'state') return;
+    if (descriptor?.set !== undefined) throw this.#unsupported(path, 'a setter');
+    if (descriptor?.enumerable !== true) throw this.#unsupported(path, 'a non-enumerable property');
+    if (lock === 'frozen') return;
+    if (descriptor.writable !== true) throw this.#unsupported(path, 'a read-only property');
+    if (lock !== 'sealed' && descriptor.configurable !== true)
+      throw this.#unsupported(path, 'a non-configurable property');
+  }
+
+  #markInstance(value: object, prototype: unknown, path: Path): unknown {
+    const kind = formatValue(value);
+    if (value instanceof Uint8Array) return this.#markBytes(value, kind, path);
+    if (prototype !== Map.prototype && prototype !== Set.prototype && prototype !== Date.prototype)
+      throw this.#unsupported(path, kind);
+    this.#needStructured(path, kind);
+    if (Reflect.ownKeys(value).length > 0) throw this.#unsupported(path, `${kind} with other properties`);
+    if (value instanceof Date) return tagged('Date', Number.isNaN(value.getTime()) ? null : value.getTime());
+    const isMap = prototype === Map.prototype;
+    const marked = tagged(isMap ? 'Map' : 'Set');
+    let keyAt = 0;
+    for (const [mapKey, element] of (value as Map<unknown, unknown>).entries()) {
+      marked.push(this.#mark(mapKey, { parent: path, step: { keyAt: keyAt++ } }));
+      if (isMap) marked.push(this.#mark(element, { parent: path, step: { mapKey } }));
+    }
+    return marked;
+  }
+
+  #markBytes(bytes: Uint8Array, kind: string, path: Path): unknown {
+    this.#needStructured(path, kind);
+    if (this.#extent === 'state') {
+      // A Buffer would come back as a Uint8Array, whose `toString` and `slice` behave differently.
+      if (Object.getPrototypeOf(bytes) !== Uint8Array.prototype)
+        throw this.#unsupported(path, kind, 'convert it with new Uint8Array(bytes)');
+      if (!Object.isExtensible(bytes)) throw this.#unsupported(path, 'a non-extensible Uint8Array');
+      this.#byteArrays.push({ bytes, path });
+    }
+    let binary = '';
+    for (let at = 0; at < bytes.length; at += BYTES_PER_CALL)
+      binary += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + BYTES_PER_CALL)) as string;
+    return tagged('bytes', btoa(binary));
+  }
+
+  #needStructured(path: Path, kind: string): void {
+    if (!this.#allowsStructured)
+      throw this.#unsupported(path, kind, 'pass `codec: structuredCodec()` from @raft/core to defineStateMachine');
+    this.#isStructured = true;
+  }
+
+  #unsupported(path: Path, kind: string, advice?: string): InvalidArgumentError {
+    const [format, types] = this.#allowsStructured
+      ? ['structuredCodec', 'plain objects, arrays, primitive values, Map, Set, Date and Uint8Array']
+      : ['JSON', 'plain objects, arrays, strings, finite numbers, booleans and null'];
     return new InvalidArgumentError(
-      `${this.#what}${place} is ${what}, which JSON cannot hold: use plain objects, arrays, strings, finite numbers, booleans and null`,
+      `${formatPath(this.#what, path)} is ${kind}, which ${format} cannot hold: ${advice ?? `use ${types}`}`,
     );
   }
 }
 
-function kindOf(value: object): string {
-  const name: unknown = (value as { constructor?: { name?: unknown } }).constructor?.name;
-  return typeof name === 'string' && name !== 'Object' ? `a ${name}` : 'an object with a prototype of its own';
-}
-
-/** Parses JSON, and replaces what {@link Marker} has marked in it by what it was. */
-export function unmark(text: string): unknown {
-  return text.startsWith(MARKED) ? restore(JSON.parse(text.slice(MARKED.length)), []) : JSON.parse(text);
-}
-
-/** `objects`: those so far, in the order in which they were numbered. */
-function restore(value: unknown, objects: object[]): unknown {
-  if (typeof value === 'string') return value.startsWith(MARK) ? restoreWord(value, objects) : value;
-  if (typeof value !== 'object' || value === null) return value;
-  const [kind, inner] = Array.isArray(value) ? (value as unknown[]) : [];
-  if (kind === FROZEN) return Object.freeze(restore(inner, objects));
-  if (kind === BARE) return restore(Object.setPrototypeOf(inner, null), objects);
-  objects.push(value);
-  const holder = value as Record<string, unknown>;
-  for (const key of Object.keys(holder)) {
-    if (holder[key] === HOLE) delete holder[key];
-    else holder[key] = restore(holder[key], objects);
-  }
-  return value;
-}
-
-function restoreWord(text: string, objects: readonly object[]): unknown {
-  if (text.startsWith(MARK, 1)) return text.slice(1);
-  return text.startsWith('#', 1) ? objects[Number(text.slice(2))] : words.get(text);
+function tagged(tag: Tag, ...contents: unknown[]): unknown[] {
+  return [MARK + tag, ...contents];
 }

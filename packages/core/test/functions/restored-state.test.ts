@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeJson, encodeState } from '../../src/functions/json.js';
+import { decodeJson, encodeJson } from '../../src/functions/json.js';
 import { defineStateMachine } from '../../src/index.js';
 
 // eslint-disable-next-line typescript/no-explicit-any -- each case has a state of its own.
@@ -79,7 +79,7 @@ test('any data come back as they were', () => {
   const data = fc.anything({ key, values, withNullPrototype: true, withSparseArray: true });
   fc.assert(
     fc.property(data, (value) => {
-      assert.deepEqual(decodeJson(encodeState({ value }, 'state', 'state')), { value });
+      assert.deepEqual(decodeJson(encodeJson({ value }, 'state', 'state')), { value });
     }),
     { numRuns: 1000 },
   );

@@ -1,0 +1,108 @@
+import { bytesOf, isObject } from './objects.js';
+
+const MAX_THROWN_OBJECTS = 10_000;
+
+/**
+ * Copies an object graph, including prototypes and property attributes. `copies` maps each original to its copy, and
+ * is extended, so that several calls preserve shared references.
+ */
+export function deepCopy<T>(value: T, copies: Map<object, object>): T {
+  return copyGraph(value, copies, false) as T;
+}
+
+/**
+ * Copies a thrown value so that the caller cannot reach the state through it. The copy keeps its class and its data,
+ * but not functions or getters, which may close over the state. Never throws; what cannot be read is left out.
+ */
+export function copyThrown(value: unknown): unknown {
+  return copyGraph(value, new Map(), true);
+}
+
+function copyGraph(root: unknown, copies: Map<object, object>, isDataOnly: boolean): unknown {
+  const pending: [object, object][] = [];
+  const copyOf = (value: unknown): unknown => {
+    if (!isObject(value)) return isDataOnly && typeof value === 'function' ? undefined : value;
+    if (copies.has(value)) return copies.get(value);
+    // Getters can produce new objects forever, and an error may refer to the whole state.
+    if (isDataOnly && copies.size >= MAX_THROWN_OBJECTS) return undefined;
+    const copy = isDataOnly ? orUndefined(() => shellOf(value)) : shellOf(value);
+    if (copy === undefined) return undefined;
+    copies.set(value, copy);
+    if (!ArrayBuffer.isView(value)) pending.push([value, copy]);
+    return copy;
+  };
+  const fill = (value: object, copy: object): void => {
+    if (value instanceof Map)
+      for (const [key, element] of value) Map.prototype.set.call(copy, copyOf(key), copyOf(element));
+    if (value instanceof Set) for (const element of value) Set.prototype.add.call(copy, copyOf(element));
+    const properties: PropertyDescriptorMap = isDataOnly ? dataOf(value) : Object.getOwnPropertyDescriptors(value);
+    for (const key of Reflect.ownKeys(properties)) {
+      const property = properties[key]!;
+      Reflect.defineProperty(
+        copy,
+        key,
+        'value' in property ? { ...property, value: copyOf(property.value) } : property,
+      );
+    }
+    if (!isDataOnly && !Object.isExtensible(value)) Object.preventExtensions(copy);
+  };
+  const result = copyOf(root);
+  // The loop also visits the pairs that `fill` appends.
+  for (const [value, copy] of pending) {
+    if (isDataOnly) orUndefined(() => fill(value, copy));
+    else fill(value, copy);
+  }
+  return result;
+}
+
+/** Returns an object of the same type and with the same internal value, but without entries or properties. */
+function shellOf(value: object): object {
+  return Object.setPrototypeOf(builtInOf(value), Object.getPrototypeOf(value) as object | null) as object;
+}
+
+function builtInOf(value: object): object {
+  if (Array.isArray(value)) return [];
+  if (value instanceof Map) return new Map();
+  if (value instanceof Set) return new Set();
+  if (value instanceof Date) return new Date(value.getTime());
+  if (value instanceof RegExp) return new RegExp(value.source, value.flags);
+  if (value instanceof ArrayBuffer) return value.slice(0);
+  if (ArrayBuffer.isView(value)) {
+    // The tag names the built-in type even for a subclass, such as Buffer, whose constructor may be unusable.
+    const type = Reflect.get(globalThis, Reflect.get(value, Symbol.toStringTag) as string) as Uint8ArrayConstructor;
+    return new type(bytesOf(value).slice().buffer);
+  }
+  if (!(value instanceof Error)) return {};
+  const error = new Error();
+  delete error.stack;
+  return error;
+}
+
+/**
+ * Returns the properties of an object with its getters evaluated. That includes the getters of its class, since they
+ * may read private fields, which the copy does not have.
+ */
+function dataOf(value: object): PropertyDescriptorMap {
+  const data = Object.create(null) as PropertyDescriptorMap;
+  const inherits = !(value instanceof Map || value instanceof Set);
+  let holder: object | null = value;
+  do {
+    for (const key of Reflect.ownKeys(holder)) {
+      const { get, enumerable = false, configurable = true } = Reflect.getOwnPropertyDescriptor(holder, key) ?? {};
+      if (key in data || (holder !== value && get === undefined)) continue;
+      const property = orUndefined(() => Reflect.get(value, key) as unknown);
+      if (typeof property !== 'function') data[key] = { value: property, writable: true, enumerable, configurable };
+    }
+    holder = Object.getPrototypeOf(holder) as object | null;
+  } while (inherits && holder !== null && holder !== Object.prototype);
+  return data;
+}
+
+function orUndefined<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    // An error while copying must not replace the error that is being reported.
+    return undefined;
+  }
+}

@@ -1,0 +1,42 @@
+export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+export type Lock = 'frozen' | 'sealed' | 'non-extensible';
+
+export const applyLock: Readonly<Record<Lock, (value: object) => unknown>> = {
+  frozen: Object.freeze,
+  sealed: Object.seal,
+  'non-extensible': Object.preventExtensions,
+};
+
+export function lockOf(value: object): Lock | undefined {
+  if (Object.isExtensible(value)) return undefined;
+  // V8 reports an empty sealed array as frozen, although its length can still be changed.
+  const isResizable = Array.isArray(value) && Reflect.getOwnPropertyDescriptor(value, 'length')?.writable === true;
+  if (Object.isFrozen(value) && !isResizable) return 'frozen';
+  return Object.isSealed(value) ? 'sealed' : 'non-extensible';
+}
+
+export type Binary = ArrayBufferView | ArrayBuffer;
+
+export const isBinary = (value: unknown): value is Binary => ArrayBuffer.isView(value) || value instanceof ArrayBuffer;
+
+/** Returns a view of the same memory. */
+export function bytesOf(value: Binary): Uint8Array {
+  return ArrayBuffer.isView(value)
+    ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
+    : new Uint8Array(value);
+}
+
+/** Returns pairs of items that share memory, so that writing to one changes the other. Every such item is in a pair. */
+export function* overlapping<Item extends { readonly bytes: Uint8Array }>(
+  items: readonly Item[],
+): Generator<[Item, Item]> {
+  const furthest = new Map<ArrayBufferLike, Item>();
+  const endOf = ({ bytes }: Item): number => bytes.byteOffset + bytes.length;
+  for (const item of items.toSorted((a, b) => a.bytes.byteOffset - b.bytes.byteOffset)) {
+    if (item.bytes.length === 0) continue;
+    const earlier = furthest.get(item.bytes.buffer);
+    if (earlier !== undefined && item.bytes.byteOffset < endOf(earlier)) yield [earlier, item];
+    if (earlier === undefined || endOf(item) > endOf(earlier)) furthest.set(item.bytes.buffer, item);
+  }
+}

@@ -1,0 +1,97 @@
+import { InvalidArgumentError } from '../errors.js';
+import { BIGINT, HOLE, MARK, MARKED, STRUCTURED, word } from './marks.js';
+import type { Tag } from './marks.js';
+import { applyLock, isObject } from './objects.js';
+
+const words = new Map<unknown, unknown>(
+  [-0, Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, undefined].map((value) => [word(value), value]),
+);
+
+/** Parses a text that `Marker` wrote, and replaces its marks with the values that they stand for. */
+export function unmark(text: string): unknown {
+  if (!text.startsWith(MARKED) && !text.startsWith(STRUCTURED)) return JSON.parse(text);
+  return new Unmarker().restore(JSON.parse(text.slice(1)));
+}
+
+/**
+ * Does not recurse. How deep a function can recurse depends on the stack size and on whether it has been optimized, so
+ * a node that has just started could otherwise fail to read a state that it was able to write.
+ */
+class Unmarker {
+  /** In the order in which `Marker` numbered them: depth first, each object before its contents. */
+  readonly #objects: object[] = [];
+  readonly #stack: { readonly holder: Record<string, unknown>; readonly keys: string[]; next: number }[] = [];
+  /** Steps that need the restored contents of an object: filling a collection, and locking. */
+  readonly #deferred: (() => unknown)[] = [];
+
+  restore(parsed: unknown): unknown {
+    const root = this.#open(parsed);
+    for (let top = this.#stack.at(-1); top !== undefined; top = this.#stack.at(-1)) {
+      const key = top.keys[top.next++];
+      if (key === undefined) this.#stack.pop();
+      else if (top.holder[key] === HOLE) delete top.holder[key];
+      else top.holder[key] = this.#open(top.holder[key]);
+    }
+    for (const step of this.#deferred) step();
+    return root;
+  }
+
+  /** Returns the value that `parsed` stands for. The contents of an object are restored later. */
+  #open(parsed: unknown): unknown {
+    if (typeof parsed === 'string') return parsed.startsWith(MARK) ? this.#restoreWord(parsed) : parsed;
+    if (!isObject(parsed)) return parsed;
+    const first: unknown = Array.isArray(parsed) ? parsed[0] : undefined;
+    const tag = typeof first === 'string' && first.startsWith(MARK) ? (first.slice(1) as Tag) : undefined;
+    const inner = (): unknown => (parsed as unknown[])[1];
+    switch (tag) {
+      case 'frozen':
+      case 'sealed':
+      case 'non-extensible': {
+        const value = this.#open(inner()) as object;
+        this.#deferred.push(() => applyLock[tag](value));
+        return value;
+      }
+      case 'without prototype':
+        return this.#open(Object.setPrototypeOf(inner(), null));
+      case 'Date':
+        return this.#add(new Date((inner() as number | null) ?? Number.NaN));
+      case 'bytes':
+        return this.#add(fromBase64(inner() as string));
+      case 'Map':
+      case 'Set':
+        return this.#openCollection(tag === 'Map' ? new Map() : new Set(), (parsed as unknown[]).slice(1));
+      default:
+        return this.#add(parsed, parsed);
+    }
+  }
+
+  #openCollection(collection: Map<unknown, unknown> | Set<unknown>, contents: unknown[]): object {
+    this.#deferred.push(() => {
+      if (collection instanceof Set) for (const element of contents) collection.add(element);
+      else for (let i = 0; i < contents.length; i += 2) collection.set(contents[i], contents[i + 1]);
+    });
+    return this.#add(collection, contents);
+  }
+
+  #add(value: object, contents?: object): object {
+    this.#objects.push(value);
+    if (contents !== undefined)
+      this.#stack.push({ holder: contents as Record<string, unknown>, keys: Object.keys(contents), next: 0 });
+    return value;
+  }
+
+  #restoreWord(text: string): unknown {
+    if (text.startsWith(MARK, 1)) return text.slice(1);
+    if (text.startsWith('#', 1)) return this.#objects[Number(text.slice(2))];
+    if (text.startsWith(BIGINT)) return BigInt(text.slice(BIGINT.length));
+    if (words.has(text)) return words.get(text);
+    throw new InvalidArgumentError(`cannot decode: unknown mark ${JSON.stringify(text.slice(1, 40))}`);
+  }
+}
+
+function fromBase64(text: string): Uint8Array {
+  const binary = atob(text);
+  const bytes = new Uint8Array(binary.length);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = binary.charCodeAt(i);
+  return bytes;
+}
