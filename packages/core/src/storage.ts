@@ -1,3 +1,4 @@
+import type { StorageError } from './errors.js';
 import type { Entry, GroupId, HardState, LogIndex, NodeId, SnapshotMeta, TermRun } from './types.js';
 
 /**
@@ -24,8 +25,11 @@ export interface Storage {
    * Locks the storage, creates it if it is new, repairs a torn tail, and resolves with its content. Throws
    * {@link StorageError}: `RAFT_STORAGE_IN_USE`, `RAFT_STORAGE_IDENTITY` (another node's or cluster's),
    * `RAFT_STORAGE_CORRUPT` (naming file and offset), `RAFT_STORAGE_IO`.
+   *
+   * A storage that breaks between calls, for example because its files were deleted, may report that to `onFailure`
+   * until it is closed. The node then stops immediately instead of at its next write.
    */
-  open(identity: StorageIdentity): Promise<Restored>;
+  open(identity: StorageIdentity, onFailure?: (error: StorageError) => void): Promise<Restored>;
 
   /**
    * Writes a batch and resolves once it is durable. Throws {@link InvalidArgumentError} for a batch that does not

@@ -13,8 +13,9 @@ import type {
   StorageIdentity,
 } from '@raft/core';
 import { FailStop } from '@raft/proto/storage';
+import type { DirectoryWatch } from '@raft/proto/storage';
 import { LogWriter } from './append/log-writer.js';
-import { recordDurable, removeCompactedSegments } from './append/upkeep.js';
+import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
 import type { FileSystem } from './disk/file-system.js';
 import { nodeFileSystem } from './disk/node-file-system.js';
 import type { SuperblockFile } from './disk/superblock-file.js';
@@ -66,6 +67,7 @@ interface Open {
   readonly reader: LogReader;
   readonly failure: FailStop;
   readonly release: Release;
+  watch: DirectoryWatch | undefined;
   snapshot: StoredSnapshot | undefined;
   /** The snapshot in progress. */
   writing: Promise<SnapshotWriter> | undefined;
@@ -86,7 +88,7 @@ class FileStorage implements Storage {
     this.#logger = options.logger ?? silent;
   }
 
-  async open(identity: StorageIdentity): Promise<Restored> {
+  async open(identity: StorageIdentity, onFailure?: (error: StorageError) => void): Promise<Restored> {
     const { directory } = this.#options;
     if (this.#open)
       throw new StorageError('RAFT_STORAGE_IN_USE', `${directory} is open in this storage: close it first`);
@@ -96,14 +98,18 @@ class FileStorage implements Storage {
     let opened: OpenedDirectory | undefined;
     try {
       opened = await openDirectory(this.#fileSystem, directory, identity);
-      return await this.#restore(opened, release);
+      return await this.#restore(opened, release, onFailure);
     } catch (error) {
       await this.#unlock(opened?.store, release).catch(() => undefined); // the first error says more
       throw error;
     }
   }
 
-  async #restore({ store, content, names }: OpenedDirectory, release: Release): Promise<Restored> {
+  async #restore(
+    { store, content, names }: OpenedDirectory,
+    release: Release,
+    onFailure: ((error: StorageError) => void) | undefined,
+  ): Promise<Restored> {
     const { directory, segmentBytes } = this.#options;
     const { superblock, durable, isMarkDamaged, repairs } = content;
     const { identity, frameKey } = superblock;
@@ -122,7 +128,10 @@ class FileStorage implements Storage {
       failure,
       recovered,
       hardState: restoredHardState(recovered?.state ?? new LogState(), superblock.hardState),
-      segmentStarted: () => this.#inBackground((open) => recordDurable(open.store, open.writer)),
+      segmentStarted: () => {
+        void this.#open?.watch?.check();
+        this.#inBackground((open) => recordDurable(open.store, open.writer));
+      },
       mark: (place) => store.mark(place),
       saveHardState: (hardState) => store.update({ hardState }),
     });
@@ -135,16 +144,27 @@ class FileStorage implements Storage {
       await writer.close();
       throw error;
     }
-    this.#open = {
+    const open: Open = {
       store,
       writer,
       reader: new LogReader({ fileSystem, directory, salt, state, index }),
       failure,
       release,
+      watch: undefined,
       snapshot: latest?.stored,
       writing: undefined,
       background: Promise.resolve(),
     };
+    open.watch = await fileSystem.watch?.({
+      directory,
+      files: () => requiredFiles(writer, open.snapshot),
+      onLost: (error) => {
+        const first = failure.fail(error);
+        onFailure?.(first);
+      },
+      warn: (message) => this.#log('warn', message),
+    });
+    this.#open = open;
     return {
       storeId: identity.storeId,
       hardState: state.hardState,
@@ -231,6 +251,7 @@ class FileStorage implements Storage {
   }
 
   async #close(open: Open): Promise<void> {
+    open.watch?.close();
     try {
       const writer = await open.writing?.catch(() => undefined); // the caller of createSnapshot gets the error
       await writer?.abort();

@@ -1,6 +1,7 @@
 import type { ClassicLevel } from 'classic-level';
 import type { GroupId, Logger, StorageError } from '@raft/core';
-import { FailStop } from '@raft/proto/storage';
+import { FailStop, watchDirectory } from '@raft/proto/storage';
+import type { DirectoryWatch } from '@raft/proto/storage';
 import { DurabilityRecorder } from './append/durability-recorder.js';
 import { WriteTurns } from './append/write-turns.js';
 import { Writer } from './append/writer.js';
@@ -10,6 +11,7 @@ import type { SuperblockFile } from './disk/superblock-file.js';
 import { storageError, withContext } from './errors.js';
 import { saltOf } from './format/records.js';
 import type { GroupRecord, StoreRecord } from './format/records.js';
+import { requiredFiles } from './leveldb/required-files.js';
 import type { Group } from './log/group.js';
 import type { DatabaseContent } from './start/database-content.js';
 
@@ -54,6 +56,7 @@ export class Database {
   readonly #recorder: DurabilityRecorder;
   readonly #space: Space;
   readonly #turns: WriteTurns;
+  #watch: DirectoryWatch | undefined;
   #makingRoom: Promise<void> | undefined;
   #madeRoomAt = Number.NEGATIVE_INFINITY;
 
@@ -91,6 +94,16 @@ export class Database {
     });
   }
 
+  /** Fails the database and calls `onLost` if its files are deleted or replaced before it is closed. */
+  async watch(onLost: (error: StorageError) => void): Promise<void> {
+    this.#watch = await watchDirectory({
+      directory: this.path,
+      files: requiredFiles(this.path),
+      onLost: (error) => onLost(this.failure.fail(error)),
+      warn: (message) => this.logger('warn', message),
+    });
+  }
+
   /** Writes chunks of a snapshot durably. Throws {@link StorageError} `RAFT_STORAGE_FULL` when there is no room for them. */
   async putChunks(puts: readonly (readonly [Buffer, Buffer])[]): Promise<void> {
     this.failure.check();
@@ -125,6 +138,7 @@ export class Database {
 
   /** All groups must be closed. What fails keeps nothing else open, not even the lock; the first error is thrown. */
   async close(): Promise<void> {
+    this.#watch?.close();
     await this.writer.idle();
     await this.#makingRoom;
     await this.#recorder.close();

@@ -52,12 +52,14 @@ export function levelStorage(options: LevelStorageOptions): Storage {
   return new LevelStorage(new SharedDatabase(options), undefined, true);
 }
 
+type OnFailure = ((error: StorageError) => void) | undefined;
+
 /** Opens the database with its first group, and closes it with the last one. */
 class SharedDatabase {
   readonly directory: string;
   readonly #options: DatabaseOptions;
   #database: Database | undefined;
-  readonly #groups = new Set<GroupId>();
+  readonly #groups = new Map<GroupId, OnFailure>();
   /** Opening and closing run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -72,7 +74,7 @@ class SharedDatabase {
     this.#options = { directory, reserveBytes, logger, freeBytes };
   }
 
-  open(identity: StorageIdentity, only: boolean): Promise<Database> {
+  open(identity: StorageIdentity, only: boolean, onFailure: OnFailure): Promise<Database> {
     return this.#inTurn(async () => {
       const { groupId } = identity;
       if (this.#groups.has(groupId)) {
@@ -86,8 +88,9 @@ class SharedDatabase {
         if (this.#database === undefined) await database.close();
         throw error;
       }
+      if (this.#database === undefined) await database.watch((error) => this.#report(error));
       this.#database = database;
-      this.#groups.add(groupId);
+      this.#groups.set(groupId, onFailure);
       return database;
     });
   }
@@ -100,6 +103,10 @@ class SharedDatabase {
       this.#database = undefined;
       await database?.close();
     });
+  }
+
+  #report(error: StorageError): void {
+    for (const onFailure of this.#groups.values()) onFailure?.(error);
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -135,12 +142,12 @@ class LevelStorage implements Storage {
     this.#only = only;
   }
 
-  async open(identity: StorageIdentity): Promise<Restored> {
+  async open(identity: StorageIdentity, onFailure?: OnFailure): Promise<Restored> {
     const { directory } = this.#shared;
     if (this.#open || this.#opening) {
       throw new StorageError('RAFT_STORAGE_IN_USE', `${directory} is open in this storage: close it first`);
     }
-    this.#opening = this.#openGroup(identity);
+    this.#opening = this.#openGroup(identity, onFailure);
     try {
       return await this.#opening;
     } finally {
@@ -148,7 +155,7 @@ class LevelStorage implements Storage {
     }
   }
 
-  async #openGroup(identity: StorageIdentity): Promise<Restored> {
+  async #openGroup(identity: StorageIdentity, onFailure: OnFailure): Promise<Restored> {
     const { groupId } = identity;
     if (this.#groupId !== undefined && this.#groupId !== groupId) {
       const message = `this storage is for group ${this.#groupId}, not for group ${groupId}: give each its own`;
@@ -157,7 +164,7 @@ class LevelStorage implements Storage {
     if (Buffer.byteLength(groupId) > 1000) throw new InvalidArgumentError('a group id has at most 1000 bytes');
     // The caller of `close` has got its error.
     await this.#closing.catch(() => undefined);
-    const database = await this.#shared.open(identity, this.#only);
+    const database = await this.#shared.open(identity, this.#only, onFailure);
     try {
       const { storage, restored } = await GroupStorage.open(database, groupId, randomUUID());
       this.#open = storage;

@@ -2,6 +2,8 @@
 
 export { lockDirectory } from './directory-lock.js';
 export { syncName } from './directory-name.js';
+export { watchDirectory } from './directory-watch.js';
+export type { DirectoryWatch, DirectoryWatchOptions, RequiredFiles } from './directory-watch.js';
 export { restoreAdvice } from './advice.js';
 export { FailStop } from './fail-stop.js';
 export { LogBounds } from './log-bounds.js';

@@ -113,7 +113,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   async #prepare(): Promise<Startup> {
     const { clock, clusterId, groupId, bootstrap, logger } = this.#options;
-    const restored = await this.#storage.open({ clusterId, nodeId: this.id, groupId });
+    const restored = await this.#storage.open({ clusterId, nodeId: this.id, groupId }, (error) =>
+      this.#fail('the storage failed', error),
+    );
     this.#isStorageOpen = true;
     this.#lease.acquire(restored.snapshot !== undefined);
     const { commandVersion } = this.#options.raft;

@@ -74,7 +74,7 @@ export class Observer {
   storage(storage: Storage): Storage {
     let owner: StorageIdentity | undefined;
     return {
-      open: (identity) => storage.open((owner = identity)),
+      open: (identity, onFailure) => storage.open((owner = identity), onFailure),
       append: (batch) => {
         const watches = this.#of(owner?.groupId);
         if (watches.length === 0) return storage.append(batch);

@@ -1,7 +1,9 @@
+import type { RequiredFiles } from '@raft/proto/storage';
 import type { FileSystem } from '../disk/file-system.js';
 import type { SuperblockFile } from '../disk/superblock-file.js';
 import { withContext } from '../errors.js';
-import { segmentPath } from '../format/layout.js';
+import { segmentName, segmentPath, snapshotName, storeFileName } from '../format/layout.js';
+import type { StoredSnapshot } from '../format/records.js';
 import type { LogWriter } from './log-writer.js';
 
 /** Records the end of the log in the superblock. A start takes damage before this position for damage, not for a torn write. */
@@ -16,13 +18,29 @@ export async function recordDurable(store: SuperblockFile, { active }: LogWriter
 export async function removeCompactedSegments(
   fileSystem: FileSystem,
   directory: string,
-  { ids, index, active }: LogWriter,
+  writer: LogWriter,
 ): Promise<void> {
-  const needed = index.firstSegment ?? active?.id ?? 0;
+  const { ids } = writer;
+  const needed = firstNeededSegment(writer);
   while ((ids[0] ?? needed) < needed) {
     const path = segmentPath(directory, ids[0] as number);
     await withContext(`remove ${path}`, () => fileSystem.remove(path));
     await withContext(`sync ${directory}`, () => fileSystem.syncDirectory(directory));
     ids.shift();
   }
+}
+
+/** The files that the next start needs. */
+export function requiredFiles(writer: LogWriter, snapshot: StoredSnapshot | undefined): RequiredFiles {
+  const { ids, active } = writer;
+  const needed = firstNeededSegment(writer);
+  const earlier = ids.filter((id) => id >= needed && id !== active?.id).map(segmentName);
+  return {
+    open: active === undefined ? [storeFileName] : [storeFileName, segmentName(active.id)],
+    closed: snapshot === undefined ? earlier : [...earlier, snapshotName(snapshot.id)],
+  };
+}
+
+function firstNeededSegment({ index, active }: LogWriter): number {
+  return index.firstSegment ?? active?.id ?? 0;
 }

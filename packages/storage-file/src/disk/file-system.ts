@@ -1,3 +1,5 @@
+import type { DirectoryWatch, DirectoryWatchOptions } from '@raft/proto/storage';
+
 /**
  * The file system, as far as the storage uses it. The default is the process's own; tests pass one that fails.
  * Methods reject with the system's errors (`code` such as `ENOSPC`), unless documented otherwise.
@@ -21,6 +23,8 @@ export interface FileSystem {
    * this process or another.
    */
   lock(directory: string, warn: (message: string) => void): Promise<() => Promise<void>>;
+  /** Reports files that are deleted or replaced while the storage is open. Without it, that goes undetected. */
+  watch?(options: DirectoryWatchOptions): Promise<DirectoryWatch>;
 }
 
 /**
