@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { isToken, plainValue, UsageError } from '@raft/kv/program';
+import { isToken, parseSecrets, plainValue, readTextFile, UsageError } from '@raft/kv/program';
 import { nameOf } from './flags.js';
 import type { CommandLine, Environment } from './flags.js';
 import { serverProgram } from './program.js';
@@ -19,8 +18,9 @@ export function readToken(line: CommandLine, env: Environment): string | undefin
 
 function readFile(file: string, name: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return parseSecrets(readTextFile(file, name).text, name).join('\n');
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     const { code } = error as NodeJS.ErrnoException;
     const reason =
       code === 'ENOENT' ? 'names a file that does not exist' : `names a file that cannot be read (${code})`;

@@ -1,4 +1,5 @@
-import type { NamedFile } from '@raft/kv/program';
+import { parseSecrets } from '@raft/kv/program';
+import type { NamedFile, TextFile } from '@raft/kv/program';
 import type { Flag, FlagValues } from '../flags/flags.js';
 import { readSecretFile } from './token-file.js';
 import { UsageError } from '../usage-error.js';
@@ -36,7 +37,7 @@ export interface AuthOptions {
   /** The file of `--auth-tokens`. */
   readonly authTokens: string | undefined;
   /** Reads the secret, which so is in no object that a log might show. Throws {@link UsageError}. */
-  readonly clusterToken: (() => ClusterToken) | undefined;
+  readonly clusterToken: ((warn?: (message: string) => void) => ClusterToken) | undefined;
   /** The file that the secret is read from. */
   readonly clusterTokenFile: NamedFile | undefined;
   readonly clusterTokenOptional: boolean;
@@ -64,14 +65,34 @@ function readClusterToken(values: FlagValues): AuthOptions['clusterToken'] {
     if (!optional) return undefined;
     throw new UsageError('--cluster-token-optional needs the token that is introduced: add --cluster-token-file FILE');
   }
-  return () => {
-    const text = file === undefined ? (variable ?? '') : readSecretFile(file, values.nameOf('cluster-token-file'));
+  return (warn) => {
+    const flag = values.nameOf('cluster-token-file');
+    const source = file === undefined ? 'RAFT_CLUSTER_TOKEN' : `${flag} ${file}`;
+    const content: TextFile =
+      file === undefined ? { text: variable ?? '', encoding: 'utf-8' } : readSecretFile(file, flag);
     // A second line is for the time in which the token is replaced.
-    const tokens = text.split('\n').flatMap((line) => line.trim() || []);
-    if (tokens.length > 0) return { tokens, optional };
-    const name = file === undefined ? 'RAFT_CLUSTER_TOKEN' : `${values.nameOf('cluster-token-file')} ${file}`;
-    throw new UsageError(`${name} is empty: put a long random text there, the same for all nodes`);
+    const tokens = parseSecrets(content.text, source);
+    if (tokens.length === 0) {
+      throw new UsageError(`${source} is empty: put a long random text there, the same for all nodes`);
+    }
+    const risk = describeUpgradeRisk(content, tokens);
+    if (risk !== undefined) warn?.(`${source} ${risk}; see "Cluster token files" in docs/upgrading.md`);
+    return { tokens, optional };
   };
+}
+
+/**
+ * Earlier versions read the file as UTF-8, accept every line as a secret, and connect with the first. Where that gives
+ * a different secret, they and this node reject each other, and the rejection alone does not tell the operator why.
+ */
+function describeUpgradeRisk({ text, encoding }: TextFile, tokens: readonly string[]): string | undefined {
+  if (encoding !== 'utf-8') return 'is UTF-16, from which earlier versions read a different secret';
+  const lines = text.split('\n').map((line) => line.trim());
+  if (lines.find((line) => line !== '') !== tokens[0]) {
+    return 'starts with a comment or an escape, which earlier versions use as the secret';
+  }
+  const skipped = lines.findIndex((line) => /^#+[^#\s]\S*$/.test(line) && !tokens.includes(line));
+  return skipped < 0 ? undefined : `has a comment in line ${skipped + 1}, which earlier versions accept as a secret`;
 }
 
 export interface Exposure extends Pick<

@@ -1,8 +1,10 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { accessSync, constants, statSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import type { KvRole } from '@raft/kv';
 import { checkName } from '../flags/addresses.js';
 import type { Flag, FlagValues, Program } from '../flags/flags.js';
 import { UsageError } from '../usage-error.js';
+import { readSecretFile } from './token-file.js';
 import { makeToken, roles, tokenLine } from './tokens.js';
 
 const flags = {
@@ -46,13 +48,25 @@ export async function runToken({ name, role, addTo }: TokenOptions): Promise<str
   const line = tokenLine(name, role, token);
   if (addTo === undefined) return `${token}\n${line}`;
   const { file, flag } = addTo;
+  // A file that this user may only append to, or a pipe, is assumed to be UTF-8.
+  const { text, encoding } = isReadableFile(file) ? readSecretFile(file, flag) : { text: '', encoding: 'utf-8' };
+  const added = `${text === '' || text.endsWith('\n') ? '' : '\n'}${line}\n`;
+  const bytes = Buffer.from(added, encoding === 'utf-8' ? 'utf8' : 'utf16le');
   try {
-    const before = await readFile(file, 'utf8').catch(() => '');
-    const isAfterLine = before === '' || before.endsWith('\n');
-    await writeFile(file, `${isAfterLine ? '' : '\n'}${line}\n`, { flag: 'a', mode: 0o600 });
+    await writeFile(file, encoding === 'utf-16be' ? bytes.swap16() : bytes, { flag: 'a', mode: 0o600 });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw new UsageError(`${flag} ${file} cannot be written (${code}): name another file`);
   }
   return token;
+}
+
+function isReadableFile(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return statSync(path).isFile();
+  } catch {
+    // If the file cannot be written either, the write reports why.
+    return false;
+  }
 }

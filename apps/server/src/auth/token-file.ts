@@ -1,7 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
 import type { KvTokens } from '@raft/kv';
+import { readTextFile } from '@raft/kv/program';
+import type { TextFile } from '@raft/kv/program';
 import { startCommand } from '../flags/start-command.js';
 import { UsageError } from '../usage-error.js';
 import { parseTokens, TokenTable } from './tokens.js';
@@ -21,7 +23,7 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
   const table = new TokenTable();
   const source = `--auth-tokens ${path}`;
   const load = (): number => {
-    const entries = parseTokens(readSecretFile(path, '--auth-tokens'), source);
+    const entries = parseTokens(readSecretFile(path, '--auth-tokens').text, source);
     table.replace(entries);
     return entries.length;
   };
@@ -62,10 +64,11 @@ async function versionOf(path: string): Promise<string> {
 }
 
 /** Throws {@link UsageError}. It names only a file that exists, as an operator may have put the secret itself there. */
-export function readSecretFile(path: string, flag: string): string {
+export function readSecretFile(path: string, flag: string): TextFile {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, `${flag} ${path}`);
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     if (!existsSync(path)) {
       throw new UsageError(`${flag} names a file that does not exist: give the name of a file, not the secret itself`);
     }

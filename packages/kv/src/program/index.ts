@@ -1,5 +1,6 @@
 // Shared by the programs for their command lines, variables and output; not for users of the map.
 export { isToken } from '@raft/proto';
+export { openFileBudget } from '@raft/proto/transport';
 export { readArguments } from './arguments.js';
 export type { Arguments } from './arguments.js';
 export { commandFor } from './command.js';
@@ -15,7 +16,9 @@ export { progressOn, showWait } from './progress.js';
 export type { Progress, ProgressOutput } from './progress.js';
 export { readTlsFlags, tlsFlags } from './tls-flags.js';
 export type { NamedFile, TlsFileNames, TlsFlag } from './tls-flags.js';
-export { describeOpenFile } from './secret-files.js';
+export { describeOpenFile, parseSecrets } from './secret-files.js';
+export { readTextFile } from './text-file.js';
+export type { TextFile } from './text-file.js';
 export { plainValue, readSwitch, tidyArguments } from './typed.js';
 export type { TidyOptions } from './typed.js';
 export { UsageError } from './usage-error.js';

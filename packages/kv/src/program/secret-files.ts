@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import type { NamedFile } from './tls-flags.js';
+import { UsageError } from './usage-error.js';
 
 /** Returns a warning if every user of this machine can read a file with a secret. */
 export function describeOpenFile({ name, path }: NamedFile): string | undefined {
@@ -8,4 +9,30 @@ export function describeOpenFile({ name, path }: NamedFile): string | undefined 
   const mode = process.platform !== 'win32' && existsSync(path) ? statSync(path).mode : 0;
   if ((mode & 0o004) === 0) return undefined;
   return `${name} ${path} can be read by every user of this machine: chmod 600 ${path}`;
+}
+
+/** One long word that starts with `#`: either a generated password, or a secret that was commented out. */
+const ambiguous = /^#(?=.*[\p{L}\p{N}])\S{15,}$/u;
+
+/**
+ * Returns the secrets in a text, one per line. Blank lines and lines that start with `#` are skipped, and `\#` starts a
+ * secret with a literal `#`.
+ *
+ * An {@link ambiguous} line is the secret if the text has no other. Next to another secret, a wrong guess would either
+ * admit the holder of a revoked secret or lock out the nodes that still use it, so this throws {@link UsageError}. The
+ * error begins with `source` and never quotes the text.
+ */
+export function parseSecrets(text: string, source: string): string[] {
+  const lines = text.split(/\r\n?|\n/).map((line) => line.trim());
+  // A line of invisible characters, such as the Ctrl-Z that ends a DOS file, counts as blank.
+  const secrets = lines.filter((line) => /[^\p{C}\s]/u.test(line) && (!line.startsWith('#') || ambiguous.test(line)));
+  const unclear = lines.findIndex((line) => ambiguous.test(line));
+  if (unclear >= 0 && secrets.length > 1) {
+    const fix = 'start it with "# " if it is a comment, or with "\\#" if it is a secret';
+    throw new UsageError(`${source}: line ${unclear + 1} could be a comment or a secret; ${fix}`);
+  }
+  if (secrets.length === 0 && lines.some((line) => line.startsWith('#'))) {
+    throw new UsageError(`${source} contains only comments; if the secret starts with "#", write "\\#" instead`);
+  }
+  return secrets.map((line) => line.replace(/^\\#/, '#'));
 }

@@ -1,0 +1,30 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { readCommandLine } from '../src/flags/flags.js';
+import { readToken } from '../src/flags/token.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'raft-token-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+async function read(content: string | Buffer): Promise<string | undefined> {
+  const path = join(directory, 'token');
+  writeFileSync(path, content);
+  const line = await readCommandLine(['status', '--token-file', path], {}, { usage: '', epilogue: '', version: '' });
+  if (typeof line === 'string') throw new Error(line);
+  return readToken(line, {});
+}
+
+test('--token-file skips comments and blank lines, in UTF-8 and UTF-16', async () => {
+  const text = '# for the app\r\n\r\n"raft_abc"\r\n';
+  expect(await read(text)).toBe('raft_abc');
+  expect(await read(Buffer.from(`\uFEFF${text}`, 'utf16le'))).toBe('raft_abc');
+  expect(await read('#Zx9-generated-password\n')).toBe('#Zx9-generated-password');
+});
+
+test('--token-file says why a file is unusable', async () => {
+  await expect(read('#todo\n')).rejects.toThrow('--token-file contains only comments');
+  await expect(read(Buffer.from('raft_é', 'latin1'))).rejects.toThrow('--token-file is not valid UTF-8');
+  await expect(read('raft_one\nraft_two\n')).rejects.toThrow('--token-file holds no token');
+});

@@ -1,0 +1,97 @@
+import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { readAuthOptions } from '../src/auth/options.js';
+import { runToken } from '../src/auth/token-command.js';
+import { openTokenFile } from '../src/auth/token-file.js';
+import { makeToken, tokenLine } from '../src/auth/tokens.js';
+import { readFlags } from '../src/flags/flags.js';
+import { program } from '../src/node/options.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'raft-secrets-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function fileWith(content: string | Buffer): string {
+  const path = join(directory, 'secret');
+  writeFileSync(path, content);
+  return path;
+}
+
+const encodings: [string, (text: string) => Buffer][] = [
+  ['UTF-8 with a BOM', (text) => Buffer.from(`\uFEFF${text}`)],
+  ['UTF-16LE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
+  ['UTF-16BE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
+  ['UTF-16LE without a BOM', (text) => Buffer.from(text, 'utf16le')],
+  ['UTF-16BE without a BOM', (text) => Buffer.from(text, 'utf16le').swap16()],
+];
+
+describe('the cluster token', () => {
+  const secret = 'e3253b9a81cc399ea37d0a07';
+
+  async function read(path: string | undefined, env = {}): Promise<{ tokens: unknown; warnings: string[] }> {
+    const values = await readFlags(program, path === undefined ? [] : ['--cluster-token-file', path], env, '');
+    if (typeof values === 'string') throw new Error(values);
+    const warnings: string[] = [];
+    return { tokens: readAuthOptions(values).clusterToken?.((message) => warnings.push(message)).tokens, warnings };
+  }
+
+  it.each([
+    ['a comment after it', `${secret}\n\n  # keep it secret\n#\n`, [secret], undefined],
+    ['a ruler', `${secret}\n${'#'.repeat(40)}\n`, [secret], undefined],
+    ['a Ctrl-Z', `${secret}\r\n\u001A`, [secret], undefined],
+    ['CR line endings', `${secret}\r# old:\rother\r`, [secret, 'other'], undefined],
+    ['a # inside it', 'one # two\n', ['one # two'], undefined],
+    ['a leading #', `#${secret}\n# a comment\n`, [`#${secret}`], undefined],
+    ['a comment before it', `# keep it secret\n${secret}\n`, [secret], /starts with a comment.*upgrading\.md/],
+    ['a one-word comment', `${secret}\n#todo\n`, [secret], /comment in line 2/],
+    ['an escaped #', `${secret}\n\\#${secret}\n`, [secret, `#${secret}`], undefined],
+  ])('is read from a file with %s', async (_, text, tokens, warning) => {
+    const warnings = warning === undefined ? [] : [expect.stringMatching(warning)];
+    expect(await read(fileWith(text))).toEqual({ tokens, warnings });
+  });
+
+  it.each(encodings)('is read from %s', async (name, encode) => {
+    const warnings = name.startsWith('UTF-16') ? [expect.stringContaining('is UTF-16')] : [];
+    expect(await read(fileWith(encode(`${secret}\r\n# note\r\n`)))).toEqual({ tokens: [secret], warnings });
+  });
+
+  it('skips comments in RAFT_CLUSTER_TOKEN too', async () => {
+    expect((await read(undefined, { RAFT_CLUSTER_TOKEN: `# note\n${secret}` })).tokens).toEqual([secret]);
+  });
+
+  it.each([
+    ['only a comment', '# put the secret here\n', 'contains only comments'],
+    ['only a short word after #', '#changeme\n', 'write "\\#" instead'],
+    ['a secret that may be commented out', `new-secret\n#${secret}\n`, 'line 2 could be a comment or a secret'],
+    ['Latin-1', Buffer.from(`${secret}é\n`, 'latin1'), 'is not valid UTF-8'],
+    ['truncated UTF-16', Buffer.from(`\uFEFF${secret}`, 'utf16le').subarray(0, -1), 'is not valid UTF-16LE'],
+    ['a NUL', `${secret}\n\0`, 'contains NUL characters'],
+  ])('is rejected, without being shown, in a file with %s', async (_, content, reason) => {
+    const message = await read(fileWith(content)).then(JSON.stringify, String);
+    expect(message).toContain(reason);
+    expect(message).not.toContain(secret);
+  });
+
+  it('is rejected in a file that is too large', async () => {
+    const path = fileWith(secret);
+    truncateSync(path, 2 * 1024 * 1024);
+    await expect(read(path)).rejects.toThrow(`--cluster-token-file ${path} is larger than 1 MiB`);
+  });
+
+  it('is rejected in a device that never ends', async (context) => {
+    if (!existsSync('/dev/zero')) context.skip('needs /dev/zero');
+    await expect(read('/dev/zero')).rejects.toThrow('is larger than 1 MiB');
+  });
+});
+
+describe('the file of --auth-tokens', () => {
+  it.each(encodings)('is read from %s, and `token --add-to` keeps that encoding', async (_, encode) => {
+    const first = makeToken();
+    const file = fileWith(encode(`# clients\r${tokenLine('first', 'read', first)}`));
+    const second = await runToken({ name: 'second', role: 'write', addTo: { file, flag: '--add-to' } });
+    const opened = await openTokenFile(file, () => {});
+    onTestFinished(() => opened.close());
+    expect([first, second].map((token) => opened.tokens(token)?.role)).toEqual(['read', 'write']);
+  });
+});
