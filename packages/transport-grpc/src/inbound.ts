@@ -41,6 +41,10 @@ export interface InboundContext extends TokenOptions {
   readonly receive: (peer: NodeId, envelope: Uint8Array) => void;
   /** Returns the connection from `remote`, unless it has closed. */
   readonly connection: (remote: string) => AcceptedConnection | undefined;
+  /** Gives the connection from `remote` a client slot. Returns the reason if none is available. */
+  readonly admitClient: (remote: string, mayEvict: boolean) => string | undefined;
+  /** Called when the connection from `remote` has proven to be a peer's. */
+  readonly admitPeer: (remote: string) => void;
 }
 
 const nothing = new Uint8Array(0);
@@ -92,6 +96,7 @@ export class Inbound {
     const remote = stream.getPeer();
     const connection = this.#context.connection(remote);
     if (connection !== undefined) connection.isKnown = true;
+    this.#context.admitPeer(remote);
     // A peer's connection is always in use: its silence has to be noticed.
     const unobserve = connection?.observe(() => true);
     const peer: InboundPeer = new InboundPeer(nodeId, stream, {
@@ -178,10 +183,13 @@ export class Inbound {
     if (hello.probe === true) return undefined;
     if (onCall === undefined) return `node ${self.nodeId} serves no clients`;
     if (this.#closed) return `node ${self.nodeId} is stopping`;
-    if (this.#clients.size < limits.maxClients) return undefined;
-    const idle = this.#isStranger(stream, hello) ? undefined : this.#idleClients.next(this.#clients);
-    idle?.makeRoom();
-    return idle === undefined ? `${limits.maxClients} clients are connected, more are not served` : undefined;
+    const mayEvict = !this.#isStranger(stream, hello);
+    if (this.#clients.size >= limits.maxClients) {
+      const idle = mayEvict ? this.#idleClients.next(this.#clients) : undefined;
+      if (idle === undefined) return `${limits.maxClients} clients are connected, more are not served`;
+      idle.makeRoom();
+    }
+    return this.#context.admitClient(stream.getPeer(), mayEvict);
   }
 
   #provenNode(stream: ServerStream, hello: Hello): NodeId | undefined {

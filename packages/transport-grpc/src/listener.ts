@@ -20,6 +20,8 @@ import { checksPerTimeout, neverMs } from './liveness.js';
 
 /** Connections beyond those of pipelining clients and of handshakes: for peers, and for callers of unary methods. */
 const spareConnections = 1024;
+/** The part of {@link spareConnections} that clients cannot take. */
+const peerConnections = 256;
 /** Concurrent streams of one connection; unary calls count too. */
 const maxStreams = 1024;
 /** Connections that are checked in one turn of the event loop, so that thousands do not hold up the others. */
@@ -40,6 +42,8 @@ export class Listener {
   /** The connections by remote address and port, in the format of grpc-js's `getPeer()`. */
   readonly #byName = new Map<string, AcceptedConnection>();
   readonly #connections = new Set<AcceptedConnection>();
+  /** The connections that were admitted as clients. Only evicting one of these frees a client slot. */
+  readonly #clients = new Set<AcceptedConnection>();
   readonly #idle: IdleClients<AcceptedConnection>;
   readonly #context: ConnectionContext;
   readonly #log: ThrottledLog;
@@ -76,7 +80,10 @@ export class Listener {
     // grpc-js applies its option `grpc-node.flow_control_window` to clients only.
     http2.updateSettings({ initialWindowSize: windowBytes });
     http2.on('session', (session: ServerHttp2Session) => this.#onSession(session));
-    this.#admission = new Admission(limits, log);
+    this.#admission = new Admission(limits, log, {
+      maxConnections: limits.maxClients + spareConnections - peerConnections,
+      evictIdle: () => this.#evictIdle(),
+    });
     const accepted = (socket: Socket): void =>
       afterFirstFrames(socket, () => {
         if (this.#net.listening) this.#injector.injectConnection(socket);
@@ -93,7 +100,8 @@ export class Listener {
     try {
       await new Promise<void>((resolve, reject) => {
         this.#net.once('error', reject);
-        this.#net.listen(parseAddress(address), () => {
+        // Without `exclusive`, the workers of node:cluster (PM2) would share the port and all act as this node.
+        this.#net.listen({ ...parseAddress(address), exclusive: true }, () => {
           this.#net.off('error', reject);
           resolve();
         });
@@ -109,6 +117,19 @@ export class Listener {
   /** Returns the connection from `remote`, as `getPeer()` of a call returns it, unless it has closed. */
   connection(remote: string): AcceptedConnection | undefined {
     return this.#byName.get(remote);
+  }
+
+  /** Gives the connection from `remote` a client slot, unless it has one. Returns the reason if none is available. */
+  admitClient(remote: string, mayEvict: boolean): string | undefined {
+    const rejection = this.#admission.admitClient(remote, mayEvict);
+    const connection = this.#byName.get(remote);
+    if (rejection === undefined && connection !== undefined) this.#clients.add(connection);
+    return rejection;
+  }
+
+  /** Called when the connection from `remote` has proven to be a peer's. */
+  admitPeer(remote: string): void {
+    this.#admission.completed(remote);
   }
 
   /** Stops listening, gives the final messages half a second to reach the other sides, and closes every connection. */
@@ -136,6 +157,7 @@ export class Listener {
     if (this.#timer === undefined) this.#scheduleCheck();
     socket.on('close', () => {
       this.#connections.delete(connection);
+      this.#clients.delete(connection);
       this.#context.inUse.delete(connection);
       if (this.#byName.get(name) === connection) this.#byName.delete(name);
     });
@@ -150,10 +172,14 @@ export class Listener {
   /** Returns whether one more connection may be open. Idle ones must not keep peers and other clients out. */
   #makeRoom(): boolean {
     const max = this.#limits.maxClients + this.#limits.maxHandshakes + spareConnections;
-    if (this.#connections.size < max) return true;
-    const idle = this.#idle.next(this.#connections);
-    if (idle === undefined) this.#log('accept', 1, 'warn', `refused a connection: ${max} are open`);
-    else idle.fail('it was idle, and another connection needs its place');
+    if (this.#connections.size < max || this.#evictIdle()) return true;
+    this.#log('accept', 1, 'warn', `refused a connection: ${max} are open`);
+    return false;
+  }
+
+  #evictIdle(): boolean {
+    const idle = this.#idle.next(this.#clients);
+    idle?.fail('it was idle, and another connection needs its place');
     return idle !== undefined;
   }
 
@@ -164,7 +190,6 @@ export class Listener {
     session.setLocalWindowSize(windowBytes);
     session.once('remoteSettings', () => connection.established(session));
     session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, raw: string[] = []) => {
-      this.#admission.completed(name);
       const { maxHeaderBytes } = this.#limits;
       const bytes = raw.reduce((sum, text) => sum + text.length, 0);
       if (bytes > maxHeaderBytes) {
@@ -173,11 +198,23 @@ export class Listener {
       }
       const path = headers[':path'] ?? '';
       const kind = methodKind(this.server, path);
-      if (kind === undefined) return;
       const isAnonymous = this.#anonymous.has(stream);
+      if (path !== peerPath) this.#admitCall(name, connection, !isAnonymous);
+      if (kind === undefined) return;
       if (!isAnonymous && path !== peerPath) connection.isKnown = true;
       connection.opened(stream, kind, isAnonymous);
     });
+  }
+
+  /**
+   * grpc-js has already started the call, so without a client slot it is still served, which keeps health checks
+   * working at capacity. Its connection is closed afterward, and until then counts toward the limit of handshakes.
+   */
+  #admitCall(name: string, connection: AcceptedConnection, mayEvict: boolean): void {
+    const rejection = this.admitClient(name, mayEvict);
+    if (rejection === undefined) return;
+    this.#log('capacity', 'seldom', 'warn', `closing new client connections after their call: ${rejection}`);
+    connection.dismiss();
   }
 
   /** Checks the connections that are in use regularly, as long as any is open. */

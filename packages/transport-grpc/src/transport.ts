@@ -89,6 +89,8 @@ class Grpc extends NetworkTransport implements GrpcTransport {
       peerLost: (peer) => this.peerLost(peer),
       receive: (peer, envelope) => this.receive(peer, envelope),
       connection,
+      admitClient: (remote, mayEvict) => this.#listener.admitClient(remote, mayEvict),
+      admitPeer: (remote) => this.#listener.admitPeer(remote),
     });
     this.#register(options);
   }

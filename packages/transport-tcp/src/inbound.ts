@@ -33,10 +33,10 @@ export interface InboundContext extends TokenOptions {
   /** Called before a peer's first connection is accepted. Returns the reason to reject it, if any. */
   readonly validateFirst: (hello: Hello) => string | undefined;
   /** Called before a client's connection is accepted. Returns the reason to reject it, if any. */
-  readonly validateClient: (isStranger: boolean) => string | undefined;
+  readonly validateClient: (socket: Socket, isStranger: boolean) => string | undefined;
   /** Called when a client's handshake was accepted. */
   readonly clientConnected: (inbound: Inbound) => void;
-  /** Called when the other side of a socket has shaken hands. */
+  /** Called when a peer has completed its handshake on a socket. */
   readonly greeted: (socket: Socket) => void;
   /** Receives an envelope from a peer. May throw `DecodeError` and `FrameError`. */
   readonly receive: (peer: NodeId, payload: Uint8Array) => void;
@@ -143,7 +143,7 @@ export class Inbound {
         this.#provenNode(hello, socket) === undefined;
       if (hello.kind === 'peer')
         rejection ??= this.#context.validatePeer(socket, hello.nodeId) ?? this.#context.validateFirst(hello);
-      else if (hello.probe !== true) rejection ??= this.#context.validateClient(this.#isStranger);
+      else if (hello.probe !== true) rejection ??= this.#context.validateClient(socket, this.#isStranger);
       if (hello.bulk === true) rejection ??= this.#context.validateBulk(hello.nodeId);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
@@ -151,7 +151,8 @@ export class Inbound {
     }
     if (hello === undefined || rejection !== undefined) this.#reject(hello, rejection ?? 'malformed');
     else {
-      this.#context.greeted(socket);
+      // A probe closes once it has its response. Until then it counts as a handshake, so it needs no client slot.
+      if (hello.kind === 'peer') this.#context.greeted(socket);
       this.#accept(hello, socket);
     }
   }

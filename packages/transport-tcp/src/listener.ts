@@ -64,7 +64,8 @@ async function bind(server: Server, address: Address): Promise<void> {
   try {
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
-      server.listen(parseAddress(address), () => {
+      // Without `exclusive`, the workers of node:cluster (PM2) would share the port, each with its own copy of the node.
+      server.listen({ ...parseAddress(address), exclusive: true }, () => {
         server.off('error', reject);
         resolve();
       });

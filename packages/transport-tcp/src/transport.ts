@@ -80,13 +80,13 @@ class Tcp extends NetworkTransport implements TcpTransport {
     const peerLimits = { ...limits, maxEnvelopeBytes: limits.maxFrameBytes, maxEnvelopeName: 'maxFrameBytes' };
     super(options, peerLimits, dialPeer(dialling));
     this.#dialling = dialling;
-    this.#admission = new Admission(limits, this.log);
+    this.#admission = new Admission(limits, this.log, { evictIdle: () => this.#evictIdle() });
     this.#idleClients = new IdleClients(limits.idleTimeoutMs, clock);
     this.#inboundContext = {
       ...{ self: this.self, log: this.log, clock, limits },
       onCall: options.onCall ?? ((call) => call.fail(`node ${nodeId} serves no clients`)),
       isValidToken: options.isValidToken,
-      validateClient: (isStranger) => this.#validateClient(isStranger),
+      validateClient: (socket, isStranger) => this.#validateClient(socket, isStranger),
       clientConnected: (inbound) => void this.#clients.add(inbound),
       greeted: (socket) => this.#admission.completed(remoteName(socket)),
       validatePeer: (socket, id) => dialling.sockets.validatePeer(socket, id),
@@ -143,12 +143,19 @@ class Tcp extends NetworkTransport implements TcpTransport {
     else this.#inbounds.add(new Inbound(socket, this.#inboundContext));
   }
 
-  #validateClient(isStranger: boolean): string | undefined {
+  #validateClient(socket: Socket, isStranger: boolean): string | undefined {
     const { maxClients } = this.#dialling.limits;
-    if (this.#clients.size < maxClients) return undefined;
-    const idle = isStranger ? undefined : this.#idleClients.next(this.#clients);
+    if (this.#clients.size < maxClients) return this.#admission.admitClient(remoteName(socket), !isStranger);
+    if (isStranger || !this.#evictIdle()) return `${maxClients} clients are connected, more are not served`;
+    // This client takes over the descriptor of the evicted one.
+    this.#admission.completed(remoteName(socket));
+    return undefined;
+  }
+
+  #evictIdle(): boolean {
+    const idle = this.#idleClients.next(this.#clients);
     idle?.destroy('it was idle, and another client needs its place');
-    return idle === undefined ? `${maxClients} clients are connected, more are not served` : undefined;
+    return idle !== undefined;
   }
 
   #onPeerConnected(inbound: Inbound, hello: Hello): void {

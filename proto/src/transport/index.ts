@@ -1,6 +1,6 @@
 // Shared by the network transports, and for authors of others: `pipeTransport`.
 export { Admission, remoteName } from './admission.js';
-export type { AdmissionLimits } from './admission.js';
+export type { AdmissionLimits, ClientPolicy } from './admission.js';
 export { advertised, formatAddress, parseAddress } from './address.js';
 export type { HostPort } from './address.js';
 export { Backoff } from './backoff.js';
@@ -34,6 +34,8 @@ export { Peers } from './peers.js';
 export type { Pipe, PipeEvents, PipeListener, PipeNetwork } from './pipe.js';
 export { pipeTransport } from './pipe-transport.js';
 export type { PipeTransportOptions } from './pipe-transport.js';
+export { openFileBudget } from './open-files.js';
+export type { OpenFileBudget } from './open-files.js';
 export { probe } from './probe.js';
 export type { ProbeEvents } from './probe.js';
 export { Receivers } from './receivers.js';

@@ -7,7 +7,10 @@ export interface ConnectionLimits {
    * Snapshot chunks take at most a quarter of it. Default 64 MiB.
    */
   readonly maxQueuedBytes?: number;
-  /** Connections or streams of clients at a time; more are rejected. Default 4096. */
+  /**
+   * Connections or streams of clients at a time; more are rejected. Default 4096. Fewer are admitted if the open file
+   * limit of the process does not allow this many.
+   */
   readonly maxClients?: number;
   /**
    * Once `maxClients` are connected, the one that has asked nothing for longest makes room for a new one, if that is so

@@ -34,8 +34,8 @@ export class LiveStream {
     const { socket } = response.req;
     // A stream ends with its connection, so a second one there would never get its turn.
     if (socket.destroyed || this.#viewers.has(socket)) return;
-    if (this.#viewers.size >= maxViewers) {
-      return send(response, 503, { error: `there are ${maxViewers} viewers already: try again later` });
+    if (this.#viewers.size >= maxViewers()) {
+      return send(response, 503, { error: `there are ${maxViewers()} viewers already: try again later` });
     }
     markAsViewer(socket);
     response.writeHead(200, {

@@ -8,6 +8,7 @@ import { prepareDirectory } from './data-directory.js';
 import { hostOf } from './http-access.js';
 import { serveHttp } from './http.js';
 import type { HttpServer } from './http-server.js';
+import { logClientLimit } from './limit-options.js';
 import type { ServerOptions } from './options.js';
 import { Readiness } from './readiness.js';
 import { SentMessages } from './sent-messages.js';
@@ -53,7 +54,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   if (options.storage.needsData) await prepareDirectory(options.directory, options.storageName);
   const { id, clusterId, peers, listen, advertise, logger } = options;
   const { maxKeyBytes, maxValueBytes, leaseReads, version } = options;
-  const clusterToken = options.clusterToken?.();
+  const clusterToken = options.clusterToken?.((message) => logger('warn', message));
   if (clusterToken?.tokens.some((token) => token.length < minTokenLength) === true) {
     logger(
       'warn',
@@ -125,6 +126,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   try {
     // The ports come first, so that a port in use leaves no new storage behind.
     await transport.start();
+    if (options.transport.listens) logClientLimit(options.limits, logger);
     if (options.http !== undefined) {
       const hosts = [...[listen, advertise, peers?.get(id) ?? ''].map(hostOf), ...options.httpHosts];
       const notReady = async (): Promise<string | undefined> => readiness.check();

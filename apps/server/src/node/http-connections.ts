@@ -1,11 +1,12 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { openFileBudget } from '@raft/kv/program';
 
-/** Connections that follow `/events`. */
-export const maxViewers = 128;
-/** Connections without a request, and those with one in flight. Viewers can take only half of the latter. */
-const maxIdle = 128;
-const maxBusy = 2 * maxViewers;
+/** Connections that follow `/events`: 128, or fewer under a low open file limit. */
+export function maxViewers(): number {
+  return Math.floor(openFileBudget().http / 3);
+}
+
 /** Requests in flight on one connection. A client that pipelines more loses the connection. */
 const maxPipelined = 32;
 
@@ -18,6 +19,9 @@ export function markAsViewer(socket: Socket): void {
 
 /** Beyond a limit the oldest connection is closed and the new one is served, so that a probe always gets its answer. */
 export function limitConnections(server: Server): void {
+  // A third is for connections without a request. Viewers can take only half of those with one in flight.
+  const maxIdle = maxViewers();
+  const maxBusy = 2 * maxViewers();
   const idle = new Set<Socket>();
   const busy = new Set<Socket>();
   const inFlight = new WeakMap<Socket, number>();

@@ -50,7 +50,8 @@ async function listen(server: Server, host: string, port: number, address: strin
         error.code === 'EADDRINUSE' ? 'is in use: choose another port' : `cannot be listened on: ${error.message}`;
       reject(new UsageError(`--http ${address} ${what}`));
     });
-    server.listen(port, host, () => {
+    // Without `exclusive`, the workers of node:cluster would share the port, and probes would reach any of them.
+    server.listen({ host, port, exclusive: true }, () => {
       // Later errors concern single connections, for example too many open files: only that connection is lost.
       server.removeAllListeners('error').on('error', () => {});
       resolve();

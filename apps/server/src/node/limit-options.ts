@@ -1,3 +1,5 @@
+import type { Logger } from '@raft/core';
+import { openFileBudget } from '@raft/kv/program';
 import type { TcpLimits } from '@raft/transport-tcp';
 import type { Flag, FlagValues } from '../flags/flags.js';
 import { readNumber } from '../flags/numbers.js';
@@ -11,9 +13,14 @@ type LimitFlag =
   | `max-${'frame' | 'header' | 'client-request' | 'client-reply' | 'queued'}-bytes`
   | `${'idle' | 'silence' | 'frame' | 'handshake' | 'peer'}-timeout`;
 
+const defaultMaxClients = 4096;
+
 /** The limits of connections that an operator changes. docs/transports.md lists them all. */
 export const limitFlags: Readonly<Record<LimitFlag, Flag>> = {
-  'max-clients': { describe: 'Clients that are connected at a time; more are rejected', default: '4096' },
+  'max-clients': {
+    describe: 'Clients that are connected at a time; more are rejected',
+    default: String(defaultMaxClients),
+  },
   'max-per-address': {
     describe: 'Connections from one address, of nodes and clients alike; more are closed',
     default: 'no limit of their own',
@@ -78,5 +85,16 @@ export function readLimits(values: FlagValues): ConnectionLimits {
       const value = readNumber(values, flag, range);
       return value === undefined ? [] : [[name, value]];
     }),
+  );
+}
+
+/** Logs it if the open file limit allows fewer clients than `--max-clients`: as a warning if that flag was given. */
+export function logClientLimit({ maxClients }: ConnectionLimits, logger: Logger): void {
+  const { limit, clients } = openFileBudget();
+  const wanted = maxClients ?? defaultMaxClients;
+  if (clients >= wanted) return;
+  logger(
+    maxClients === undefined ? 'info' : 'warn',
+    `the open file limit of ${limit} allows at most ${clients} clients instead of ${wanted}; raise it with ulimit -n or LimitNOFILE`,
   );
 }
