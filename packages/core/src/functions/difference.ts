@@ -62,13 +62,14 @@ class Comparison {
 
   #compareObjects(pair: Pair): void {
     const { before, after, path } = pair;
-    if (Object.getPrototypeOf(before) !== Object.getPrototypeOf(after))
-      return this.#report(path, formatValue(before), formatValue(after));
-    if (isBinary(before)) return this.#compareBytes(bytesOf(before), bytesOf(after as typeof before), path);
+    const prototype: unknown = Object.getPrototypeOf(before);
+    if (prototype !== Object.getPrototypeOf(after)) return this.#report(path, formatValue(before), formatValue(after));
+    const isPlain = prototype === Object.prototype || prototype === Array.prototype;
+    if (!isPlain && isBinary(before)) return this.#compareBytes(bytesOf(before), bytesOf(after as typeof before), path);
     const [lock, otherLock] = [lockOf(before), lockOf(after)];
     if (lock !== otherLock) return this.#report(path, lock ?? 'extensible', otherLock ?? 'extensible');
     if (before instanceof Map || before instanceof Set) this.#compareEntries(before, after as typeof before, path);
-    else this.#compare(internalValueOf(before), internalValueOf(after), path);
+    else if (!isPlain) this.#compare(internalValueOf(before), internalValueOf(after), path);
     this.#compareProperties(pair);
   }
 
@@ -98,7 +99,12 @@ class Comparison {
       const one = Reflect.getOwnPropertyDescriptor(before, key)!;
       const other = Reflect.getOwnPropertyDescriptor(after, key);
       if (other === undefined) return this.#report(at, 'a property', 'missing');
-      if (attributesOf(one) !== attributesOf(other)) return this.#report(at, attributesOf(one), attributesOf(other));
+      if (
+        one.writable !== other.writable ||
+        one.enumerable !== other.enumerable ||
+        one.configurable !== other.configurable
+      )
+        return this.#report(at, attributesOf(one), attributesOf(other));
       this.#compare(one.value, other.value, at);
     }
     const added = otherKeys.length > keys.length ? otherKeys.find((key) => !Object.hasOwn(before, key)) : undefined;
