@@ -34,6 +34,7 @@ import type { ResolvedOptions } from './options/resolve-options.js';
 import { SessionCalls } from './sessions/calls.js';
 import { SessionTable } from './sessions/table.js';
 import { applySettings, checkSettings, settingsOf, withSettings } from './options/settings.js';
+import { finishRecovery } from './start/finish-recovery.js';
 import { MachineLease } from './start/machine-lease.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './start/startup.js';
@@ -52,8 +53,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #storage: Storage;
   readonly #transport: Transport;
   readonly #lease: MachineLease<Command, Result, Query, Answer>;
-  /** The same object: every call of the state machine goes through the lease. */
+  /** The same object: every call that applies, reads or restores the state goes through the lease. */
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
+  readonly #recovered: (index: LogIndex) => void;
   readonly #commandVersions: CommandVersions<Command> | undefined;
   readonly #events: EventEmitter;
   readonly #incidents: Incidents;
@@ -81,6 +83,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#transport = options.transport;
     this.#lease = new MachineLease(options.stateMachine, this.id);
     this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
+    this.#recovered = (index) => options.stateMachine.recovered?.(index);
     this.#commandVersions = options.commandVersions;
     this.#events = new EventEmitter(logger);
     this.#incidents = new Incidents(this.id, logger, this.#events);
@@ -120,7 +123,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#lease.acquire(restored.snapshot !== undefined);
     const { commandVersion } = this.#options.raft;
     const restorable = { clock, machine: this.#machine, sessions: this.#sessions, commandVersion };
-    return prepareStartup(this.#storage, restored, { id: this.id, bootstrap, logger, ...restorable });
+    const startup = await prepareStartup(this.#storage, restored, { id: this.id, bootstrap, logger, ...restorable });
+    return finishRecovery(this.#storage, startup, { logger, recovered: this.#recovered, ...restorable });
   }
 
   #run(startup: Startup): void {

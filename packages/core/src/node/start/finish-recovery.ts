@@ -1,0 +1,118 @@
+import type { Clock } from '../../clock.js';
+import { ConfigurationLog } from '../../consensus/configuration-log.js';
+import { NodeStoppedError, StorageError } from '../../errors.js';
+import type { Logger } from '../../logger.js';
+import { resumeIndexOf } from '../../recovery.js';
+import type { StateMachine } from '../../state-machine.js';
+import type { Restored, Storage } from '../../storage.js';
+import { describeThrown } from '../../thrown.js';
+import type { LogIndex, SnapshotMeta } from '../../types.js';
+import { Applier } from '../commands/applier.js';
+import { encodeSessions } from '../sessions/table-snapshot.js';
+import type { SessionTable } from '../sessions/table.js';
+import { frameSnapshot } from '../snapshots/framing.js';
+import { restoreSnapshot } from '../snapshots/restore.js';
+import type { Startup } from './startup.js';
+
+interface RecoveryOptions<Command, Result> {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly machine: StateMachine<Command, Result, never, unknown>;
+  readonly sessions: SessionTable;
+  /** Calls {@link StateMachine.recovered}. */
+  recovered(index: LogIndex): void;
+}
+
+/**
+ * Makes the log of a recovered storage jump ahead (see `recovery.ts`), and returns any other startup unchanged. The node
+ * applies its whole log and stores the result as a snapshot at the far index. From there on, the gap is an ordinary
+ * compacted prefix, for the storage and for the other members, which receive the snapshot.
+ *
+ * Committing the snapshot is the atomic step. After a crash before it, the next start begins again; after a crash
+ * behind it, the next start drops the log, as it does after an interrupted installation of a leader's snapshot.
+ */
+export async function finishRecovery<Command, Result>(
+  storage: Storage,
+  startup: Startup,
+  options: RecoveryOptions<Command, Result>,
+): Promise<Startup> {
+  const { restored, initial } = startup;
+  const index = pendingJump(restored);
+  if (index === undefined) return startup;
+  if (initial.needsSnapshot === true) {
+    const message = 'cannot finish the recovery: the snapshot is corrupt; recover another copy of the data';
+    throw new StorageError('RAFT_STORAGE_CORRUPT', message);
+  }
+  const { machine, sessions, logger } = options;
+  await applyLog(storage, startup, options);
+  options.recovered(index);
+  const { term } = restored.hardState;
+  const { configuration } = new ConfigurationLog(initial.configurations).latest;
+  const snapshot = { index, term, configuration, configurationIndex: index };
+  // The sessions end here. Their clients may have seen results that are lost, so a retry must not look like a first try.
+  await writeSnapshot(storage, snapshot, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
+  const hardState = { ...restored.hardState, commitIndex: index };
+  await storage.append({ hardState, resetTo: { index, term }, entries: [] });
+  await restoreSnapshot(storage, options);
+  logger('info', `recovered ${restored.lastIndex} log entries; the log continues after index ${index}`);
+  const log = { hardState, snapshot, firstIndex: index + 1, lastIndex: index, terms: [{ index, term }] };
+  return {
+    ...startup,
+    restored: { ...restored, ...log, configurations: [] },
+    initial: { ...initial, ...log, configurations: [{ index, configuration }] },
+    appliedIndex: index,
+  };
+}
+
+/**
+ * A release that does not know the jump ignores it, and may have run the cluster since. Then the log or the term has
+ * moved on, and it is too late.
+ */
+function pendingJump({ configurations, hardState, lastIndex }: Restored): LogIndex | undefined {
+  const entry = configurations.at(-1);
+  if (entry?.index !== lastIndex || entry.term !== hardState.term) return undefined;
+  return resumeIndexOf(entry.data);
+}
+
+function applyLog<Command, Result>(
+  storage: Storage,
+  { appliedIndex, restored: { lastIndex } }: Startup,
+  { clock, machine, sessions }: RecoveryOptions<Command, Result>,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const applier: Applier<Command, Result> = new Applier(machine, sessions, appliedIndex, {
+      clock,
+      entries: (from, to, maxBytes) => storage.entries(from, to, maxBytes),
+      applied: () => {
+        if (applier.appliedIndex === lastIndex) resolve();
+      },
+      resultNotKept: () => {},
+      waitChanged: () => {},
+      failed: (cause, where) => {
+        const message = `cannot finish the recovery: applying the log failed ${where}: ${describeThrown(cause)}`;
+        reject(new NodeStoppedError(message, { cause }));
+      },
+    });
+    if (appliedIndex === lastIndex) resolve();
+    else applier.advance(lastIndex);
+  });
+}
+
+async function writeSnapshot(
+  storage: Storage,
+  meta: SnapshotMeta,
+  chunks: AsyncIterableIterator<Uint8Array, undefined>,
+): Promise<void> {
+  try {
+    const writer = await storage.createSnapshot(meta);
+    try {
+      for await (const chunk of chunks) await writer.write(chunk);
+      await writer.commit();
+    } catch (error) {
+      await writer.abort();
+      throw error;
+    }
+  } finally {
+    await chunks.return?.();
+  }
+}
