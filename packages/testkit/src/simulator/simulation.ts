@@ -15,6 +15,7 @@ import { DiskLosses } from './faults/disk-losses.js';
 import { FaultSchedule } from './faults/fault-schedule.js';
 import { faultNames } from './faults/faults.js';
 import type { FaultScene, Victim } from './faults/faults.js';
+import { Backup } from './faults/restore.js';
 import { Invariants } from './checks/invariants.js';
 import { kvApplication } from './clients/kv.js';
 import { Member } from './cluster/member.js';
@@ -69,6 +70,7 @@ class Simulation implements World, FaultScene, LoadScene {
   votersAsked: number | undefined;
   #violation: unknown;
   #isStorm = true;
+  #backup: Backup | undefined;
   /** Number of calls and clients that have not finished. */
   #pending = 0;
   #lastTick = 0;
@@ -163,6 +165,7 @@ class Simulation implements World, FaultScene, LoadScene {
     await this.#converge('after one more write and read');
     await this.application.check(this, this.invariants.commands);
     await checkContents(this.application, this.invariants.commands, this.members, this.leader);
+    await this.#restoreBackup();
     await turn();
     this.#throwViolation();
     const { counts } = this.coverage;
@@ -171,6 +174,15 @@ class Simulation implements World, FaultScene, LoadScene {
     counts.splitVotes += this.invariants.ledger.termsWithoutLeader;
     counts.repetitionsApplied += this.invariants.repetitions;
     counts.oldTermsCommitted += this.invariants.ledger.oldTermsCommitted;
+  }
+
+  async #restoreBackup(): Promise<void> {
+    if (this.#backup === undefined) return;
+    this.#track(this.#backup.restore());
+    const latest = this.agenda.now + 1000 * this.electionTimeoutMs.max;
+    while (this.#pending > 0 && this.agenda.now < latest)
+      await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
+    must(this.#pending === 0, () => 'the restored cluster does not start serving');
   }
 
   /** Tracks calls that must finish before the simulation ends. */
@@ -324,6 +336,10 @@ class Simulation implements World, FaultScene, LoadScene {
 
   canLoseDisk(victim: Victim): boolean {
     return this.#diskLosses.canLoseDisk(victim);
+  }
+
+  backUp({ disk }: Victim, dice: Dice): void {
+    this.#backup = new Backup(this, disk, dice);
   }
 
   canLoseSnapshot(victim: Victim): boolean {

@@ -98,6 +98,7 @@ export const situations = [
   'errorsAtRead',
   'errorsAtClose',
   'disksWiped',
+  'backupsRestored',
   'strangers',
   'snapshotsRotted',
   'rotRead',

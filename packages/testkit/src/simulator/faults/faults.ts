@@ -37,6 +37,8 @@ export interface FaultScene {
    * possible at the moment.
    */
   replaceByStranger(victim: Victim, dice: Dice): (() => void) | undefined;
+  /** Copies this node's disk, to be restored as a new cluster at the end of the run. */
+  backUp(victim: Victim, dice: Dice): void;
   /** Whether the cluster survives damage to this node's snapshot. */
   canLoseSnapshot(victim: Victim): boolean;
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
@@ -120,6 +122,12 @@ const table: Readonly<Record<string, Strike>> = {
         disk.slowness = 1;
       },
     };
+  },
+  /** The cluster is later replaced by this backup, and loses everything that it has done since. */
+  restoreBackup(scene, dice) {
+    const member = dice.pick(scene.members);
+    scene.backUp(member, dice);
+    return { description: `back up ${member.id}`, undo: () => {} };
   },
   /** Replaces the disk by an empty one. The node restarts under its old id. */
   wipe(scene, dice) {
