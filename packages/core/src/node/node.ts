@@ -179,7 +179,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     if (wasRunning) this.#driver?.detach();
     this.#sessionCalls.stop();
     const stopped = this.#driver?.stop(() => this.#stoppedError(true));
-    this.#calls.stop(() => this.#stoppedError(false));
+    this.#calls.stop((maybeDone) => this.#stoppedError(maybeDone));
     this.#closing = this.#closeStorage(stopped);
     // This comes last, because a listener may call `stop` again.
     if (wasRunning) this.#driver?.announceRole(this.#failure === undefined ? 'the node is stopped' : 'the node failed');
