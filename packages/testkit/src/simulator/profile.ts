@@ -2,6 +2,7 @@ import type { NodeId } from '@raft/core';
 import type { Dice, Range } from './dice.js';
 import type { DiskProfile } from './cluster/disk.js';
 import { faultNames } from './faults/faults.js';
+import { quietTimeouts } from './faults/sick-member.js';
 import { drawFeatures, featuresIn, mayMeet } from './features.js';
 import type { Features } from './features.js';
 import type { NetworkProfile } from './cluster/network.js';
@@ -153,7 +154,11 @@ function drawFaults(dice: Dice, { min, max }: Range, stormMs: number, features: 
   const names = some.length > 0 ? some : [dice.pick(possible)];
   const gapMs = dice.spread(min / 2, max * 4);
   const planned: PlannedFault[] = [];
-  for (let at = dice.between(0, 2 * gapMs); at < stormMs; at += dice.between(0, 2 * gapMs))
-    planned.push({ name: dice.pick(names), atMs: at, lastsMs: dice.spread(min / 10, max * 5), seed: dice.seed() });
+  for (let at = dice.between(0, 2 * gapMs); at < stormMs; at += dice.between(0, 2 * gapMs)) {
+    const name = dice.pick(names);
+    const quietMs = features.snapshots ? max * (quietTimeouts[name] ?? 0) : 0;
+    planned.push({ name, atMs: at, lastsMs: quietMs + dice.spread(min / 10, max * 5), seed: dice.seed() });
+    at += quietMs;
+  }
   return planned;
 }

@@ -287,7 +287,9 @@ class Simulation implements World, FaultScene, LoadScene {
 
   #check(member: Member): void {
     const { status } = member;
-    if (status === undefined || status.state !== 'running') return;
+    if (status === undefined) return;
+    member.checkHealth(status);
+    if (status.state !== 'running') return;
     const { term, role, lastIndex, commitIndex, appliedIndex, membership } = status;
     this.trace.fact(
       this.agenda.now * 1000,

@@ -5,9 +5,11 @@ import type { Coverage } from '../batch/coverage.js';
 import type { Dice } from '../dice.js';
 import type { Disk, DiskOperation } from './disk.js';
 import type { Victim } from '../faults/faults.js';
+import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
 import { watchMachine } from './machine.js';
 import type { Machine } from './machine.js';
+import { MachineHangs } from './machine-hangs.js';
 import type { Network } from './network.js';
 import { Process } from './process.js';
 import type { Profile } from '../profile.js';
@@ -70,6 +72,8 @@ export class Member implements Victim {
   #node: SimulatedNode | undefined;
   #machine: Machine;
   #stateDisk: StateDisk | undefined;
+  readonly #hangs = new MachineHangs();
+  #health: HealthChecks | undefined;
   /** Callbacks that fail the calls in flight when the process ends. */
   readonly #calls = new Set<() => void>();
   /** Whether a node of another cluster runs under this id and address. */
@@ -137,14 +141,15 @@ export class Member implements Victim {
         ? this.#peers
         : Object.fromEntries(profile.voters.map((id) => [id, addressOf(id, 1)]));
     const transport = network.transport(this.id, this.address, process);
+    const watched = watchMachine(this.#machine, {
+      applied: (entries, results) => invariants.applied(this.id, entries, results),
+      restored: () => invariants.restored(this.id),
+    });
     const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
       id: this.id,
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
       transport,
-      stateMachine: watchMachine(this.#machine, {
-        applied: (entries, results) => invariants.applied(this.id, entries, results),
-        restored: () => invariants.restored(this.id),
-      }),
+      stateMachine: this.#hangs.attach(watched, process),
       ...(profile.voters.includes(this.id) ? { bootstrap: peers } : {}),
       ...profile.node,
       priority: profile.priorities[this.id] ?? 1,
@@ -153,6 +158,8 @@ export class Member implements Victim {
       logger: (level, message) => this.#note(() => `${level}: ${message}`),
     } satisfies RaftNodeOptions<Uint8Array, unknown, unknown, unknown>);
     this.#node = node;
+    const health = (this.#health = new HealthChecks(process, profile.node));
+    node.on('role', (event) => health.roleEmitted(event));
     node.on('snapshot', ({ source, index }) => {
       this.#world.coverage.counts[source === 'taken' ? 'snapshotsTaken' : 'snapshotsInstalled']++;
       this.#note(() => `snapshot ${index} ${source}`);
@@ -278,6 +285,15 @@ export class Member implements Victim {
 
   jump(ms: number): void {
     this.#process.jump(ms);
+  }
+
+  hangMachine(): () => void {
+    return this.#hangs.begin();
+  }
+
+  /** Called after each step in which the process ran, also when the node has stopped. */
+  checkHealth(status: NodeStatus): void {
+    this.#health?.stepped(status, this.#hangs.since);
   }
 
   #newProcess(): Process {

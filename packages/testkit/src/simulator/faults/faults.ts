@@ -4,6 +4,7 @@ import type { Dice } from '../dice.js';
 import { diskOperations } from '../cluster/disk.js';
 import type { Disk } from '../cluster/disk.js';
 import type { Network } from '../cluster/network.js';
+import { fullAfterSnapshot, hangMachine } from './sick-member.js';
 
 /** A node, as far as faults can affect it. */
 export interface Victim {
@@ -21,6 +22,8 @@ export interface Victim {
   suspend(): void;
   resume(): void;
   jump(ms: number): void;
+  /** Makes `apply` and `restore` hang until the returned function is called. */
+  hangMachine(): () => void;
 }
 
 /** The cluster, as far as faults can affect it. */
@@ -166,6 +169,9 @@ const table: Readonly<Record<string, Strike>> = {
   },
   fullDisk: (scene, dice) => fillDisk(scene, dice, dice.pick(scene.members)),
   fullLeaderDisk: (scene, dice) => scene.leader && fillDisk(scene, dice, scene.leader),
+  fullAfterSnapshot,
+  hangMachine: (scene, dice) => hangMachine(dice.pick(scene.members)),
+  hangLeaderMachine: (scene) => scene.leader && hangMachine(scene.leader),
   diskError: (scene, dice) => diskError(dice, dice.pick(scene.members)),
   leaderDiskError: (scene, dice) => scene.leader && diskError(dice, scene.leader),
   partition(scene, dice) {
