@@ -32,7 +32,8 @@ function messageOf(value: unknown): unknown {
 
 function preview(value: unknown): string {
   if (typeof value === 'function') return `function ${value.name}`;
-  if (typeof value !== 'object' && typeof value !== 'string') return String(value);
+  if (value === undefined) return 'undefined';
+  if (typeof value === 'symbol' || typeof value === 'bigint' || typeof value === 'number') return value.toString();
   const seen = new Set<unknown>();
   return JSON.stringify(value, (_, part: unknown) => {
     if (typeof part === 'bigint' || typeof part === 'symbol') return part.toString();

@@ -7,7 +7,7 @@ import type { Path } from './paths.js';
 /** Starts a string that stands for something JSON cannot express. In ordinary strings it is escaped by doubling. */
 export const MARK: string = '\0';
 /** Starts a text that contains marks. A text without a prefix is plain JSON, and its strings are taken literally. */
-export const MARKED: string = MARK;
+export const MARKED: string = '\0';
 /**
  * Starts a text with marks that only `structuredCodec` writes. A node that does not know these marks fails to parse
  * the text, instead of misreading it.
