@@ -157,7 +157,9 @@ function drawFaults(dice: Dice, { min, max }: Range, stormMs: number, features: 
   for (let at = dice.between(0, 2 * gapMs); at < stormMs; at += dice.between(0, 2 * gapMs)) {
     const name = dice.pick(names);
     const quietMs = features.snapshots ? max * (quietTimeouts[name] ?? 0) : 0;
-    planned.push({ name, atMs: at, lastsMs: quietMs + dice.spread(min / 10, max * 5), seed: dice.seed() });
+    // A series of leaders needs time for several elections.
+    const leastMs = name === 'shortTerms' ? 4 * max : quietMs;
+    planned.push({ name, atMs: at, lastsMs: leastMs + dice.spread(min / 10, max * 5), seed: dice.seed() });
     at += quietMs;
   }
   return planned;

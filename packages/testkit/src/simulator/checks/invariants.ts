@@ -2,6 +2,7 @@ import { EntryType } from '@raft/core';
 import type { Applied, Entry, LogBatch, LogIndex, Message, NodeId, NodeStatus, Term } from '@raft/core';
 import type { Content } from '../cluster/content.js';
 import type { Disk } from '../cluster/disk.js';
+import { Denials } from './denials.js';
 import { isQuorum, isSame, Ledger } from './ledger.js';
 import type { Membership } from './ledger.js';
 import { checkMessage, checkSnapshot } from './messages.js';
@@ -46,6 +47,7 @@ interface ObservedNode {
 /** Checks every step of every node against the safety properties of Raft (paper, figure 3; thesis, sections 3.8 and 10.2.1). */
 export class Invariants {
   readonly ledger: Ledger = new Ledger();
+  readonly denials: Denials = new Denials(this.ledger);
   readonly #disks: ReadonlyMap<NodeId, Disk>;
   readonly #seen = new Map<NodeId, ObservedNode>();
   /** Hash of the command and its result at each index, the same on every node; undefined: the state machines did not get the entry. */
@@ -67,6 +69,7 @@ export class Invariants {
   started(id: NodeId): void {
     const { hardState, snapshot } = this.#disk(id).durable;
     const commitIndex = Math.max(hardState.commitIndex, snapshot?.meta.index ?? 0);
+    this.denials.forget(id);
     this.#seen.set(id, {
       term: hardState.term,
       role: 'follower',
@@ -169,6 +172,7 @@ export class Invariants {
     const ledIn = status.role === 'leader' ? status.term : seen.role === 'leader' ? seen.term : undefined;
     this.#checkCommit(id, seen, status, ledIn, disk);
     this.#checkApplied(id, seen, status, disk);
+    this.denials.check(id);
     for (const message of seen.sent) checkMessage(this.ledger, id, status, disk, message);
     seen.sent = [];
     seen.cutBack = [];

@@ -1,5 +1,6 @@
-import { RaftError } from '@raft/core';
+import { ProposalDroppedError, RaftError } from '@raft/core';
 import type { MembershipChange, NodeId } from '@raft/core';
+import type { EntryPosition } from '../checks/denials.js';
 import type { Dice } from '../dice.js';
 import type { LoadScene } from './caller.js';
 import { LostCallError } from '../cluster/member.js';
@@ -62,13 +63,32 @@ export class Admin {
     counts.changesBegun++;
     this.#scene.votersAsked = next.length;
     const isDone = await this.#ask(member, `${member.id} is asked to change ${JSON.stringify(change)}`, (node) =>
-      node.changeMembership(change, { ...this.#patience(), ...expected, failIfBehind }),
+      this.#watchEntry(node, () => node.changeMembership(change, { ...this.#patience(), ...expected, failIfBehind })),
     );
     this.#scene.votersAsked = undefined;
     if (!isDone) return;
     counts.changesDone++;
     if (change.remove?.includes(member.id) === true) counts.leadersRemoved++;
     if (change.add?.some((id) => !membership.voters.includes(id)) === true) counts.nodesAdded++;
+  }
+
+  /** Makes a membership change. If it is reported as dropped, the invariants check the entry that it appended. */
+  async #watchEntry(node: SimulatedNode, change: () => Promise<unknown>): Promise<unknown> {
+    let appended: EntryPosition | undefined;
+    const before = node.status().term;
+    const unsubscribe = node.on('membership', ({ index }) => {
+      const { role, term } = node.status();
+      if (role === 'leader' && term === before) appended = { index, term };
+    });
+    try {
+      return await change();
+    } catch (error) {
+      const isDenied = error instanceof ProposalDroppedError;
+      if (isDenied && appended !== undefined) this.#scene.invariants.denials.record(node.id, appended);
+      throw error;
+    } finally {
+      unsubscribe();
+    }
   }
 
   /** Picks any set of voters, most often one close to the current set. */

@@ -3,6 +3,8 @@ import type { Address, LogIndex, NodeId, ReadLevel, SessionPosition } from '@raf
 import type { Operation } from '../../checker/history.js';
 import type { PlacedOperation } from '../../checker/sequential.js';
 import type { Coverage } from '../batch/coverage.js';
+import type { EntryPosition } from '../checks/denials.js';
+import type { Invariants } from '../checks/invariants.js';
 import type { Dice } from '../dice.js';
 import { LostCallError } from '../cluster/member.js';
 import type { Member, SimulatedNode } from '../cluster/member.js';
@@ -12,6 +14,7 @@ import { messageOf } from '../checks/violation.js';
 /** The simulation as a client sees it. */
 export interface LoadScene {
   readonly coverage: Coverage;
+  readonly invariants: Pick<Invariants, 'denials'>;
   readonly members: readonly Member[];
   readonly leader: Member | undefined;
   /** The current addresses of members. */
@@ -112,13 +115,27 @@ export abstract class Caller {
   protected async propose(member: Member, command: Uint8Array): Promise<Outcome<unknown>> {
     const outcome =
       this.#session === undefined
-        ? await this.#call(member, (node) => node.propose(command, { timeoutMs: this.#timeoutMs() }))
+        ? await this.#attempt(member, command)
         : await this.#proposeInSession(member, command, this.#session);
     const { counts } = this.scene.coverage;
     if (outcome.end === 'done') {
       counts.writesAcknowledged++;
       if (member.status?.role === 'follower') counts.forwarded++;
     } else counts[outcome.end === 'unknown' ? 'writesUnknown' : 'writesRefused']++;
+    return outcome;
+  }
+
+  /** Proposes the command once. */
+  async #attempt(member: Member, command: Uint8Array, session?: SessionPosition): Promise<Outcome<unknown>> {
+    let appended: EntryPosition | undefined;
+    const outcome = await this.#call(member, (node) =>
+      node.propose(command, {
+        timeoutMs: this.#timeoutMs(),
+        session,
+        onAppended: (index) => void (appended = { index, term: node.status().term }),
+      }),
+    );
+    if (outcome.end === 'no' && appended !== undefined) this.scene.invariants.denials.record(member.id, appended);
     return outcome;
   }
 
@@ -170,9 +187,7 @@ export abstract class Caller {
     let mayBeApplied = false;
     let outcome: Outcome<unknown> = { end: 'no', error: undefined };
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
-      outcome = await this.#call(member, (node) =>
-        node.propose(command, { timeoutMs: this.#timeoutMs(), session: position }),
-      );
+      outcome = await this.#attempt(member, command, position);
       if (outcome.end === 'done') {
         if (mayBeApplied) counts.commandsRepeated++;
         return outcome;

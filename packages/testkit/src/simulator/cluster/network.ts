@@ -77,6 +77,8 @@ export class Network {
   profile: NetworkProfile;
   /** Holds the frames in flight, if it is set. */
   flights: Set<Flight> | undefined;
+  /** Number of active faults that drop every message with log entries. */
+  entryBlocks = 0;
 
   constructor(profile: NetworkProfile, parts: { agenda: Agenda; dice: Dice; watcher: NetworkWatcher }) {
     this.profile = profile;
@@ -112,7 +114,7 @@ export class Network {
       send: (group, messages) => {
         if (!process.isAlive) return;
         this.#watcher.sending(id, messages);
-        for (const frame of this.#frames(messages)) {
+        for (const frame of this.#frames(this.#unblocked(messages))) {
           const to = (frame[0] as Message).to;
           const first = endpoint.peers.get(group)?.get(to)?.[0];
           const where = this.#locate(endpoint, to) ?? first;
@@ -272,6 +274,13 @@ export class Network {
   #notify(node: NodeId, what: (receivers: Receiver[]) => void): void {
     for (const { id, process, receivers } of this.#endpoints.values())
       if (id === node) process.run('arrival', () => what([...receivers.values()]));
+  }
+
+  #unblocked(messages: readonly Message[]): readonly Message[] {
+    if (this.entryBlocks === 0) return messages;
+    const hasEntries = (message: Message): boolean => message.type === 'appendEntries' && message.entries.length > 0;
+    this.#watcher.fate('lost', messages.filter(hasEntries));
+    return messages.filter((message) => !hasEntries(message));
   }
 
   /** Groups messages into frames: one per peer, in order. */

@@ -4,6 +4,7 @@ import type { Dice } from '../dice.js';
 import { diskOperations } from '../cluster/disk.js';
 import type { Disk } from '../cluster/disk.js';
 import type { Network } from '../cluster/network.js';
+import { shortTerms } from './short-terms.js';
 import { fullAfterSnapshot, hangMachine } from './sick-member.js';
 
 /** A node, as far as faults can affect it. */
@@ -218,6 +219,7 @@ const table: Readonly<Record<string, Strike>> = {
     );
   },
   flap,
+  shortTerms,
   /** Breaks some connections. Transfers in progress, such as snapshots, must restart or resume. */
   breakConnections(scene, dice) {
     const links = dice.some(allLinks(scene), 0.3);
