@@ -6,8 +6,8 @@ function deny(index: number, term: number): () => void {
   const stage = new Stage();
   stage.elect('1', 1);
   stage.replicate([entry(1, 1)]);
-  stage.elect('2', 2);
-  stage.replicate([entry(2, 2)]);
+  stage.elect('2', 2, ['2', '3']);
+  stage.replicate([entry(2, 2)], ['2', '3']);
   stage.step('2', { commitIndex: 2 });
   stage.invariants.denials.record('2', { index, term });
   return () => stage.step('2', {});
