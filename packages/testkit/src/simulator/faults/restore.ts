@@ -68,7 +68,10 @@ export class Backup {
     await started;
     await this.#checkState(machine);
     const options = { timeoutMs: 100 * profile.node.electionTimeoutMs.max };
-    while (node.status().role !== 'leader') await this.#scene.sleep(profile.node.electionTimeoutMs.min);
+    // Until its own entries are committed, a leader with a small `maxUncommittedBytes` rejects calls as overloaded.
+    const isReady = ({ role, commitIndex, lastIndex } = node.status()): boolean =>
+      role === 'leader' && commitIndex === lastIndex;
+    while (!isReady()) await this.#scene.sleep(profile.node.electionTimeoutMs.min);
     for (const id of oldSessions) {
       const error: unknown = await node.keepSession(id, options).catch((error: unknown) => error);
       const isExpired = error instanceof RaftError && error.code === 'RAFT_SESSION_EXPIRED';
