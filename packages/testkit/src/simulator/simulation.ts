@@ -14,7 +14,7 @@ import { Disk } from './cluster/disk.js';
 import { DiskLosses } from './faults/disk-losses.js';
 import { FaultSchedule } from './faults/fault-schedule.js';
 import { faultNames } from './faults/faults.js';
-import type { FaultScene, Victim } from './faults/faults.js';
+import type { FaultScene, Victim } from './faults/scene.js';
 import { Backup } from './faults/restore.js';
 import { Invariants } from './checks/invariants.js';
 import { kvApplication } from './clients/kv.js';

@@ -4,7 +4,7 @@ import type { Agenda } from '../agenda.js';
 import type { Coverage } from '../batch/coverage.js';
 import type { Dice } from '../dice.js';
 import type { Disk, DiskOperation } from './disk.js';
-import type { Victim } from '../faults/faults.js';
+import type { Victim } from '../faults/scene.js';
 import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
 import { watchMachine } from './machine.js';

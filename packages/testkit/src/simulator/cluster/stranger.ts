@@ -4,7 +4,7 @@ import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
 import type { Content } from './content.js';
 import type { Dice } from '../dice.js';
 import { Disk } from './disk.js';
-import type { Victim } from '../faults/faults.js';
+import type { Victim } from '../faults/scene.js';
 import type { Member, World } from './member.js';
 import { Process } from './process.js';
 import { SimulatedStorage } from './storage.js';

@@ -1,6 +1,6 @@
 import type { Configuration, NodeId } from '@raft/core';
 import type { LoadScene } from '../clients/caller.js';
-import type { Victim } from './faults.js';
+import type { Victim } from './scene.js';
 import type { Member } from '../cluster/member.js';
 
 /** Decides which disks may fail without breaking the guarantees of Raft, and tracks those that were replaced. */

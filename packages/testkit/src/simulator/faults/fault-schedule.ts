@@ -1,7 +1,7 @@
 import type { Agenda } from '../agenda.js';
 import { Dice } from '../dice.js';
 import { strike } from './faults.js';
-import type { Fault, FaultScene } from './faults.js';
+import type { Fault, FaultScene } from './scene.js';
 import type { PlannedFault, Profile } from '../profile.js';
 
 interface Struck {

@@ -1,5 +1,5 @@
 import type { Dice } from '../dice.js';
-import type { Fault, FaultScene } from './faults.js';
+import type { Fault, FaultScene } from './scene.js';
 
 /**
  * Produces a series of leaders that append entries but cannot replicate them, so that several logs have different

@@ -1,5 +1,5 @@
 import type { Dice } from '../dice.js';
-import type { Fault, FaultScene, Victim } from './faults.js';
+import type { Fault, FaultScene, Victim } from './scene.js';
 
 // Faults after which a member still answers heartbeats, but does no useful work.
 
