@@ -106,7 +106,7 @@ describe('with a low open file limit', { timeout: 60_000 }, () => {
     expect(server.output()).not.toMatch(/EMFILE|Too many open files/);
   });
 
-  /** Starts an application with two transports and `held` files of its own. For each line on stdin it opens 16 more. */
+  /** Starts an application with two transports and `held` open files. For each line on stdin it opens 16 more. */
   async function application(kind: Kind, options: object, held = 0) {
     const program = runLimited([
       script(`
