@@ -81,7 +81,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.id = options.id;
     this.#storage = options.storage;
     this.#transport = options.transport;
-    this.#lease = new MachineLease(options.stateMachine, this.id);
+    this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
     this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
     this.#recovered = (index) => options.stateMachine.recovered?.(index);
     this.#commandVersions = options.commandVersions;

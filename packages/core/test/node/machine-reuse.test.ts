@@ -57,6 +57,13 @@ test('only one of several nodes that share a state machine starts', async () => 
   expect(await node.propose(['add', 1])).toBe(1);
 });
 
+test('nodes of different groups can share a state machine', async () => {
+  const machine = counter();
+  await using first = await startNode({ ...optionsFor(machine), groupId: 'a' });
+  await using second = await startNode({ ...optionsFor(machine), groupId: 'b' });
+  expect([await first.propose(['add', 1]), await second.propose(['add', 1])]).toEqual([1, 2]);
+});
+
 test('a state machine can be reused when a snapshot replaces its state', async () => {
   const options = optionsFor();
   await addAndStop(options, { snapshot: true });

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
-import type { LogIndex, NodeId } from '../../types.js';
+import type { GroupId, LogIndex, NodeId } from '../../types.js';
 
 /**
  * A state machine whose state lives in a closure has a token under this key, so that a wrapper such as
@@ -8,7 +8,7 @@ import type { LogIndex, NodeId } from '../../types.js';
  */
 export const STATE_TOKEN: unique symbol = Symbol('state token');
 
-/** What the nodes of this process have done with one state machine. */
+/** What the nodes of one group in this process have done with one state machine. */
 interface Usage {
   holder: { readonly id: NodeId } | undefined;
   /** Whether it may have left its initial state. */
@@ -17,7 +17,8 @@ interface Usage {
   pendingCalls: number;
 }
 
-const usages = new WeakMap<object, Usage>();
+/** Different groups have different logs, so they can share a state machine without applying an entry twice. */
+const usages = new WeakMap<object, Map<GroupId, Usage>>();
 
 /**
  * A node's exclusive use of a state machine. The node calls the machine through its lease, which records whether the
@@ -28,12 +29,13 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<keyo
   readonly #holder: { readonly id: NodeId };
   readonly #usage: Usage;
 
-  constructor(machine: StateMachine<Command, Result, Query, Answer>, id: NodeId) {
+  constructor(machine: StateMachine<Command, Result, Query, Answer>, id: NodeId, groupId: GroupId) {
     const key = (machine as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? machine;
     this.#machine = machine;
     this.#holder = { id };
-    this.#usage = usages.get(key) ?? { holder: undefined, isChanged: false, pendingCalls: 0 };
-    usages.set(key, this.#usage);
+    const byGroup = usages.get(key) ?? new Map<GroupId, Usage>();
+    this.#usage = byGroup.get(groupId) ?? { holder: undefined, isChanged: false, pendingCalls: 0 };
+    usages.set(key, byGroup.set(groupId, this.#usage));
   }
 
   /**
