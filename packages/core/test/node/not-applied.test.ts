@@ -16,7 +16,7 @@ const hasEntries = (message: Message): boolean => message.type === 'appendEntrie
 async function start(ids: readonly NodeId[]): Promise<(arrives: (message: Message) => boolean) => void> {
   cluster = testCluster({ ids });
   await cluster.elect();
-  let filter = (_: Message): boolean => true;
+  let filter: (message: Message) => boolean = () => true;
   cluster.network.block((message) => !filter(message));
   return (arrives) => void (filter = arrives);
 }

@@ -74,6 +74,8 @@ class Simulation implements World, FaultScene, LoadScene {
   /** Number of calls and clients that have not finished. */
   #pending = 0;
   #lastTick = 0;
+  /** Number of clients that faults have added. */
+  #writers = 0;
   /** The highest term in which a leader was observed. */
   #lastLeaderTerm: Term = 0;
   #lastJoint: LogIndex = 0;
@@ -342,6 +344,12 @@ class Simulation implements World, FaultScene, LoadScene {
 
   backUp({ disk }: Victim, dice: Dice): void {
     this.#backup = new Backup(this, disk, dice);
+  }
+
+  writeThrough({ id }: Victim, dice: Dice): void {
+    const client = this.application.createClient(`writer ${++this.#writers}`, dice.fork(), this);
+    client.patient = true;
+    this.#track(client.lastWrite(this.members.find((member) => member.id === id) as Member));
   }
 
   canLoseSnapshot(victim: Victim): boolean {

@@ -42,6 +42,8 @@ export interface FaultScene {
   backUp(victim: Victim, dice: Dice): void;
   /** Whether the cluster survives damage to this node's snapshot. */
   canLoseSnapshot(victim: Victim): boolean;
+  /** Starts a write on this node from a new client. */
+  writeThrough(victim: Victim, dice: Dice): void;
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
   after(delayMs: number, task: () => void): void;
 }

@@ -7,11 +7,13 @@ import type { Fault, FaultScene } from './scene.js';
  *
  * The network drops the messages that carry entries and delivers the small ones, as a path with a wrong MTU does. A cut
  * link cannot do that: a follower that learns the index of a forwarded command also receives its entry. Each leader is
- * isolated after a short while, until another one is elected.
+ * isolated after a short while, until another one is elected. The regular clients soon all wait for a result, so new ones
+ * keep writing through one node.
  */
 export function shortTerms(scene: FaultScene, dice: Dice): Fault | undefined {
   const { network, members, electionTimeoutMs } = scene;
   if (members.length < 3) return undefined;
+  const gateway = dice.pick(members);
   let isOver = false;
   let isolated: string | undefined;
   const setLinks = (change: 'cut' | 'mend'): void => {
@@ -31,7 +33,13 @@ export function shortTerms(scene: FaultScene, dice: Dice): Fault | undefined {
     }
     scene.after(dice.between(0, electionTimeoutMs.max), isolateLeader);
   };
+  const write = (): void => {
+    if (isOver) return;
+    scene.writeThrough(gateway, dice);
+    scene.after(dice.between(0, electionTimeoutMs.min), write);
+  };
   network.entryBlocks++;
+  write();
   scene.after(dice.between(0, electionTimeoutMs.max), isolateLeader);
   return {
     description: 'drop all entries, and isolate one leader after another',
