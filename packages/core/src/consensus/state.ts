@@ -130,6 +130,8 @@ export class RaftState {
   readonly disk: DiskHealth;
   readonly apply: ApplyHealth = { isStalled: false, slowUntil: Number.NEGATIVE_INFINITY, handoverAt: 0, handovers: 0 };
   readonly priority: PriorityTransfers = { nextAt: 0, attempts: 0 };
+  /** The term at the start of this process. An earlier process of this node may have led in any term up to it. */
+  readonly startTerm: Term;
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
   /** The other voters' answers to the last campaign. */
   readonly voteAnswers: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
@@ -165,6 +167,7 @@ export class RaftState {
       options.retainedBytes,
     );
     this.currentTerm = initial.hardState.term;
+    this.startTerm = initial.hardState.term;
     this.votedFor = initial.hardState.votedFor;
     this.configurations = new ConfigurationLog(initial.configurations);
     this.writtenCommit = this.log.commitIndex;

@@ -27,6 +27,8 @@ export function receivePropose(state: RaftState, message: Propose): void {
   const { taken } = state.forwarding;
   // A repetition gets no answer, not even from a former leader: "nothing was taken" would be wrong.
   if (taken.get(from)?.some((last) => id <= last && id > last - SAME_PROCESS)) return;
+  // `taken` does not survive a restart, so this node may have accepted the same message before. Term 0 has no leader.
+  if (term > 0 && term <= state.startTerm) return;
   const leads = state.role === 'leader' && term === state.currentTerm;
   if (!leads) return respond(state, message, 0, 0, 'notLeader');
   const isMember = state.progress.has(from);
