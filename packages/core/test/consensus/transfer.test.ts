@@ -143,7 +143,8 @@ describe('priority', () => {
   it('a node of priority 0 campaigns after four election timeouts without a leader, or after a TimeoutNow', () => {
     const cluster = new Cluster({ own: { 3: { priority: 0 } } });
     const begunAt = cluster.now;
-    while (cluster.raft('3').role === 'follower') cluster.timeout('3');
+    for (let left = 10; left > 0 && cluster.raft('3').role === 'follower'; left--) cluster.timeout('3');
+    expect(cluster.raft('3').role).toBe('preCandidate');
     expect(cluster.now - begunAt).toBe(4 * ((ELECTION_MS.min + ELECTION_MS.max) / 2));
     cluster.dropAll();
     cluster.elect('1');
