@@ -29,14 +29,15 @@ export async function replicate() {
 export async function play() {
   runScenario('voters 1 2 3\\nelect 1\\npropose 1 x\\nsettle\\nexpect 3 applied x');
   const { failure, operations } = await simulate({ seed: 1, nodes: 3 });
-  return failure ?? operations;
+  if (failure !== undefined) throw failure;
+  return operations;
 }
 `;
 
 /** What a page has beside the language. The arrays are those of the thread that makes texts into bytes. */
 const web = {
   ...{ AbortController, AbortSignal, clearTimeout, console, crypto, MessageChannel, performance, setTimeout },
-  ...{ structuredClone, TextDecoder, TextEncoder, ArrayBuffer, Uint8Array },
+  ...{ queueMicrotask, structuredClone, TextDecoder, TextEncoder, ArrayBuffer, Uint8Array },
 };
 
 test('three nodes replicate a map in a page, where the simulator and the scenario scripts run too', async () => {

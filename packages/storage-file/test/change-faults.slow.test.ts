@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describe, test } from 'vitest';
+import { describe, test, vi } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
@@ -8,7 +8,8 @@ import type { Content } from './support/model.js';
 import { faults, SimulatedDisk } from './support/simulated-disk.js';
 import type { Fault } from './support/simulated-disk.js';
 
-// With a UUID of its own every recovery gives the same bytes.
+// With a fixed UUID and a fixed time, every recovery writes the same bytes.
+vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2030, 0));
 const members = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 const configuration = { ...members, clusterUuid: 'c' };
 const directory = '/data';

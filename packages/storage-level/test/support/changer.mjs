@@ -1,6 +1,9 @@
 // Repairs or recovers a storage. Runs what was built.
 import { inspectLevelStorage } from '../../dist/index.js';
 
+// With a fixed UUID and a fixed time, every recovery writes the same entries.
+Date.now = () => Date.UTC(2030, 0);
+
 const [directory, what, copyTo] = process.argv.slice(2);
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, clusterUuid: 'c' };
 const options = { apply: true, copyTo, clusterId: 'd', configuration };
