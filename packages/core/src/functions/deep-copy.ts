@@ -18,6 +18,16 @@ export function copyThrown(value: unknown): unknown {
   return copyGraph(value, new Map(), true);
 }
 
+/** Whether a thrown value is an error whose properties are all primitives, so that it exposes no other object. */
+export function isFlatError(value: unknown): boolean {
+  const isFlat = (error: Error): boolean =>
+    [...Reflect.ownKeys(error), ...Reflect.ownKeys(dataOf(error))].every((key) => {
+      const property: unknown = Reflect.get(error, key);
+      return !isObject(property) && typeof property !== 'function';
+    });
+  return orUndefined(() => value instanceof Error && isFlat(value)) === true;
+}
+
 function copyGraph(root: unknown, copies: Map<object, object>, isDataOnly: boolean): unknown {
   const pending: [object, object][] = [];
   const copyOf = (value: unknown): unknown => {

@@ -2,7 +2,7 @@ import { CommandRejectedError, InvalidArgumentError } from '../errors.js';
 import { joined } from '../node/snapshots/chunks.js';
 import { STATE_TOKEN } from '../node/start/machine-lease.js';
 import type { Codec, StateMachine } from '../state-machine.js';
-import { copyThrown } from './deep-copy.js';
+import { copyThrown, isFlatError } from './deep-copy.js';
 import { formatOf } from './format.js';
 import type { Format } from './format.js';
 
@@ -109,7 +109,8 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
       const result = format.runQuery(state, (view) => query(view, ...args));
       return format.copy(result, `the result of ${String(name)}`);
     } catch (error) {
-      throw copyThrown(error);
+      // A copy would lose its identity and its private fields.
+      throw isFlatError(error) ? error : copyThrown(error);
     }
   }
 

@@ -1,6 +1,6 @@
 import { deserialize, serialize } from 'node:v8';
 import { expect, test } from 'vitest';
-import { CommandRejectedError } from '../../src/index.js';
+import { CommandRejectedError, defineStateMachine } from '../../src/index.js';
 import { scripted } from './support.js';
 import type { State } from './support.js';
 
@@ -93,4 +93,19 @@ test('the cause keeps the class, stack and fields of the error, but no closures'
 test('an unknown command in the log is fatal, and the error carries its index', () => {
   const entries = [{ index: 7, term: 1, command: ['renamed'] as never }];
   expect(() => scripted().machine.apply(entries)).toThrow(expect.objectContaining({ logIndex: 7 }));
+});
+
+test('a query rethrows an error that exposes no object unchanged', () => {
+  const notFound = new Error('not found');
+  const fail = (): never => {
+    throw notFound;
+  };
+  const machine = defineStateMachine({ initial: {}, commands: {}, queries: { fail } })();
+  let thrown: unknown;
+  try {
+    void machine.query(['fail']);
+  } catch (error) {
+    thrown = error;
+  }
+  expect(thrown).toBe(notFound);
 });
