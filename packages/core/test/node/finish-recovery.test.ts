@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import { bootstrapConfiguration } from '../../src/consensus/configuration.js';
-import { encodeRecoveryEntry, EntryType, StorageError } from '../../src/index.js';
+import { encodeRecoveryEntry, EntryType, InvalidArgumentError, StorageError } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { durableRecorder, recorderDisk } from './support/durable-recorder.js';
@@ -76,4 +76,21 @@ test('the log does not jump once a release that ignores the jump has held an ele
   const { node, end } = await restart(disk);
   expect(end).toBe('done');
   expect(node.status().firstIndex).toBe(1);
+});
+
+test('a state that cannot be snapshotted is recovered without the jump, and an error is logged', async () => {
+  const disk = recorderDisk();
+  await recovered(disk);
+  const snapshot = (): never => {
+    throw new InvalidArgumentError('state.created is a Date');
+  };
+  const errors: string[] = [];
+  const logger = (level: string, message: string): void => void (level === 'error' && errors.push(message));
+  const { node } = await cluster.remake('1', { stateMachine: { ...durableRecorder(disk), snapshot }, logger });
+  watch(node.start());
+  await cluster.clock.settle();
+  watch(node.propose('later'));
+  await cluster.clock.advance(1000);
+  expect(commandsOn(disk)).toEqual(['applied', 'uncommitted', 'later']);
+  expect(errors).toEqual([expect.stringMatching(/state.created is a Date.*without a jump/)]);
 });

@@ -1,6 +1,6 @@
 import type { Clock } from '../../clock.js';
 import { ConfigurationLog } from '../../consensus/configuration-log.js';
-import { NodeStoppedError, StorageError } from '../../errors.js';
+import { InvalidArgumentError, NodeStoppedError, StorageError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import { resumeIndexOf } from '../../recovery.js';
 import type { StateMachine } from '../../state-machine.js';
@@ -50,7 +50,16 @@ export async function finishRecovery<Command, Result>(
   const { configuration } = new ConfigurationLog(initial.configurations).latest;
   const snapshot = { index, term, configuration, configurationIndex: index };
   // The sessions end here. Their clients may have seen results that are lost, so a retry must not look like a first try.
-  await writeSnapshot(storage, snapshot, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
+  try {
+    await writeSnapshot(storage, snapshot, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
+  } catch (error) {
+    // A state that can never be snapshotted must not keep the application from getting its data back. But a machine
+    // that was just told about the jump has to get it.
+    if (!(error instanceof InvalidArgumentError) || machine.recovered !== undefined) throw error;
+    const consequence = 'the recovered log continues without a jump, so log indexes and session ids will be reused';
+    logger('error', `cannot snapshot the state (${error.message}); ${consequence}: restart all clients`, { error });
+    return withLogApplied(startup);
+  }
   const hardState = { ...restored.hardState, commitIndex: index };
   await storage.append({ hardState, resetTo: { index, term }, entries: [] });
   await restoreSnapshot(storage, options);
@@ -62,6 +71,12 @@ export async function finishRecovery<Command, Result>(
     initial: { ...initial, ...log, configurations: [{ index, configuration }] },
     appliedIndex: index,
   };
+}
+
+function withLogApplied(startup: Startup): Startup {
+  const { restored, initial } = startup;
+  const hardState = { ...restored.hardState, commitIndex: restored.lastIndex };
+  return { ...startup, initial: { ...initial, hardState }, appliedIndex: restored.lastIndex };
 }
 
 /**
