@@ -129,6 +129,32 @@ describe('a restart with empty storage', () => {
     expect(revision).toBeLessThan(10);
   });
 
+  test('does not use a session from a server without history ids for a new write', async () => {
+    const node = await restart();
+    const id = await node.registerSession();
+    // An older server ignores the history id and hands out a bare index, which now belongs to someone else.
+    let isOlder = true;
+    const connector: Connector = {
+      connect(address, options) {
+        const channel = network.connector().connect(address, options);
+        const request = channel.request.bind(channel);
+        channel.request = async (payload, requestOptions) => {
+          if (!isOlder) return request(payload, requestOptions);
+          const { openSession } = kvV1.Request.decode(payload);
+          return kvV1.Response.encode(openSession ? { openSession: { id } } : { set: { revision: 1 } }).finish();
+        };
+        return channel;
+      },
+    };
+    await using client = new KvClient({ peers: ['1'], connector, refreshMs: 0 });
+    await client.set('a', '1');
+    for (const sequence of [1, 2])
+      await node.propose(encodeSet('b', '1'), { session: { id, sequence, firstUnacknowledged: 1 } });
+    isOlder = false;
+    await client.set('c', 'kept');
+    expect(await valueOf(client, 'c')).toBe('kept');
+  });
+
   test('accepts the bare session index of an older server, unless it has opened that session itself', async () => {
     const node = await restart();
     const send = async (id: number): Promise<kvV1.Response.$Properties> => {

@@ -174,6 +174,13 @@ export class Caller {
   #learnHistory(call: Call, sent: number, error: HistoryChangedError): boolean {
     // The id was right, so the server objects to a number in the request.
     if (error.historyId === sent) throw call.finalError(error);
+    // A session from before the first history id was opened by an older server, perhaps in an earlier history. Only a
+    // command that may have been applied keeps it, since its retry must be recognized as a duplicate.
+    if (sent === 0 && this.history.id === 0) this.#sessions.drop();
+    if (sent === 0 && !call.isUncertain) {
+      call.slot?.release();
+      call.slot = undefined;
+    }
     if (this.history.learn(sent, error.historyId)) {
       this.#sessions.drop();
       this.#servers.forgetIndex();
