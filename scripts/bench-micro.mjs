@@ -31,8 +31,16 @@ const warmUps = 3000;
 const data = new Uint8Array(256).fill(7);
 const entries = Array.from({ length: batch }, (_, at) => ({ index: at + 1, term: 1, type: 1, data }));
 const message = {
-  ...{ type: 'appendEntries', from: '1', to: '2', term: 1, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0, round: 1 },
-  ...{ entries, quiesce: false },
+  type: 'appendEntries',
+  from: '1',
+  to: '2',
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  leaderCommit: 0,
+  round: 1,
+  entries,
+  quiesce: false,
 };
 const encoder = new WriteEncoder(7);
 const cluster = startCluster(Raft, batch);

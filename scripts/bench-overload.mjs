@@ -73,12 +73,14 @@ async function measure(transport) {
     while (isSlow(again) && performance.now() - endedAt < 60_000) again = await bench(8, 1);
     const after = await servers.statuses();
     return {
-      ...{ transport, sustainablePerSecond: Math.round(writesPerSecond) },
+      transport,
+      sustainablePerSecond: Math.round(writesPerSecond),
       times: Math.floor((10 * offered.offeredPerSecond) / writesPerSecond) / 10,
       ...offered,
       mebibytes: Math.round(mebibytes),
       elections: Math.max(...after.map(({ term }) => term)) - Math.max(...before.map(({ term }) => term)),
-      ...{ p99BeforeMs: usual.p99Ms, p99AfterMs: again.p99Ms },
+      p99BeforeMs: usual.p99Ms,
+      p99AfterMs: again.p99Ms,
       // The last second was spent on writes that were quick again, and one on their warm-up.
       recoveredMs: Math.max(0, Math.round(performance.now() - endedAt - 2000)),
     };

@@ -79,11 +79,10 @@ async function measure(transport) {
     while (servers.files() > files && performance.now() < releasedBy) await sleep(100);
     return {
       transport,
-      ...{
-        p99AloneMs: alone?.p99Ms,
-        p99Ms: among.p99Ms,
-        writesPerSecond: [alone, among].map((run) => run?.writesPerSecond),
-      },
+
+      p99AloneMs: alone?.p99Ms,
+      p99Ms: among.p99Ms,
+      writesPerSecond: [alone, among].map((run) => run?.writesPerSecond),
       errors: among.errors,
       elections: Math.max(...after.map(({ term }) => term)) - Math.max(...before.map(({ term }) => term)),
       idleConnections: idle,

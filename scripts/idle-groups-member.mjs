@@ -76,8 +76,14 @@ function makeNode(group, bootstrap) {
   const groupId = `g${group}`;
   const heartbeatIntervalMs = Number(heartbeat);
   return createNode({
-    ...{ id, clusterId, groupId, transport, bootstrap, quiesce: quiesce === 'true' },
-    ...{ heartbeatIntervalMs, electionTimeoutMs: { min: 5 * heartbeatIntervalMs, max: 10 * heartbeatIntervalMs } },
+    id,
+    clusterId,
+    groupId,
+    transport,
+    bootstrap,
+    quiesce: quiesce === 'true',
+    heartbeatIntervalMs,
+    electionTimeoutMs: { min: 5 * heartbeatIntervalMs, max: 10 * heartbeatIntervalMs },
     storage: database?.storage(groupId) ?? memoryStorage(),
     stateMachine: {
       apply: (entries) => entries.map(() => undefined),

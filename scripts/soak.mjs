@@ -48,7 +48,9 @@ const runs = {
   members: () => ({ ...load, writesPerStep: number('writes'), electionTimeoutMs: number('election-timeout') }),
   wiped: () => ({ ...load, bytes: number('bytes'), pauseMs: number('pause'), writesBefore: number('writes') }),
   memory: () => ({
-    ...{ ...load, writes: number('writes'), keys: number('keys') },
+    ...load,
+    writes: number('writes'),
+    keys: number('keys'),
     flags: ['--snapshot-threshold', values['snapshot-threshold']],
   }),
 };

@@ -69,7 +69,12 @@ export function decodeHello(bytes: Uint8Array): Hello & { readonly version: numb
     throw new DecodeError(`malformed hello: kind ${kind} is neither a peer nor a client`);
   }
   return {
-    ...{ version, kind: kind === Kind.KIND_PEER ? 'peer' : 'client', clusterId, nodeId, targetId, address },
+    version,
+    kind: kind === Kind.KIND_PEER ? 'peer' : 'client',
+    clusterId,
+    nodeId,
+    targetId,
+    address,
     ...identitiesFrom(identities),
     ...(probe ? { probe } : {}),
     ...(foundAt === '' ? {} : { foundAt }),
@@ -95,7 +100,10 @@ export function decodeHelloReply(bytes: Uint8Array): HelloReply {
     'hello reply',
   );
   return {
-    ...{ accepted, clusterId, nodeId, reason },
+    accepted,
+    clusterId,
+    nodeId,
+    reason,
     ...identitiesFrom(identities),
     ...(takesBulk ? { takesBulk } : {}),
     ...(proof.length === 0 ? {} : { proof }),

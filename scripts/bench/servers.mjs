@@ -32,7 +32,9 @@ export async function startServers({ transport, storage = 'inmemory', directory,
     await sleep(100);
   }
   return {
-    ...{ addresses, peers, statuses },
+    addresses,
+    peers,
+    statuses,
     /** Memory of each process in MiB. */
     memory: () => children.map(({ pid }) => memoryOf(pid)),
     /** Open files of all processes, connections included. */

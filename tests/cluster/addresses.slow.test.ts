@@ -36,8 +36,15 @@ class Town {
     this.#storages.set(id, storage);
     let applied = 0;
     const options: RaftNodeOptions<Uint8Array, undefined, undefined, number> = {
-      ...{ id, storage, transport, logger, clock, heartbeatIntervalMs: 50, electionTimeoutMs: { min: 250, max: 500 } },
-      ...{ retainedEntries: 0, ...(peers === undefined ? {} : { bootstrap: peers }) },
+      id,
+      storage,
+      transport,
+      logger,
+      clock,
+      heartbeatIntervalMs: 50,
+      electionTimeoutMs: { min: 250, max: 500 },
+      retainedEntries: 0,
+      ...(peers === undefined ? {} : { bootstrap: peers }),
       stateMachine: {
         apply: (commands) => commands.map(() => void applied++),
         query: () => applied,

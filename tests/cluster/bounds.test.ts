@@ -32,7 +32,12 @@ async function serve(
   const secure = tls === undefined ? {} : { tls };
   const log: string[] = [];
   const transport = kinds[kind].make({
-    ...{ nodeId: '1', clusterId: 'test', listen: '127.0.0.1:0', limits, ...secure, ...tokens },
+    nodeId: '1',
+    clusterId: 'test',
+    listen: '127.0.0.1:0',
+    limits,
+    ...secure,
+    ...tokens,
     onCall: (call) => call.respond(call.payload),
     logger: (level, message) => void (level === 'warn' && log.push(message)),
   });
@@ -198,8 +203,10 @@ test('grpc: half a unary request is cancelled, and the connection lives on', asy
   const session = connectHttp2(`http://${address}`);
   ends.push(() => session.destroy());
   const half = session.request({
-    ...{ ':method': 'POST', ':path': '/grpc.health.v1.Health/Check' },
-    ...{ 'content-type': 'application/grpc', te: 'trailers' },
+    ':method': 'POST',
+    ':path': '/grpc.health.v1.Health/Check',
+    'content-type': 'application/grpc',
+    te: 'trailers',
   });
   half.on('error', () => {});
   half.write(Buffer.from([0, 0, 0, 0, 9, 1]));
@@ -221,8 +228,10 @@ describe.each(['tcp', 'grpc'] as const)('%s: the time for a frame', (kind) => {
     const session = connectHttp2(`http://${address}`).on('error', () => {});
     ends.push(() => session.destroy());
     const stream = session.request({
-      ...{ ':method': 'POST', ':path': '/kv.v1.KV/Pipeline' },
-      ...{ 'content-type': 'application/grpc', te: 'trailers' },
+      ':method': 'POST',
+      ':path': '/kv.v1.KV/Pipeline',
+      'content-type': 'application/grpc',
+      te: 'trailers',
     });
     stream.on('error', () => {});
     const prefix = Buffer.alloc(5);

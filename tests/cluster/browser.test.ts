@@ -36,8 +36,20 @@ export async function play() {
 
 /** What a page has beside the language. The arrays are those of the thread that makes texts into bytes. */
 const web = {
-  ...{ AbortController, AbortSignal, clearTimeout, console, crypto, MessageChannel, performance, setTimeout },
-  ...{ queueMicrotask, structuredClone, TextDecoder, TextEncoder, ArrayBuffer, Uint8Array },
+  AbortController,
+  AbortSignal,
+  clearTimeout,
+  console,
+  crypto,
+  MessageChannel,
+  performance,
+  setTimeout,
+  queueMicrotask,
+  structuredClone,
+  TextDecoder,
+  TextEncoder,
+  ArrayBuffer,
+  Uint8Array,
 };
 
 test('three nodes replicate a map in a page, where the simulator and the scenario scripts run too', async () => {

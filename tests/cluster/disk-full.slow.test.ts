@@ -75,7 +75,8 @@ interface Outcome {
 async function set(peers: string, transport: string, key: string): Promise<Outcome> {
   const written: Uint8Array[] = [];
   const code = await runClient(['set', key, 'value', '--timeout', '3000', '--output', 'json'], {
-    ...{ env: { RAFT_PEERS: peers, RAFT_TRANSPORT: transport }, directory: '.' },
+    env: { RAFT_PEERS: peers, RAFT_TRANSPORT: transport },
+    directory: '.',
     stdout: (output) => void written.push(Buffer.from(output)),
     stderr: (line) => void written.push(Buffer.from(line)),
   });

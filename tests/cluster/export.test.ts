@@ -13,7 +13,11 @@ import { exitCodeOf } from '../../apps/client/src/output/exit-codes.js';
 import type { CommonOptions } from '../../apps/client/src/flags/options.js';
 
 const options: CommonOptions = {
-  ...{ addresses: ['h:1'], transport: 'grpc', timeoutMs: 5000, isTimeoutGiven: false, encoding: 'utf8' },
+  addresses: ['h:1'],
+  transport: 'grpc',
+  timeoutMs: 5000,
+  isTimeoutGiven: false,
+  encoding: 'utf8',
   output: 'json',
 };
 

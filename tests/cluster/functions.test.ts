@@ -84,8 +84,11 @@ test('a value that JSON would lose is rejected with its path, and an unknown fun
     queries: {},
   });
   const node = await startNode({
-    ...{ id: '1', bootstrap: { 1: 'a' }, stateMachine: any() },
-    ...{ storage: memoryStorage(), transport: memoryNetwork().transport },
+    id: '1',
+    bootstrap: { 1: 'a' },
+    stateMachine: any(),
+    storage: memoryStorage(),
+    transport: memoryNetwork().transport,
   });
   const cycle: { self?: unknown } = {};
   cycle.self = cycle;
@@ -162,8 +165,12 @@ test('a state that cannot be restored is no snapshot, and the node says so until
   });
   const logged: string[] = [];
   const node = await startNode({
-    ...{ id: '1', bootstrap: { 1: 'a' }, stateMachine: clock(), snapshotThresholdEntries: 3 },
-    ...{ storage: memoryStorage(), transport: memoryNetwork().transport },
+    id: '1',
+    bootstrap: { 1: 'a' },
+    stateMachine: clock(),
+    snapshotThresholdEntries: 3,
+    storage: memoryStorage(),
+    transport: memoryNetwork().transport,
     logger: (level, message) => void (level === 'warn' && logged.push(message)),
   });
   const failures: unknown[] = [];

@@ -40,7 +40,9 @@ test.each([
   const stateMachine = new Counting();
   const log: string[] = [];
   const transport = transportOf({
-    ...{ nodeId: '1', clusterId: 'large', listen: '127.0.0.1:0' },
+    nodeId: '1',
+    clusterId: 'large',
+    listen: '127.0.0.1:0',
     // A small part of what is asked for.
     limits: { maxClientReplyBytes: 4 * MiB },
     logger: (level, message) => void log.push(`${level} ${message}`),
@@ -48,11 +50,17 @@ test.each([
   });
   await transport.start();
   const node = createNode({
-    ...{ id: '1', bootstrap: { 1: transport.address }, storage: memoryStorage(), transport, stateMachine },
+    id: '1',
+    bootstrap: { 1: transport.address },
+    storage: memoryStorage(),
+    transport,
+    stateMachine,
   });
   const serve = kvService(node);
   const client = new KvClient({
-    ...{ peers: [transport.address], connector: connectorOf({ clusterId: 'large' }), timeoutMs: 60_000 },
+    peers: [transport.address],
+    connector: connectorOf({ clusterId: 'large' }),
+    timeoutMs: 60_000,
   });
   onTestFinished(async () => {
     client.close();

@@ -53,8 +53,15 @@ beforeAll(async () => {
   const storage = memoryStorage();
   const network = memory();
   const node = createNode({
-    ...{ id: '1', clusterId, storage, stateMachine: new KvStateMachine(), transport: await network.transport('1') },
-    ...{ bootstrap: { 1: 'node-1:1' }, snapshotThresholdEntries: 0, snapshotThresholdBytes: 0, retainedEntries: 0 },
+    id: '1',
+    clusterId,
+    storage,
+    stateMachine: new KvStateMachine(),
+    transport: await network.transport('1'),
+    bootstrap: { 1: 'node-1:1' },
+    snapshotThresholdEntries: 0,
+    snapshotThresholdBytes: 0,
+    retainedEntries: 0,
   });
   await node.start();
   await eventually(() => node.status().role === 'leader', 'a leader');

@@ -21,13 +21,20 @@ function connect(options: Partial<KvClientOptions> = {}) {
   const clock = virtualClock();
   const link: Link = { isReceiving: false, bytes: 0, reports: 0 };
   const requests = new Requests({
-    ...{ address: 'a', clock, headerBytes: 0, wake: () => {} },
+    address: 'a',
+    clock,
+    headerBytes: 0,
+    wake: () => {},
     isReceiving: () => link.isReceiving,
     receivedBytes: () => link.bytes,
     receivedReports: () => link.reports,
   });
   const client = new KvClient({
-    ...{ peers: ['a'], clock, sessions: false, refreshMs: 0, ...options },
+    peers: ['a'],
+    clock,
+    sessions: false,
+    refreshMs: 0,
+    ...options,
     connector: {
       connect: () => ({
         closed: false,

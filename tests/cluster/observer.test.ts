@@ -13,7 +13,9 @@ async function observed() {
   const network = memoryNetwork();
   const start = async (id: string) =>
     startNode({
-      ...{ id, bootstrap: { 1: 'a', 2: 'b' }, stateMachine: counter() },
+      id,
+      bootstrap: { 1: 'a', 2: 'b' },
+      stateMachine: counter(),
       storage: observer.storage(memoryStorage()),
       transport: (options) => observer.transport(network.transport(options)),
     });

@@ -114,7 +114,10 @@ describe.each(['tcp', 'grpc'] as const)("the cluster's token over %s", (kind) =>
     const logs: string[][] = [[], []];
     const nodes = [one, two].map((clusterToken, at) =>
       makers[kind]({
-        ...{ nodeId: String(at + 1), clusterId: 'c', listen: '127.0.0.1:0', clusterToken },
+        nodeId: String(at + 1),
+        clusterId: 'c',
+        listen: '127.0.0.1:0',
+        clusterToken,
         logger: (_, message) => void logs[at]!.push(message),
       }),
     );

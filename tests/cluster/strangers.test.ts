@@ -30,7 +30,10 @@ interface Started {
 async function start(kind: Kind, nodeId: string, tls: GrpcTls | undefined): Promise<Started> {
   const log: string[] = [];
   const transport = makers[kind]({
-    ...{ nodeId, clusterId: 'c', listen: '127.0.0.1:0', limits: { minBackoffMs: 5, maxBackoffMs: 50 } },
+    nodeId,
+    clusterId: 'c',
+    listen: '127.0.0.1:0',
+    limits: { minBackoffMs: 5, maxBackoffMs: 50 },
     ...(tls && { tls }),
     logger: (level, message) => void log.push(`${level} ${message}`),
     onCall: (call) => call.respond(call.payload),

@@ -187,7 +187,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     const [ca, cert, key] = await Promise.all(
       ['ca.pem', 'client.pem', 'client.key'].map(async (name) => readFile(cluster.file(name))),
     );
-    const socket = connect({ ...{ host, port: Number(port), ca, cert, key }, ALPNProtocols: ['h2'] });
+    const socket = connect({ host, port: Number(port), ca, cert, key, ALPNProtocols: ['h2'] });
     await new Promise((resolve, reject) => socket.once('secureConnect', resolve).once('error', reject));
     const text = socket.getPeerX509Certificate()?.toString() ?? '';
     socket.destroy();

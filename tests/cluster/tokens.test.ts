@@ -66,7 +66,10 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     const { clusterId = 'raft', target = '1' } = stranger;
     const token = 'token' in stranger ? stranger.token : clusterToken.tokens[0];
     const transport: Transport = transports[kind]({
-      ...{ nodeId: '2', clusterId, listen: '127.0.0.1:0', logger: (_level, message) => void log.push(message) },
+      nodeId: '2',
+      clusterId,
+      listen: '127.0.0.1:0',
+      logger: (_level, message) => void log.push(message),
       ...(token === undefined ? {} : { clusterToken: { tokens: [token] } }),
     });
     await transport.start();

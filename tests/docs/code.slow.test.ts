@@ -41,9 +41,17 @@ const tables = [
 ] as const;
 
 const compilerOptions = {
-  ...{ target: 'es2023', lib: ['es2023', 'esnext.disposable'], module: 'nodenext', types: ['node'] },
-  ...{ strict: true, exactOptionalPropertyTypes: true, moduleDetection: 'force', skipLibCheck: true },
-  ...{ rewriteRelativeImportExtensions: true, rootDir: '.', outDir: 'out' },
+  target: 'es2023',
+  lib: ['es2023', 'esnext.disposable'],
+  module: 'nodenext',
+  types: ['node'],
+  strict: true,
+  exactOptionalPropertyTypes: true,
+  moduleDetection: 'force',
+  skipLibCheck: true,
+  rewriteRelativeImportExtensions: true,
+  rootDir: '.',
+  outDir: 'out',
 };
 
 const execute = promisify(execFile);

@@ -42,7 +42,11 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
     const timeouts = ['handshake', 'silence', 'peer'].flatMap((name) => [`--${name}-timeout`, `${timeoutMs}`]);
     const flags = ['--heartbeat-interval', '50', '--election-timeout', '400-800', ...timeouts];
     servers = new ServerCluster({
-      ...{ transport, storage: 'inmemory', directory, basePort: await freeBasePort(), flags },
+      transport,
+      storage: 'inmemory',
+      directory,
+      basePort: await freeBasePort(),
+      flags,
     });
     servers.startAll();
     await pinLeader();

@@ -27,7 +27,10 @@ test.concurrent.for([
     const bootstrap = Object.fromEntries(ids.map((id, at) => [id, links[at]!.address]));
     const nodes = ids.map((id, at) =>
       createNode({
-        ...{ id, bootstrap, electionTimeoutMs, maxEntryBytes: 2 * valueBytes },
+        id,
+        bootstrap,
+        electionTimeoutMs,
+        maxEntryBytes: 2 * valueBytes,
         storage: memoryStorage(),
         transport: transports[at]!,
         stateMachine: new KvStateMachine(),

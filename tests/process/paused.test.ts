@@ -11,7 +11,10 @@ const read = async (client: KvClient): Promise<string> => {
 
 test('a leader whose process was paused answers no lease read from the state that it had before', async () => {
   const cluster = new ServerCluster({
-    ...{ transport: 'tcp', storage: 'inmemory', directory: '', basePort: await freeBasePort() },
+    transport: 'tcp',
+    storage: 'inmemory',
+    directory: '',
+    basePort: await freeBasePort(),
     flags: ['--lease-reads'],
   });
   const clientOf = (ids: readonly string[]): KvClient =>
@@ -43,7 +46,10 @@ test('a leader whose process was paused answers no lease read from the state tha
 
 test('with --quiesce an idle leader sends no heartbeats, and is replaced all the same when it hangs', async () => {
   const cluster = new ServerCluster({
-    ...{ transport: 'tcp', storage: 'inmemory', directory: '', basePort: await freeBasePort() },
+    transport: 'tcp',
+    storage: 'inmemory',
+    directory: '',
+    basePort: await freeBasePort(),
     flags: ['--quiesce', '--peer-timeout', '1000', '--heartbeat-interval', '20'],
   });
   const client = new KvClient({ peers: cluster.addresses, connector: tcpConnector(), timeoutMs: 2000 });

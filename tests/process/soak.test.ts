@@ -66,8 +66,14 @@ describe.runIf(soak === null || soak.members)('the members of a cluster under lo
 describe.runIf(soak === null || soak.wiped)('a node that was wiped', () => {
   const small: Run<WipedOptions>[] = [
     {
-      ...{ transport: 'tcp', storage: 'simplefile', bytes: 8 * 2 ** 20, callers: 8, valueBytes: 64, pauseMs: 5 },
-      ...{ writesBefore: 200, flags: ['--retained-entries', '10'] },
+      transport: 'tcp',
+      storage: 'simplefile',
+      bytes: 8 * 2 ** 20,
+      callers: 8,
+      valueBytes: 64,
+      pauseMs: 5,
+      writesBefore: 200,
+      flags: ['--retained-entries', '10'],
     },
   ];
   it.each(soak?.wiped ? [soak.wiped] : small)(

@@ -70,13 +70,22 @@ async function record(makeTransport, connector) {
     ['2', { min: 20_000, max: 30_000 }],
   ]) {
     transports[id] = makeTransport({
-      ...{ nodeId: id, clusterId: 'recorded', listen: '127.0.0.1:0', advertise: bootstrap[id] },
+      nodeId: id,
+      clusterId: 'recorded',
+      listen: '127.0.0.1:0',
+      advertise: bootstrap[id],
       onCall: (call) => services[id](call),
     });
     await transports[id].start();
     const node = createNode({
-      ...{ id, clusterId: 'recorded', bootstrap, transport: transports[id], storage: memoryStorage() },
-      ...{ stateMachine: new KvStateMachine(), heartbeatIntervalMs: 400, electionTimeoutMs },
+      id,
+      clusterId: 'recorded',
+      bootstrap,
+      transport: transports[id],
+      storage: memoryStorage(),
+      stateMachine: new KvStateMachine(),
+      heartbeatIntervalMs: 400,
+      electionTimeoutMs,
     });
     services[id] = kvService(node);
     await node.start();
@@ -96,9 +105,14 @@ async function record(makeTransport, connector) {
   for (const node of nodes) await node.stop();
   for (const transport of Object.values(transports)) await transport.close();
   return {
-    ...{ storeId, lastIndex, term, addresses: bootstrap },
+    storeId,
+    lastIndex,
+    term,
+    addresses: bootstrap,
     /** From node 1, the leader, to node 2, and from node 2 to node 1. */
-    ...{ leader: relays[2].take(), follower: relays[1].take(), clients },
+    leader: relays[2].take(),
+    follower: relays[1].take(),
+    clients,
   };
 }
 

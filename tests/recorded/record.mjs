@@ -18,8 +18,12 @@ for (const [name, makeStorage] of Object.entries(storages)) {
   const directory = mkdtempSync(join(tmpdir(), 'raft-recorded-'));
   const start = async () => {
     const node = createNode({
-      ...{ id: '1', clusterId: 'recorded', bootstrap: { 1: 'one:1' }, retainedEntries: 2 },
-      ...{ storage: makeStorage(directory), transport: memoryNetwork().transport({ nodeId: '1' }) },
+      id: '1',
+      clusterId: 'recorded',
+      bootstrap: { 1: 'one:1' },
+      retainedEntries: 2,
+      storage: makeStorage(directory),
+      transport: memoryNetwork().transport({ nodeId: '1' }),
       stateMachine: new KvStateMachine(),
     });
     await node.start();

@@ -38,19 +38,20 @@ describe.each(Object.entries(storages))('data of 1d222dd in %s', (name, makeStor
   it('are read whole by the storage: term, vote, log, members and snapshot', async () => {
     const storage = makeStorage(directory);
     const { hardState, firstIndex, lastIndex, terms, snapshot, repairs } = await storage.open({
-      ...{ nodeId: '1', clusterId: 'recorded', groupId: 'default' },
+      nodeId: '1',
+      clusterId: 'recorded',
+      groupId: 'default',
     });
     expect({ hardState, firstIndex, lastIndex, terms, repairs }).toEqual({
       hardState: { term: 3, votedFor: '1', commitIndex: 16 },
-      ...{
-        firstIndex: 15,
-        lastIndex: 19,
-        terms: [
-          { index: 14, term: 2 },
-          { index: 18, term: 3 },
-        ],
-        repairs: [],
-      },
+
+      firstIndex: 15,
+      lastIndex: 19,
+      terms: [
+        { index: 14, term: 2 },
+        { index: 18, term: 3 },
+      ],
+      repairs: [],
     });
     expect(snapshot).toMatchObject({ index: 16, term: 2, configuration: { voters: ['1'], learners: ['2'] } });
     await storage.close();
@@ -58,7 +59,10 @@ describe.each(Object.entries(storages))('data of 1d222dd in %s', (name, makeStor
 
   it('are what a node goes on with: values, members, and sessions that remember what was done', async () => {
     const node = createNode({
-      ...{ id: '1', clusterId: 'recorded', storage: makeStorage(directory), stateMachine: new KvStateMachine() },
+      id: '1',
+      clusterId: 'recorded',
+      storage: makeStorage(directory),
+      stateMachine: new KvStateMachine(),
       transport: memoryNetwork().transport({ nodeId: '1' }),
     });
     await node.start();
@@ -70,11 +74,15 @@ describe.each(Object.entries(storages))('data of 1d222dd in %s', (name, makeStor
       ...[0, 1, 2, 4, 5, 6, 7, 8, 9].map((i) => `key ${i} = value ${i}, ${i + 7}`),
     ]);
     expect(node.status().membership).toMatchObject({
-      ...{ voters: ['1'], learners: ['2'], addresses: { 1: 'one:1', 2: 'two:1' } },
+      voters: ['1'],
+      learners: ['2'],
+      addresses: { 1: 'one:1', 2: 'two:1' },
     });
     const again = { id: 3, sequence: 2 };
     expect(await node.propose(encodeDelete('key 3'), { session: again })).toEqual({
-      ...{ type: 'delete', existed: true, revision: 19 },
+      type: 'delete',
+      existed: true,
+      revision: 19,
     });
     expect(await node.propose(encodeSet('a', 'next'), { session: { id: 3, sequence: 3 } })).toMatchObject({
       type: 'set',

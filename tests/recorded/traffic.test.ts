@@ -126,7 +126,10 @@ async function startPresent(kind: 'tcp' | 'grpc', id: string, bootstrap: Record<
   const traffic = recorded[kind];
   let serve: (call: Call) => void = () => {};
   const transport = transports[kind]({
-    ...{ nodeId: id, clusterId: 'recorded', listen: '127.0.0.1:0', onCall: (call) => serve(call) },
+    nodeId: id,
+    clusterId: 'recorded',
+    listen: '127.0.0.1:0',
+    onCall: (call) => serve(call),
   });
   if (at !== undefined) {
     const setPeers = transport.setPeers.bind(transport);
@@ -136,7 +139,12 @@ async function startPresent(kind: 'tcp' | 'grpc', id: string, bootstrap: Record<
   const open = storage.open.bind(storage);
   storage.open = async (identity) => ({ ...(await open(identity)), storeId: traffic.storeId });
   const node = createNode({
-    ...{ id, clusterId: 'recorded', bootstrap, transport, storage, stateMachine: new KvStateMachine() },
+    id,
+    clusterId: 'recorded',
+    bootstrap,
+    transport,
+    storage,
+    stateMachine: new KvStateMachine(),
     electionTimeoutMs: id === '1' ? { min: 200, max: 300 } : { min: 20_000, max: 30_000 },
   });
   serve = kvService(node);

@@ -3,7 +3,15 @@ import { chart, median, table, targetTable } from '../../scripts/bench/report.mj
 import { countSamples } from '../../scripts/bench/stacks.mjs';
 
 const result = (name: string, round: number, perSecond: number): Record<string, unknown> => ({
-  ...{ name, round, perSecond, operation: 'writes', callers: 4, p50Ms: 1.234, p99Ms: round, cpuUs: 71.4, loadCpuUs: 9 },
+  name,
+  round,
+  perSecond,
+  operation: 'writes',
+  callers: 4,
+  p50Ms: 1.234,
+  p99Ms: round,
+  cpuUs: 71.4,
+  loadCpuUs: 9,
 });
 // The second round met a busy machine, which is no merit of the other cluster.
 const results = [result('this', 1, 3000), result('old', 1, 1000), result('this', 2, 1500), result('old', 2, 500)];

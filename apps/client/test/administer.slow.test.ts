@@ -32,7 +32,8 @@ afterAll(async () => {
 async function client(...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
   const outcome = { code: -1, stdout: '', stderr: '' };
   outcome.code = await runClient(args, {
-    ...{ env, directory },
+    env,
+    directory,
     stdout: (output) => void (outcome.stdout += Buffer.from(output).toString()),
     stderr: (line) => void (outcome.stderr += line),
   });
@@ -219,7 +220,9 @@ describe('raft-client looks after a cluster', () => {
     const outcome = { stderr: '' };
     // Without a timeout of its own, which a change would get whole.
     const code = await runClient(args, {
-      ...{ env: { RAFT_TRANSPORT: 'grpc' }, directory, stdout: () => {} },
+      env: { RAFT_TRANSPORT: 'grpc' },
+      directory,
+      stdout: () => {},
       stderr: (line) => void (outcome.stderr += line),
     });
     expect([code, outcome.stderr]).toEqual([

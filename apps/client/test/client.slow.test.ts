@@ -42,7 +42,8 @@ async function program(args: readonly string[], options: RunOptions = {}): Promi
 async function inProcess(args: readonly string[]): Promise<Outcome> {
   const written: Record<'stdout' | 'stderr', Uint8Array[]> = { stdout: [], stderr: [] };
   const code = await runClient(args, {
-    ...{ env: env(), directory },
+    env: env(),
+    directory,
     stdout: (output) => void written.stdout.push(Buffer.from(output)),
     stderr: (line) => void written.stderr.push(Buffer.from(line)),
   });
@@ -98,11 +99,9 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
   it('exits with 1 when no server answers: certainly not done', async () => {
     const args = ['set', 'k', 'v', '--peers', '127.0.0.1:1', '--timeout', '300'];
     expect(await program(args)).toMatchObject({
-      ...{
-        code: 1,
-        stdout: '',
-        stderr: expect.stringMatching(/^raft-client: not done within 300 ms: .*\n$/) as string,
-      },
+      code: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/^raft-client: not done within 300 ms: .*\n$/) as string,
     });
     expect(JSON.parse((await program([...args, '--output', 'json'])).stderr)).toEqual({
       error: { code: 'RAFT_TIMEOUT', exitCode: 1, message: expect.stringMatching(/^not done within/) as string },
@@ -117,14 +116,19 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
     expect([code, report]).toEqual([
       0,
       {
-        ...{ clients: 8, valueSize: 64, errors: 0, errorCodes: {}, seconds: expect.any(Number) as number },
-        ...{ writes: expect.any(Number) as number, writesPerSecond: expect.any(Number) as number },
-        ...{ p50Ms: expect.any(Number) as number, p99Ms: expect.any(Number) as number },
-        ...{
-          p999Ms: expect.any(Number) as number,
-          maxMs: expect.any(Number) as number,
-          reads: expect.anything() as object,
-        },
+        clients: 8,
+        valueSize: 64,
+        errors: 0,
+        errorCodes: {},
+        seconds: expect.any(Number) as number,
+        writes: expect.any(Number) as number,
+        writesPerSecond: expect.any(Number) as number,
+        p50Ms: expect.any(Number) as number,
+        p99Ms: expect.any(Number) as number,
+
+        p999Ms: expect.any(Number) as number,
+        maxMs: expect.any(Number) as number,
+        reads: expect.anything() as object,
       },
     ]);
     expect((report as { writes: number }).writes).toBeGreaterThan(10);
@@ -158,7 +162,8 @@ describe('raft-client', () => {
     const { revision } = set as { revision: number };
     expect(set).toEqual({ done: true, revision: expect.any(Number) as number });
     expect(await inProcess(['cas', 'c', 'two', '--absent'])).toEqual({
-      ...{ code: 1, stdout: '' },
+      code: 1,
+      stdout: '',
       stderr: `raft-client: not set: the key is one (revision ${revision})\n`,
     });
     expect(await asJson(inProcess, ['cas', 'c', 'two', '--expect', 'none'])).toEqual([
@@ -211,16 +216,15 @@ describe('raft-client', () => {
     expect((await inProcess(['get', 'large'])).stdout).toHaveLength(2 ** 20 + 1);
     await writeFile(file, Buffer.alloc(2 ** 20 + 1));
     expect(await inProcess(['set', 'large', '--value-file', file])).toEqual({
-      ...{ code: 2, stdout: '' },
+      code: 2,
+      stdout: '',
       stderr: 'raft-client: the value has 1048577 bytes: at most 1048576 are allowed\n',
     });
     expect((await inProcess(['set', 'k'.repeat(4097), 'v'])).code).toBe(2);
     expect((await inProcess(['get', ''])).code).toBe(2);
     expect(await inProcess(['set', 'k', '--value-file', join(directory, 'none')])).toMatchObject({
-      ...{
-        code: 2,
-        stderr: `raft-client: --value-file ${join(directory, 'none')} cannot be read (ENOENT): name another\n`,
-      },
+      code: 2,
+      stderr: `raft-client: --value-file ${join(directory, 'none')} cannot be read (ENOENT): name another\n`,
     });
   });
 });
@@ -238,7 +242,8 @@ describe('an outcome that is not known', () => {
     // A program would take a good part of that time to start.
     const outcome = await inProcess([...args, servers.addresses[Number(leader) - 1] ?? '']);
     expect(outcome).toMatchObject({
-      ...{ code: 3, stdout: '' },
+      code: 3,
+      stdout: '',
       stderr: expect.stringMatching(/^raft-client: .* may or may not be done, read before you repeat it\n$/) as string,
     });
   });

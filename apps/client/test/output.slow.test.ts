@@ -20,7 +20,11 @@ import type { CommonOptions } from '../src/flags/options.js';
 const clientProgram = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
 const options: CommonOptions = {
-  ...{ addresses: ['h:1'], transport: 'grpc', timeoutMs: 5000, isTimeoutGiven: false, encoding: 'utf8' },
+  addresses: ['h:1'],
+  transport: 'grpc',
+  timeoutMs: 5000,
+  isTimeoutGiven: false,
+  encoding: 'utf8',
   output: 'json',
 };
 
@@ -199,7 +203,10 @@ describe('the output of the program', () => {
     const interrupt = new AbortController();
     const lines: string[] = [];
     const code = await runClient(['watch', 'k', '--peers', address, '--transport', 'tcp'], {
-      ...{ env: {}, directory: tmpdir(), stdout: () => {}, interrupted: () => interrupt.signal },
+      env: {},
+      directory: tmpdir(),
+      stdout: () => {},
+      interrupted: () => interrupt.signal,
       stderr: (line) => interrupt.abort(lines.push(line)),
     });
     expect([code, lines]).toEqual([0, [expect.stringMatching(/\(connection refused\); see that .*; still trying\n$/)]]);

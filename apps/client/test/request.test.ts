@@ -88,7 +88,8 @@ describe('a command of raft-client', () => {
     [
       ['configure', '2', 'heartbeat-interval=200', '--', '--election-timeout=1000-2000'],
       {
-        ...{ command: 'configure', server: '2' },
+        command: 'configure',
+        server: '2',
         changes: { heartbeatIntervalMs: 200, electionTimeoutMs: { min: 1000, max: 2000 } },
       },
     ],
@@ -206,8 +207,12 @@ describe('the options of raft-client', () => {
 
   it('have their defaults, and leave the cluster to be found', async () => {
     expect(readCommon(await parse([]))).toEqual({
-      ...{ addresses: undefined, transport: undefined, timeoutMs: 5000, isTimeoutGiven: false },
-      ...{ output: 'text', encoding: 'utf8' },
+      addresses: undefined,
+      transport: undefined,
+      timeoutMs: 5000,
+      isTimeoutGiven: false,
+      output: 'text',
+      encoding: 'utf8',
     });
   });
 
@@ -233,7 +238,9 @@ describe('the options of raft-client', () => {
     await writeFile(file, '{"version":1,"transport":"tcp","nodes":[{"id":"1","address":"127.0.0.1:9"}]}');
     const [noted, ...others] = localPlaces(directory);
     expect(noted).toEqual({
-      ...{ name: join('.raft-cluster', 'cluster.json'), addresses: ['127.0.0.1:9'], transport: 'tcp' },
+      name: join('.raft-cluster', 'cluster.json'),
+      addresses: ['127.0.0.1:9'],
+      transport: 'tcp',
     });
     expect(others.map(({ name }) => name)).toEqual(usual);
     await writeFile(file, '{}');

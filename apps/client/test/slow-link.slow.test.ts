@@ -36,7 +36,8 @@ describe.concurrent.each([
     });
     const outcome = { code: -1, stdout: '', stderr: '' };
     outcome.code = await runClient([...args, '--peers', link.address, '--transport', transport], {
-      ...{ env: {}, directory: tmpdir() },
+      env: {},
+      directory: tmpdir(),
       stdout: (output) => void (outcome.stdout += Buffer.from(output).toString()),
       stderr: (line) => void (outcome.stderr += line.replaceAll(link.address, 'ADDRESS')),
     });

@@ -5,9 +5,23 @@ import { askAll, statusTable, explainNoLeader } from '../src/commands/status.js'
 
 const membership = { index: 1, voters: ['1'], learners: [], outgoing: [], addresses: {} };
 const status: KvStatus = {
-  ...{ id: '1', clusterId: 'c', storeId: 's', role: 'follower', term: 2, leaderId: '2', membership, peers: [] },
-  ...{ commitIndex: 9, appliedIndex: 9, firstIndex: 1, lastIndex: 9, snapshotIndex: 0, version: '1.0.0' },
-  ...{ diskFull: false, healthy: true, removed: false },
+  id: '1',
+  clusterId: 'c',
+  storeId: 's',
+  role: 'follower',
+  term: 2,
+  leaderId: '2',
+  membership,
+  peers: [],
+  commitIndex: 9,
+  appliedIndex: 9,
+  firstIndex: 1,
+  lastIndex: 9,
+  snapshotIndex: 0,
+  version: '1.0.0',
+  diskFull: false,
+  healthy: true,
+  removed: false,
 };
 
 test('a slow disk is named behind the row of its server, in the columns of always', () => {

@@ -14,7 +14,9 @@ export async function makeSteady(addresses: readonly string[], transport: 'tcp' 
   const say = (text: string | Uint8Array): void => void (said += String(text));
   const code = await runClient(['configure', '--all', `election-timeout=${steadyTimeout}`], {
     env: { RAFT_PEERS: addresses.join(','), RAFT_TRANSPORT: transport, RAFT_TIMEOUT: '30000' },
-    ...{ directory: tmpdir(), stdout: say, stderr: say },
+    directory: tmpdir(),
+    stdout: say,
+    stderr: say,
   });
   expect({ code, said }).toMatchObject({ code: 0, said: expect.stringContaining(steadyTimeout) });
 }

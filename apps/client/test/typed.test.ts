@@ -15,7 +15,11 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-typed-'));
   const flags = ['--heartbeat-interval', '50', '--election-timeout', '100-200'];
   server = new ServerCluster({
-    ...{ transport: 'tcp', storage: 'inmemory', directory, size: 1, flags },
+    transport: 'tcp',
+    storage: 'inmemory',
+    directory,
+    size: 1,
+    flags,
     basePort: await freeBasePort(),
   });
   server.startAll();
@@ -49,7 +53,8 @@ async function typed(line: string): Promise<Outcome> {
   const { args, env } = parse(line);
   const outcome = { code: -1, stdout: '', stderr: '' };
   outcome.code = await runClient(args, {
-    ...{ env, directory },
+    env,
+    directory,
     stdout: (output) => void (outcome.stdout += Buffer.from(output).toString()),
     stderr: (text) => void (outcome.stderr += text),
   });

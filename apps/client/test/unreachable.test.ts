@@ -25,7 +25,8 @@ afterEach(async () => {
 async function client(...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
   const outcome = { code: -1, stdout: '', stderr: '' };
   outcome.code = await runClient(args, {
-    ...{ env: {}, directory: tmpdir() },
+    env: {},
+    directory: tmpdir(),
     stdout: (output) => void (outcome.stdout += Buffer.from(output).toString()),
     stderr: (line) => void (outcome.stderr += line),
   });

@@ -101,7 +101,7 @@ export function App({ data, isServed }: AppProps): JSX.Element {
   const now = track.frames[frame];
   const title = titleOf(show, words);
   useEffect(() => void (document.title = `${title} · ${ui.title}`), [title]);
-  if (now === undefined) return <Broken error={track.error} {...{ ui }} onReset={() => visit(firstPlace)} />;
+  if (now === undefined) return <Broken error={track.error} ui={ui} onReset={() => visit(firstPlace)} />;
   return (
     <div class="app">
       <header>
@@ -110,7 +110,7 @@ export function App({ data, isServed }: AppProps): JSX.Element {
           <span>{title}</span>
         </button>
         {isServed && <a href="#">{ui.cluster}</a>}
-        <PreferenceButtons {...{ language, setLanguage, ui }} />
+        <PreferenceButtons language={language} setLanguage={setLanguage} ui={ui} />
       </header>
       <main>
         <section class="picture" ref={picture} aria-label={ui.ring}>
@@ -120,13 +120,15 @@ export function App({ data, isServed }: AppProps): JSX.Element {
               event={now.event}
               electionMs={track.electionMs}
               words={ui}
-              {...{ width, selected }}
+              width={width}
+              selected={selected}
               onSelect={setSelected}
             />
           )}
           <Toolbox
             view={now.view}
-            {...{ selected, problem }}
+            selected={selected}
+            problem={problem}
             knowsTimers={now.event.type !== 'change'}
             words={ui}
             onAct={show.source.type === 'seed' ? undefined : take}
@@ -145,7 +147,9 @@ export function App({ data, isServed }: AppProps): JSX.Element {
           )}
           {lesson !== undefined && (
             <LessonCard
-              {...{ show, question, words }}
+              show={show}
+              question={question}
+              words={words}
               onAnswer={(answer) => change((show) => ({ ...show, answers: [...show.answers, answer] }))}
               onNext={() => {
                 const following = lessons[(lessons.indexOf(lesson) + 1) % lessons.length];
@@ -153,14 +157,16 @@ export function App({ data, isServed }: AppProps): JSX.Element {
               }}
             />
           )}
-          <Explanation {...{ show, words }} isAsking={question !== undefined} rules={data.rules} />
+          <Explanation show={show} words={words} isAsking={question !== undefined} rules={data.rules} />
         </aside>
         <section class="records" aria-label={ui.logs}>
           <Logs view={now.view} before={track.frames[frame - 1]?.view} words={ui} />
         </section>
       </main>
       <Controls
-        {...{ show, isPlaying, speed }}
+        show={show}
+        isPlaying={isPlaying}
+        speed={speed}
         isWaiting={question !== undefined}
         words={ui}
         onBack={() => change(previous)}

@@ -42,9 +42,9 @@ export function Explanation({ show, isAsking, words, rules }: ExplanationProps):
       {story !== '' && <p class="story">{story}</p>}
       <div aria-live="polite" class="present">
         {(isSilent ? [] : facts).map((fact, place) => (
-          <FactText key={`${frame}.${place}`} {...{ fact, words, rules }} />
+          <FactText key={`${frame}.${place}`} fact={fact} words={words} rules={rules} />
         ))}
-        {track.error !== undefined && isLast && <Failure text={track.error} {...{ words, isSeed }} />}
+        {track.error !== undefined && isLast && <Failure text={track.error} words={words} isSeed={isSeed} />}
         {track.hasEnded && track.error === undefined && isLast && !isSeed && <p>{ui.nothing}</p>}
         {isAtEnd && lesson === undefined && track.error === undefined && (
           <p class="end">{isSeed ? ui.seedEnds : `${source.type === 'scenario' ? ui.asExpected : ''} ${ui.goesOn}`}</p>
@@ -57,7 +57,7 @@ export function Explanation({ show, isAsking, words, rules }: ExplanationProps):
             <li key={number}>{old.map(({ say }) => say(words.events)).join(' ')}</li>
           ))}
         </ol>
-        <Journal {...{ show, words }} />
+        <Journal show={show} words={words} />
       </div>
     </section>
   );

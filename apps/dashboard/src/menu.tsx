@@ -40,8 +40,8 @@ export function Menu({ scenarios, words, onClose, onChoose }: MenuProps): JSX.El
             </li>
           ))}
         </ol>
-        <OwnCluster {...{ words, onChoose }} />
-        <SeedForm {...{ words, onChoose }} />
+        <OwnCluster words={words} onChoose={onChoose} />
+        <SeedForm words={words} onChoose={onChoose} />
         <h2>{ui.scenarios}</h2>
         <p class="hint">{ui.scenariosHint}</p>
         <ul class="scenarios">

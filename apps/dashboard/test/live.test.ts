@@ -12,8 +12,19 @@ type Status = NonNullable<LiveNode['status']>;
 
 const membership = { index: 1, voters: ['1', '2', '3'], learners: [], outgoing: [], addresses: {} };
 const status: Status = {
-  ...{ role: 'follower', term: 2, leaderId: '1', commitIndex: 9000, appliedIndex: 9000, firstIndex: 1 },
-  ...{ lastIndex: 9000, snapshotIndex: 0, membership, peers: [], diskFull: false, healthy: true, removed: false },
+  role: 'follower',
+  term: 2,
+  leaderId: '1',
+  commitIndex: 9000,
+  appliedIndex: 9000,
+  firstIndex: 1,
+  lastIndex: 9000,
+  snapshotIndex: 0,
+  membership,
+  peers: [],
+  diskFull: false,
+  healthy: true,
+  removed: false,
 };
 const peer = { nextIndex: 9001, state: 'replicate' } as const;
 const leading: Partial<Status> = { role: 'leader', peers: ['2', '3'].map((id) => ({ ...peer, id, matchIndex: 9000 })) };

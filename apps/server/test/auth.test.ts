@@ -202,8 +202,12 @@ describe("the cluster's token", () => {
 
 describe('a port that strangers reach', () => {
   const open: Exposure = {
-    ...{ listen: '0.0.0.0:7001', needsTls: false, insecure: false },
-    ...{ authTokens: undefined, clusterToken: undefined, clusterTokenOptional: false },
+    listen: '0.0.0.0:7001',
+    needsTls: false,
+    insecure: false,
+    authTokens: undefined,
+    clusterToken: undefined,
+    clusterTokenOptional: false,
   };
   const clusterToken = (): { tokens: string[]; optional: boolean } => ({ tokens: ['x'], optional: false });
 

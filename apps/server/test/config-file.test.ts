@@ -31,7 +31,10 @@ lease-reads: yes
 describe('the file of --config', () => {
   it('gives flags their values, as texts, lists and maps', async () => {
     expect(readOptions(await read(cluster))).toMatchObject({
-      ...{ id: '007', clusterId: '1.10', leaseReads: true, httpHosts: ['one.example', 'two.example'] },
+      id: '007',
+      clusterId: '1.10',
+      leaseReads: true,
+      httpHosts: ['one.example', 'two.example'],
       peers: new Map([
         ['007', '127.0.0.1:7001'],
         ['2', '127.0.0.1:7002'],

@@ -61,7 +61,10 @@ describe('the command line of raft-server', () => {
 
   it('starts a node that waits to be added', async () => {
     expect(await parse(['--id', '4', '--join', '--listen', '127.0.0.1:7004'])).toMatchObject({
-      ...{ id: '4', peers: undefined, listen: '127.0.0.1:7004', advertise: '127.0.0.1:7004' },
+      id: '4',
+      peers: undefined,
+      listen: '127.0.0.1:7004',
+      advertise: '127.0.0.1:7004',
     });
     const elsewhere = ['--listen', '0.0.0.0:7004', '--advertise', 'host-4:7004'];
     expect((await parse(['--id', '4', ...elsewhere], { RAFT_JOIN: 'true' })).advertise).toBe('host-4:7004');
@@ -90,11 +93,26 @@ describe('the command line of raft-server', () => {
         ['a.b', '[::1]:7001'],
         ['c', 'host:7002'],
       ]),
-      ...{ transportName: 'tcp', storageName: 'simplefile', directory: '/x', listen: '0.0.0.0:7001', clusterId: 'c1' },
-      ...{ heartbeatIntervalMs: 20, electionTimeoutMs: { min: 100, max: 150 }, http: '127.0.0.1:0', maxKeyBytes: 10 },
-      ...{ maxValueBytes: 20, logLevel: 'error', stopOnStdinEnd: true, advertise: 'host-1:7001', priority: 0 },
-      ...{ snapshotThresholdEntries: 0, snapshotThresholdBytes: 1, retainedEntries: 2, leaseReads: true },
-      ...{ maxClockDrift: 0.05, sessionTimeoutMs: 1000 },
+      transportName: 'tcp',
+      storageName: 'simplefile',
+      directory: '/x',
+      listen: '0.0.0.0:7001',
+      clusterId: 'c1',
+      heartbeatIntervalMs: 20,
+      electionTimeoutMs: { min: 100, max: 150 },
+      http: '127.0.0.1:0',
+      maxKeyBytes: 10,
+      maxValueBytes: 20,
+      logLevel: 'error',
+      stopOnStdinEnd: true,
+      advertise: 'host-1:7001',
+      priority: 0,
+      snapshotThresholdEntries: 0,
+      snapshotThresholdBytes: 1,
+      retainedEntries: 2,
+      leaseReads: true,
+      maxClockDrift: 0.05,
+      sessionTimeoutMs: 1000,
     });
   });
 
@@ -103,14 +121,24 @@ describe('the command line of raft-server', () => {
     const more = ['--silence-timeout', '8', '--frame-timeout', '9', '--max-client-request-bytes', '1024'];
     expect((await parse(good)).limits).toEqual({});
     expect((await parse([...good, ...given, ...more])).limits).toEqual({
-      ...{ maxClients: 10, maxConnectionsPerAddress: 5, idleTimeoutMs: 7 },
-      ...{ silenceTimeoutMs: 8, frameTimeoutMs: 9, maxClientRequestBytes: 1024 },
+      maxClients: 10,
+      maxConnectionsPerAddress: 5,
+      idleTimeoutMs: 7,
+      silenceTimeoutMs: 8,
+      frameTimeoutMs: 9,
+      maxClientRequestBytes: 1024,
     });
     const sizes = ['--max-frame-bytes=9000001', '--max-queued-bytes=9000002', '--max-client-reply-bytes=9000003'];
     const counts = ['--max-header-bytes=2000', '--max-handshakes=3', '--max-client-requests=4'];
     expect((await parse([...good, ...sizes, ...counts, '--handshake-timeout=5', '--peer-timeout=6'])).limits).toEqual({
-      ...{ maxFrameBytes: 9_000_001, maxQueuedBytes: 9_000_002, maxClientReplyBytes: 9_000_003 },
-      ...{ maxHeaderBytes: 2000, maxHandshakes: 3, maxClientRequests: 4, handshakeTimeoutMs: 5, peerTimeoutMs: 6 },
+      maxFrameBytes: 9_000_001,
+      maxQueuedBytes: 9_000_002,
+      maxClientReplyBytes: 9_000_003,
+      maxHeaderBytes: 2000,
+      maxHandshakes: 3,
+      maxClientRequests: 4,
+      handshakeTimeoutMs: 5,
+      peerTimeoutMs: 6,
     });
     await expect(parse([...good, '--max-frame-bytes', '1000'])).rejects.toThrow('bytes from 8388608');
     await expect(parse([...good, '--max-clients', '0'])).rejects.toThrow(

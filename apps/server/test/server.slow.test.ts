@@ -53,7 +53,11 @@ describe('a single node', () => {
     const program = single(['--transport', 'inmemory', '--storage', 'inmemory']);
     await program.says(/up, without a port: inmemory stays in this process/);
     expect(await leads()).toMatchObject({
-      ...{ id: '1', clusterId: 'raft', leaderId: '1', peers: [], version },
+      id: '1',
+      clusterId: 'raft',
+      leaderId: '1',
+      peers: [],
+      version,
       membership: { voters: ['1'], learners: [], outgoing: [] },
     });
     program.kill('SIGTERM');

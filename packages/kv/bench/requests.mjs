@@ -37,8 +37,14 @@ const encode = (request) => kvV1.Request.encode({ timeoutMs: 300_000, ...request
 async function serve() {
   const transport = memoryNetwork().transport({ nodeId: '1' });
   const node = createNode({
-    ...{ id: '1', bootstrap: { 1: '1' }, storage: memoryStorage(), transport, stateMachine: new KvStateMachine() },
-    ...{ snapshotThresholdEntries: 0, snapshotThresholdBytes: 0, retainedEntries: 0 },
+    id: '1',
+    bootstrap: { 1: '1' },
+    storage: memoryStorage(),
+    transport,
+    stateMachine: new KvStateMachine(),
+    snapshotThresholdEntries: 0,
+    snapshotThresholdBytes: 0,
+    retainedEntries: 0,
   });
   await transport.start();
   await node.start();

@@ -29,14 +29,17 @@ const show = encodeCompareAndSet(key, { absent: true }, value);
 async function begin(id, storage, options) {
   const transport = network.transport({ nodeId: id });
   const node = createNode({
-    ...{ id, clusterId: 'bench', storage, transport, stateMachine: new KvStateMachine() },
-    ...{
-      maxSessions: sessions,
-      snapshotThresholdEntries: 0,
-      snapshotThresholdBytes: 0,
-      retainedEntries: 0,
-      ...options,
-    },
+    id,
+    clusterId: 'bench',
+    storage,
+    transport,
+    stateMachine: new KvStateMachine(),
+
+    maxSessions: sessions,
+    snapshotThresholdEntries: 0,
+    snapshotThresholdBytes: 0,
+    retainedEntries: 0,
+    ...options,
   });
   node.on('fatal', ({ error }) => {
     throw error;

@@ -366,7 +366,7 @@ describe('the service', () => {
   });
 
   it('changes the settings of its node, if that can', async () => {
-    const settings = { ...{ heartbeatIntervalMs: 12.5, maxPending: 3 }, electionTimeoutMs: { min: 50, max: 70 } };
+    const settings = { heartbeatIntervalMs: 12.5, maxPending: 3, electionTimeoutMs: { min: 50, max: 70 } };
     const asked: unknown[] = [];
     const configure = (changes: unknown): typeof settings => (asked.push(changes), settings);
     const node = Object.assign(new FakeNode(), { configure }) as unknown as KvNode;

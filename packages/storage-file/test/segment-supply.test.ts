@@ -13,8 +13,12 @@ test('a segment is synced after each MiB beside the appends, and only at its end
   };
   const fileSystem = { open: async () => file, rename: async () => done.push('rename'), syncDirectory: async () => {} };
   const supply = new SegmentSupply({
-    ...{ fileSystem: fileSystem as unknown as FileSystem, directory: 'log', segmentBytes: 2.5 * MiB },
-    ...{ nextId: 1, isReady: false, onFailure: (error) => void done.push(error.message) },
+    fileSystem: fileSystem as unknown as FileSystem,
+    directory: 'log',
+    segmentBytes: 2.5 * MiB,
+    nextId: 1,
+    isReady: false,
+    onFailure: (error) => void done.push(error.message),
   });
   await supply.take(1);
   expect(done.splice(0).join(' ')).toBe('1 1 0.5 sync rename');

@@ -50,7 +50,9 @@ export class GrpcChannel implements Channel {
     this.#context = context;
     this.#backoff = new Backoff(context.limits.minBackoffMs, context.limits.maxBackoffMs, context.random);
     this.#requests = new Requests({
-      ...{ address, clock: context.clock, headerBytes: requestHeaderBytes },
+      address,
+      clock: context.clock,
+      headerBytes: requestHeaderBytes,
       isReceiving: () => this.#dialled?.isReceiving === true,
       receivedBytes: () => this.#dialled?.receivedBytes,
       receivedReports: () => this.#reports,

@@ -81,7 +81,9 @@ export class OwnedCredentials extends ChannelCredentials {
     const name = identity.serverName ?? host;
     const check = identity.serverCheck(nodeId);
     const secure = connect({
-      ...{ socket, secureContext: identity.material.context, ALPNProtocols: ['h2'] },
+      socket,
+      secureContext: identity.material.context,
+      ALPNProtocols: ['h2'],
       // TLS has no field for an address.
       ...(isIP(name) === 0 ? { servername: name } : {}),
       checkServerIdentity: (_, certificate) => check(name, certificate),

@@ -82,7 +82,12 @@ class Grpc extends NetworkTransport implements GrpcTransport {
     this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, connection);
     this.#listener = new Listener(tls, limits, clock, this.log, new AnonymousCalls(options));
     this.#inbound = new Inbound({
-      ...{ self: this.self, log: this.log, clock, limits, onCall: options.onCall, callPath },
+      self: this.self,
+      log: this.log,
+      clock,
+      limits,
+      onCall: options.onCall,
+      callPath,
       isValidToken: options.isValidToken,
       validateNode: (certificate, nodeId) => tls?.validateNode(certificate, nodeId),
       peerConnected: (hello) => this.peers.connected(hello.nodeId, hello.address, hello.foundAt),

@@ -52,7 +52,9 @@ export class TcpChannel implements Channel {
     this.#context = context;
     this.#backoff = new Backoff(context.limits.minBackoffMs, context.limits.maxBackoffMs, context.random);
     this.#requests = new Requests({
-      ...{ address, clock: context.clock, headerBytes: 0 },
+      address,
+      clock: context.clock,
+      headerBytes: 0,
       isReceiving: () => this.#dialled?.isReceiving === true,
       receivedBytes: () => this.#dialled?.receivedBytes,
       wake: () => this.#flushSoon(),

@@ -17,7 +17,10 @@ export function socketsFor(tls: TcpTls | undefined, logger: Logger): Sockets {
     dial({ host, port }, nodeId) {
       const { serverName } = identity;
       const socket = connect({
-        ...{ host, port, lookup: lookupHost, secureContext: identity.material.context },
+        host,
+        port,
+        lookup: lookupHost,
+        secureContext: identity.material.context,
         ...(serverName === undefined ? {} : { servername: serverName }),
         checkServerIdentity: identity.serverCheck(nodeId),
       });

@@ -83,7 +83,10 @@ class Tcp extends NetworkTransport implements TcpTransport {
     this.#admission = new Admission(limits, this.log, { evictIdle: () => this.#evictIdle() });
     this.#idleClients = new IdleClients(limits.idleTimeoutMs, clock);
     this.#inboundContext = {
-      ...{ self: this.self, log: this.log, clock, limits },
+      self: this.self,
+      log: this.log,
+      clock,
+      limits,
       onCall: options.onCall ?? ((call) => call.fail(`node ${nodeId} serves no clients`)),
       isValidToken: options.isValidToken,
       validateClient: (socket, isStranger) => this.#validateClient(socket, isStranger),
@@ -101,7 +104,10 @@ class Tcp extends NetworkTransport implements TcpTransport {
   protected async listen(address: Address): Promise<Address> {
     const { limits, sockets } = this.#dialling;
     this.#listening = listen({
-      ...{ address, sockets, admission: this.#admission, log: this.log },
+      address,
+      sockets,
+      admission: this.#admission,
+      log: this.log,
       handshakeTimeoutMs: limits.handshakeTimeoutMs,
       maxConnections: limits.maxClients + limits.maxHandshakes + spareConnections,
       onSocket: (socket) => this.#onSocket(socket),
@@ -115,7 +121,9 @@ class Tcp extends NetworkTransport implements TcpTransport {
   probe(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
     return probe(this.self, address, nodeId, (hello, events) =>
       dial({
-        ...{ ...this.#dialling, address, hello },
+        ...this.#dialling,
+        address,
+        hello,
         opened: (_, reply) => events.answered(reply),
         frame: () => {},
         closed: (end) => events.closed(end),
@@ -175,7 +183,10 @@ class Tcp extends NetworkTransport implements TcpTransport {
 function dialPeer(dialling: Dialling): PeerDial {
   return inLanes((address, hello, events) =>
     dial({
-      ...{ ...dialling, address, hello, keepAliveMs: dialling.limits.peerTimeoutMs },
+      ...dialling,
+      address,
+      hello,
+      keepAliveMs: dialling.limits.peerTimeoutMs,
       opened: (connection, { takesBulk = false }) =>
         events.opened((source) => new EnvelopeWriter(connection, source), takesBulk),
       frame(kind) {

@@ -197,7 +197,9 @@ describe('the server', () => {
   async function readInRounds(limits: { maxClientRequests?: number }, beforeRound?: (client: Raw) => void) {
     const clock = virtualClock();
     const { address, transport } = await world.start({
-      ...{ nodeId: '1', clock, logger: log.logger },
+      nodeId: '1',
+      clock,
+      logger: log.logger,
       limits: { frameTimeoutMs: 1000, silenceTimeoutMs: 60_000, ...limits },
       onCall: (call) => call.whenRoom!(1e6, () => call.respond(new Uint8Array(1e6))),
     });
@@ -264,7 +266,9 @@ describe('the server', () => {
     let served = 0;
     const error = 'e'.repeat(100_000);
     const { address } = await world.start({
-      ...{ nodeId: '1', logger: log.logger, limits: { silenceTimeoutMs: 300 } },
+      nodeId: '1',
+      logger: log.logger,
+      limits: { silenceTimeoutMs: 300 },
       onCall(call) {
         served += 1;
         call.fail(error);

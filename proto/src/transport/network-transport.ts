@@ -59,7 +59,13 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
     this.self = this.receivers.self(clusterId, clusterToken && new ClusterSecret(clusterToken));
     this.log = throttledLog(logger, clock);
     this.peers = new Peers({
-      ...{ self: this.self, log: this.log, limits, clock, logger, random, dial },
+      self: this.self,
+      log: this.log,
+      limits,
+      clock,
+      logger,
+      random,
+      dial,
       copiesEnvelopes: true,
       advertised: () => advertised(advertise, this.#address),
       down: (peer) => this.receivers.peerDown(peer),

@@ -29,7 +29,9 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
   // This server never listens: it gets its connections one by one.
   const server = createServer({
     ...material.options,
-    ...{ requestCert: true, rejectUnauthorized: true, handshakeTimeout: handshakeTimeoutMs },
+    requestCert: true,
+    rejectUnauthorized: true,
+    handshakeTimeout: handshakeTimeoutMs,
     ...(protocol === undefined ? {} : { ALPNProtocols: [protocol] }),
   });
   server.on('secureConnection', (socket) => {

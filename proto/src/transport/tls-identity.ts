@@ -77,7 +77,9 @@ const read = ({ ca, cert, key }: MutualTls): Pem => ({ ca, cert, key });
 
 function prepare({ ca, cert, key }: Pem): TlsMaterial {
   const options: SecureContextOptions = {
-    ...{ ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) },
+    ca: Buffer.from(ca),
+    cert: Buffer.from(cert),
+    key: Buffer.from(key),
     // The default, which a flag of Node.js can lower.
     minVersion: 'TLSv1.2',
   };

@@ -39,7 +39,10 @@ function dialled() {
       events.closed({ reason, opened: lane.source !== undefined, refused: false });
     };
     const lane: Lane = {
-      ...{ hello, events, source: undefined, ended: undefined },
+      hello,
+      events,
+      source: undefined,
+      ended: undefined,
       open: (takesBulk) =>
         events.opened((source) => {
           lane.source = source;

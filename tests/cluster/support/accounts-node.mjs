@@ -30,9 +30,16 @@ async function start(id, options) {
   const transport = network.transport({ nodeId: id, address: id });
   const stateMachine = new Accounts(join(directory, id, 'state'));
   const node = createNode({
-    ...{ id, transport, stateMachine, storage: fileStorage({ directory: join(directory, id, 'log') }) },
-    ...{ heartbeatIntervalMs: 50, electionTimeoutMs: { min: 100, max: 200 } },
-    ...{ snapshotThresholdEntries: 10, retainedEntries: 0, snapshotChunkBytes: 20, ...options },
+    id,
+    transport,
+    stateMachine,
+    storage: fileStorage({ directory: join(directory, id, 'log') }),
+    heartbeatIntervalMs: 50,
+    electionTimeoutMs: { min: 100, max: 200 },
+    snapshotThresholdEntries: 10,
+    retainedEntries: 0,
+    snapshotChunkBytes: 20,
+    ...options,
   });
   node.on('fatal', ({ error }) => {
     throw error;

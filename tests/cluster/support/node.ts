@@ -20,7 +20,8 @@ export async function startNode(
   const logger: Logger = (level, message) => void log.push(`${level} ${message}`);
   const server = await startServer({
     ...readOptions(values),
-    ...{ version: 'test', logger },
+    version: 'test',
+    logger,
     onFatal: (error) => void log.push(`fatal ${error.message}`),
   });
   return { ...server, log };

@@ -43,7 +43,9 @@ const sessionEntry: Parser<SessionEntry> = {
 const sessionCommand: Parser<SessionCommand> = {
   name: 'core session command',
   make: (dice) => ({
-    ...{ id: number(dice), sequence: number(dice), firstUnacknowledged: number(dice) },
+    id: number(dice),
+    sequence: number(dice),
+    firstUnacknowledged: number(dice),
     command: bytes(dice),
   }),
   write: encodeSessionCommand,

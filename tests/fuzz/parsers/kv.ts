@@ -183,7 +183,10 @@ function stubNode(): KvNode {
       throw new RaftError('RAFT_INVALID_ARGUMENT', 'no settings here');
     },
     registerSession: async () => 7,
-    ...{ keepSession: refuse, closeSession: refuse, changeMembership: refuse, transferLeadership: refuse },
+    keepSession: refuse,
+    closeSession: refuse,
+    changeMembership: refuse,
+    transferLeadership: refuse,
     previewMembership: () => {
       throw new TransferError('it stays as it is');
     },

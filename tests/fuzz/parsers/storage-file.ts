@@ -91,7 +91,9 @@ const segment: Parser<Log> = {
 const superblock: Parser<Superblock> = {
   name: 'simplefile superblock',
   make: (dice) => ({
-    ...{ identity: { ...identity, nodeId: name(dice) }, generation: 2 * dice.whole(0, 100), frameKey },
+    identity: { ...identity, nodeId: name(dice) },
+    generation: 2 * dice.whole(0, 100),
+    frameKey,
     durable: { segment: dice.whole(0, 9), offset: dice.whole(0, 1000) },
     snapshot: perhaps(dice, () => ({ id: dice.whole(0, 9), last: termRun(dice) })),
     hardState: perhaps(dice, () => hardState(dice)),
@@ -111,7 +113,9 @@ const change: Parser<DirectoryChange> = {
   make: (dice) => ({
     what: name(dice),
     files: list(dice, 3, () => ({
-      ...{ name: name(dice), removed: dice.chance(0.5), madeBytes: dice.whole(0, 2 ** 32 - 1) },
+      name: name(dice),
+      removed: dice.chance(0.5),
+      madeBytes: dice.whole(0, 2 ** 32 - 1),
       writes: list(dice, 3, () => ({ offset: dice.whole(0, 2 ** 32 - 1), data: bytes(dice), zeros: dice.whole(0, 9) })),
     })),
   }),
@@ -211,7 +215,10 @@ function sealFrames(input: Uint8Array, start: number, segment: number, salt: num
     const length = buffer.readUInt32LE(at + 8);
     if (length <= FRAME_HEADER_BYTES || length % 8 !== 0 || at + length > buffer.length) return;
     const fields = {
-      ...{ segment, offset: at, writeOffset: buffer.readUInt32LE(at + 20), previous },
+      segment,
+      offset: at,
+      writeOffset: buffer.readUInt32LE(at + 20),
+      previous,
       controlBytes: buffer.readUInt32LE(at + 28),
       firstIndex: Number(buffer.readBigUInt64LE(at + 32)),
       count: buffer.readUInt32LE(at + 40),

@@ -49,7 +49,10 @@ const sealValue = (key: Buffer) => (input: Uint8Array) => {
 const record: Parser<GroupRecord> = {
   name: 'level record',
   make: (dice) => ({
-    ...{ storeId: name(dice), hardState: hardState(dice), base: termRun(dice), last: termRun(dice) },
+    storeId: name(dice),
+    hardState: hardState(dice),
+    base: termRun(dice),
+    last: termRun(dice),
     snapshot: perhaps(dice, () => ({ id: 1, meta: snapshotMeta(dice), bytes: number(dice), chunkBytes: 9 })),
   }),
   // JSON can be read as an infinite number, and writes that as null.
@@ -86,8 +89,12 @@ const key: Parser<string> = {
 const superblock: Parser<Superblock> = {
   name: 'level superblock',
   make: (dice) => ({
-    ...{ format: 1, databaseId: name(dice), clusterId: name(dice), nodeId: name(dice) },
-    ...{ generation: 2 * dice.whole(0, 100), writes: number(dice) },
+    format: 1,
+    databaseId: name(dice),
+    clusterId: name(dice),
+    nodeId: name(dice),
+    generation: 2 * dice.whole(0, 100),
+    writes: number(dice),
   }),
   write(value) {
     const { bytes, offset } = encodeSlot(value);

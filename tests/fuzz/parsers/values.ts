@@ -48,7 +48,11 @@ export function configuration(dice: Dice): Configuration {
   const texts = (): Record<string, string> => Object.fromEntries(ids().map((id) => [id, name(dice)]));
   const learners = ids();
   return {
-    ...{ voters: ids(), outgoing: ids(), learners, addresses: texts(), stores: texts() },
+    voters: ids(),
+    outgoing: ids(),
+    learners,
+    addresses: texts(),
+    stores: texts(),
     returning: learners.slice(0, dice.whole(0, 2)),
     clusterUuid: perhaps(dice, () => name(dice)),
     commandVersion: perhaps(dice, () => dice.whole(1, 1000)),

@@ -28,9 +28,14 @@ const stateMachine = {
 
 const transport = tcpTransport({ nodeId: id, clusterId: 'counter', listen: peers[id], advertise: peers[id] });
 const node = createNode({
-  ...{ id, clusterId: 'counter', transport, stateMachine, bootstrap: peers },
+  id,
+  clusterId: 'counter',
+  transport,
+  stateMachine,
+  bootstrap: peers,
   storage: fileStorage({ directory }),
-  ...{ snapshotThresholdEntries, retainedEntries: Math.ceil(snapshotThresholdEntries / 4) },
+  snapshotThresholdEntries,
+  retainedEntries: Math.ceil(snapshotThresholdEntries / 4),
   logger: (level, message) => level === 'error' && console.error(`node ${id}: ${message}`),
 });
 node.on('fatal', ({ error }) => {

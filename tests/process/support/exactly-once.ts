@@ -168,7 +168,9 @@ function judge({ acknowledged, givenUp, proposals }: Ledger, counted: readonly s
     );
   }
   return {
-    ...{ acknowledged: acknowledged.size, givenUp: { done, notDone: givenUp.size - done } },
-    ...{ repeated: proposals - acknowledged.size - givenUp.size, counter: counted.length },
+    acknowledged: acknowledged.size,
+    givenUp: { done, notDone: givenUp.size - done },
+    repeated: proposals - acknowledged.size - givenUp.size,
+    counter: counted.length,
   };
 }

@@ -79,8 +79,14 @@ export async function runFailover(options: FailoverOptions): Promise<FailoverRep
     const acknowledged = ledger.acknowledged.size;
     const { unknown, refused } = { unknown: ledger.unknown.size, refused: ledger.refused };
     return {
-      ...{ acknowledged, unknown, refused, seconds, writesPerSecond: acknowledged / seconds },
-      ...{ outagesMs, restartMs, unknownDone },
+      acknowledged,
+      unknown,
+      refused,
+      seconds,
+      writesPerSecond: acknowledged / seconds,
+      outagesMs,
+      restartMs,
+      unknownDone,
     };
   } finally {
     client.close();

@@ -47,7 +47,9 @@ export async function runMembers(options: MembersOptions): Promise<MembersReport
   const fleet = new ServerFleet(options);
   const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
   const client = new KvClient({
-    ...{ peers, connector: connectors[options.transport](), timeoutMs: 30_000 },
+    peers,
+    connector: connectors[options.transport](),
+    timeoutMs: 30_000,
     refreshMs: 500,
   });
   const ledger = new Ledger();
@@ -73,9 +75,13 @@ export async function runMembers(options: MembersOptions): Promise<MembersReport
     await verifyLedger(client, ledger, options.valueBytes);
     const { voters } = await client.members();
     return {
-      ...{ acknowledged: ledger.acknowledged.size, unknown: ledger.unknown.size, seconds: round(seconds) },
-      ...{ steps: report, longestGapMs: Math.max(...report.map(({ longestGapMs }) => longestGapMs)) },
-      ...{ fourElectionTimeoutsMs: 4 * options.electionTimeoutMs, members: voters },
+      acknowledged: ledger.acknowledged.size,
+      unknown: ledger.unknown.size,
+      seconds: round(seconds),
+      steps: report,
+      longestGapMs: Math.max(...report.map(({ longestGapMs }) => longestGapMs)),
+      fourElectionTimeoutsMs: 4 * options.electionTimeoutMs,
+      members: voters,
     };
   } finally {
     client.close();

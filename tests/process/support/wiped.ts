@@ -70,7 +70,9 @@ export async function runWiped(options: WipedOptions): Promise<WipedReport> {
         leaderRssDuringMiB,
       };
       return {
-        ...{ snapshotMiB: round(options.bytes / 2 ** 20), writesBefore, writesDuring },
+        snapshotMiB: round(options.bytes / 2 ** 20),
+        writesBefore,
+        writesDuring,
         ...(Object.fromEntries(Object.entries(report).map(([name, value]) => [name, round(value)])) as typeof report),
       };
     } finally {

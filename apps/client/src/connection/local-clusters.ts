@@ -18,7 +18,8 @@ export interface Place extends Cluster {
 }
 
 const onPorts = (name: string, transport: TransportName, ...ports: number[]): Place => ({
-  ...{ name, transport },
+  name,
+  transport,
   addresses: ports.map((port) => `127.0.0.1:${port}`),
 });
 

@@ -24,8 +24,13 @@ export async function runPrompt(context: ProgramContext): Promise<number> {
   /** Set while a command runs. */
   let interrupt: (() => void) | undefined;
   const terminal = createInterface({
-    ...{ input: process.stdin, output: process.stdout, prompt: '> ', completer: complete },
-    ...{ history, historySize, removeHistoryDuplicates: true },
+    input: process.stdin,
+    output: process.stdout,
+    prompt: '> ',
+    completer: complete,
+    history,
+    historySize,
+    removeHistoryDuplicates: true,
   });
   terminal.on('history', (lines) => (history = lines));
   terminal.on('SIGINT', () => {

@@ -14,12 +14,13 @@ export function Figures({
     <section class="figures">
       <Figure
         name={words.writes}
-        {...{ history, words }}
+        history={history}
+        words={words}
         read={({ writes }) => writes}
         show={(n) => words.count(Math.round(n))}
       />
-      <Figure name={words.p99} {...{ history, words }} read={({ p99 }) => p99} show={words.ms} />
-      <Figure name={words.lag} {...{ history, words }} read={({ lag }) => lag} show={words.count} />
+      <Figure name={words.p99} history={history} words={words} read={({ p99 }) => p99} show={words.ms} />
+      <Figure name={words.lag} history={history} words={words} read={({ lag }) => lag} show={words.count} />
     </section>
   );
 }

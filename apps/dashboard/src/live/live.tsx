@@ -52,10 +52,10 @@ export function Live(): JSX.Element {
         <a class="home" href="#lesson=election">
           {words.lessons}
         </a>
-        <PreferenceButtons {...{ language, setLanguage, ui }} />
+        <PreferenceButtons language={language} setLanguage={setLanguage} ui={ui} />
       </header>
-      <Connection {...{ feed, words }} />
-      {report !== undefined && <Figures {...{ history, words }} />}
+      <Connection feed={feed} words={words} />
+      {report !== undefined && <Figures history={history} words={words} />}
       <main>
         <section class="picture" ref={picture} aria-label={ui.ring}>
           {report !== undefined && width > 0 && (
@@ -64,17 +64,17 @@ export function Live(): JSX.Element {
               words={{ ...ui, down: report.local === undefined ? words.noAnswer : ui.down }}
               selected={selected === undefined ? undefined : { type: 'node', id: selected }}
               onSelect={select}
-              {...{ width }}
+              width={width}
               electionMs={1}
-              overlay={(layout) => <Marks {...{ flows, layout }} view={viewOf(report)} />}
+              overlay={(layout) => <Marks flows={flows} layout={layout} view={viewOf(report)} />}
             />
           )}
           {report !== undefined && report.nodes.length > 1 && <p class="hint flows">{words.flows}</p>}
-          {report !== undefined && <Controls {...{ report, selected, ui, words }} />}
+          {report !== undefined && <Controls report={report} selected={selected} ui={ui} words={words} />}
         </section>
         {report !== undefined && (
           <aside>
-            <Health {...{ report, words }} />
+            <Health report={report} words={words} />
             <h2>{ui.happened}</h2>
             <ol class="earlier">
               {news.map(({ at, say }) => (
@@ -88,7 +88,7 @@ export function Live(): JSX.Element {
         )}
         {report !== undefined && (
           <section class="records" aria-label={ui.logs}>
-            <Strips {...{ report, ui, words }} />
+            <Strips report={report} ui={ui} words={words} />
           </section>
         )}
       </main>

@@ -7,9 +7,20 @@ import type { Flow } from './flows.js';
 
 /** As in the playground. A kind that a later server may report is not drawn. */
 const glyphs: Readonly<Record<string, string>> = {
-  ...{ heartbeat: '♥', appendEntries: '+', preVote: '??', requestVote: '?', installSnapshot: '▤', timeoutNow: '!' },
-  ...{ appendEntriesResponse: '✓', requestVoteResponse: '✓', installSnapshotResponse: '✓', rejection: '✕' },
-  ...{ readIndex: 'R', readIndexResponse: 'R', propose: '>', proposeResponse: '>' },
+  heartbeat: '♥',
+  appendEntries: '+',
+  preVote: '??',
+  requestVote: '?',
+  installSnapshot: '▤',
+  timeoutNow: '!',
+  appendEntriesResponse: '✓',
+  requestVoteResponse: '✓',
+  installSnapshotResponse: '✓',
+  rejection: '✕',
+  readIndex: 'R',
+  readIndexResponse: 'R',
+  propose: '>',
+  proposeResponse: '>',
 };
 
 interface MarksProps {

@@ -23,7 +23,7 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
         <span>{words.count(last)}</span>
       </p>
       {report.nodes.map((node) => (
-        <Strip key={node.id} {...{ node, last, span, words }} />
+        <Strip key={node.id} node={node} last={last} span={span} words={words} />
       ))}
       <p class="legend">
         {(['committed applied', 'committed', '', 'compacted'] as const).map((state, place) => (

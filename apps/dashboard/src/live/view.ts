@@ -11,7 +11,12 @@ export function viewOf(report: LiveReport): ClusterView {
   return {
     now: 0,
     nodes: report.nodes.map((node) => viewNode(node, report, { voters, outgoing, learners })),
-    ...{ messages: [], parked: [], lost: [], cuts, reads: [], refusal: undefined },
+    messages: [],
+    parked: [],
+    lost: [],
+    cuts,
+    reads: [],
+    refusal: undefined,
   };
 }
 
@@ -27,7 +32,15 @@ function viewNode(
     state: process === 'paused' ? 'paused' : isSilent || process === 'ended' ? 'down' : 'up',
     disk: diskFull === true ? 'full' : 'works',
     role: role === 'learner' ? 'follower' : role,
-    ...{ term, votedFor: status?.votedFor, leaderId: status?.leaderId, commitIndex, appliedIndex, configuration },
-    ...{ compactedTo: firstIndex - 1, log: [], followers: [], deadline: undefined },
+    term,
+    votedFor: status?.votedFor,
+    leaderId: status?.leaderId,
+    commitIndex,
+    appliedIndex,
+    configuration,
+    compactedTo: firstIndex - 1,
+    log: [],
+    followers: [],
+    deadline: undefined,
   };
 }

@@ -30,7 +30,13 @@ export function Logs({ view, before, words }: LogsProps): JSX.Element {
         ))}
       </div>
       {view.nodes.map((node) => (
-        <Strip key={node.id} {...{ node, folded, words }} before={before?.nodes.find(({ id }) => id === node.id)} />
+        <Strip
+          key={node.id}
+          node={node}
+          folded={folded}
+          words={words}
+          before={before?.nodes.find(({ id }) => id === node.id)}
+        />
       ))}
       <p class="legend">
         {(['committed', 'committed applied', ''] as const).map((state, place) => (

@@ -45,7 +45,11 @@ export function Ring({ view, event, electionMs, width, selected, onSelect, words
       aria-label={words.ring}
     >
       <Links
-        {...{ view, layout, configuration, selected, words }}
+        view={view}
+        layout={layout}
+        configuration={configuration}
+        selected={selected}
+        words={words}
         onSelect={event === undefined ? undefined : (link) => onSelect(pick(link))}
       />
       {isJoint && (

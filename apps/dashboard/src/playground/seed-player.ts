@@ -130,7 +130,11 @@ class Recorder extends Journal implements Spectator {
     return {
       now: agenda.now,
       nodes: members.map((member, place) => this.#viewNode(member, before?.nodes[place], event)),
-      ...{ messages, lost, parked: [], reads: [], refusal: undefined },
+      messages,
+      lost,
+      parked: [],
+      reads: [],
+      refusal: undefined,
       // A cluster of one has links that lead nowhere.
       cuts: network.cutLinks.flatMap((link) => (link.endsWith('undefined') ? [] : link.replace('>', '->'))),
     };

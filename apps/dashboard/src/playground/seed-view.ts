@@ -14,8 +14,17 @@ export function viewMember(member: Member, before: NodeView | undefined): NodeVi
     const { term, votedFor, commitIndex } = disk.hardState;
     return {
       ...common,
-      ...{ state: 'down', role: 'follower', term, votedFor, commitIndex, leaderId: undefined, deadline: undefined },
-      ...{ appliedIndex: 0, followers: [], compactedTo: disk.base.index, log: disk.entries.map(viewEntry) },
+      state: 'down',
+      role: 'follower',
+      term,
+      votedFor,
+      commitIndex,
+      leaderId: undefined,
+      deadline: undefined,
+      appliedIndex: 0,
+      followers: [],
+      compactedTo: disk.base.index,
+      log: disk.entries.map(viewEntry),
       configuration: disk.configuration ?? { voters: [], outgoing: [], learners: [] },
     };
   }
@@ -23,8 +32,16 @@ export function viewMember(member: Member, before: NodeView | undefined): NodeVi
   const { role, term, votedFor, leaderId, commitIndex, configuration } = raft;
   return {
     ...common,
-    ...{ state: isPaused ? 'paused' : 'up', role, term, votedFor, leaderId, commitIndex, appliedIndex, configuration },
-    ...{ compactedTo: raft.firstIndex - 1, log: viewLog(member, before?.log ?? []) },
+    state: isPaused ? 'paused' : 'up',
+    role,
+    term,
+    votedFor,
+    leaderId,
+    commitIndex,
+    appliedIndex,
+    configuration,
+    compactedTo: raft.firstIndex - 1,
+    log: viewLog(member, before?.log ?? []),
     followers: role === 'leader' ? [...raft.progress].map(([peer, { matchIndex }]) => ({ id: peer, matchIndex })) : [],
     deadline: deadlineAt === Number.POSITIVE_INFINITY ? undefined : deadlineAt,
   };

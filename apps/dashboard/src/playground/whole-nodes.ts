@@ -28,7 +28,9 @@ export async function recordWholeNodes(
   const keep = (view: ClusterView): void =>
     void steps.push({ line: undefined, event: { type: 'change' }, view, text: lines.splice(0).join('\n') });
   const { failure } = await run({
-    ...{ seed, nodes, onlyFaults: faults },
+    seed,
+    nodes,
+    onlyFaults: faults,
     log: (line) => void lines.push(line),
     onView(view) {
       signal?.throwIfAborted();

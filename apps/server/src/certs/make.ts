@@ -44,7 +44,10 @@ export async function makeCertificates({ directory, nodes, clients, days }: Cert
   });
   const requests: (CertificateRequest & { readonly file: string })[] = [
     ...[...nodes].map(([id, host]) => ({
-      ...{ file: `node-${id}`, kind: 'node' as const, commonName: id, days },
+      file: `node-${id}`,
+      kind: 'node' as const,
+      commonName: id,
+      days,
       names: [...new Set([id, host, ...localNames])],
     })),
     ...clients.map((commonName) => ({ file: commonName, kind: 'client' as const, commonName, days })),

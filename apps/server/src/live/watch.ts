@@ -64,8 +64,23 @@ export function pick(status: LiveStatus | KvStatus): LiveStatus {
   const { role, term, leaderId, commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex } = status;
   const { membership, peers, diskFull, healthy, writeMs = 0, writeP99Ms = 0, removed, votedFor, terms, sent } = status;
   return {
-    ...{ role, term, leaderId, commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, membership },
+    role,
+    term,
+    leaderId,
+    commitIndex,
+    appliedIndex,
+    firstIndex,
+    lastIndex,
+    snapshotIndex,
+    membership,
     peers: peers.map(({ id, matchIndex, nextIndex, state }) => ({ id, matchIndex, nextIndex, state })),
-    ...{ diskFull, healthy, writeMs, writeP99Ms, removed, votedFor, terms, sent },
+    diskFull,
+    healthy,
+    writeMs,
+    writeP99Ms,
+    removed,
+    votedFor,
+    terms,
+    sent,
   };
 }

@@ -78,7 +78,13 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms, sent };
   const served = lateBoundNode(writeTimes);
   const transport = await options.transport.make({
-    ...{ nodeId: id, clusterId, clusterToken, listen, advertise, logger, ...tls },
+    nodeId: id,
+    clusterId,
+    clusterToken,
+    listen,
+    advertise,
+    logger,
+    ...tls,
     limits: options.limits,
     isValidToken: tokens && ((token) => tokens(token) !== undefined),
     onCall: kvService(served, kv),

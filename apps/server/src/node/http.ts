@@ -107,10 +107,24 @@ export function describe(status: NodeStatus, version: string): StatusReport {
   const { id, clusterId, clusterUuid = '', storeId, role, term, leaderId, membership } = status;
   const { commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed } = status;
   return {
-    ...{ id, clusterId, clusterUuid, storeId, role, term, leaderId: leaderId ?? null },
-    ...{ commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex },
+    id,
+    clusterId,
+    clusterUuid,
+    storeId,
+    role,
+    term,
+    leaderId: leaderId ?? null,
+    commitIndex,
+    appliedIndex,
+    firstIndex,
+    lastIndex,
+    snapshotIndex,
     membership,
     peers: status.peers.map(({ id, matchIndex, nextIndex, state }) => ({ id, matchIndex, nextIndex, state })),
-    ...{ diskFull, healthy, writeMs: status.writeMs ?? null, removed, version },
+    diskFull,
+    healthy,
+    writeMs: status.writeMs ?? null,
+    removed,
+    version,
   };
 }

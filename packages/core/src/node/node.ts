@@ -90,7 +90,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#calls = new PendingCalls(clock);
     this.#sessionCalls = new SessionCalls(
       {
-        ...{ clock, logger, calls: this.#calls },
+        clock,
+        logger,
+        calls: this.#calls,
         encode: (command) => this.#encode(command),
         submit: (type, data, callOptions) => this.#submit(callOptions, () => ({ type, data })),
       },

@@ -57,12 +57,10 @@ describe('leases (thesis, section 6.4.1)', () => {
 
   it('it goes by the election timeout of the start, which the others rely on, whatever one member is set to', () => {
     const settings = (factor: number): Parameters<Raft['configure']>[0] => ({
-      ...{
-        heartbeatIntervalMs: HEARTBEAT_MS / 10,
-        commitNoticeDelayMs: 1,
-        maxUncommittedBytes: 1e6,
-        retainedEntries: 0,
-      },
+      heartbeatIntervalMs: HEARTBEAT_MS / 10,
+      commitNoticeDelayMs: 1,
+      maxUncommittedBytes: 1e6,
+      retainedEntries: 0,
       electionTimeoutMs: { min: factor * ELECTION_MS.min, max: factor * ELECTION_MS.max },
     });
     const cluster = led();

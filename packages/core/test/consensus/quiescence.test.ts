@@ -308,8 +308,15 @@ describe('a group with an unreachable member', () => {
   it('is woken by any message of the member', () => {
     const cluster = restingWithout3();
     cluster.hand({
-      ...{ type: 'appendEntriesResponse', from: '3', to: '1', term: cluster.raft('1').term, round: 1, matchIndex: 2 },
-      ...{ rejection: undefined, storeId: '', priority: 1 },
+      type: 'appendEntriesResponse',
+      from: '3',
+      to: '1',
+      term: cluster.raft('1').term,
+      round: 1,
+      matchIndex: 2,
+      rejection: undefined,
+      storeId: '',
+      priority: 1,
     });
     expect(cluster.raft('1').isQuiescent).toBe(false);
   });

@@ -30,7 +30,12 @@ function installing(): Cluster {
 
 /** A snapshot in one chunk. */
 const chunk = (snapshot: SnapshotMeta, streamId = 9): SnapshotChunk => ({
-  ...{ snapshot, streamId, offset: 0, data: new Uint8Array(1), checksum: 0, done: true },
+  snapshot,
+  streamId,
+  offset: 0,
+  data: new Uint8Array(1),
+  checksum: 0,
+  done: true,
 });
 
 describe('log compaction (paper, section 7)', () => {

@@ -68,7 +68,9 @@ test.each([
   const recordedStores = { 1: 'a', 3: 'c', ...(storeId === undefined ? {} : { 2: storeId }) };
   const named = { ...unnamed, stores: recordedStores, clusterUuid: 'uuid' };
   const cluster = new Cluster({
-    ...{ stores, configurations: { 2: unnamed, 3: named }, logs: { 1: [1, 1, 1], 2: [1, 1], 3: [1, 1, 1] } },
+    stores,
+    configurations: { 2: unnamed, 3: named },
+    logs: { 1: [1, 1, 1], 2: [1, 1], 3: [1, 1, 1] },
   });
   cluster.isolate('2');
   cluster.elect('1');
@@ -300,8 +302,12 @@ describe('a member that comes back with another storage', () => {
     cluster.change('2', cluster.raft('2').readmission!);
     cluster.settle();
     expect(cluster.raft('1').configuration).toEqual({
-      ...{ voters: ['1', '2', '3'], outgoing: [], learners: [], returning: [] },
-      ...{ addresses: cluster.raft('1').configuration.addresses, stores: { ...stores, 3: 'new' } },
+      voters: ['1', '2', '3'],
+      outgoing: [],
+      learners: [],
+      returning: [],
+      addresses: cluster.raft('1').configuration.addresses,
+      stores: { ...stores, 3: 'new' },
       clusterUuid: expect.stringMatching(/^[0-9a-f]{8}-/),
     });
   });

@@ -3,7 +3,12 @@ import { peerAddresses, validateAddresses } from '../../src/node/membership/addr
 import type { Configuration, MembershipChange } from '../../src/index.js';
 
 const configuration = (voters: string[], addresses: Record<string, string>): Configuration => ({
-  ...{ voters, outgoing: [], learners: [], stores: {}, returning: [], addresses },
+  voters,
+  outgoing: [],
+  learners: [],
+  stores: {},
+  returning: [],
+  addresses,
 });
 
 describe('the addresses reported for members', () => {
@@ -34,7 +39,9 @@ describe('the addresses reported for members', () => {
 
 describe('the validation of addresses in a membership change', () => {
   const present = configuration(['1', '2', '3'], {
-    ...{ '1': '127.0.0.1:7001', '2': '[fd00::2]:7001', '3': 'Host-3:7001' },
+    '1': '127.0.0.1:7001',
+    '2': '[fd00::2]:7001',
+    '3': 'Host-3:7001',
   });
 
   test.each<[string, MembershipChange, string]>([

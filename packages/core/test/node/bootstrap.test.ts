@@ -123,8 +123,15 @@ test('term and vote survive a restart: no node votes twice in a term', async () 
   expect(again.node.status().term).toBe(term);
   cluster.transport('1').send('default', [
     {
-      ...{ type: 'requestVote', from: '3', to: '2', term, preVote: false, transfer: false },
-      ...{ lastLogIndex: 100, lastLogTerm: term, storeId: '' },
+      type: 'requestVote',
+      from: '3',
+      to: '2',
+      term,
+      preVote: false,
+      transfer: false,
+      lastLogIndex: 100,
+      lastLogTerm: term,
+      storeId: '',
     },
   ]);
   await cluster.clock.settle();

@@ -141,8 +141,13 @@ test('a stopped group can be started again on the same transport', async () => {
   await node.stop();
   await cluster.clock.until(() => cluster.member('2').node.status().role === 'leader', 'node 2 leads');
   const second = createNode({
-    ...{ id: '1', storage, transport: cluster.transport('1'), stateMachine: recorder(), clock: cluster.clock },
-    ...{ heartbeatIntervalMs: 50, electionTimeoutMs: { min: 200, max: 400 } },
+    id: '1',
+    storage,
+    transport: cluster.transport('1'),
+    stateMachine: recorder(),
+    clock: cluster.clock,
+    heartbeatIntervalMs: 50,
+    electionTimeoutMs: { min: 200, max: 400 },
   });
   await second.start();
   await cluster.clock.advance(1000);

@@ -8,7 +8,10 @@ let cluster: TestCluster;
 afterEach(() => cluster.end());
 
 const entry = (index: number, term: number, more: Partial<Entry> = {}): Entry => ({
-  ...{ index, term, type: EntryType.command, data: new Uint8Array(0) },
+  index,
+  term,
+  type: EntryType.command,
+  data: new Uint8Array(0),
   ...more,
 });
 
@@ -43,8 +46,16 @@ test.each(malformed)('a malformed message is dropped and logged: %s', async (why
   const before = cluster.member('2').node.status();
   cluster.transport('3').send('default', [
     {
-      ...{ type: 'appendEntries', from: '3', to: '2', term: 9, prevLogIndex: 1, prevLogTerm: 1 },
-      ...{ leaderCommit: 0, round: 1, entries: [], quiesce: false },
+      type: 'appendEntries',
+      from: '3',
+      to: '2',
+      term: 9,
+      prevLogIndex: 1,
+      prevLogTerm: 1,
+      leaderCommit: 0,
+      round: 1,
+      entries: [],
+      quiesce: false,
       ...part,
     },
   ]);
@@ -65,9 +76,17 @@ test('a snapshot chunk with an invalid configuration is dropped and logged', asy
   const configuration = { ...nobody, voters: ['3'], returning: ['3'] };
   cluster.transport('3').send('default', [
     {
-      ...{ type: 'installSnapshot', from: '3', to: '2', term: 9, round: 1, streamId: 1, offset: 0, checksum: 0 },
-      ...{ snapshot: { index: 7, term: 2, configuration, configurationIndex: 1 } },
-      ...{ data: new Uint8Array(), done: true },
+      type: 'installSnapshot',
+      from: '3',
+      to: '2',
+      term: 9,
+      round: 1,
+      streamId: 1,
+      offset: 0,
+      checksum: 0,
+      snapshot: { index: 7, term: 2, configuration, configurationIndex: 1 },
+      data: new Uint8Array(),
+      done: true,
     },
   ]);
   await cluster.clock.advance(100);

@@ -14,7 +14,10 @@ const limits = { maxMessageBytes: 1000, maxInflightBytes: 10_000, maxUncommitted
 async function forwarded(found: { termAt?: number | undefined }) {
   const clock = virtualClock();
   const proposals = new Proposals(new PendingCalls(clock), {
-    ...{ ...limits, forward: true, isDiskFull: () => false, noLeader: () => undefined },
+    ...limits,
+    forward: true,
+    isDiskFull: () => false,
+    noLeader: () => undefined,
     notLeader() {
       throw new Error('it may be forwarded');
     },

@@ -57,9 +57,16 @@ function make(count: number): Groups {
     const storage = storages.get(`${id}/${group}`) ?? memoryStorage();
     storages.set(`${id}/${group}`, storage);
     return createNode({
-      ...{ id, groupId: `g${group}`, storage, transport: transports.get(id) as Transport },
-      ...{ stateMachine: recorder(), clock, quiesce: true, bootstrap: { '1': 'a', '2': 'b', '3': 'c' } },
-      ...{ heartbeatIntervalMs: 50, electionTimeoutMs: { min: 200, max: 400 } },
+      id,
+      groupId: `g${group}`,
+      storage,
+      transport: transports.get(id) as Transport,
+      stateMachine: recorder(),
+      clock,
+      quiesce: true,
+      bootstrap: { '1': 'a', '2': 'b', '3': 'c' },
+      heartbeatIntervalMs: 50,
+      electionTimeoutMs: { min: 200, max: 400 },
       // The leaders are spread over the processes.
       random: () => ((Number(id) - 1 + group) % 3) / 3,
     });

@@ -31,9 +31,14 @@ test('a running node says which settings hold, and checks new ones as createNode
   cluster = testCluster({ ids: ['1'] });
   const { node, log } = await cluster.elect();
   const before: NodeSettings = {
-    ...{ heartbeatIntervalMs: 50, electionTimeoutMs: { min: 200, max: 400 } },
-    ...{ maxEntryBytes: 4 * 2 ** 20, maxPending: 100_000, maxUncommittedBytes: 64 * 2 ** 20 },
-    ...{ snapshotThresholdEntries: 100_000, snapshotThresholdBytes: 64 * 2 ** 20, retainedEntries: 10_000 },
+    heartbeatIntervalMs: 50,
+    electionTimeoutMs: { min: 200, max: 400 },
+    maxEntryBytes: 4 * 2 ** 20,
+    maxPending: 100_000,
+    maxUncommittedBytes: 64 * 2 ** 20,
+    snapshotThresholdEntries: 100_000,
+    snapshotThresholdBytes: 64 * 2 ** 20,
+    retainedEntries: 10_000,
   };
   expect(node.configure()).toEqual(before);
   const wrong: Partial<NodeSettings>[] = [

@@ -53,7 +53,9 @@ describe('commands that are not bytes require a codec', () => {
   test('bytes, or commands of any type, require none', () => {
     const { apply, query, snapshot, restore } = new Lengths();
     const bytes: StateMachine<Uint8Array, number, undefined, number> = {
-      ...{ query, snapshot, restore },
+      query,
+      snapshot,
+      restore,
       apply: (entries) => entries.map(({ command }) => command.length),
     };
     const any: StateMachine<unknown, unknown, unknown, unknown> = { apply: () => [], query, snapshot, restore };

@@ -16,7 +16,8 @@ async function start(writeMs: (id: string) => number): Promise<void> {
   const random = seededRandom(7);
   cluster = testCluster({
     options: (id) => ({
-      ...{ heartbeatIntervalMs: 100, electionTimeoutMs: { min: 500, max: 1000 } },
+      heartbeatIntervalMs: 100,
+      electionTimeoutMs: { min: 500, max: 1000 },
       random: seededRandom(Number(id)),
     }),
     storage: (id, clock) => tappedStorage(slowDisk(clock, () => writeMs(id) * (0.9 + 0.2 * random()), 1)),

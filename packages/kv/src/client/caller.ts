@@ -58,7 +58,8 @@ export class Caller {
     const perform = async <Type extends Answer['type']>(request: PreparedRequest<Type>): Promise<AnswerOf<Type>> =>
       this.call(request, { timeoutMs }, 'own');
     this.#sessions = new Sessions({
-      ...{ clock, keepAliveMs },
+      clock,
+      keepAliveMs,
       open: async () => {
         const request = { type: 'openSession', encode: otherRequest({ openSession: {} }), kind: 'read' } as const;
         return (await perform(request)).id;

@@ -149,7 +149,9 @@ export class KvClient {
     const { after = '', limit = 0 } = options;
     checkLimit(limit);
     const list = {
-      ...{ prefix: this.#begin(prefix), after: this.#begin(after), limit: Math.min(limit, maxPageItems) },
+      prefix: this.#begin(prefix),
+      after: this.#begin(after),
+      limit: Math.min(limit, maxPageItems),
       level: readLevelToProto(options.level) ?? null,
     };
     const { items, more } = await this.#read('list', otherRequest({ list }), options, epoch);

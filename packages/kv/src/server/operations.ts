@@ -205,11 +205,29 @@ export class KvOperations {
     const { id, clusterId, storeId, role, term, leaderId, membership, peers, ...rest } = this.#node.status();
     const { commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed } = rest;
     return {
-      ...{ id, clusterId, storeId, role, term, leaderId, membership, peers, version: this.#version },
-      ...{ commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed },
+      id,
+      clusterId,
+      storeId,
+      role,
+      term,
+      leaderId,
+      membership,
+      peers,
+      version: this.#version,
+      commitIndex,
+      appliedIndex,
+      firstIndex,
+      lastIndex,
+      snapshotIndex,
+      diskFull,
+      healthy,
+      removed,
       ...(this.#memory === undefined ? {} : { memoryLimitBytes: this.#memory.limitBytes }),
-      ...{ writeMs: rest.writeMs ?? 0, writeP99Ms: this.#writeP99Ms() },
-      ...{ votedFor: rest.votedFor, terms: rest.terms, sent: this.#sent?.() },
+      writeMs: rest.writeMs ?? 0,
+      writeP99Ms: this.#writeP99Ms(),
+      votedFor: rest.votedFor,
+      terms: rest.terms,
+      sent: this.#sent?.(),
     };
   }
 

@@ -12,8 +12,13 @@ export function settingsFromProto(settings: kvV1.Settings.$Properties | null | u
     settings ?? {};
   const { snapshotThresholdEntries, snapshotThresholdBytes, retainedEntries } = more;
   const numbers = {
-    ...{ heartbeatIntervalMs, maxEntryBytes, maxPending, maxUncommittedBytes },
-    ...{ snapshotThresholdEntries, snapshotThresholdBytes, retainedEntries },
+    heartbeatIntervalMs,
+    maxEntryBytes,
+    maxPending,
+    maxUncommittedBytes,
+    snapshotThresholdEntries,
+    snapshotThresholdBytes,
+    retainedEntries,
   };
   return {
     ...(Object.fromEntries(Object.entries(numbers).filter(([, value]) => typeof value === 'number')) as object),

@@ -15,7 +15,9 @@ function remembers(count: number, oldest = 1, pageSize = 3): Script {
     if (from === 0) return answer({ watch: { nextRevision: count + 1 } });
     if (from < oldest) return error(new HistoryGoneError(from, oldest));
     const page = Array.from({ length: Math.max(0, Math.min(pageSize, count + 1 - from)) }, (_, i) => ({
-      ...{ key: bytes('k'), value: bytes(`v${from + i}`), revision: from + i },
+      key: bytes('k'),
+      value: bytes(`v${from + i}`),
+      revision: from + i,
     }));
     // Where there is nothing it holds the question, for ever.
     if (page.length > 0) answer({ watch: { changes: page, nextRevision: from + page.length } });

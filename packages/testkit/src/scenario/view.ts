@@ -82,14 +82,21 @@ function viewNode(cluster: ScriptedCluster, id: NodeId): NodeView {
   if (!cluster.ids.includes(id)) {
     const { hardState, base, entries } = durable;
     return {
-      ...{ id, state: 'down', disk, role: 'follower', leaderId: undefined, deadline: undefined, appliedIndex: 0 },
-      ...{ term: hardState.term, votedFor: hardState.votedFor, commitIndex: hardState.commitIndex },
-      ...{
-        compactedTo: base.index,
-        log: entries.map(viewEntry),
-        configuration: durable.configuration(),
-        followers: [],
-      },
+      id,
+      state: 'down',
+      disk,
+      role: 'follower',
+      leaderId: undefined,
+      deadline: undefined,
+      appliedIndex: 0,
+      term: hardState.term,
+      votedFor: hardState.votedFor,
+      commitIndex: hardState.commitIndex,
+
+      compactedTo: base.index,
+      log: entries.map(viewEntry),
+      configuration: durable.configuration(),
+      followers: [],
     };
   }
   const { raft, appliedIndex } = cluster.node(id);
@@ -100,8 +107,18 @@ function viewNode(cluster: ScriptedCluster, id: NodeId): NodeView {
     if (entry !== undefined) log.push(viewEntry(entry));
   }
   return {
-    ...{ id, state: cluster.isPaused(id) ? 'paused' : 'up', disk, role, term, votedFor, leaderId },
-    ...{ compactedTo: raft.firstIndex - 1, log, commitIndex, appliedIndex, configuration },
+    id,
+    state: cluster.isPaused(id) ? 'paused' : 'up',
+    disk,
+    role,
+    term,
+    votedFor,
+    leaderId,
+    compactedTo: raft.firstIndex - 1,
+    log,
+    commitIndex,
+    appliedIndex,
+    configuration,
     followers: role === 'leader' ? [...raft.progress].map(([peer, { matchIndex }]) => ({ id: peer, matchIndex })) : [],
     deadline: raft.deadline === Number.POSITIVE_INFINITY ? undefined : raft.deadline,
   };
@@ -122,6 +139,8 @@ function textOf(data: Uint8Array): string {
 }
 
 export const viewEntry = ({ index, term, type, data }: Entry): EntryView => ({
-  ...{ index, term, type: types[type] },
+  index,
+  term,
+  type: types[type],
   text: type === EntryType.command ? textOf(data) : '',
 });

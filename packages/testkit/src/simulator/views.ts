@@ -47,12 +47,19 @@ export class Views {
     const { term, votedFor, commitIndex } = status ?? content.hardState;
     const { voters, outgoing, learners } = status?.membership ?? content.configuration();
     const rest: Omit<NodeView, 'log'> = {
-      ...{ id, term, votedFor, commitIndex, leaderId: status?.leaderId, appliedIndex: status?.appliedIndex ?? 0 },
+      id,
+      term,
+      votedFor,
+      commitIndex,
+      leaderId: status?.leaderId,
+      appliedIndex: status?.appliedIndex ?? 0,
       state: reported === undefined ? 'down' : member.isUp && !member.isRunning ? 'paused' : 'up',
       disk: disk.isFull ? 'full' : disk.isStalled ? 'stalled' : 'works',
       role: status === undefined || status.role === 'learner' ? 'follower' : status.role,
       followers: status?.peers.map((peer) => ({ id: peer.id, matchIndex: peer.matchIndex })) ?? [],
-      ...{ compactedTo: content.base.index, configuration: { voters, outgoing, learners }, deadline: undefined },
+      compactedTo: content.base.index,
+      configuration: { voters, outgoing, learners },
+      deadline: undefined,
     };
     // Logs that end in the same entry are the same (paper, section 5.3).
     const key = JSON.stringify([rest, content.lastIndex, content.termAt(content.lastIndex)]);

@@ -68,8 +68,15 @@ export class MembershipChanges {
     const invalid = validateChange(change);
     if (invalid !== undefined) return caller.reject(new InvalidArgumentError(invalid));
     const job = {
-      ...{ change, options, hasEnded: false, addressCheck: undefined, isReachable: options.allowUnreachable === true },
-      ...{ learning: undefined, appended: undefined, waitsFor: 'its turn', hasLearners: false },
+      change,
+      options,
+      hasEnded: false,
+      addressCheck: undefined,
+      isReachable: options.allowUnreachable === true,
+      learning: undefined,
+      appended: undefined,
+      waitsFor: 'its turn',
+      hasLearners: false,
     } as unknown as Job;
     job.call = this.#calls.add(caller, options, (why) => {
       job.hasEnded = true;

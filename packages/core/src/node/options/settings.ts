@@ -60,8 +60,11 @@ export function settingsOf({ maxEntryBytes, maxPending, raft, snapshots }: Resol
   const { heartbeatIntervalMs, electionTimeoutMs, maxUncommittedBytes, retainedEntries } = raft;
   const threshold = (value: number): number => (value === Number.POSITIVE_INFINITY ? 0 : value);
   return {
-    ...{ heartbeatIntervalMs, electionTimeoutMs: { ...electionTimeoutMs } },
-    ...{ maxEntryBytes, maxPending, maxUncommittedBytes },
+    heartbeatIntervalMs,
+    electionTimeoutMs: { ...electionTimeoutMs },
+    maxEntryBytes,
+    maxPending,
+    maxUncommittedBytes,
     snapshotThresholdEntries: threshold(snapshots.thresholdEntries),
     snapshotThresholdBytes: threshold(snapshots.thresholdBytes),
     retainedEntries,

@@ -207,12 +207,18 @@ export class SnapshotSender {
     job.meta = reader.meta;
     job.streamId = this.#streamIdOf(reader.meta);
     job.stream = new SnapshotStream({
-      ...{ clock, reader, chunkBytes, silenceMs, rateLimit: this.#rateLimit },
+      clock,
+      reader,
+      chunkBytes,
+      silenceMs,
+      rateLimit: this.#rateLimit,
       send: (chunk) => {
         const { streamId } = job;
         const isWanted = send(job.peer, job.term, {
           ...chunk,
-          ...{ snapshot: reader.meta, streamId, checksum: crc32(chunk.data) },
+          snapshot: reader.meta,
+          streamId,
+          checksum: crc32(chunk.data),
         });
         if (!isWanted) job.stream?.cancel();
       },

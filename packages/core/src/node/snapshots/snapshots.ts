@@ -68,7 +68,9 @@ export class Snapshots {
     const broken = (error: unknown): void => host.failed('the storage failed', error);
     this.#taker = new SnapshotTaker(
       {
-        ...{ clock, logger, broken },
+        clock,
+        logger,
+        broken,
         reserve: () => this.#writing.lock(),
         betweenBatches: (task) => host.applier.betweenBatches(task),
         appliedIndex: () => (this.#restoring === undefined ? host.applier.appliedIndex : 0),
@@ -83,7 +85,9 @@ export class Snapshots {
     );
     this.#sender = new SnapshotSender(
       {
-        ...{ clock, logger, broken },
+        clock,
+        logger,
+        broken,
         openSnapshot: () => storage.openSnapshot(),
         takeSnapshot: (damaged) => this.#take(damaged),
         send: (peer, term, chunk) => {
@@ -98,7 +102,9 @@ export class Snapshots {
     );
     this.#receiver = new SnapshotReceiver(
       {
-        ...{ clock, logger, broken },
+        clock,
+        logger,
+        broken,
         neededIndex: () => this.#latest?.index ?? 0,
         reserve: () => {
           this.#taker.interrupt();

@@ -79,7 +79,12 @@ export class Driver<Command, Result, Query, Answer> {
     this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, initial, clock.now());
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
-      ...{ forward, maxInflightBytes, maxMessageBytes, notLeader, noLeader, retryDelayMs },
+      forward,
+      maxInflightBytes,
+      maxMessageBytes,
+      notLeader,
+      noLeader,
+      retryDelayMs,
       get maxUncommittedBytes() {
         return options.raft.maxUncommittedBytes;
       },
@@ -107,7 +112,8 @@ export class Driver<Command, Result, Query, Answer> {
     this.reads = new Reads(
       calls,
       {
-        ...{ notLeader, noLeader },
+        notLeader,
+        noLeader,
         moment: () => momentOf(clock),
         appliedIndex: () => this.appliedIndex,
         query: (query) => this.#query(query),
@@ -116,7 +122,11 @@ export class Driver<Command, Result, Query, Answer> {
     );
     this.transfers = new LeadershipTransfers(calls, notLeader);
     this.changes = new MembershipChanges(calls, {
-      ...{ transport, groupId, logger, notLeader, readmitWiped: options.readmitWiped },
+      transport,
+      groupId,
+      logger,
+      notLeader,
+      readmitWiped: options.readmitWiped,
       get settleMs() {
         return options.raft.electionTimeoutMs.max;
       },
@@ -124,8 +134,16 @@ export class Driver<Command, Result, Query, Answer> {
     });
     this.snapshots = new Snapshots(
       {
-        ...{ clock, logger, storage, machine, sessions, calls, failed, id: options.raft.id },
-        ...{ raft: this.raft, applier: this.#applier },
+        clock,
+        logger,
+        storage,
+        machine,
+        sessions,
+        calls,
+        failed,
+        id: options.raft.id,
+        raft: this.raft,
+        applier: this.#applier,
         enqueue: (input) => this.turns.enqueue(input),
         send: (message) => transport.send(groupId, [message]),
         skippedTo: (index) => this.#skippedTo(index),

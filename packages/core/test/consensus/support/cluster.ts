@@ -407,7 +407,14 @@ function diskOf(id: NodeId, configuration: Configuration, options: ClusterOption
 
 /** A RequestVote, from node 3 to node 2 unless `parts` says otherwise. */
 export const requestVote = (parts: Partial<RequestVote> = {}): RequestVote => ({
-  ...{ type: 'requestVote', from: '3', to: '2', term: 2, preVote: false, transfer: false },
-  ...{ lastLogIndex: 1, lastLogTerm: 1, storeId: '' },
+  type: 'requestVote',
+  from: '3',
+  to: '2',
+  term: 2,
+  preVote: false,
+  transfer: false,
+  lastLogIndex: 1,
+  lastLogTerm: 1,
+  storeId: '',
   ...parts,
 });

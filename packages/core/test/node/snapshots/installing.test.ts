@@ -236,7 +236,9 @@ test('a restore that never ends does not keep the node from stopping', async () 
 
 async function withSnapshot(storage: Storage, index: number, term: number): Promise<void> {
   const writer = await storage.createSnapshot({
-    ...{ index, term, configurationIndex: 1 },
+    index,
+    term,
+    configurationIndex: 1,
     configuration: { voters: ['1'], outgoing: [], learners: [], addresses: { '1': 'a' }, stores: {}, returning: [] },
   });
   // A framed snapshot without sessions, of a machine that yields nothing.

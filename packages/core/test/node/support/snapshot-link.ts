@@ -75,7 +75,9 @@ export async function snapshotLink(
 
   const sender = new SnapshotSender(
     {
-      ...{ clock, logger, broken },
+      clock,
+      logger,
+      broken,
       openSnapshot: () => link.open(),
       takeSnapshot: (damaged) => {
         link.taken.push(damaged);
@@ -93,7 +95,10 @@ export async function snapshotLink(
       transferLeadership: () => void link.handOvers++,
     },
     {
-      ...{ chunkBytes: CHUNK_BYTES, maxStreams: 2, bytesPerSecond: Number.POSITIVE_INFINITY, silenceMs: SILENCE_MS },
+      chunkBytes: CHUNK_BYTES,
+      maxStreams: 2,
+      bytesPerSecond: Number.POSITIVE_INFINITY,
+      silenceMs: SILENCE_MS,
       ...options,
     },
   );
@@ -102,7 +107,9 @@ export async function snapshotLink(
     const writing = new Mutex();
     return new SnapshotReceiver(
       {
-        ...{ clock, logger, broken },
+        clock,
+        logger,
+        broken,
         neededIndex: () => target.neededIndex,
         reserve: () => writing.lock(),
         createSnapshot: (meta) => target.storage.createSnapshot(meta),
@@ -142,7 +149,17 @@ export async function snapshotLink(
   const targets = new Map<string, Target>();
   for (const id of ids) targets.set(id, await makeTarget(id));
   const link: SnapshotLink = {
-    ...{ clock, sender, source, content, targets, chunks: [], answers: [], taken: [], failed: [], broken: [], log: [] },
+    clock,
+    sender,
+    source,
+    content,
+    targets,
+    chunks: [],
+    answers: [],
+    taken: [],
+    failed: [],
+    broken: [],
+    log: [],
     target: targets.get(ids[0] as string) as Target,
     take: () => Promise.resolve(),
     handOvers: 0,

@@ -90,15 +90,13 @@ export class Network {
   /** Creates the transport of one process. It receives messages at `address` from its start until it is closed or the process ends. */
   transport(id: NodeId, address: Address, process: Process): Transport {
     const endpoint: Endpoint = {
-      ...{
-        id,
-        address,
-        process,
-        receivers: new Map(),
-        callers: new Map(),
-        peers: new Map(),
-        foundElsewhere: new Map(),
-      },
+      id,
+      address,
+      process,
+      receivers: new Map(),
+      callers: new Map(),
+      peers: new Map(),
+      foundElsewhere: new Map(),
     };
     return {
       start: async () => void this.#endpoints.set(address, endpoint),
@@ -122,7 +120,12 @@ export class Network {
           if (where === undefined) this.#watcher.fate('nobody', frame);
           else
             this.#send({
-              ...{ from: id, to, sender: address, where, isElsewhere, messages: frame },
+              from: id,
+              to,
+              sender: address,
+              where,
+              isElsewhere,
+              messages: frame,
               bytes: encodeEnvelope(group, frame),
             });
         }

@@ -45,8 +45,13 @@ class Stranger {
     const node = createNode<Uint8Array, unknown, unknown, unknown>({
       id,
       storage: new SimulatedStorage(disk, this.#process, agenda, {
-        ...{ appending: ignore, appended: ignore, refused: ignore, snapshotRefused: ignore },
-        ...{ failed: ignore, compacting: ignore, readRot: ignore },
+        appending: ignore,
+        appended: ignore,
+        refused: ignore,
+        snapshotRefused: ignore,
+        failed: ignore,
+        compacting: ignore,
+        readRot: ignore,
       }),
       transport,
       stateMachine: application.createMachine(),
