@@ -1,5 +1,10 @@
 // What the manifest of a packed package has that the one in the repository cannot have.
 
+/** All packages have one version. A caret would exclude the next minor release before 1.0, which is compatible too. */
+function compatibleRange({ version }) {
+  return `>=${version} <${Number.parseInt(version, 10) + 1}`;
+}
+
 /**
  * As a peer, the core is installed once for a program. It is no peer in the repository, since changesets would then make each of its minor
  * releases a major one for all packages.
@@ -7,9 +12,18 @@
 function shareCore(manifest) {
   const { '@raft/core': core, ...dependencies } = manifest.dependencies ?? {};
   if (core === undefined) return manifest;
-  // All packages have one version. A caret would exclude the next minor release before 1.0, which is compatible too.
-  const range = `>=${manifest.version} <${Number.parseInt(manifest.version, 10) + 1}`;
+  const range = compatibleRange(manifest);
   return { ...manifest, dependencies, peerDependencies: { ...manifest.peerDependencies, '@raft/core': range } };
+}
+
+/** The packages that the deprecated entry points in each `compat/` folder re-export. */
+const compatTargets = { '@raft/proto': ['@raft/net', '@raft/storage-common'], '@raft/kv': ['@raft/cli'] };
+
+/** As peers, they are installed for programs that use those entry points. In the repository they would form a build cycle. */
+function addCompatPeers(manifest) {
+  const peers = (compatTargets[manifest.name] ?? []).map((name) => [name, compatibleRange(manifest)]);
+  if (peers.length === 0) return manifest;
+  return { ...manifest, peerDependencies: { ...manifest.peerDependencies, ...Object.fromEntries(peers) } };
 }
 
 /** npm accepts a provenance only if the package names the repository whose workflow publishes it. */
@@ -19,4 +33,4 @@ function nameRepository(manifest) {
   return { ...manifest, repository: { ...manifest.repository, url: `git+${server}/${name}.git` } };
 }
 
-module.exports = { hooks: { beforePacking: (manifest) => nameRepository(shareCore(manifest)) } };
+module.exports = { hooks: { beforePacking: (manifest) => nameRepository(addCompatPeers(shareCore(manifest))) } };

@@ -4,7 +4,7 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
-pnpmfileChecksum: sha256-09452jmIp3j2QOYXzwUv8567OjClhkjoaGyZkCpbReg=
+pnpmfileChecksum: sha256-dnjch/98UZlJoreMU4tMTpWvHHhpVSHB5XpzE2oRAOo=
 
 importers:
 
@@ -110,6 +110,9 @@ importers:
 
   apps/client:
     devDependencies:
+      '@raft/cli':
+        specifier: workspace:^
+        version: link:../../packages/cli
       '@raft/core':
         specifier: workspace:^
         version: link:../../packages/core
@@ -159,6 +162,9 @@ importers:
         specifier: 3.0.0
         version: 3.0.0
     devDependencies:
+      '@raft/cli':
+        specifier: workspace:^
+        version: link:../../packages/cli
       '@raft/core':
         specifier: workspace:^
         version: link:../../packages/core
@@ -199,6 +205,18 @@ importers:
         specifier: 18.2.0
         version: 18.2.0
 
+  packages/cli:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/net':
+        specifier: workspace:^
+        version: link:../net
+      '@raft/proto':
+        specifier: workspace:^
+        version: link:../../proto
+
   packages/core: {}
 
   packages/kv:
@@ -213,6 +231,21 @@ importers:
         specifier: 2.1.0
         version: 2.1.0
 
+  packages/net:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/proto':
+        specifier: workspace:^
+        version: link:../../proto
+
+  packages/storage-common:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+
   packages/storage-file:
     dependencies:
       '@raft/core':
@@ -221,6 +254,9 @@ importers:
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../storage-common
 
   packages/storage-level:
     dependencies:
@@ -230,6 +266,9 @@ importers:
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../storage-common
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
@@ -263,6 +302,9 @@ importers:
       '@raft/core':
         specifier: workspace:^
         version: link:../core
+      '@raft/net':
+        specifier: workspace:^
+        version: link:../net
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
@@ -282,6 +324,9 @@ importers:
       '@raft/core':
         specifier: workspace:^
         version: link:../core
+      '@raft/net':
+        specifier: workspace:^
+        version: link:../net
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto

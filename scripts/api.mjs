@@ -4,7 +4,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { parseSync, visitorKeys } from 'oxc-parser';
 
 const root = resolve(import.meta.dirname, '..');
@@ -16,7 +16,7 @@ function entryPoints(top = root) {
   const ofPackages = folders.flatMap((folder) => {
     const { name, exports } = JSON.parse(readFileSync(join(top, folder, 'package.json'), 'utf8'));
     return Object.entries(exports)
-      .filter(([, target]) => target.types !== undefined)
+      .filter(([path, target]) => target.types !== undefined && path !== './internal')
       .map(([path, target]) => ({ specifier: join(name, path), file: join(top, folder, target.types) }))
       .map((entry) => ({ ...entry, name: entry.specifier.replace('@raft/', '').replaceAll('/', '-') }));
   });
@@ -40,7 +40,11 @@ function load(file) {
   for (const statement of program.body) {
     const from = statement.source?.value;
     if (statement.type === 'ExportAllDeclaration') {
-      const from = statement.source.value;
+      // A deprecated entry point re-exports another package, whose declarations it is compared with.
+      const moved = entryPoints().find(({ specifier }) => specifier === statement.source.value);
+      const from = moved
+        ? `./${relative(dirname(file), moved.file).replace(/\.d\.ts$/, '.js')}`
+        : statement.source.value;
       const { exported } = load(join(dirname(file), from.replace(/\.js$/, '.d.ts')));
       for (const [name, { isType }] of exported) module.exported.set(name, { from, name, isType });
     }

@@ -1,11 +1,12 @@
 // pnpm pack:all [FOLDER]     Packs every package into a folder of tarballs (default: packed), and shows what to install for what.
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import pnpmfile from '../.pnpmfile.cjs';
 import { packages, packAll, tarballName } from './packages.mjs';
 
 const folder = resolve(process.argv.slice(2).find((argument) => argument !== '--') ?? 'packed');
 
-const manifests = packages.map(({ manifest }) => manifest);
+const manifests = packages.map(({ manifest }) => pnpmfile.hooks.beforePacking(manifest));
 const tarballOf = (manifest) => join(folder, tarballName(manifest));
 
 mkdirSync(folder, { recursive: true });
@@ -27,8 +28,8 @@ for (const [what, use] of Object.entries({
 function withSiblings(names) {
   const needed = new Set(names);
   for (const name of needed) {
-    const { dependencies = {} } = manifests.find((manifest) => manifest.name === name);
-    for (const sibling of Object.keys(dependencies))
+    const { dependencies, peerDependencies } = manifests.find((manifest) => manifest.name === name);
+    for (const sibling of Object.keys({ ...dependencies, ...peerDependencies }))
       if (manifests.some((one) => one.name === sibling)) needed.add(sibling);
   }
   return manifests.filter(({ name }) => needed.has(name));

@@ -2,7 +2,7 @@ import { appendFile, mkdir, open, readFile, rename } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { deserialize, serialize } from 'node:v8';
 import type { Storage } from '@raft/core';
-import { lockDirectory } from '@raft/proto/storage';
+import { lockDirectory } from '@raft/storage-common';
 import { journaledStorage } from '@raft/storage-memory';
 
 /** Records in a file, each after its length. */

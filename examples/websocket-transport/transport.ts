@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
 import type { Transport } from '@raft/core';
-import { pipeTransport } from '@raft/proto/transport';
-import type { Pipe, PipeEvents, PipeTransportOptions } from '@raft/proto/transport';
+import { pipeTransport } from '@raft/net';
+import type { Pipe, PipeEvents, PipeTransportOptions } from '@raft/net';
 import { WebSocket, WebSocketServer } from 'ws';
 
 export interface WebSocketTransportOptions extends PipeTransportOptions {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { KvClient } from '@raft/kv';
-import { openTlsFiles } from '@raft/kv/program';
+import { openTlsFiles } from '@raft/cli';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';

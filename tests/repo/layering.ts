@@ -21,9 +21,11 @@ export interface Workspace {
 const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
   [/^packages\/core$/, /^$/],
   [/^proto$/, /^packages\/core$/],
-  [/^packages\/(storage|transport)-/, /^(packages\/core|proto)$/],
-  [/^packages\/kv$/, /^(packages\/core|proto)$/],
-  [/^packages\/testkit$/, /^(packages\/core|packages\/kv|proto)$/],
+  [/^packages\/(net|service|storage-common)$/, /^(packages\/core|proto)$/],
+  [/^packages\/storage-/, /^(packages\/(core|storage-common)|proto)$/],
+  [/^packages\/(transport-|cli$)/, /^(packages\/(core|net)|proto)$/],
+  [/^packages\/(kv|monitor)$/, /^(packages\/(core|service)|proto)$/],
+  [/^packages\/testkit$/, /^(packages\/(core|service|kv)|proto)$/],
   [/^apps\/cluster$/, /^apps\/server$/],
   [/^apps\//, /^(packages\/|proto$)/],
 ];

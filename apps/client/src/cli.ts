@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { RaftError, TimeoutError } from '@raft/core';
-import { completionScript, describeUnknownVariables, OutputError, showWait, UsageError } from '@raft/kv/program';
+import { completionScript, describeUnknownVariables, OutputError, showWait, UsageError } from '@raft/cli';
 import { execute } from './commands/execute.js';
 import type { CommandContext } from './commands/execute.js';
 import { describeError, exitCodeOf, exitCodes } from './output/exit-codes.js';

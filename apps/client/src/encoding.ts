@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 
 export type Encoding = 'utf8' | 'base64';
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { outputTo, progressOn } from '@raft/kv/program';
+import { outputTo, progressOn } from '@raft/cli';
 import { runClient } from './cli.js';
 import type { ProgramContext } from './cli.js';
 

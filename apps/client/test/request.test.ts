@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { MembershipChange } from '@raft/core';
-import { UsageError, variables } from '@raft/kv/program';
+import { UsageError, variables } from '@raft/cli';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { commonFlags, readCommandLine } from '../src/flags/flags.js';
 import type { CommandLine, Environment } from '../src/flags/flags.js';

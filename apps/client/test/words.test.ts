@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 import { expect, it } from 'vitest';
 import { splitWords } from '../src/prompt/words.js';
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describeUnknownVariables, OutputError, outputTo } from '@raft/kv/program';
+import { describeUnknownVariables, OutputError, outputTo } from '@raft/cli';
 import { ClusterError } from './cluster/cluster-error.js';
 import { supervisedCommand } from './cluster/node-process.js';
 import { program, readClusterOptions } from './cluster/options.js';

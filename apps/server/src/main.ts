@@ -4,7 +4,7 @@
 // one machine.
 import { resolve } from 'node:path';
 import { RaftError } from '@raft/core';
-import { describeUnknownVariables, OutputError, outputTo, progressOn, showWait } from '@raft/kv/program';
+import { describeUnknownVariables, OutputError, outputTo, progressOn, showWait } from '@raft/cli';
 import { program as tokenProgram, readTokenOptions, runToken } from './auth/token-command.js';
 import { describeCompletion } from './flags/completion.js';
 import { describeConfig } from './flags/config-file.js';

@@ -1,6 +1,6 @@
 import type { CallHandler, Connector, Logger, Transport } from '@raft/core';
 import type { UnaryService } from '@raft/kv';
-import type { TlsFiles } from '@raft/kv/program';
+import type { TlsFiles } from '@raft/cli';
 import type { ClusterToken } from './auth/options.js';
 import { choose, listNames } from './flags/choose.js';
 import type { ConnectionLimits } from './node/limit-options.js';

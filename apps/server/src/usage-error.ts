@@ -1,8 +1,8 @@
 import { RaftError } from '@raft/core';
-import type { OutputError } from '@raft/kv/program';
+import type { OutputError } from '@raft/cli';
 import { withStartCommand } from './flags/start-command.js';
 
-export { UsageError } from '@raft/kv/program';
+export { UsageError } from '@raft/cli';
 
 /** Returns one line for stderr: `program: message`, or the JSON that raft-client prints too. */
 export function describeError(error: Error, exitCode: number, program: string, asJson: boolean): string {

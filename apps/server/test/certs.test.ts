@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openTlsFiles } from '@raft/kv/program';
+import { openTlsFiles } from '@raft/cli';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { makeCertificates } from '../src/certs/make.js';
 

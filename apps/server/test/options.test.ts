@@ -1,4 +1,4 @@
-import { describeUnknownVariables } from '@raft/kv/program';
+import { describeUnknownVariables } from '@raft/cli';
 import { describe, expect, it } from 'vitest';
 import { readFlags } from '../src/flags/flags.js';
 import type { Environment } from '../src/flags/flags.js';

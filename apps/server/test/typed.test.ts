@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { variables } from '@raft/kv/program';
+import { variables } from '@raft/cli';
 import { program as clusterProgram, readClusterOptions } from '../src/cluster/options.js';
 import { readFlags } from '../src/flags/flags.js';
 import { program, readOptions } from '../src/node/options.js';

@@ -1,6 +1,6 @@
 import { RaftError, StorageError } from '@raft/core';
 import type { IndexRange } from '@raft/core';
-import { restoreAdvice } from '@raft/proto/storage';
+import { restoreAdvice } from '@raft/storage-common';
 
 const fullCodes: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 

@@ -12,8 +12,8 @@ import type {
   Storage,
   StorageIdentity,
 } from '@raft/core';
-import { FailStop } from '@raft/proto/storage';
-import type { DirectoryWatch } from '@raft/proto/storage';
+import { FailStop } from '@raft/storage-common';
+import type { DirectoryWatch } from '@raft/storage-common';
 import { LogWriter } from './append/log-writer.js';
 import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
 import type { FileSystem } from './disk/file-system.js';

@@ -1,7 +1,7 @@
 import type { ClassicLevel } from 'classic-level';
 import type { GroupId, Logger, StorageError } from '@raft/core';
-import { FailStop, watchDirectory } from '@raft/proto/storage';
-import type { DirectoryWatch } from '@raft/proto/storage';
+import { FailStop, watchDirectory } from '@raft/storage-common';
+import type { DirectoryWatch } from '@raft/storage-common';
 import { DurabilityRecorder } from './append/durability-recorder.js';
 import { WriteTurns } from './append/write-turns.js';
 import { Writer } from './append/writer.js';

@@ -1,5 +1,5 @@
 import { RaftError, StorageError } from '@raft/core';
-import { restoreAdvice } from '@raft/proto/storage';
+import { restoreAdvice } from '@raft/storage-common';
 import { saysTableIsCut } from './leveldb/file-names.js';
 
 const advice = `${restoreAdvice}. \`raft-server storage repair\` repairs it, as \`inspectLevelStorage\` does`;

@@ -9,7 +9,7 @@ import type {
   SnapshotReader,
   SnapshotWriter,
 } from '@raft/core';
-import { FailStop } from '@raft/proto/storage';
+import { FailStop } from '@raft/storage-common';
 import { Cleanup } from './compact/cleanup.js';
 import { findLeftovers } from './compact/leftovers.js';
 import type { Database } from './database.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClassicLevel } from 'classic-level';
 import { levelStorage } from '@raft/storage-level';
-import { FailStop } from '@raft/proto/storage';
+import { FailStop } from '@raft/storage-common';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { Cleanup } from '../src/compact/cleanup.js';
 import { SpaceReclaimer } from '../src/compact/space-reclaimer.js';

@@ -1,8 +1,8 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import { status as Status } from '@grpc/grpc-js';
 import type { ServerInterceptingCall, ServerInterceptor } from '@grpc/grpc-js';
-import { isStranger, maxStrangerBytes } from '@raft/proto/transport';
-import type { TokenOptions } from '@raft/proto/transport';
+import { isStranger, maxStrangerBytes } from '@raft/net';
+import type { TokenOptions } from '@raft/net';
 import { tokenFrom } from './handshake.js';
 import { baseCallOf } from './internals.js';
 import type { BaseCall } from './internals.js';

@@ -5,8 +5,8 @@ import type { ChannelOptions, ClientDuplexStream, Metadata, StatusObject } from 
 import type { Address, Clock, Timer } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
-import { dialEither, lookupHost, parseAddress, validateReply } from '@raft/proto/transport';
-import type { DialledLink, LinkEnd, TlsIdentity } from '@raft/proto/transport';
+import { dialEither, lookupHost, parseAddress, validateReply } from '@raft/net';
+import type { DialledLink, LinkEnd, TlsIdentity } from '@raft/net';
 import { asBuffer } from './bytes.js';
 import { OwnedCredentials } from './tls.js';
 import { helloMetadata, replyFrom } from './handshake.js';

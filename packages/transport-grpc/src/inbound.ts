@@ -11,8 +11,8 @@ import {
   isStranger,
   provenNode,
   validateHello,
-} from '@raft/proto/transport';
-import type { CertificateNames, Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/proto/transport';
+} from '@raft/net';
+import type { CertificateNames, Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/net';
 import type { AcceptedConnection } from './accepted-connection.js';
 import { asBuffer } from './bytes.js';
 import { helloFrom, replyMetadata, tokenFrom } from './handshake.js';

@@ -1,5 +1,5 @@
 import type { NodeId } from '@raft/core';
-import type { PeerStats } from '@raft/proto/transport';
+import type { PeerStats } from '@raft/net';
 
 export type GrpcPeerStats = PeerStats;
 

@@ -4,8 +4,8 @@ import { connect } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
 import type { Logger } from '@raft/core';
-import { TlsIdentity } from '@raft/proto/transport';
-import type { MutualTls } from '@raft/proto/transport';
+import { TlsIdentity } from '@raft/net';
+import type { MutualTls } from '@raft/net';
 
 export type GrpcTls = MutualTls;
 

@@ -1,4 +1,4 @@
-import type { PeerWriter } from '@raft/proto/transport';
+import type { PeerWriter } from '@raft/net';
 import { asBuffer } from './bytes.js';
 
 /** The writing side of a grpc-js stream. */

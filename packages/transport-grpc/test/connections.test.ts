@@ -5,7 +5,7 @@ import { connect as connectSocket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
 import { encodeCalls } from '@raft/proto';
-import { parseAddress } from '@raft/proto/transport';
+import { parseAddress } from '@raft/net';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { AcceptedConnection } from '../src/accepted-connection.js';

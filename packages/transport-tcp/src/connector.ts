@@ -1,7 +1,7 @@
 import { silent, systemClock } from '@raft/core';
 import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
-import { clientHellos } from '@raft/proto/transport';
-import type { ConnectorMember } from '@raft/proto/transport';
+import { clientHellos } from '@raft/net';
+import type { ConnectorMember } from '@raft/net';
 import { TcpChannel } from './channel.js';
 import type { ChannelContext } from './channel.js';
 import { withDefaults } from './limits.js';

@@ -11,8 +11,8 @@ import {
   provenNode,
   strangerIdleMs,
   validateHello,
-} from '@raft/proto/transport';
-import type { Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/proto/transport';
+} from '@raft/net';
+import type { Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/net';
 import { Connection } from './connection.js';
 import type { ConnectionEnd } from './connection.js';
 import { FrameError, FrameKind } from './frame.js';

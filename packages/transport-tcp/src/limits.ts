@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
-import { checkLimits, connectionDefaults } from '@raft/proto/transport';
-import type { ConnectionLimits } from '@raft/proto/transport';
+import { checkLimits, connectionDefaults } from '@raft/net';
+import type { ConnectionLimits } from '@raft/net';
 import { maxHelloBytes } from './frame.js';
 
 /** Sizes in bytes, times in milliseconds. */

@@ -2,8 +2,8 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { TransportError } from '@raft/core';
 import type { Address } from '@raft/core';
-import { formatAddress, parseAddress } from '@raft/proto/transport';
-import type { Admission, ThrottledLog } from '@raft/proto/transport';
+import { formatAddress, parseAddress } from '@raft/net';
+import type { Admission, ThrottledLog } from '@raft/net';
 import { socketOptions } from './sockets.js';
 import type { Sockets } from './sockets.js';
 

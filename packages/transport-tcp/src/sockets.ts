@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import type { Socket, TcpNetConnectOpts } from 'node:net';
-import { lookupHost } from '@raft/proto/transport';
-import type { HostPort, TlsAcceptorOptions } from '@raft/proto/transport';
+import { lookupHost } from '@raft/net';
+import type { HostPort, TlsAcceptorOptions } from '@raft/net';
 
 /** Makes sockets, with or without TLS. */
 export interface Sockets {

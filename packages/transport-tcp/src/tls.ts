@@ -1,7 +1,7 @@
 import { connect, TLSSocket } from 'node:tls';
 import type { Logger } from '@raft/core';
-import { lookupHost, tlsAcceptor, TlsIdentity } from '@raft/proto/transport';
-import type { MutualTls } from '@raft/proto/transport';
+import { lookupHost, tlsAcceptor, TlsIdentity } from '@raft/net';
+import type { MutualTls } from '@raft/net';
 import { keepAliveInitialDelay, plainSockets } from './sockets.js';
 import type { Sockets } from './sockets.js';
 

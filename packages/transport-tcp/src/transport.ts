@@ -2,16 +2,8 @@ import type { Socket } from 'node:net';
 import { silent, systemClock, TransportError } from '@raft/core';
 import type { Address, CallHandler, Clock, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
 import type { Hello } from '@raft/proto';
-import {
-  Admission,
-  IdleClients,
-  InboundLanes,
-  inLanes,
-  NetworkTransport,
-  probe,
-  remoteName,
-} from '@raft/proto/transport';
-import type { NetworkTransportOptions, PeerDial, TokenOptions } from '@raft/proto/transport';
+import { Admission, IdleClients, InboundLanes, inLanes, NetworkTransport, probe, remoteName } from '@raft/net';
+import type { NetworkTransportOptions, PeerDial, TokenOptions } from '@raft/net';
 import { dial } from './dial.js';
 import { EnvelopeWriter } from './writer.js';
 import { FrameError } from './frame.js';

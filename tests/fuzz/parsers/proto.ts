@@ -14,8 +14,8 @@ import {
 } from '@raft/proto';
 import type { Entry, Message } from '@raft/core';
 import { InvalidArgumentError } from '@raft/core';
-import { formatAddress, parseAddress } from '@raft/proto/transport';
-import type { HostPort } from '@raft/proto/transport';
+import { formatAddress, parseAddress } from '@raft/net';
+import type { HostPort } from '@raft/net';
 import type { Dice } from '../../../packages/testkit/src/simulator/dice.js';
 import { packedBytes, packEntries, unpackEntries } from '../../../proto/src/entries.js';
 import type { Parser } from '../parser.js';

@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { LineError, linesOf } from './lines.js';
 import { readLine } from './record.js';

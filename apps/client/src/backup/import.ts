@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { RaftError, TimeoutError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';

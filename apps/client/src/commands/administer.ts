@@ -1,6 +1,6 @@
 import type { Membership, MembershipChange, MembershipPreview } from '@raft/core';
 import type { KvClient } from '@raft/kv';
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 import { exitCodeOfServers, exitCodes, serverFailure } from '../output/exit-codes.js';
 import type { CommonOptions } from '../flags/options.js';
 import { table } from '../output/print.js';

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 import type { ValueSource } from '../flags/request.js';
 
 /** The largest value that any server accepts. */

@@ -1,6 +1,6 @@
 import { TimeoutError } from '@raft/core';
 import { KvClient } from '@raft/kv';
-import { describeOpenFile, openTlsFiles } from '@raft/kv/program';
+import { describeOpenFile, openTlsFiles } from '@raft/cli';
 import { maxBatchEntries } from '../backup/batches.js';
 import { nameOf } from '../flags/flags.js';
 import type { CommandLine, FlagName } from '../flags/flags.js';

@@ -1,7 +1,7 @@
 import { RaftError } from '@raft/core';
 import type { Connector } from '@raft/core';
 import { KvClient } from '@raft/kv';
-import type { TlsFiles } from '@raft/kv/program';
+import type { TlsFiles } from '@raft/cli';
 
 export type TransportName = 'grpc' | 'tcp';
 

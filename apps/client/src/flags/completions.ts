@@ -1,4 +1,4 @@
-import type { Completion, Completions } from '@raft/kv/program';
+import type { Completion, Completions } from '@raft/cli';
 import { commonFlags } from './flags.js';
 import { memberActions } from './members-request.js';
 import { commands } from './request.js';

@@ -1,5 +1,5 @@
 import type { NodeSettings } from '@raft/core';
-import { nearest, UsageError } from '@raft/kv/program';
+import { nearest, UsageError } from '@raft/cli';
 import { program } from './program.js';
 
 /** The request of `configure …`. */

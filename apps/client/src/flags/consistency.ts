@@ -1,5 +1,5 @@
 import type { ReadLevel } from '@raft/core';
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 
 /** Reads `--consistency`. Throws {@link UsageError}. */
 export function readConsistency(text: string | undefined): ReadLevel | undefined {

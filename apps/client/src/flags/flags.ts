@@ -1,5 +1,5 @@
-import { nearest, plainValue, readArguments, tidyArguments, tlsFlags, UsageError } from '@raft/kv/program';
-import type { Arguments, TlsFlag } from '@raft/kv/program';
+import { nearest, plainValue, readArguments, tidyArguments, tlsFlags, UsageError } from '@raft/cli';
+import type { Arguments, TlsFlag } from '@raft/cli';
 import { program } from './program.js';
 
 export type CommonFlag = 'peers' | 'transport' | 'timeout' | 'output' | 'encoding' | TlsFlag | 'token-file';

@@ -1,5 +1,5 @@
 import type { MembershipChange } from '@raft/core';
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 import { checkId, parseMember, repeated, splitList } from './addresses.js';
 
 /** The request of `members …`. */

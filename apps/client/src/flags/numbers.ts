@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 
 /** Reads an integer; undefined for a missing text. Throws {@link UsageError}, which names `flag`. */
 export function wholeNumber(flag: string, text: string | undefined, min: number, max: number): number | undefined {

@@ -1,5 +1,5 @@
-import { readTlsFlags, UsageError } from '@raft/kv/program';
-import type { TlsFileNames } from '@raft/kv/program';
+import { readTlsFlags, UsageError } from '@raft/cli';
+import type { TlsFileNames } from '@raft/cli';
 import { parseServers } from './addresses.js';
 import type { Encoding } from '../encoding.js';
 import { nameOf } from './flags.js';

@@ -1,4 +1,4 @@
-import { commandFor } from '@raft/kv/program';
+import { commandFor } from '@raft/cli';
 
 const start = { env: process.env, file: process.argv[1] ?? '', directory: process.cwd() };
 

@@ -1,5 +1,5 @@
 import type { ReadLevel } from '@raft/core';
-import { nearest, UsageError } from '@raft/kv/program';
+import { nearest, UsageError } from '@raft/cli';
 import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 import { readConsistency } from './consistency.js';

@@ -1,4 +1,4 @@
-import { isToken, parseSecrets, plainValue, readTextFile, UsageError } from '@raft/kv/program';
+import { isToken, parseSecrets, plainValue, readTextFile, UsageError } from '@raft/cli';
 import { nameOf } from './flags.js';
 import type { CommandLine, Environment } from './flags.js';
 import { serverProgram } from './program.js';

@@ -1,5 +1,5 @@
 import { RaftError } from '@raft/core';
-import { OutputError, UsageError } from '@raft/kv/program';
+import { OutputError, UsageError } from '@raft/cli';
 
 export const exitCodes = {
   done: 0,

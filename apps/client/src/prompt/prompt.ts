@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import { describeUnknownVariables, UsageError } from '@raft/kv/program';
+import { describeUnknownVariables, UsageError } from '@raft/cli';
 import { commandsHelp, runLine } from '../cli.js';
 import type { ProgramContext } from '../cli.js';
 import { Connections } from '../connection/connections.js';

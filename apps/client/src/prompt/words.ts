@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/kv/program';
+import { UsageError } from '@raft/cli';
 
 /**
  * Splits a line as a shell does: quotes keep a text together, and a backslash the character after it, but not between

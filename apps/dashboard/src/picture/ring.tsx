@@ -60,7 +60,12 @@ export function Ring({ view, event, electionMs, width, selected, onSelect, words
       {view.nodes.map((node) => (
         <Node
           key={node.id}
-          {...{ node, layout, words, electionMs, now: view.now, membership: membershipOf(node.id, configuration) }}
+          node={node}
+          layout={layout}
+          words={words}
+          electionMs={electionMs}
+          now={view.now}
+          membership={membershipOf(node.id, configuration)}
           isSelected={selected?.type === 'node' && selected.id === node.id}
           isActive={event !== undefined && 'node' in event && event.node === node.id}
           onSelect={() => onSelect(pick({ type: 'node', id: node.id }))}

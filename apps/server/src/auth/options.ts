@@ -1,5 +1,5 @@
-import { parseSecrets } from '@raft/kv/program';
-import type { NamedFile, TextFile } from '@raft/kv/program';
+import { parseSecrets } from '@raft/cli';
+import type { NamedFile, TextFile } from '@raft/cli';
 import type { Flag, FlagValues } from '../flags/flags.js';
 import { readSecretFile } from './token-file.js';
 import { UsageError } from '../usage-error.js';

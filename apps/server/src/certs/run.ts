@@ -1,5 +1,5 @@
-import { OutputError } from '@raft/kv/program';
-import type { Output } from '@raft/kv/program';
+import { OutputError } from '@raft/cli';
+import type { Output } from '@raft/cli';
 import { readFlags } from '../flags/flags.js';
 import { describeError, exitCodes, reportLostOutput, UsageError } from '../usage-error.js';
 import { version } from '../version.js';

@@ -1,7 +1,7 @@
 import { silent } from '@raft/core';
 import type { Connector } from '@raft/core';
-import { openTlsFiles, readTlsFlags } from '@raft/kv/program';
-import type { TlsFiles } from '@raft/kv/program';
+import { openTlsFiles, readTlsFlags } from '@raft/cli';
+import type { TlsFiles } from '@raft/cli';
 import { chooseTransport } from '../transports.js';
 import type { ClusterState } from './state.js';
 

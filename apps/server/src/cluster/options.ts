@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { tlsFlags } from '@raft/kv/program';
-import type { TlsFileNames } from '@raft/kv/program';
+import { tlsFlags } from '@raft/cli';
+import type { TlsFileNames } from '@raft/cli';
 import { chooseStorage, storageNames } from '../storages.js';
 import { chooseTransport } from '../transports.js';
 import type { Flag, FlagValues, Program } from '../flags/flags.js';

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { commandFor } from '@raft/kv/program';
+import { commandFor } from '@raft/cli';
 import type { StatusReport } from '../node/http.js';
 import { dataFolder } from './layout.js';
 import { tlsArguments } from './node-process.js';

@@ -1,6 +1,6 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { TlsFlag } from '@raft/kv/program';
+import type { TlsFlag } from '@raft/cli';
 import { UsageError } from '../usage-error.js';
 import { isRunning } from './process-identity.js';
 import type { ProcessIdentity } from './process-identity.js';

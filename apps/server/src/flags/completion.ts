@@ -1,5 +1,5 @@
-import { completionScript } from '@raft/kv/program';
-import type { Completion } from '@raft/kv/program';
+import { completionScript } from '@raft/cli';
+import type { Completion } from '@raft/cli';
 import type { Program } from './flags.js';
 
 const completionOf = ({ commands = [], flags }: Program): Completion => ({

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { plainValue } from '@raft/kv/program';
+import { plainValue } from '@raft/cli';
 import { UsageError } from '../usage-error.js';
 
 interface GivenFlags {

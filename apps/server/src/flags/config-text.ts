@@ -1,4 +1,4 @@
-import { nearest } from '@raft/kv/program';
+import { nearest } from '@raft/cli';
 import { Lexer, parse, Parser } from 'yaml';
 import { UsageError } from '../usage-error.js';
 

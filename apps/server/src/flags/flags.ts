@@ -1,5 +1,5 @@
-import { commandFor, nearest, plainValue, readArguments, readSwitch, tidyArguments } from '@raft/kv/program';
-import type { Arguments } from '@raft/kv/program';
+import { commandFor, nearest, plainValue, readArguments, readSwitch, tidyArguments } from '@raft/cli';
+import type { Arguments } from '@raft/cli';
 import { readConfigFile } from './config-file.js';
 import { UsageError } from '../usage-error.js';
 

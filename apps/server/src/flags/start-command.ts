@@ -1,4 +1,4 @@
-import { commandFor } from '@raft/kv/program';
+import { commandFor } from '@raft/cli';
 
 /** How the user starts a program, judged by how this one was started. */
 export function startCommand(name: 'raft-server' | 'raft-client'): string {

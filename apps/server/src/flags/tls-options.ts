@@ -1,6 +1,6 @@
 import type { Logger } from '@raft/core';
-import { openTlsFiles, readTlsFlags, tlsFlags as files } from '@raft/kv/program';
-import type { NamedFile, TlsFileNames, TlsFiles, TlsFlag } from '@raft/kv/program';
+import { openTlsFiles, readTlsFlags, tlsFlags as files } from '@raft/cli';
+import type { NamedFile, TlsFileNames, TlsFiles, TlsFlag } from '@raft/cli';
 import { parseAddress } from './addresses.js';
 import type { Flag, FlagValues } from './flags.js';
 import { UsageError } from '../usage-error.js';

@@ -1,6 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { openFileBudget } from '@raft/kv/program';
+import { openFileBudget } from '@raft/cli';
 
 /** Connections that follow `/events`: 128, or fewer under a low open file limit. */
 export function maxViewers(): number {

@@ -1,5 +1,5 @@
 import type { Logger } from '@raft/core';
-import { openFileBudget } from '@raft/kv/program';
+import { openFileBudget } from '@raft/cli';
 import type { TcpLimits } from '@raft/transport-tcp';
 import type { Flag, FlagValues } from '../flags/flags.js';
 import { readNumber } from '../flags/numbers.js';

@@ -1,4 +1,4 @@
-import { describeOpenFile } from '@raft/kv/program';
+import { describeOpenFile } from '@raft/cli';
 import { authFlags, readAuthOptions } from '../auth/options.js';
 import type { AuthOptions } from '../auth/options.js';
 import { checkName, parseAddress, parsePeers } from '../flags/addresses.js';

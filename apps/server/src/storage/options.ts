@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { plainValue } from '@raft/kv/program';
+import { plainValue } from '@raft/cli';
 import { checkName, parsePeers } from '../flags/addresses.js';
 import { chooseStorage, inspectableNames } from '../storages.js';
 import type { Environment, Flag, FlagValues, Program } from '../flags/flags.js';

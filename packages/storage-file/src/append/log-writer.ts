@@ -1,6 +1,6 @@
 import { StorageError } from '@raft/core';
 import type { HardState, LogBatch, LogIndex, StoreIdentity, TermRun } from '@raft/core';
-import type { FailStop } from '@raft/proto/storage';
+import type { FailStop } from '@raft/storage-common';
 import type { FileSystem } from '../disk/file-system.js';
 import { storageError, withContext } from '../errors.js';
 import { saltOf } from '../format/frame.js';

@@ -1,4 +1,4 @@
-import type { RequiredFiles } from '@raft/proto/storage';
+import type { RequiredFiles } from '@raft/storage-common';
 import type { FileSystem } from '../disk/file-system.js';
 import type { SuperblockFile } from '../disk/superblock-file.js';
 import { withContext } from '../errors.js';

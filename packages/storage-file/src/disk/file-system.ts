@@ -1,4 +1,4 @@
-import type { DirectoryWatch, DirectoryWatchOptions } from '@raft/proto/storage';
+import type { DirectoryWatch, DirectoryWatchOptions } from '@raft/storage-common';
 
 /**
  * The file system, as far as the storage uses it. The default is the process's own; tests pass one that fails.

@@ -4,7 +4,7 @@ import { dirname, normalize, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { StorageError } from '@raft/core';
-import { lockDirectory, watchDirectory } from '@raft/proto/storage';
+import { lockDirectory, watchDirectory } from '@raft/storage-common';
 import type { File, FileSystem, OpenMode } from './file-system.js';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE, O_CREAT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR } = fs.constants;

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 import type { StorageIdentity, StoreIdentity } from '@raft/core';
-import { syncName } from '@raft/proto/storage';
+import { syncName } from '@raft/storage-common';
 import { storeFileName, temporarySuffix } from '../format/layout.js';
 import type { LogPlace, Superblock } from '../format/records.js';
 import {

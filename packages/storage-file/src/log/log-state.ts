@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { Entry, HardState, LogIndex, TermRun } from '@raft/core';
-import { LogBounds } from '@raft/proto/storage';
+import { LogBounds } from '@raft/storage-common';
 import type { ControlRecord } from '../format/records.js';
 
 /** The effect of a batch on the log, without the entries' data. */

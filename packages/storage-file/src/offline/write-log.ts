@@ -1,5 +1,5 @@
 import type { LogBatch } from '@raft/core';
-import { FailStop } from '@raft/proto/storage';
+import { FailStop } from '@raft/storage-common';
 import { LogWriter } from '../append/log-writer.js';
 import type { LogWriterOptions } from '../append/log-writer.js';
 import type { LogPlace } from '../format/records.js';

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { StorageError } from '@raft/core';
 import type { SnapshotMeta, SnapshotWriter, StoreIdentity } from '@raft/core';
-import type { FailStop } from '@raft/proto/storage';
+import type { FailStop } from '@raft/storage-common';
 import type { File, FileSystem } from '../disk/file-system.js';
 import { diskFull, storageError, withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES, FrameType, frameBytes, saltOf, sealFrame, writeUint64 } from '../format/frame.js';

@@ -1,4 +1,4 @@
-import type { FailStop } from '@raft/proto/storage';
+import type { FailStop } from '@raft/storage-common';
 import type { SuperblockFile } from '../disk/superblock-file.js';
 import { storageError } from '../errors.js';
 import { superblockName } from '../format/layout.js';

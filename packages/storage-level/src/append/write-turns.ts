@@ -1,4 +1,4 @@
-import type { FailStop } from '@raft/proto/storage';
+import type { FailStop } from '@raft/storage-common';
 import { storageError } from '../errors.js';
 
 /**

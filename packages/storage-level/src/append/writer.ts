@@ -1,6 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
 import type { LogIndex, StorageError, Term } from '@raft/core';
-import type { FailStop } from '@raft/proto/storage';
+import type { FailStop } from '@raft/storage-common';
 import type { Purpose, Space } from '../disk/space.js';
 import { storageError } from '../errors.js';
 import { rootKey } from '../format/keys.js';

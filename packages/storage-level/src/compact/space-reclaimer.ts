@@ -1,4 +1,4 @@
-import type { FailStop } from '@raft/proto/storage';
+import type { FailStop } from '@raft/storage-common';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClassicLevel } from 'classic-level';
 import type { WriteTurns } from '../append/write-turns.js';

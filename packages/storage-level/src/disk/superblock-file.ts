@@ -2,7 +2,7 @@ import { constants, writeSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncName } from '@raft/proto/storage';
+import { syncName } from '@raft/storage-common';
 import { superblockName } from '../format/layout.js';
 import { saltOf } from '../format/records.js';
 import type { StoreRecord } from '../format/records.js';

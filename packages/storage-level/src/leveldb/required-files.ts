@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RequiredFiles } from '@raft/proto/storage';
+import type { RequiredFiles } from '@raft/storage-common';
 import { databaseName, superblockName } from '../format/layout.js';
 import { currentName, isLog, isManifest, lockName } from './file-names.js';
 

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { HardState, LogBatch, TermRun } from '@raft/core';
-import { LogBounds } from '@raft/proto/storage';
+import { LogBounds } from '@raft/storage-common';
 import type { GroupRecord, SnapshotRecord } from '../format/records.js';
 
 /** One change of a group. It applies in the order resetTo, truncateFrom, entries, compactTo. */

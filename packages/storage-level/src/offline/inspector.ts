@@ -14,7 +14,7 @@ import type {
   StoreIdentity,
   Verification,
 } from '@raft/core';
-import { lockDirectory } from '@raft/proto/storage';
+import { lockDirectory } from '@raft/storage-common';
 import { exists } from '../disk/file-system.js';
 import { corrupt, storageError, withContext } from '../errors.js';
 import { GroupKeys } from '../format/keys.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { RaftError, StorageError } from '@raft/core';
 import type { StorageIdentity } from '@raft/core';
-import { lockDirectory } from '@raft/proto/storage';
+import { lockDirectory } from '@raft/storage-common';
 import { Database } from '../database.js';
 import type { DatabaseOptions, OpenedDatabase } from '../database.js';
 import { createSuperblock, openSuperblock } from '../disk/superblock-file.js';

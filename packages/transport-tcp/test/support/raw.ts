@@ -3,7 +3,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Logger, LogLevel } from '@raft/core';
 import { decodeHello, encodeHello, encodeHelloReply } from '@raft/proto';
 import type { Hello } from '@raft/proto';
-import { parseAddress } from '@raft/proto/transport';
+import { parseAddress } from '@raft/net';
 import { FrameKind, frameChecksum, frameHeaderBytes } from '../../src/frame.js';
 import { FrameReader } from '../../src/frame-reader.js';
 

@@ -1,0 +1,222 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { createSecureContext } from 'node:tls';
+import type { Logger } from '@raft/core';
+import { validateCertificate } from '@raft/net';
+import type { CertificateNames, MutualTls } from '@raft/net';
+import { describeOpenFile } from './secret-files.js';
+import { tlsContents, tlsParts } from './tls-flags.js';
+import type { NamedFile, TlsFileNames, TlsPart } from './tls-flags.js';
+import { UsageError } from './usage-error.js';
+
+interface Loaded {
+  readonly ca: Buffer;
+  readonly cert: Buffer;
+  readonly key: Buffer;
+  readonly leaf: X509Certificate;
+}
+
+/** The files are looked at so often for changes. */
+const lookEveryMs = 1000;
+const dayMs = 86_400_000;
+/** Days before the end of a certificate from which on the log warns of it. */
+const warnDays = 14;
+
+export interface TlsFilesOptions {
+  /** The node whose certificate it has to be; peers have to prove their ids too. Default: a client. */
+  readonly nodeId?: string;
+  readonly optional?: boolean;
+}
+
+/** Certificates and key from files, to be given to a transport as its `tls`. */
+export class TlsFiles implements MutualTls {
+  readonly verifyNodeIds: boolean;
+  readonly optional: boolean;
+  readonly #names: TlsFileNames;
+  readonly #nodeId: string | undefined;
+  #loaded: Loaded;
+  /** The state of the files that were loaded, and the one that was seen last. */
+  #version: string;
+  #seen: string;
+  /** The reason that was logged for the files as they were seen last. */
+  #failure: string | undefined;
+  #warned = false;
+
+  /** Throws {@link UsageError}, which names the file and says what to do. */
+  constructor(names: TlsFileNames, { nodeId, optional = false }: TlsFilesOptions = {}) {
+    this.verifyNodeIds = nodeId !== undefined;
+    this.optional = optional;
+    this.#names = names;
+    this.#nodeId = nodeId;
+    this.#version = tlsParts.map((part) => versionOf(reading(names[part], part, (path) => statSync(path)))).join();
+    this.#seen = this.#version;
+    this.#loaded = load(names, nodeId);
+  }
+
+  get ca(): Uint8Array {
+    return this.#loaded.ca;
+  }
+
+  get cert(): Uint8Array {
+    return this.#loaded.cert;
+  }
+
+  get key(): Uint8Array {
+    return this.#loaded.key;
+  }
+
+  /** Returns warnings about files that can be used. `host` is where others reach this side, if they do. */
+  describeRisks(host?: string): string[] {
+    const { cert, key } = this.#names;
+    const { leaf } = this.#loaded;
+    const openKey = describeOpenFile(key);
+    const isNamed = host === undefined || (isIP(host) === 0 ? leaf.checkHost(host) : leaf.checkIP(host)) !== undefined;
+    return [
+      ...(openKey === undefined ? [] : [openKey]),
+      ...(isNamed ? [] : [`${cert.name} ${cert.path} does not name ${host}: clients that connect there reject it`]),
+    ];
+  }
+
+  /**
+   * Reads the files anew when they change, until the returned function is called. Files that cannot be used are logged,
+   * and the earlier ones stay in use.
+   */
+  watch(logger: Logger): () => void {
+    const timer = setInterval(() => void this.#look(logger), lookEveryMs).unref();
+    this.#warnOfEnd(logger);
+    return () => clearInterval(timer);
+  }
+
+  async #look(logger: Logger): Promise<void> {
+    this.#warnOfEnd(logger);
+    // `stat` follows links, so a link that is turned to another directory counts as a change, as in Kubernetes.
+    const states = tlsParts.map(async (part) => versionOf(await stat(this.#names[part].path).catch(() => undefined)));
+    const version = (await Promise.all(states)).join();
+    // Three files are seldom replaced at once: they are read when they have stayed the same for a while.
+    const isStable = version === this.#seen;
+    this.#seen = version;
+    if (!isStable) this.#failure = undefined;
+    if (!isStable || version === this.#version) return;
+    try {
+      this.#loaded = load(this.#names, this.#nodeId);
+      this.#version = version;
+      this.#warned = false;
+      const until = new Date(endOf(this.#loaded.leaf)).toISOString();
+      logger('info', 'read new certificates, for new connections', { until });
+    } catch (error) {
+      // The files are tried again each time, as the clock or chmod can make them usable without a new version.
+      const reason = error instanceof Error ? error.message : String(error);
+      if (reason !== this.#failure) logger('error', `the earlier certificates stay in use: ${reason}`);
+      this.#failure = reason;
+    }
+  }
+
+  #warnOfEnd(logger: Logger): void {
+    const end = endOf(this.#loaded.leaf);
+    if (this.#warned || end - Date.now() > warnDays * dayMs) return;
+    this.#warned = true;
+    const { name, path } = this.#names.cert;
+    logger('warn', `${name} ${path} expires on ${new Date(end).toISOString()}: replace the file, it is read anew`);
+  }
+}
+
+type FileState = { readonly ino: number; readonly size: number; readonly mtimeMs: number } | undefined;
+
+const versionOf = (state: FileState): string => (state ? `${state.ino} ${state.size} ${state.mtimeMs}` : 'none');
+
+function reading<T>({ name, path }: NamedFile, part: TlsPart, read: (path: string) => T): T {
+  try {
+    return read(path);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    // An operator may have put the key itself there, in any encoding, or a bundle with it: only a file that exists is named.
+    throw new UsageError(
+      existsSync(path)
+        ? `${name} ${path} cannot be read (${code}): give the file with ${tlsContents[part]}`
+        : `${name} is no name of a file that can be read (${code}): give the name of a file with ${tlsContents[part]}`,
+    );
+  }
+}
+
+function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
+  const ca = reading(names.ca, 'ca', readWhole);
+  const cert = reading(names.cert, 'cert', readWhole);
+  const key = reading(names.key, 'key', readWhole);
+  const [leaf] = parseCertificates(cert, names.cert, 'cert');
+  const { name, path } = names.cert;
+  if (!leaf.checkPrivateKey(parseKey(key, names.key))) {
+    throw new UsageError(
+      `${names.key.name} ${names.key.path} does not belong to ${name} ${path}: give the key of that certificate`,
+    );
+  }
+  // While authorities are replaced, the old one is still in the file.
+  const authorities = parseCertificates(ca, names.ca, 'ca');
+  checkTimes(
+    authorities.reduce((latest, one) => (endOf(one) > endOf(latest) ? one : latest)),
+    names.ca,
+  );
+  checkTimes(leaf, names.cert);
+  const reason = nodeId === undefined ? undefined : validateCertificate(namesOf(leaf), nodeId);
+  if (reason !== undefined) {
+    throw new UsageError(`${name} ${path} is not this node's: ${reason.replace('its certificate', 'it')}`);
+  }
+  try {
+    createSecureContext({ ca, cert, key });
+  } catch (error) {
+    // OpenSSL accepts no weak keys and hashes, for example.
+    const what = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`${name} ${path} and what belongs to it cannot be used: ${what}: make new ones`);
+  }
+  return { ca, cert, key, leaf };
+}
+
+const readWhole = (path: string): Buffer => readFileSync(path);
+
+const endOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
+
+function parseCertificates(
+  pem: Buffer,
+  { name, path }: NamedFile,
+  part: TlsPart,
+): [X509Certificate, ...X509Certificate[]] {
+  const blocks = pem.toString('latin1').match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
+  try {
+    const [first, ...more] = blocks.map((block) => new X509Certificate(block));
+    if (first !== undefined) return [first, ...more];
+  } catch {
+    // A damaged one is reported like one that is missing.
+  }
+  throw new UsageError(`${name} ${path} has no certificate in PEM: give a file with ${tlsContents[part]}`);
+}
+
+/** In Node.js 20, `toLegacyObject` breaks `node:tls` for good where that is loaded later. */
+function namesOf({ subject, subjectAltName, keyUsage }: X509Certificate): CertificateNames {
+  const common = [...subject.matchAll(/^CN=(.*)$/gm)].map(([, name = '']) => name);
+  return { subject: { CN: common }, subjectaltname: subjectAltName, ext_key_usage: keyUsage };
+}
+
+function parseKey(pem: Buffer, { name, path }: NamedFile): KeyObject {
+  try {
+    return createPrivateKey(pem);
+  } catch (error) {
+    const isLocked = (error as NodeJS.ErrnoException).code === 'ERR_MISSING_PASSPHRASE';
+    const what = isLocked
+      ? 'has a passphrase: give the key without one'
+      : `has no key in PEM: give a file with ${tlsContents.key}`;
+    throw new UsageError(`${name} ${path} ${what}`);
+  }
+}
+
+function checkTimes({ validFrom, validTo }: X509Certificate, { name, path }: NamedFile): void {
+  const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
+  if (to < Date.now()) {
+    throw new UsageError(`${name} ${path} expired on ${new Date(to).toISOString()}: give a certificate that is valid`);
+  }
+  if (from > Date.now()) {
+    const when = new Date(from).toISOString();
+    throw new UsageError(`${name} ${path} is not valid before ${when}: see whether the clock of this machine is right`);
+  }
+}

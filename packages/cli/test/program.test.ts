@@ -1,0 +1,194 @@
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough, Writable } from 'node:stream';
+import { describe, expect, it } from 'vitest';
+import {
+  commandFor,
+  describeUnknownVariables,
+  nearest,
+  outputTo,
+  plainValue,
+  readArguments,
+  readSwitch,
+  tidyArguments,
+} from '@raft/cli';
+
+const flags = { id: {}, value: {}, 'value-file': {}, join: { switch: true as const } };
+
+describe('arguments', () => {
+  const typed: [typed: string[], meant: string[]][] = [
+    [
+      ['-id', '1', '-value=a=b'],
+      ['--id', '1', '--value=a=b'],
+    ],
+    [
+      ['--Value_File', 'f'],
+      ['--value-file', 'f'],
+    ],
+    [
+      ['--join', 'x'],
+      ['--join=true', 'x'],
+    ],
+    [['--join', 'false'], ['--join=false']],
+    [['--join=Yes'], ['--join=true']],
+    [['--join=0'], ['--join=false']],
+    [['-h'], ['--help']],
+    [['-v'], ['--version']],
+    [['-V'], ['--version']],
+    [['HELP'], ['--help']],
+    [['help'], ['--help']],
+    [['version'], ['--version']],
+    [
+      ['get', 'help'],
+      ['get', 'help'],
+    ],
+    [
+      ['set', 'k', '-5', '-', '--', '-id', '--join=no'],
+      ['set', 'k', '-5', '-', '--', '-id', '--join=no'],
+    ],
+    [['--value=first\nsecond'], ['--value=first\nsecond']],
+  ];
+  it.each(typed)('%j are %j', (args, meant) => {
+    expect(tidyArguments(args, flags)).toEqual(meant);
+  });
+
+  const read: [args: string[], meaning: Partial<ReturnType<typeof readArguments>>][] = [
+    [['set', 'k', '--id', '1', '-'], { words: ['set', 'k', '-'], values: { id: ['1'] } }],
+    [
+      ['--id=', '--value=a=b\nc', '--join=false', 'x'],
+      { words: ['x'], values: { id: [''], value: ['a=b\nc'], join: ['false'] } },
+    ],
+    [['--id', '1', '--id=2', '--join'], { words: [], values: { id: ['1', '2'], join: ['true'] } }],
+    // A value may be a negative number or anything else that starts with a dash and a digit; a word only a number.
+    [['-5', '--value', '-5a'], { words: ['-5'], values: { value: ['-5a'] } }],
+    [['--value', '--', '--id', '-x'], { words: ['--id', '-x'], values: {}, missing: 'value' }],
+    [['--value', '--id=1'], { words: [], values: { id: ['1'] }, missing: 'value' }],
+    [['--idd', '2', '--nope'], { words: [], values: {}, unknown: 'idd' }],
+    [['--constructor=1'], { words: [], values: {}, unknown: 'constructor' }],
+    [['-é'], { words: [], values: {}, unknown: 'é' }],
+  ];
+  it.each(read)('%j mean %j', (args, meaning) => {
+    expect(readArguments(args, flags)).toEqual(meaning);
+  });
+
+  it('may separate a switch from its value where no other words follow', () => {
+    expect(tidyArguments(['--join', 'yes'], flags)).toEqual(['--join=true', 'yes']);
+    expect(tidyArguments(['--join', 'no', '--join'], flags, { noWords: true })).toEqual([
+      '--join=false',
+      '--join=true',
+    ]);
+  });
+
+  it('reject a switch that is neither on nor off', () => {
+    expect(() => tidyArguments(['--join=maybe'], flags)).toThrow('--join is "maybe": say true or false');
+  });
+});
+
+describe('values', () => {
+  it.each([
+    ['/data\r', '/data'],
+    ['"/data"', '/data'],
+    ["'/data'\r\n", '/data'],
+    ['"/data', '"/data'],
+    [`"it's"`, "it's"],
+  ])('%j is %j', (text, plain) => {
+    expect(plainValue(text)).toBe(plain);
+  });
+
+  it('switch on and off in the usual words', () => {
+    expect(['true', 'YES', 'On', '1', '"true"', 'true\r'].map((text) => readSwitch(text, '--x'))).not.toContain(false);
+    expect(['false', 'NO', 'Off', '0', "'0'"].map((text) => readSwitch(text, '--x'))).not.toContain(true);
+    expect(() => readSwitch('', 'RAFT_X')).toThrow('RAFT_X is "": say true or false');
+  });
+});
+
+describe('an unknown name', () => {
+  const names = ['id', 'data', 'peers', 'election-timeout', 'session-timeout', 'heartbeat-interval', 'lease-reads'];
+  it.each([
+    ['elction-timeout', 'election-timeout'],
+    ['electionTimeout', 'election-timeout'],
+    ['LEASE_READ', 'lease-reads'],
+    ['peer', 'peers'],
+    ['heartbeat', 'heartbeat-interval'],
+    ['data-dir', 'data'],
+    ['node-id', 'id'],
+    ['timeout', undefined],
+    ['verbose', undefined],
+  ])('%s: %s', (typed, meant) => {
+    expect(nearest(typed, names)).toBe(meant);
+  });
+
+  it('is reported for an environment variable, unless Kubernetes made it', () => {
+    const known = { RAFT_ID: '1', RAFT_CLUSTER_NODES: '5', RAFT_TIMEOUT: '1', PATH: '/bin' };
+    const ofKubernetes = { RAFT_PORT: 'tcp://10.0.0.1:7001', RAFT_SERVICE_HOST: '10.0.0.1', RAFT_PORT_7001_TCP: 'x' };
+    expect(describeUnknownVariables({ ...known, ...ofKubernetes })).toBeUndefined();
+    expect(describeUnknownVariables({ ...known, RAFT_PEER: 'x' })).toBe(
+      'a variable that is unknown here: RAFT_PEER (did you mean RAFT_PEERS?)',
+    );
+    expect(describeUnknownVariables({ RAFT_COLOUR: 'x', RAFT_DATA_DIR: 'x' })).toBe(
+      'variables that are unknown here: RAFT_DATA_DIR (did you mean RAFT_DATA?), RAFT_COLOUR',
+    );
+    const many = Object.fromEntries(Array.from({ length: 12 }, (_, at) => [`RAFT_Q${at}QQQQQ`, 'x']));
+    expect(describeUnknownVariables(many)).toMatch(/RAFT_Q9QQQQQ and 2 more$/);
+  });
+});
+
+describe('the suggested command for another program', () => {
+  const clone = { npm_package_name: 'raft-for-typescript' };
+  const pnpm = { npm_config_user_agent: 'pnpm/10.34.9 npm/? node/v20.20.2 linux x64', npm_lifecycle_event: 'cluster' };
+  const npm = { npm_config_user_agent: 'npm/11.19.1 node/v20.20.2 linux x64 workspaces/false' };
+  const byNpx = { npm_execpath: '/root/.npm/_npx/c80dab58/node_modules/pnpm/bin/pnpm.cjs' };
+  it.each([
+    ['pnpm cluster', { ...clone, ...pnpm }, 'pnpm raft-client'],
+    ['npx pnpm cluster', { ...clone, ...pnpm, ...byNpx }, 'npx -y pnpm@10.34.9 raft-client'],
+    ['npm run cluster', { ...clone, ...npm }, 'npm run raft-client --'],
+    ['pnpm exec raft-cluster', { ...pnpm, npm_package_name: 'mine' }, 'pnpm exec raft-client'],
+    ['npx raft-cluster', { ...npm, npm_package_name: 'mine' }, 'npx raft-client'],
+    ['yarn raft-cluster', { npm_config_user_agent: 'yarn/1.22.22 npm/? node/v20 linux x64' }, 'yarn raft-client'],
+    ['raft-cluster', {}, 'raft-client'],
+  ])('after %s', (_started, env, command) => {
+    expect(commandFor('raft-client', { env, file: '/usr/bin/raft-cluster', directory: '/' })).toBe(command);
+  });
+
+  it('to end a cluster', () => {
+    const start = { file: '/usr/bin/raft-cluster', directory: '/' };
+    expect(commandFor('raft-cluster stop', { ...start, env: { ...clone, ...pnpm } })).toBe('pnpm cluster:stop');
+    expect(commandFor('raft-cluster stop', { ...start, env: {} })).toBe('raft-cluster stop');
+  });
+
+  it('after node and a file, where the other one is there', async () => {
+    const root = await mkdtemp(join(tmpdir(), 'raft-clone-'));
+    const start = { env: {}, file: join(root, 'apps/server/dist/cluster.js'), directory: join(root, 'apps') };
+    try {
+      expect(commandFor('raft-client', start)).toBe('raft-client');
+      await mkdir(join(root, 'apps/client/dist'), { recursive: true });
+      await writeFile(join(root, 'apps/client/dist/main.js'), '');
+      expect(commandFor('raft-client', start)).toBe('node client/dist/main.js');
+    } finally {
+      await rm(root, { recursive: true });
+    }
+  });
+});
+
+describe('output', () => {
+  it('resolves when a text is written', async () => {
+    const stream = new PassThrough();
+    await outputTo(stream).write('a');
+    expect(String(stream.read())).toBe('a');
+  });
+
+  it.each([
+    ['ENOSPC', false],
+    ['EPIPE', true],
+  ])('fails from the first text on that cannot be written: %s', async (code, isReaderGone) => {
+    const cause = Object.assign(new Error('write'), { code });
+    const output = outputTo(new Writable({ write: (_chunk, _encoding, done) => done(cause) }));
+    for (const text of ['a', 'b']) {
+      await expect(output.write(text)).rejects.toMatchObject({
+        message: `the output cannot be written (${code})`,
+        isReaderGone,
+      });
+    }
+  });
+});

@@ -1,0 +1,2 @@
+// Deprecated entry point: import from @raft/cli instead.
+export * from '@raft/cli';

@@ -1,0 +1,25 @@
+import { decodeCalls } from '@raft/proto';
+import type { EncodedCall } from '@raft/proto';
+import { DecodeError } from '@raft/proto';
+import { WireReader } from '@raft/proto/wire';
+
+/** As many as a channel has in flight by default, and a cancellation for each. */
+export const maxBatchCalls = 131_072;
+
+/** An empty call is a tag and a length. */
+const minCallBytes = 2;
+
+/**
+ * Decodes a client's CallBatch. Its calls are counted first: each takes a hundred times its least size in memory, so one
+ * frame of empty calls would exhaust the heap. Throws {@link DecodeError}.
+ */
+export function decodeCallBatch(bytes: Uint8Array): EncodedCall[] {
+  if (bytes.length > maxBatchCalls * minCallBytes) {
+    const batch = new WireReader(bytes);
+    for (let calls = 0; !batch.done; calls++) {
+      if (calls === maxBatchCalls) throw new DecodeError(`a batch has more than ${maxBatchCalls} calls: send several`);
+      batch.skip(batch.varint() % 8);
+    }
+  }
+  return decodeCalls(bytes);
+}

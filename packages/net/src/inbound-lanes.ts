@@ -1,0 +1,69 @@
+import type { NodeId } from '@raft/core';
+import type { Hello } from '@raft/proto';
+import { hasRecordedStore } from './handshake.js';
+import type { Self } from './handshake.js';
+
+/**
+ * The connections that peers have opened to this node: one from each, and a second one (`bulk`) from those that use
+ * two.
+ */
+export class InboundLanes<Connection> {
+  /** In the order in which they were opened. */
+  readonly #lanes = new Map<NodeId, Set<Connection>>();
+  /** What each connected peer said when it opened its first connection. */
+  readonly #hellos = new Map<NodeId, Hello>();
+  readonly #endConnection: (connection: Connection, reason: string) => void;
+
+  /** `end` closes a connection; it may call {@link closed} synchronously. */
+  constructor(end: (connection: Connection, reason: string) => void) {
+    this.#endConnection = end;
+  }
+
+  get connections(): readonly Connection[] {
+    return [...this.#lanes.values()].flatMap((lanes) => [...lanes]);
+  }
+
+  /** Returns the reason to reject a second connection of this peer, or undefined. */
+  validateBulk(peer: NodeId): string | undefined {
+    const open = this.#lanes.get(peer)?.size ?? 0;
+    return open === 1 ? undefined : `a second connection of a peer is not accepted while it has ${open}`;
+  }
+
+  /**
+   * Returns the reason to reject a first connection, or undefined. It would take the place of the peer's others, and a
+   * process that has no more than a member's id must not cut that member off.
+   */
+  validateFirst(self: Self, hello: Hello): string | undefined {
+    const present = this.#hellos.get(hello.nodeId);
+    if (present === undefined || hello.bulk === true || hasRecordedStore(self, hello) !== false) return undefined;
+    if (hasRecordedStore(self, present) !== true) return undefined;
+    return `node ${JSON.stringify(hello.nodeId)} is connected already: give this process an id of its own, or stop the other one`;
+  }
+
+  /** @deprecated Use `validateBulk`. */
+  refuseBulk(peer: NodeId): string | undefined {
+    return this.validateBulk(peer);
+  }
+
+  /** `hello` opened the connection; without it, another process may take the peer's place. */
+  opened(peer: NodeId, connection: Connection, isBulk: boolean, hello?: Hello): void {
+    const lanes = this.#lanes.get(peer);
+    if (isBulk && lanes !== undefined) return void lanes.add(connection);
+    this.#lanes.set(peer, new Set([connection]));
+    if (hello === undefined) this.#hellos.delete(peer);
+    else this.#hellos.set(peer, hello);
+    // Unread messages of the earlier connections must not arrive after those of the new one.
+    for (const earlier of lanes ?? []) this.#endConnection(earlier, 'the peer connected anew');
+  }
+
+  /**
+   * Returns true if this was the peer's last connection, so that the peer is lost. The peer itself closes both when one
+   * breaks; until then its messages still arrive.
+   */
+  closed(peer: NodeId, connection: Connection): boolean {
+    const lanes = this.#lanes.get(peer);
+    if (lanes?.delete(connection) !== true || lanes.size > 0) return false;
+    this.#hellos.delete(peer);
+    return this.#lanes.delete(peer);
+  }
+}

@@ -1,0 +1,280 @@
+import type { Address, Clock, GroupId, Message, NodeId, Random, Timer } from '@raft/core';
+import type { Hello } from '@raft/proto';
+import { Backoff } from './backoff.js';
+import { EnvelopeQueue } from './envelope-queue.js';
+import type { EnvelopeQueueContext, PeerStats } from './envelope-queue.js';
+import type { Self } from './handshake.js';
+
+/** The writing side of a connection. It takes envelopes from the queue when it can send them. */
+export interface PeerWriter {
+  /** Bytes that were taken from the queue and are not sent yet. */
+  readonly unsentBytes: number;
+  /** Sends what waits at the end of this turn, together with what is added until then. */
+  wake(): void;
+  /** Sends what waits now. */
+  flush(): void;
+  /** Sends what waits, then runs `done`. */
+  drain(done: () => void): void;
+  /** The connection has ended. */
+  stop(): void;
+}
+
+/** An outgoing connection, open or still connecting. */
+export interface PeerLink {
+  /** Closes once what was written is sent. */
+  finish(reason: string): void;
+  /** Closes at once. */
+  destroy(reason: string): void;
+}
+
+export interface LinkEnd {
+  readonly reason: string;
+  readonly opened: boolean;
+  /** The other side rejected the connection, or is not the expected node. */
+  readonly refused: boolean;
+}
+
+export interface PeerLinkEvents {
+  /** The peer accepted the handshake. */
+  opened(writer: PeerWriter): void;
+  /** Called once, even if the connection never opened. Never called within `dial`. */
+  closed(end: LinkEnd): void;
+}
+
+/** Connects to a peer and sends what the queue holds. Throws {@link InvalidArgumentError} for a malformed address. */
+export type PeerDial = (address: Address, hello: Hello, queue: EnvelopeQueue, events: PeerLinkEvents) => PeerLink;
+
+export interface PeerContext extends EnvelopeQueueContext {
+  readonly self: Self;
+  /** The address that this node gives to others. It may be empty, and may change when the transport starts. */
+  readonly advertised: () => Address;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly dial: PeerDial;
+  /** The connection to a peer was lost. */
+  readonly down: (peer: NodeId) => void;
+  /** A peer is connected, for the first time or again. */
+  readonly up: (peer: NodeId) => void;
+}
+
+/** A connection that stays open this long counts as a success and resets the pauses. */
+const stableMs = 1000;
+/**
+ * If more than this many connections in a row end sooner, two processes probably share a node id, and the log mentions
+ * their connections less and less often.
+ */
+const lastingMs = 10_000;
+const maxShortLived = 5;
+/** Milliseconds after `close` in which a peer must take the remaining messages. */
+const closeTimeoutMs = 500;
+
+/** One peer: its connection, the queue of its messages, and the attempts to connect. */
+export class Peer {
+  readonly id: NodeId;
+  /** The groups of which the peer is a member, each with the address in its membership. */
+  readonly groups: Map<GroupId, Address> = new Map();
+  readonly queue: EnvelopeQueue;
+  /** When a message to the peer was last queued, on the clock. */
+  usedAt: number;
+  readonly #context: PeerContext;
+  readonly #backoff: Backoff;
+  /** The address in the membership, and the one that is being tried or connected. */
+  #named: Address;
+  #address: Address;
+  /**
+   * Other addresses to try in turn while the peer does not answer at its own. Undefined: only its own address is tried.
+   */
+  #others: readonly Address[] | undefined;
+  /**
+   * The address that the peer has given itself, and the one at which it was last reached. They are tried too, unless
+   * `#others` is undefined.
+   */
+  #selfReported: Address | undefined;
+  #foundAt: Address | undefined;
+  /** The errors at each address since the last pause. */
+  readonly #failed = new Map<Address, string>();
+  #link: PeerLink | undefined;
+  /** Set while messages can be sent. */
+  #writer: PeerWriter | undefined;
+  #openedAt = 0;
+  #retry: Timer | undefined;
+  /** The link is being closed because the peer has another address. */
+  #moving = false;
+  #closed = false;
+  #closeTimer: Timer | undefined;
+  #done: () => void = () => {};
+  /** The last warning about the current outage, which is not repeated. */
+  #lastWarning: string | undefined;
+  /** Number of short connections in a row. */
+  #shortLived = 0;
+
+  /** Throws {@link InvalidArgumentError} for a malformed address. */
+  constructor(id: NodeId, address: Address, context: PeerContext) {
+    this.id = id;
+    this.usedAt = context.clock.now();
+    this.queue = new EnvelopeQueue(id, context);
+    this.#named = address;
+    this.#address = address;
+    this.#context = context;
+    this.#backoff = new Backoff(context.limits.minBackoffMs, context.limits.maxBackoffMs, context.random);
+    this.#dial();
+  }
+
+  get stats(): PeerStats {
+    const queuedBytes = this.queue.bytes + (this.#writer?.unsentBytes ?? 0);
+    return { connected: this.#writer !== undefined, queuedBytes, ...this.queue.counters };
+  }
+
+  /** The address at which the peer is connected. Undefined if it is not, or if only one address was possible. */
+  get reachedAt(): Address | undefined {
+    return this.#writer === undefined || this.#others === undefined ? undefined : this.#address;
+  }
+
+  /** Queues a message until the end of the turn, or until there is a connection. Drops it if the queue is full. */
+  send(group: GroupId, message: Message): void {
+    if (this.#closed) return;
+    this.usedAt = this.#context.clock.now();
+    if (this.queue.add(group, message, this.#writer?.unsentBytes ?? 0)) this.#writer?.wake();
+  }
+
+  /** Takes the peer's address in the membership of a group, and other addresses to try. */
+  setAddress(group: GroupId, address: Address, others: readonly Address[] | undefined): void {
+    const before = this.groups.get(group);
+    const isOneMore = before === undefined && this.groups.size > 0;
+    this.groups.set(group, address);
+    this.#others = others;
+    // Groups learn a new address one after the other: those that still have the old one must not move the connection
+    // back.
+    const isLate = before === address || (isOneMore && this.#writer !== undefined);
+    if (others === undefined || !isLate) this.move(address);
+  }
+
+  /** The peer has connected to this node, and has given this address. */
+  setSelfReported(address: Address | undefined): void {
+    this.#selfReported = address ?? this.#selfReported;
+    this.retryNow();
+  }
+
+  /** Connects at another address, and closes an open connection to the old one at once. */
+  move(address: Address): void {
+    this.#named = address;
+    if (address === this.#address || this.#closed) return;
+    this.#address = address;
+    this.#failed.clear();
+    this.#lastWarning = undefined;
+    this.#backoff.reset();
+    this.#stopWriting();
+    if (this.#link === undefined) return this.retryNow();
+    this.#moving = true;
+    this.#link.destroy('it moved');
+  }
+
+  /** Connects now instead of after the pause: the peer has shown that it is reachable. */
+  retryNow(): void {
+    if (this.#retry === undefined) return;
+    this.#retry.cancel();
+    this.#retry = undefined;
+    this.#dial();
+  }
+
+  /** Removes a group and drops its waiting messages. */
+  removeGroup(group: GroupId): void {
+    this.groups.delete(group);
+    this.queue.dropGroup(group);
+  }
+
+  /** Sends the waiting messages if the peer is connected, and closes. `done` runs when the connection has closed. */
+  close(done: () => void = () => {}): void {
+    this.#closed = true;
+    this.#retry?.cancel();
+    this.#retry = undefined;
+    const link = this.#link;
+    if (link === undefined) return done();
+    this.#done = done;
+    if (this.#writer === undefined) return link.destroy('closed by this node');
+    const { clock } = this.#context;
+    this.#closeTimer = clock.setTimer(clock.now() + closeTimeoutMs, () => link.destroy('closed by this node'));
+    this.queue.dropChunks();
+    this.#writer.drain(() => link.finish('closed by this node'));
+  }
+
+  #dial(): void {
+    const { self, advertised, dial } = this.#context;
+    const foundAt = this.#address === this.#named ? undefined : this.#address;
+    const hello: Hello = { kind: 'peer', ...self, targetId: this.id, address: advertised(), foundAt };
+    this.#link = dial(this.#address, self.secret?.prove(hello) ?? hello, this.queue, {
+      opened: (writer) => this.#onOpen(writer),
+      closed: (end) => this.#onClosed(end),
+    });
+  }
+
+  #onOpen(writer: PeerWriter): void {
+    this.#writer = writer;
+    this.#openedAt = this.#context.clock.now();
+    this.#failed.clear();
+    this.#foundAt = this.#address;
+    const instead = this.#address === this.#named ? '' : `: it is not at ${this.#named}, where it should be`;
+    this.#log('info', `connected to peer ${this.id} at ${this.#address}${instead}`);
+    this.#lastWarning = undefined;
+    writer.flush();
+    this.#context.up(this.id);
+  }
+
+  #onClosed(end: LinkEnd): void {
+    const { clock, down } = this.#context;
+    this.#link = undefined;
+    this.#stopWriting();
+    this.#closeTimer?.cancel();
+    if (this.#closed) return this.#done();
+    const openMs = end.opened ? clock.now() - this.#openedAt : 0;
+    if (end.opened) this.#shortLived = openMs < lastingMs ? this.#shortLived + 1 : 0;
+    if (this.#moving) {
+      this.#moving = false;
+      return this.#dial();
+    }
+    if (!end.opened && this.#tryElsewhere(end)) return;
+    if (openMs >= stableMs) this.#backoff.reset();
+    // The messages that waited for this attempt would be stale at the next one.
+    if (!end.opened) this.queue.dropAll();
+    this.#warn(end);
+    this.#failed.clear();
+    this.#address = this.#named;
+    this.#retry = clock.setTimer(clock.now() + this.#backoff.next(), () => this.retryNow());
+    if (end.opened) down(this.id);
+  }
+
+  /** Connects at the next address that has not failed yet. Returns false if there is none, and a pause is due. */
+  #tryElsewhere({ reason }: LinkEnd): boolean {
+    this.#failed.set(this.#address, reason);
+    if (this.#others === undefined) return false;
+    const all = [this.#named, ...this.groups.values(), ...this.#others, this.#selfReported, this.#foundAt];
+    const next = all.find((address) => address !== undefined && !this.#failed.has(address));
+    if (next === undefined) return false;
+    this.#address = next;
+    this.#dial();
+    return true;
+  }
+
+  #stopWriting(): void {
+    this.#writer?.stop();
+    this.#writer = undefined;
+  }
+
+  #warn(end: LinkEnd): void {
+    const what = end.opened ? 'lost the connection to' : end.refused ? 'refused by' : 'cannot reach';
+    const failures = [...this.#failed].map(([address, reason]) => `${address} (${reason})`).join(' nor at ');
+    const warning =
+      this.#failed.size > 1
+        ? `cannot reach peer ${this.id} at ${failures}; trying again; if it has moved, enter its new address (in raft-client: members move ${this.id}=HOST:PORT)`
+        : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; trying again`;
+    if (warning === this.#lastWarning) return;
+    this.#lastWarning = warning;
+    this.#log('warn', warning);
+  }
+
+  #log(level: 'info' | 'warn', message: string): void {
+    if (this.#shortLived > maxShortLived)
+      this.#context.log(`${this.id} comes and goes: ${message}`, 'seldom', level, message);
+    else this.#context.log(`peer ${this.id}`, 10, level, message);
+  }
+}

@@ -1,0 +1,39 @@
+import { ChannelError } from '@raft/core';
+import type { Address, GroupId, MemberIdentity, NodeId } from '@raft/core';
+import type { Hello, HelloReply } from '@raft/proto';
+import type { Self } from './handshake.js';
+import type { LinkEnd, PeerLink } from './peer.js';
+
+export interface ProbeEvents {
+  /** The other side has answered the handshake. */
+  answered(reply: HelloReply): void;
+  /** Never called within `dial`. */
+  closed(end: LinkEnd): void;
+}
+
+/** Implements `Transport.probe`. `dial` connects and sends the handshake; it throws for a malformed address. */
+export function probe(
+  self: Self,
+  address: Address,
+  nodeId: NodeId,
+  dial: (hello: Hello, events: ProbeEvents) => Pick<PeerLink, 'destroy'>,
+): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
+  return new Promise((resolve, reject) => {
+    // The probe connects as a client, because a second connection of a peer would replace the first.
+    const hello: Hello = { kind: 'client', ...self, nodeId: '', targetId: nodeId, address: '', probe: true };
+    const link = dial(hello, {
+      answered({ identities = [] }) {
+        resolve(new Map(identities.map(({ groupId, ...identity }) => [groupId, identity])));
+        link.destroy('answered');
+      },
+      closed: (end) => reject(failure(address, end)),
+    });
+  });
+}
+
+function failure(address: Address, { reason, refused }: LinkEnd): ChannelError {
+  if (refused) return new ChannelError('RAFT_CHANNEL_REFUSED', `${address} answers, but ${reason}`, 'no');
+  const isRefused = reason.includes('ECONNREFUSED');
+  const message = isRefused ? `nobody listens at ${address}` : `no such node answers at ${address}: ${reason}`;
+  return new ChannelError('RAFT_CHANNEL_LOST', message, 'no');
+}

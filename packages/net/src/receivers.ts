@@ -1,0 +1,87 @@
+import { InvalidArgumentError } from '@raft/core';
+import type { GroupId, NodeId, Receiver } from '@raft/core';
+import { DecodeError } from '@raft/proto';
+import { decodeEnvelope } from '@raft/proto';
+import type { GroupIdentity } from '@raft/proto';
+import type { ClusterSecret } from './cluster-secret.js';
+import type { Self } from './handshake.js';
+
+/** Most identities in a handshake, and most bytes that they take, approximately: a Hello has at most 4096 bytes. */
+const maxIdentities = 16;
+const maxIdentityBytes = 2500;
+
+/** The receivers of the groups on this transport. */
+export class Receivers {
+  readonly #nodeId: NodeId;
+  readonly #receivers = new Map<GroupId, Receiver>();
+
+  constructor(nodeId: NodeId) {
+    this.#nodeId = nodeId;
+  }
+
+  /** Returns this node's side of a handshake. Its identities are computed anew on each access. */
+  self(clusterId: string, secret?: ClusterSecret): Self {
+    const identities = (): readonly GroupIdentity[] => this.#identities();
+    return {
+      clusterId,
+      nodeId: this.#nodeId,
+      secret,
+      get identities() {
+        return identities();
+      },
+    };
+  }
+
+  #identities(): readonly GroupIdentity[] {
+    const found: GroupIdentity[] = [];
+    let bytes = 0;
+    for (const [groupId, receiver] of this.#receivers) {
+      const identity = receiver.identity?.();
+      if (identity === undefined || (identity.clusterUuid === '' && identity.storeId === '')) continue;
+      // A character takes up to three bytes in UTF-8.
+      bytes += 3 * groupId.length + identity.clusterUuid.length + identity.storeId.length + 12;
+      if (found.length === maxIdentities || bytes > maxIdentityBytes) break;
+      found.push({ groupId, ...identity });
+    }
+    return found;
+  }
+
+  /** Throws {@link InvalidArgumentError} if the group has a receiver. */
+  attach(group: GroupId, receiver: Receiver): void {
+    if (this.#receivers.has(group))
+      throw new InvalidArgumentError(`group ${group} is attached already: detach it first`);
+    this.#receivers.set(group, receiver);
+  }
+
+  detach(group: GroupId): void {
+    this.#receivers.delete(group);
+  }
+
+  clear(): void {
+    this.#receivers.clear();
+  }
+
+  /**
+   * Delivers a peer's envelope to its group and returns the number of messages. The receiver owns the envelope's
+   * memory. Throws {@link DecodeError}, also for messages that are not from that peer to this node.
+   */
+  deliver(from: NodeId, envelope: Uint8Array): number {
+    const { groupId, messages } = decodeEnvelope(envelope);
+    for (const message of messages) {
+      if (message.from === from && message.to === this.#nodeId) continue;
+      throw new DecodeError(`a message from ${message.from} to ${message.to} came from ${from} to ${this.#nodeId}`);
+    }
+    if (messages.length > 0) this.#receivers.get(groupId)?.receive(messages);
+    return messages.length;
+  }
+
+  /** Notifies every group that a peer is unreachable. */
+  peerDown(peer: NodeId): void {
+    for (const receiver of this.#receivers.values()) receiver.peerDown?.(peer);
+  }
+
+  /** Notifies every group that a peer is reachable. */
+  peerUp(peer: NodeId): void {
+    for (const receiver of this.#receivers.values()) receiver.peerUp?.(peer);
+  }
+}

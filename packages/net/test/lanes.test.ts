@@ -1,0 +1,106 @@
+import { silent, systemClock } from '@raft/core';
+import type { Message } from '@raft/core';
+import { expect, test } from 'vitest';
+import { decodeEnvelope } from '@raft/proto';
+import type { Hello } from '@raft/proto';
+import { EnvelopeQueue, inLanes, throttledLog } from '../src/index.js';
+import type { EnvelopeSource, LaneEvents, PeerWriter } from '../src/index.js';
+
+interface Lane {
+  readonly hello: Hello;
+  readonly events: LaneEvents;
+  source: EnvelopeSource | undefined;
+  ended: string | undefined;
+  /** The other side accepts it. */
+  open(takesBulk: boolean): void;
+}
+
+function newQueue(context = {}) {
+  const clock = systemClock();
+  const limits = {
+    maxQueuedBytes: 1_000_000,
+    minBackoffMs: 1,
+    maxBackoffMs: 1,
+    maxEnvelopeBytes: 1e6,
+    maxEnvelopeName: '',
+  };
+  return new EnvelopeQueue('2', { limits, logger: silent, log: throttledLog(silent, clock), ...context });
+}
+
+function dialled() {
+  const queue = newQueue();
+  const lanes: Lane[] = [];
+  const told: string[] = [];
+  const dial = inLanes((_, hello, events) => {
+    const writer: PeerWriter = { unsentBytes: 0, wake() {}, flush() {}, drain: (done) => done(), stop() {} };
+    const end = (reason: string): void => {
+      if (lane.ended !== undefined) return;
+      lane.ended = reason;
+      events.closed({ reason, opened: lane.source !== undefined, refused: false });
+    };
+    const lane: Lane = {
+      hello,
+      events,
+      source: undefined,
+      ended: undefined,
+      open: (takesBulk) =>
+        events.opened((source) => {
+          lane.source = source;
+          return writer;
+        }, takesBulk),
+    };
+    lanes.push(lane);
+    return { finish: end, destroy: end };
+  });
+  const hello: Hello = { kind: 'peer', clusterId: 'c', nodeId: '1', targetId: '2', address: '' };
+  const link = dial('2:1', hello, queue, {
+    opened: () => void told.push('opened'),
+    closed: ({ reason, opened }) => void told.push(`closed: ${reason}, ${opened ? 'was open' : 'never open'}`),
+  });
+  return { queue, lanes, told, link };
+}
+
+const ids = { from: '1', to: '2', term: 1 } as const;
+const small: Message = { type: 'timeoutNow', ...ids };
+const large: Message = { type: 'propose', ...ids, id: 1, commands: [] };
+
+test('a peer that takes two connections gets what is small on one, and what may be large on the other', () => {
+  const { queue, lanes, told, link } = dialled();
+  lanes[0]!.open(true);
+  expect([told, lanes[1]!.hello.bulk]).toEqual([[], true]);
+  lanes[1]!.open(true);
+  expect(told).toEqual(['opened']);
+  for (const message of [large, small]) queue.add('g', message, 0);
+  expect(lanes.map(({ source }) => source!.bytes)).toEqual([64, 64]);
+  link.finish('enough');
+  expect(told).toEqual(['opened', 'closed: enough, was open']);
+});
+
+test('a peer of an earlier release gets all on one, in order', () => {
+  const { queue, lanes, told } = dialled();
+  lanes[0]!.open(false);
+  for (const message of [large, small]) queue.add('g', message, 0);
+  expect([lanes.length, lanes[0]!.source!.bytes, told]).toEqual([1, 128, ['opened']]);
+});
+
+test('the connections end together, and that is told once', () => {
+  const { lanes, told } = dialled();
+  for (const each of [0, 1]) lanes[each]!.open(true);
+  lanes[1]!.ended = 'broken';
+  lanes[1]!.events.closed({ reason: 'broken', opened: true, refused: false });
+  expect(lanes[0]!.ended).toBe('broken');
+  expect(told).toEqual(['opened', 'closed: broken, was open']);
+});
+
+test.each([
+  ['have memory of their own, as a pipe may hand it on', {}, 0],
+  ['that their connection copies share memory', { copiesEnvelopes: true }, 2],
+])('small envelopes %s', (_, context, shared) => {
+  const queue = newQueue(context);
+  const envelopes = ['g', 'h'].map((group) => {
+    queue.add(group, small, 0);
+    return queue.all.next()!;
+  });
+  expect(envelopes.map((each) => decodeEnvelope(each).groupId)).toEqual(['g', 'h']);
+  expect(envelopes.filter((each) => each.buffer.byteLength > each.length)).toHaveLength(shared);
+});

@@ -1,0 +1,40 @@
+import { TlsIdentity } from '@raft/net';
+import type { MutualTls } from '@raft/net';
+import { expect, test } from 'vitest';
+import { makeAuthority } from '../../../tests/support/certificates.js';
+
+test('an object with getters renews certificates, and the earlier ones stay while it has none', () => {
+  const authority = makeAuthority('ours');
+  const [old, renewed] = [authority.issue('1'), authority.issue('1')];
+  let now: () => MutualTls = () => old;
+  const log: string[] = [];
+  const tls: MutualTls = {
+    get ca() {
+      return now().ca;
+    },
+    get cert() {
+      return now().cert;
+    },
+    get key() {
+      return now().key;
+    },
+  };
+  const identity = new TlsIdentity(tls, (level, message) => void log.push(`${level} ${message}`));
+  const first = identity.material;
+  expect(identity.material).toBe(first);
+
+  now = () => ({ ...renewed, key: old.key });
+  expect([identity.material, identity.material]).toEqual([first, first]);
+  expect(log.splice(0)).toEqual([
+    expect.stringMatching(/^error new certificates cannot be used, the earlier ones stay: .*key values mismatch/),
+  ]);
+  now = () => {
+    throw new Error('no such file');
+  };
+  expect(identity.material).toBe(first);
+  expect(log).toEqual(['error new certificates cannot be used, the earlier ones stay: no such file']);
+
+  now = () => renewed;
+  expect(identity.material).not.toBe(first);
+  expect(identity.material.options.cert).toEqual(Buffer.from(renewed.cert));
+});
