@@ -1,6 +1,7 @@
 // For programs that replicate a state machine.
 export { defineStateMachine } from './functions/define-state-machine.js';
 export type {
+  ArgumentsOf,
   FunctionCall,
   FunctionResult,
   FunctionsStateMachine,
@@ -35,7 +36,7 @@ export type {
 export type { CommandVersions } from './node/commands/command-versions.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';
 export { checkSettings } from './node/options/settings.js';
-export type { Applied, Codec, StateMachine } from './state-machine.js';
+export type { Applied, Codec, StateMachine, StateMachineCodecs } from './state-machine.js';
 export {
   AbortedError,
   ChannelError,

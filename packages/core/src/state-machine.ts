@@ -14,6 +14,20 @@ export interface Codec<T> {
   decode(bytes: Uint8Array): T;
 }
 
+/** A {@link Codec} whose looser `decode` keeps a state machine assignable to a type with fewer queries. */
+interface QueryCodec<Query> {
+  encode(query: Query): Uint8Array;
+  decode(bytes: Uint8Array): unknown;
+}
+
+/** The codecs of a {@link StateMachine}, which is all that a remote client needs of it. */
+export interface StateMachineCodecs<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
+  readonly codec?: Codec<Command> | undefined;
+  readonly resultCodec?: Codec<Result> | undefined;
+  readonly queryCodec?: QueryCodec<Query> | undefined;
+  readonly answerCodec?: Codec<Answer> | undefined;
+}
+
 /**
  * Says by `Command` whether a state machine may leave out its codec: when commands are bytes, or of a type that is not
  * known.
@@ -58,6 +72,10 @@ export interface StateMachine<
    * where it sees the machine itself, and not a variable that is declared as `StateMachine`.
    */
   readonly resultCodec?: Codec<Result>;
+  /** Encodes the queries of remote clients (`@raft/service`). Not needed if queries are `Uint8Array` or undefined. */
+  readonly queryCodec?: QueryCodec<Query>;
+  /** Encodes the answers to remote clients. Not needed if answers are `Uint8Array` or undefined. */
+  readonly answerCodec?: Codec<Answer>;
   /**
    * Applies a batch and returns one result for each command, in order. Return a promise only if something has to be
    * awaited. Do not write to the bytes of commands, as they are those of the log.

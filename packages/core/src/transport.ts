@@ -57,6 +57,11 @@ export interface Transport {
    * checked.
    */
   probe?(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>>;
+  /**
+   * Serves clients with `handler`, replacing the option `onCall`. Call it before `start`. It lets `startNode` add a
+   * `service` to a transport that was created before the node.
+   */
+  serve?(handler: CallHandler): void;
   /** Sends each message to its `to`. Drops messages to peers that have no address and no connection. */
   send(group: GroupId, messages: readonly Message[]): void;
   /** Stops listening and closes all connections. Nothing is delivered afterwards. Safe to call twice. */

@@ -13,7 +13,8 @@ export interface MemoryTransportOptions {
 }
 
 export function createTransport(hub: Hub, options: MemoryTransportOptions): Transport {
-  const { nodeId, address, onCall } = options;
+  const { nodeId, address } = options;
+  let { onCall } = options;
   const receivers = new Map<GroupId, Receiver>();
   const links = new Map<NodeId, Map<GroupId, Link>>();
   const calls = new Set<() => void>();
@@ -72,6 +73,9 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
       }
       state = 'started';
       hub.join(endpoint, names);
+    },
+    serve(handler) {
+      onCall = handler;
     },
     attach(group, receiver) {
       if (receivers.has(group)) throw new InvalidArgumentError(`group ${group} is attached already: detach it first`);

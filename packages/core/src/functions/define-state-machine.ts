@@ -133,6 +133,19 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
         return (error === undefined ? result : new CommandRejectedError(error)) as FunctionResult<Commands>;
       },
     },
+    queryCodec: {
+      encode(query) {
+        const [name, ...args] = asCall(query);
+        functionOf(queries, name);
+        return format.encode([name, ...args], `the query ${String(name)}`);
+      },
+      decode: (bytes) => format.decode(bytes),
+    },
+    // The wrapper lets a query return undefined with any codec.
+    answerCodec: {
+      encode: (result) => format.encode(result === undefined ? {} : { result }, 'answer'),
+      decode: (bytes) => (format.decode(bytes) as { result: FunctionResult<Queries> }).result,
+    },
     apply: (entries) =>
       entries.map(({ command, index }) => {
         try {

@@ -7,7 +7,7 @@ import type { CallOptions, NodeFor, ProposeOptions, RaftNode, ReadOptions, Sessi
 import { createNode } from '../node/start/create-node.js';
 import type { RaftNodeOptions } from '../node/options/options.js';
 import type { StateMachine } from '../state-machine.js';
-import type { Transport } from '../transport.js';
+import type { CallHandler, Transport } from '../transport.js';
 import type { Address, NodeId } from '../types.js';
 import type { ArgumentsOf, FunctionCall, FunctionResult, FunctionsStateMachine } from './define-state-machine.js';
 
@@ -20,6 +20,8 @@ export interface TransportOptions {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly random: Random;
+  /** Serves clients. Present if the node has a `service`. */
+  readonly onCall?: CallHandler;
 }
 
 export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
@@ -30,6 +32,11 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
   readonly transport: Transport | ((options: TransportOptions) => Transport);
   /** Where this node is reached. Default: its address in `bootstrap`. */
   readonly listen?: Address;
+  /**
+   * Creates the handler for requests from remote clients, such as `nodeService` of `@raft/service` or `kvService` of
+   * `@raft/kv`. It is called once, before the node starts. Default: the node serves no clients.
+   */
+  readonly service?: ((node: NoInfer<RaftNode<Command, Result, Query, Answer>>) => CallHandler) | undefined;
 }
 
 /** A node whose commands and queries are calls of functions: each gives what its function returns. */
@@ -76,8 +83,9 @@ export function startNode<Command, Result, Query, Answer, Machine = StateMachine
 export async function startNode<Command, Result, Query, Answer>(
   options: StartNodeOptions<Command, Result, Query, Answer>,
 ): Promise<RaftNode<Command, Result, Query, Answer>> {
-  const transport =
-    typeof options.transport === 'function' ? options.transport(forTransport(options)) : options.transport;
+  // The service needs the node, which needs the transport. No call arrives before the transport has started.
+  let handler: CallHandler | undefined;
+  const transport = transportOf(options, options.service && ((call) => handler?.(call)));
   const node: RaftNode<Command, Result, Query, Answer> = createNode({ ...options, transport });
   const stopNode = node.stop.bind(node);
   node.stop = async () => {
@@ -92,6 +100,7 @@ export async function startNode<Command, Result, Query, Answer>(
   // A node that has stopped itself must not keep its process alive by an unused transport.
   node.on('fatal', () => void closeTransport());
   try {
+    handler = options.service?.(node);
     await transport.start();
     await node.start();
     return node;
@@ -99,6 +108,23 @@ export async function startNode<Command, Result, Query, Answer>(
     await closeTransport();
     throw error;
   }
+}
+
+function transportOf<Command, Result, Query, Answer>(
+  options: StartNodeOptions<Command, Result, Query, Answer>,
+  onCall: CallHandler | undefined,
+): Transport {
+  const { transport: given } = options;
+  if (onCall === undefined) return typeof given === 'function' ? given(forTransport(options)) : given;
+  if (typeof given !== 'function' && given.serve === undefined) {
+    throw new InvalidArgumentError(
+      'cannot add a service to this transport object: pass a function that creates the transport with the onCall it is given',
+    );
+  }
+  const transport = typeof given === 'function' ? given({ ...forTransport(options), onCall }) : given;
+  // A function may pick only some of its options.
+  transport.serve?.(onCall);
+  return transport;
 }
 
 function forTransport<Command, Result, Query, Answer>(

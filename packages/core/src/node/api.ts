@@ -1,4 +1,5 @@
 import type { RaftError } from '../errors.js';
+import type { StateMachineCodecs } from '../state-machine.js';
 import type { Address, GroupId, LogIndex, NodeId, Term, TermRun } from '../types.js';
 import type { NodeSettings } from './options/options.js';
 
@@ -152,6 +153,8 @@ export interface SnapshotInfo {
 /** A member of a Raft group. Made by {@link createNode}. */
 export interface RaftNode<Command, Result, Query, Answer> {
   readonly id: NodeId;
+  /** The codecs of the node's state machine, for code that serves remote clients. */
+  readonly codecs: StateMachineCodecs;
   /**
    * Opens the storage, restores the state machine and joins the group. Throws {@link StorageError},
    * {@link InvalidArgumentError}, and {@link NodeStoppedError} if it was stopped meanwhile; then nothing runs.
@@ -187,6 +190,11 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * {@link NodeStoppedError}.
    */
   read(query: Query, options?: ReadOptions): Promise<Answer>;
+  /**
+   * Resolves once this node's state is recent enough for a read at the given level, without querying the state machine.
+   * Throws like {@link RaftNode.read}.
+   */
+  barrier(options?: ReadOptions): Promise<void>;
   /**
    * Changes the members, on the leader, by joint consensus (thesis, section 4.3). New voters first catch up as
    * learners. Resolves with the new membership once it is committed. Throws {@link MembershipError},

@@ -1,5 +1,5 @@
 import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError, RaftError } from '../errors.js';
-import type { StateMachine } from '../state-machine.js';
+import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
 import { describeThrown } from '../thrown.js';
 import type { Transport } from '../transport.js';
@@ -35,7 +35,7 @@ import { SessionCalls } from './sessions/calls.js';
 import { SessionTable } from './sessions/table.js';
 import { applySettings, checkSettings, settingsOf, withSettings } from './options/settings.js';
 import { finishRecovery } from './start/finish-recovery.js';
-import { MachineLease } from './start/machine-lease.js';
+import { MachineLease, NO_QUERY } from './start/machine-lease.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './start/startup.js';
 import { statusOf } from './status.js';
@@ -46,6 +46,7 @@ import { statusOf } from './status.js';
  */
 export class Node<Command, Result, Query, Answer> implements RaftNode<Command, Result, Query, Answer> {
   readonly id: NodeId;
+  readonly codecs: StateMachineCodecs;
   /** The options as given, with the settings that were changed since. */
   #given: Parameters<typeof resolveOptions>[0];
   /** The same with their defaults. All parts hold this object, so it only changes in place. */
@@ -79,6 +80,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     validateParts(options);
     const { clock, logger, maxSessions, raft, sessionTimeoutMs } = this.#options;
     this.id = options.id;
+    const { codec, resultCodec, queryCodec, answerCodec } = options.stateMachine;
+    this.codecs = { codec, resultCodec, queryCodec, answerCodec };
     this.#storage = options.storage;
     this.#transport = options.transport;
     this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
@@ -263,6 +266,10 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       driver.reads.add(query, level, options, { resolve, reject });
       if (level !== 'local') driver.turns.plan();
     });
+  }
+
+  async barrier(options: ReadOptions = {}): Promise<void> {
+    await this.read(NO_QUERY as Query, options);
   }
 
   changeMembership(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {

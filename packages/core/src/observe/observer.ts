@@ -112,6 +112,7 @@ export class Observer {
       setPeers: (group, addresses, others) => transport.setPeers(group, addresses, others),
       close: () => transport.close(),
       ...(transport.reachedAt === undefined ? {} : { reachedAt: transport.reachedAt.bind(transport) }),
+      ...(transport.serve === undefined ? {} : { serve: transport.serve.bind(transport) }),
       ...(transport.probe === undefined ? {} : { probe: transport.probe.bind(transport) }),
     };
   }

@@ -1,16 +1,19 @@
 import type { RaftNodeOptions } from './options.js';
 
 /**
- * Every option of {@link createNode}, which the compiler holds complete, and the one that {@link startNode} has
- * besides.
+ * Every option of {@link createNode}, which the compiler holds complete, and those that {@link startNode}
+ * adds.
  */
-export const optionNames: Readonly<Record<keyof RaftNodeOptions<never, never, never, never> | 'listen', true>> = {
+export const optionNames: Readonly<
+  Record<keyof RaftNodeOptions<never, never, never, never> | 'listen' | 'service', true>
+> = {
   id: true,
   clusterId: true,
   groupId: true,
   storage: true,
   transport: true,
   listen: true,
+  service: true,
   stateMachine: true,
   bootstrap: true,
   heartbeatIntervalMs: true,

@@ -8,6 +8,9 @@ import type { GroupId, LogIndex, NodeId } from '../../types.js';
  */
 export const STATE_TOKEN: unique symbol = Symbol('state token');
 
+/** The query of `RaftNode.barrier`. It waits like any other read, but never reaches the state machine. */
+export const NO_QUERY: unique symbol = Symbol('no query');
+
 /** What the nodes of one group in this process have done with one state machine. */
 interface Usage {
   holder: { readonly id: NodeId } | undefined;
@@ -24,7 +27,10 @@ const usages = new WeakMap<object, Map<GroupId, Usage>>();
  * A node's exclusive use of a state machine. The node calls the machine through its lease, which records whether the
  * state was changed, so that a later node does not replay the log onto a state that already contains it.
  */
-export class MachineLease<Command, Result, Query, Answer> implements Record<keyof StateMachine, unknown> {
+export class MachineLease<Command, Result, Query, Answer> implements Record<
+  Exclude<keyof StateMachine, 'queryCodec' | 'answerCodec'>,
+  unknown
+> {
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #holder: { readonly id: NodeId };
   readonly #usage: Usage;
@@ -83,7 +89,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<keyo
   }
 
   query(query: Query): Answer | Promise<Answer> {
-    return this.#machine.query(query);
+    return query === NO_QUERY ? (undefined as Answer) : this.#machine.query(query);
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
