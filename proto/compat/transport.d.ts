@@ -1,2 +1,2 @@
 // Deprecated entry point: import from @raft/net instead.
-export * from '@raft/net';
+export * from '@raft/net/compat';

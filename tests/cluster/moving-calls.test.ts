@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { KvClient } from '@raft/kv';
 import type { KvClientOptions } from '@raft/kv';
 import { kvV1 } from '@raft/proto';
-import { Requests } from '@raft/net';
+import { Requests } from '@raft/net/internal';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { virtualClock } from '../../packages/kv/test/support/clock.js';
 import { watch } from '../../packages/kv/test/support/outcome.js';

@@ -1,14 +1,14 @@
 import { InvalidArgumentError, silent, systemClock, TransportError } from '@raft/core';
 import type { Address, Clock, GroupId, Logger, Message, NodeId, Random, Receiver, Transport } from '@raft/core';
-import { advertised, formatAddress, parseAddress } from './address.js';
-import { ClusterSecret } from './cluster-secret.js';
-import type { ClusterToken } from './cluster-secret.js';
-import type { Self } from './handshake.js';
-import type { PeerContext, PeerDial } from './peer.js';
-import { Peers } from './peers.js';
-import { Receivers } from './receivers.js';
-import { throttledLog } from './throttled-log.js';
-import type { ThrottledLog } from './throttled-log.js';
+import { advertised, formatAddress, parseAddress } from './link/address.js';
+import { ClusterSecret } from './security/cluster-secret.js';
+import type { ClusterToken } from './security/cluster-secret.js';
+import type { Self } from './security/handshake.js';
+import type { PeerContext, PeerDial } from './peer/peer.js';
+import { Peers } from './peer/peers.js';
+import { Receivers } from './peer/receivers.js';
+import { throttledLog } from './log/throttled-log.js';
+import type { ThrottledLog } from './log/throttled-log.js';
 
 export interface NetworkTransportOptions {
   /** This node's id. Peers and clients that expect another one are rejected. */

@@ -2,7 +2,8 @@ import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { decodeHello, encodeHello } from '@raft/proto';
 import type { Hello } from '@raft/proto';
-import { acceptingReply, ClusterSecret, validateReply } from '../src/index.js';
+import { ClusterSecret } from '../src/security/cluster-secret.js';
+import { acceptingReply, validateReply } from '../src/security/handshake.js';
 
 const secret = new ClusterSecret({ tokens: ['a long random text'] });
 const hello: Hello = { kind: 'peer', clusterId: 'c', nodeId: '2', targetId: '1', address: 'h:2' };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { PROTOCOL_VERSION } from '@raft/proto';
-import { refuseHello } from '../src/index.js';
+import { refuseHello } from '../src/compat/deprecated.js';
 
 const groups = (uuids: Record<string, string>) =>
   Object.entries(uuids).map(([groupId, clusterUuid]) => ({ groupId, clusterUuid, storeId: '' }));

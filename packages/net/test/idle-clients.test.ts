@@ -1,4 +1,4 @@
-import { IdleClients } from '@raft/net';
+import { IdleClients } from '@raft/net/internal';
 import { systemClock } from '@raft/core';
 import { expect, test } from 'vitest';
 

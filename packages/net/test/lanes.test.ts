@@ -3,8 +3,12 @@ import type { Message } from '@raft/core';
 import { expect, test } from 'vitest';
 import { decodeEnvelope } from '@raft/proto';
 import type { Hello } from '@raft/proto';
-import { EnvelopeQueue, inLanes, throttledLog } from '../src/index.js';
-import type { EnvelopeSource, LaneEvents, PeerWriter } from '../src/index.js';
+import { throttledLog } from '../src/log/throttled-log.js';
+import { EnvelopeQueue } from '../src/peer/envelope-queue.js';
+import { inLanes } from '../src/peer/lanes.js';
+import type { EnvelopeSource } from '../src/peer/envelope-queue.js';
+import type { LaneEvents } from '../src/peer/lanes.js';
+import type { PeerWriter } from '../src/peer/peer.js';
 
 interface Lane {
   readonly hello: Hello;

@@ -1,6 +1,6 @@
 import { systemClock } from '@raft/core';
 import { expect, test } from 'vitest';
-import { HostLookup } from '../src/lookup.js';
+import { HostLookup } from '../src/link/lookup.js';
 
 const addressOf = (name: string) => [{ address: `10.0.0.${name.length}`, family: 4 }];
 const never = new Promise<never>(() => {});

@@ -1,8 +1,9 @@
 import { messageBytes, seededRandom } from '@raft/core';
 import type { Message } from '@raft/core';
 import { expect, test } from 'vitest';
-import { Outbox, targetEnvelopeBytes } from '../src/index.js';
-import type { Batch } from '../src/index.js';
+import { Outbox } from '../src/compat/deprecated.js';
+import { targetEnvelopeBytes } from '../src/limits.js';
+import type { Batch } from '../src/peer/message-queue.js';
 
 const ids = { from: '1', to: '2', term: 1 };
 

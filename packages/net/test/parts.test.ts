@@ -1,17 +1,13 @@
 import { InvalidArgumentError, seededRandom } from '@raft/core';
 import type { Call, Clock } from '@raft/core';
 import { describe, expect, test } from 'vitest';
-import {
-  advertised,
-  Backoff,
-  checkLimits,
-  formatAddress,
-  LateAnswers,
-  parseAddress,
-  refuseCertificate,
-  ServedCalls,
-  throttledLog,
-} from '../src/index.js';
+import { LateAnswers } from '../src/client/late-answers.js';
+import { refuseCertificate } from '../src/compat/deprecated.js';
+import { checkLimits } from '../src/limits.js';
+import { advertised, formatAddress, parseAddress } from '../src/link/address.js';
+import { Backoff } from '../src/link/backoff.js';
+import { throttledLog } from '../src/log/throttled-log.js';
+import { ServedCalls } from '../src/server/served-calls.js';
 
 describe('addresses', () => {
   test.each([

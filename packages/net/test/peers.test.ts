@@ -2,8 +2,10 @@ import type { Clock, Message } from '@raft/core';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Hello } from '@raft/proto';
 import { decodeEnvelope } from '@raft/proto';
-import { Peers, throttledLog } from '../src/index.js';
-import type { EnvelopeQueue, PeerLinkEvents } from '../src/index.js';
+import { throttledLog } from '../src/log/throttled-log.js';
+import { Peers } from '../src/peer/peers.js';
+import type { EnvelopeQueue } from '../src/peer/envelope-queue.js';
+import type { PeerLinkEvents } from '../src/peer/peer.js';
 
 /** A connection that the test opens and closes. */
 interface Link {

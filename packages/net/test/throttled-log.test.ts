@@ -1,7 +1,7 @@
 import type { Clock } from '@raft/core';
 import { expect, test } from 'vitest';
-import { throttledLog } from '../src/throttled-log.js';
-import type { ThrottledLog } from '../src/throttled-log.js';
+import { throttledLog } from '../src/log/throttled-log.js';
+import type { ThrottledLog } from '../src/log/throttled-log.js';
 
 interface Line {
   readonly atMs: number;

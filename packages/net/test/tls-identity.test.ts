@@ -1,4 +1,4 @@
-import { TlsIdentity } from '@raft/net';
+import { TlsIdentity } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
 import { expect, test } from 'vitest';
 import { makeAuthority } from '../../../tests/support/certificates.js';

@@ -1,7 +1,7 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import { status as Status } from '@grpc/grpc-js';
 import type { ServerInterceptingCall, ServerInterceptor } from '@grpc/grpc-js';
-import { isStranger, maxStrangerBytes } from '@raft/net';
+import { isStranger, maxStrangerBytes } from '@raft/net/internal';
 import type { TokenOptions } from '@raft/net';
 import { tokenFrom } from './handshake.js';
 import { baseCallOf } from './internals.js';

@@ -1,6 +1,6 @@
 import { silent, systemClock } from '@raft/core';
 import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
-import { clientHellos } from '@raft/net';
+import { clientHellos } from '@raft/net/internal';
 import type { ConnectorMember } from '@raft/net';
 import { GrpcChannel } from './channel.js';
 import type { ChannelContext } from './channel.js';

@@ -5,8 +5,9 @@ import type { ChannelOptions, ClientDuplexStream, Metadata, StatusObject } from 
 import type { Address, Clock, Timer } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
-import { dialEither, lookupHost, parseAddress, validateReply } from '@raft/net';
-import type { DialledLink, LinkEnd, TlsIdentity } from '@raft/net';
+import { parseAddress } from '@raft/net';
+import { dialEither, lookupHost, validateReply } from '@raft/net/internal';
+import type { DialledLink, LinkEnd, TlsIdentity } from '@raft/net/internal';
 import { asBuffer } from './bytes.js';
 import { OwnedCredentials } from './tls.js';
 import { helloMetadata, replyFrom } from './handshake.js';

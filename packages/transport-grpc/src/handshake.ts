@@ -2,8 +2,8 @@ import { Metadata } from '@grpc/grpc-js';
 import { InvalidArgumentError } from '@raft/core';
 import { decodeHello, decodeHelloReply, encodeHello, encodeHelloReply } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
-import { authorization, bearerToken } from '@raft/net';
-import type { VersionedHello } from '@raft/net';
+import { authorization, bearerToken } from '@raft/net/internal';
+import type { VersionedHello } from '@raft/net/internal';
 import { asBuffer } from './bytes.js';
 
 /** Keys of binary metadata in a stream's request and answer. They are part of the protocol: see raft.proto. */

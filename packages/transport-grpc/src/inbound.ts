@@ -11,8 +11,9 @@ import {
   isStranger,
   provenNode,
   validateHello,
-} from '@raft/net';
-import type { CertificateNames, Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/net';
+} from '@raft/net/internal';
+import type { TokenOptions } from '@raft/net';
+import type { CertificateNames, Self, ThrottledLog, VersionedHello } from '@raft/net/internal';
 import type { AcceptedConnection } from './accepted-connection.js';
 import { asBuffer } from './bytes.js';
 import { helloFrom, replyMetadata, tokenFrom } from './handshake.js';

@@ -2,7 +2,7 @@ import { status as Status } from '@grpc/grpc-js';
 import type { Caller, CallHandler, Clock } from '@raft/core';
 import { DecodeError, encodeReplies } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
-import { decodeCallBatch, ServedCalls, strangerIdleMs, targetEnvelopeBytes } from '@raft/net';
+import { decodeCallBatch, ServedCalls, strangerIdleMs, targetEnvelopeBytes } from '@raft/net/internal';
 import { ownBytes } from './bytes.js';
 import { endStream } from './inbound-peer.js';
 import type { ServerStream } from './inbound-peer.js';

@@ -4,7 +4,7 @@ import { connect } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
 import type { Logger } from '@raft/core';
-import { TlsIdentity } from '@raft/net';
+import { TlsIdentity } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
 
 export type GrpcTls = MutualTls;

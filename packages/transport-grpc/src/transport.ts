@@ -3,8 +3,9 @@ import type { Address, CallHandler, GroupId, MemberIdentity, NodeId, Transport }
 import { fileDescriptors } from '@raft/proto/descriptors';
 import type { HelloReply } from '@raft/proto';
 import type { FileDescriptor } from '@raft/proto/descriptors';
-import { inLanes, NetworkTransport, probe } from '@raft/net';
-import type { NetworkTransportOptions, PeerDial, TokenOptions } from '@raft/net';
+import { inLanes, NetworkTransport, probe } from '@raft/net/internal';
+import type { NetworkTransportOptions, TokenOptions } from '@raft/net';
+import type { PeerDial } from '@raft/net/internal';
 import type { AcceptedConnection } from './accepted-connection.js';
 import { AnonymousCalls } from './anonymous-calls.js';
 import { identityOf } from './tls.js';

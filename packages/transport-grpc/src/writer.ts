@@ -1,4 +1,4 @@
-import type { PeerWriter } from '@raft/net';
+import type { PeerWriter } from '@raft/net/internal';
 import { asBuffer } from './bytes.js';
 
 /** The writing side of a grpc-js stream. */

@@ -2,7 +2,7 @@ import { ChannelError } from '@raft/core';
 import type { Address, Channel, ChannelErrorCode, Clock, Logger, Random, RequestOptions } from '@raft/core';
 import { decodeReplies, encodeCalls } from '@raft/proto';
 import type { Hello } from '@raft/proto';
-import { Backoff, Requests } from '@raft/net';
+import { Backoff, Requests } from '@raft/net/internal';
 import type { Connection } from './connection.js';
 import { dial } from './dial.js';
 import type { DialEnd, Dialled } from './dial.js';

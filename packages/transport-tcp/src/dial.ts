@@ -1,8 +1,9 @@
 import type { Address, Clock } from '@raft/core';
 import { decodeHelloReply, encodeHello } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
-import { dialEither, parseAddress, validateReply } from '@raft/net';
-import type { LinkEnd } from '@raft/net';
+import { parseAddress } from '@raft/net';
+import { dialEither, validateReply } from '@raft/net/internal';
+import type { LinkEnd } from '@raft/net/internal';
 import { Connection } from './connection.js';
 import type { ConnectionEnd } from './connection.js';
 import { FrameError, FrameKind, maxHelloBytes } from './frame.js';

@@ -2,17 +2,18 @@ import type { Socket } from 'node:net';
 import type { CallHandler, Clock, NodeId } from '@raft/core';
 import { DecodeError, decodeHello, encodeHelloReply, PROTOCOL_VERSION } from '@raft/proto';
 import type { Hello } from '@raft/proto';
+import { formatAddress } from '@raft/net';
 import {
   acceptingReply,
   ConnectedCaller,
-  formatAddress,
   isStranger,
   maxStrangerBytes,
   provenNode,
   strangerIdleMs,
   validateHello,
-} from '@raft/net';
-import type { Self, ThrottledLog, TokenOptions, VersionedHello } from '@raft/net';
+} from '@raft/net/internal';
+import type { TokenOptions } from '@raft/net';
+import type { Self, ThrottledLog, VersionedHello } from '@raft/net/internal';
 import { Connection } from './connection.js';
 import type { ConnectionEnd } from './connection.js';
 import { FrameError, FrameKind } from './frame.js';

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
-import { checkLimits, connectionDefaults } from '@raft/net';
+import { checkLimits, connectionDefaults } from '@raft/net/internal';
 import type { ConnectionLimits } from '@raft/net';
 import { maxHelloBytes } from './frame.js';
 

@@ -3,7 +3,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { TransportError } from '@raft/core';
 import type { Address } from '@raft/core';
 import { formatAddress, parseAddress } from '@raft/net';
-import type { Admission, ThrottledLog } from '@raft/net';
+import type { Admission, ThrottledLog } from '@raft/net/internal';
 import { socketOptions } from './sockets.js';
 import type { Sockets } from './sockets.js';
 

@@ -1,7 +1,7 @@
 import type { Caller, CallHandler } from '@raft/core';
 import { encodeReplies, encodeReplyHead } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
-import { decodeCallBatch, ServedCalls, targetEnvelopeBytes } from '@raft/net';
+import { decodeCallBatch, ServedCalls, targetEnvelopeBytes } from '@raft/net/internal';
 import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
 import { ownBytes } from './bytes.js';

@@ -1,7 +1,8 @@
 import { connect } from 'node:net';
 import type { Socket, TcpNetConnectOpts } from 'node:net';
-import { lookupHost } from '@raft/net';
-import type { HostPort, TlsAcceptorOptions } from '@raft/net';
+import { lookupHost } from '@raft/net/internal';
+import type { HostPort } from '@raft/net';
+import type { TlsAcceptorOptions } from '@raft/net/internal';
 
 /** Makes sockets, with or without TLS. */
 export interface Sockets {

@@ -1,6 +1,6 @@
 import { connect, TLSSocket } from 'node:tls';
 import type { Logger } from '@raft/core';
-import { lookupHost, tlsAcceptor, TlsIdentity } from '@raft/net';
+import { lookupHost, tlsAcceptor, TlsIdentity } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
 import { keepAliveInitialDelay, plainSockets } from './sockets.js';
 import type { Sockets } from './sockets.js';

@@ -1,4 +1,4 @@
-import type { EnvelopeSource, PeerWriter } from '@raft/net';
+import type { EnvelopeSource, PeerWriter } from '@raft/net/internal';
 import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
 

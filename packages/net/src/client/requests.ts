@@ -2,8 +2,8 @@ import { BusyMap, ChannelError, onAbort } from '@raft/core';
 import type { Address, ChannelErrorCode, Clock, RequestOptions, Timer } from '@raft/core';
 import type { EncodedCall } from '@raft/proto';
 import { LateAnswers } from './late-answers.js';
-import { maxBatchCalls } from './call-batch.js';
-import { targetEnvelopeBytes } from './limits.js';
+import { maxBatchCalls } from '../server/call-batch.js';
+import { targetEnvelopeBytes } from '../limits.js';
 
 const defaultTimeoutMs = 5000;
 /** Deadlines are checked no more often than this. */

@@ -1,9 +1,9 @@
 import type { Address, Clock, GroupId, Message, NodeId, Random, Timer } from '@raft/core';
 import type { Hello } from '@raft/proto';
-import { Backoff } from './backoff.js';
+import { Backoff } from '../link/backoff.js';
 import { EnvelopeQueue } from './envelope-queue.js';
 import type { EnvelopeQueueContext, PeerStats } from './envelope-queue.js';
-import type { Self } from './handshake.js';
+import type { Self } from '../security/handshake.js';
 
 /** The writing side of a connection. It takes envelopes from the queue when it can send them. */
 export interface PeerWriter {

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import type { ConnectionLimits } from './limits.js';
+import type { ConnectionLimits } from '../limits.js';
 import { countOpenFiles, openFileBudget } from './open-files.js';
-import type { ThrottledLog } from './throttled-log.js';
+import type { ThrottledLog } from '../log/throttled-log.js';
 
 export type AdmissionLimits = Pick<Required<ConnectionLimits>, 'maxHandshakes' | 'maxConnectionsPerAddress'>;
 

@@ -1,7 +1,7 @@
 import { ChannelError } from '@raft/core';
 import type { Address, GroupId, MemberIdentity, NodeId } from '@raft/core';
 import type { Hello, HelloReply } from '@raft/proto';
-import type { Self } from './handshake.js';
+import type { Self } from '../security/handshake.js';
 import type { LinkEnd, PeerLink } from './peer.js';
 
 export interface ProbeEvents {

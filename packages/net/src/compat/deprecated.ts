@@ -1,7 +1,7 @@
 import type { GroupId } from '@raft/core';
-import { validateHello, validateReply } from './handshake.js';
-import { type Batch, MessageQueue } from './message-queue.js';
-import { validateCertificate } from './tls.js';
+import { validateHello, validateReply } from '../security/handshake.js';
+import { type Batch, MessageQueue } from '../peer/message-queue.js';
+import { validateCertificate } from '../security/tls.js';
 
 // Earlier names of this package's exports, which keep working.
 

@@ -1,7 +1,7 @@
 import type { NodeId } from '@raft/core';
 import type { Hello } from '@raft/proto';
-import { hasRecordedStore } from './handshake.js';
-import type { Self } from './handshake.js';
+import { hasRecordedStore } from '../security/handshake.js';
+import type { Self } from '../security/handshake.js';
 
 /**
  * The connections that peers have opened to this node: one from each, and a second one (`bulk`) from those that use

@@ -1,10 +1,10 @@
 import type { Address, Clock, Timer } from '@raft/core';
 import { decodeHelloReply, encodeHello } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
-import type { EnvelopeSource } from './envelope-queue.js';
-import { validateReply } from './handshake.js';
-import { connectionDefaults } from './limits.js';
-import type { LinkEnd, PeerLink, PeerWriter } from './peer.js';
+import type { EnvelopeSource } from '../peer/envelope-queue.js';
+import { validateReply } from '../security/handshake.js';
+import { connectionDefaults } from '../limits.js';
+import type { LinkEnd, PeerLink, PeerWriter } from '../peer/peer.js';
 import type { Pipe, PipeNetwork } from './pipe.js';
 
 /** Within the timeout of a peer, so many pings may stay without an answer. */

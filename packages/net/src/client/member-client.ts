@@ -1,7 +1,7 @@
 import type { NodeId } from '@raft/core';
 import type { Hello } from '@raft/proto';
-import { ClusterSecret } from './cluster-secret.js';
-import type { ClusterToken } from './cluster-secret.js';
+import { ClusterSecret } from '../security/cluster-secret.js';
+import type { ClusterToken } from '../security/cluster-secret.js';
 
 /** The node that uses a connector to ask the servers of others. */
 export interface ConnectorMember {

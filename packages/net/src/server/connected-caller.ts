@@ -1,8 +1,8 @@
 import type { Caller, NodeId } from '@raft/core';
 import type { Hello } from '@raft/proto';
 import { isToken } from '@raft/proto';
-import type { Self } from './handshake.js';
-import type { ThrottledLog } from './throttled-log.js';
+import type { Self } from '../security/handshake.js';
+import type { ThrottledLog } from '../log/throttled-log.js';
 
 export interface CallerContext {
   readonly log: ThrottledLog;

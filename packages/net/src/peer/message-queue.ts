@@ -1,6 +1,6 @@
 import { messageBytes } from '@raft/core';
 import type { GroupId, Message } from '@raft/core';
-import { targetEnvelopeBytes } from './limits.js';
+import { targetEnvelopeBytes } from '../limits.js';
 
 export interface Batch {
   readonly group: GroupId;

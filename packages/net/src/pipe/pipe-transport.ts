@@ -2,15 +2,15 @@ import { systemClock, TransportError } from '@raft/core';
 import type { Address, Clock, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { decodeHello, encodeHelloReply } from '@raft/proto';
-import { acceptingReply, validateHello } from './handshake.js';
-import type { VersionedHello } from './handshake.js';
-import { InboundLanes } from './inbound-lanes.js';
-import { checkLimits, connectionDefaults } from './limits.js';
-import { NetworkTransport } from './network-transport.js';
-import type { NetworkTransportOptions } from './network-transport.js';
+import { acceptingReply, validateHello } from '../security/handshake.js';
+import type { VersionedHello } from '../security/handshake.js';
+import { InboundLanes } from '../server/inbound-lanes.js';
+import { checkLimits, connectionDefaults } from '../limits.js';
+import { NetworkTransport } from '../network-transport.js';
+import type { NetworkTransportOptions } from '../network-transport.js';
 import { dialPipe, PipeWriter } from './pipe-dial.js';
 import type { Pipe, PipeEvents, PipeListener, PipeNetwork } from './pipe.js';
-import { probe } from './probe.js';
+import { probe } from '../peer/probe.js';
 
 export interface PipeTransportOptions extends NetworkTransportOptions {
   /** Messages that wait for one peer; newer ones are dropped. Default 64 MiB. */

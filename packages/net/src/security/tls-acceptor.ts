@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
-import type { ThrottledLog } from './throttled-log.js';
+import type { ThrottledLog } from '../log/throttled-log.js';
 import type { TlsIdentity } from './tls-identity.js';
 
 export interface TlsAcceptorOptions {

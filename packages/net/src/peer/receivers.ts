@@ -3,8 +3,8 @@ import type { GroupId, NodeId, Receiver } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { decodeEnvelope } from '@raft/proto';
 import type { GroupIdentity } from '@raft/proto';
-import type { ClusterSecret } from './cluster-secret.js';
-import type { Self } from './handshake.js';
+import type { ClusterSecret } from '../security/cluster-secret.js';
+import type { Self } from '../security/handshake.js';
 
 /** Most identities in a handshake, and most bytes that they take, approximately: a Hello has at most 4096 bytes. */
 const maxIdentities = 16;

@@ -1,5 +1,5 @@
 import type { Address, GroupId, Message, NodeId, Timer } from '@raft/core';
-import { parseAddress } from './address.js';
+import { parseAddress } from '../link/address.js';
 import type { PeerStats } from './envelope-queue.js';
 import { Peer } from './peer.js';
 import type { PeerContext } from './peer.js';

@@ -2,10 +2,10 @@ import { isBulk, messageBytes } from '@raft/core';
 import type { GroupId, Logger, Message, NodeId } from '@raft/core';
 import { encodeEnvelopeWith } from '@raft/proto/internal';
 import { allocate, allocatePooled } from '@raft/proto/wire';
-import type { PeerLimits } from './limits.js';
+import type { PeerLimits } from '../limits.js';
 import { MessageQueue } from './message-queue.js';
 import type { Batch } from './message-queue.js';
-import type { ThrottledLog } from './throttled-log.js';
+import type { ThrottledLog } from '../log/throttled-log.js';
 
 /** Counters of one peer since its first message or membership. */
 export interface PeerCounters {

@@ -1,4 +1,4 @@
-import type { LinkEnd } from './peer.js';
+import type { LinkEnd } from '../peer/peer.js';
 
 /** An outgoing connection, open or still connecting. */
 export interface DialledLink {

@@ -1,0 +1,28 @@
+/** @internal Shared with the other packages of this project, and outside the compatibility promise. */
+export { clientHellos } from './client/member-client.js';
+export { Requests } from './client/requests.js';
+export { checkLimits, connectionDefaults, targetEnvelopeBytes } from './limits.js';
+export { Backoff } from './link/backoff.js';
+export { dialEither } from './link/dial-either.js';
+export type { DialledLink } from './link/dial-either.js';
+export { lookupHost } from './link/lookup.js';
+export type { ThrottledLog } from './log/throttled-log.js';
+export { NetworkTransport } from './network-transport.js';
+export type { EnvelopeSource } from './peer/envelope-queue.js';
+export { inLanes } from './peer/lanes.js';
+export type { LinkEnd, PeerDial, PeerWriter } from './peer/peer.js';
+export { probe } from './peer/probe.js';
+export { acceptingReply, validateHello, validateReply } from './security/handshake.js';
+export type { Self, VersionedHello } from './security/handshake.js';
+export { validateCertificate } from './security/tls.js';
+export type { CertificateNames } from './security/tls.js';
+export { tlsAcceptor } from './security/tls-acceptor.js';
+export type { TlsAcceptorOptions } from './security/tls-acceptor.js';
+export { TlsIdentity } from './security/tls-identity.js';
+export { Admission, remoteName } from './server/admission.js';
+export { decodeCallBatch } from './server/call-batch.js';
+export { authorization, bearerToken, ConnectedCaller, provenNode } from './server/connected-caller.js';
+export { IdleClients } from './server/idle-clients.js';
+export { InboundLanes } from './server/inbound-lanes.js';
+export { ServedCalls } from './server/served-calls.js';
+export { isStranger, maxStrangerBytes, strangerIdleMs } from './server/strangers.js';
