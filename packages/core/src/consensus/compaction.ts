@@ -1,7 +1,7 @@
 import type { LogIndex, NodeId, SnapshotMeta } from '../types.js';
 import type { Laggard } from './effects.js';
 import type { Progress } from './progress.js';
-import type { RaftState } from './state.js';
+import type { Leader, RaftState } from './state.js';
 
 // Log compaction (section 7): a snapshot replaces the entries that it covers. `snapshot.ts` sends it to followers.
 
@@ -10,8 +10,10 @@ export function snapshotTaken(state: RaftState, meta: SnapshotMeta): void {
   if (meta.index <= previous) return;
   state.snapshot = meta;
   state.configurations.compact(meta.index);
-  releaseStuck(state);
-  releaseSlow(state, previous);
+  if (state.isLeader()) {
+    releaseStuck(state);
+    releaseSlow(state, previous);
+  }
   compact(state);
 }
 
@@ -19,7 +21,8 @@ export function snapshotTaken(state: RaftState, meta: SnapshotMeta): void {
 export function compact(state: RaftState): void {
   const { log } = state;
   let through = Math.min(retainedAfter(state), log.commitIndex, log.durableIndex);
-  for (const { keepsAfter } of state.progress.values()) through = Math.min(through, keepsAfter ?? through);
+  for (const { keepsAfter } of state.leader?.progress.values() ?? [])
+    through = Math.min(through, keepsAfter ?? through);
   if (through < log.firstIndex) return;
   log.compact(through);
   state.rareEffects.compactTo = through;
@@ -43,14 +46,14 @@ const STUCK_TIMEOUTS = 4;
 const MAX_PAUSE_DOUBLINGS = 5;
 
 /** Called with each heartbeat round. */
-export function releaseStuckFollowers(state: RaftState): void {
+export function releaseStuckFollowers(state: Leader): void {
   if (releaseStuck(state)) compact(state);
 }
 
 /** Returns whether a follower was released. */
-function releaseStuck(state: RaftState): boolean {
+function releaseStuck(state: Leader): boolean {
   let hasReleased = false;
-  for (const [id, progress] of state.progress) {
+  for (const [id, progress] of state.leader.progress) {
     if (!holdsBack(state, progress)) continue;
     // A large snapshot takes long to restore, and the leader sees no progress meanwhile. Only the size limit applies.
     const activeAt = progress.isStreaming ? progress.contactAt : progress.advancedAt;
@@ -67,8 +70,8 @@ function releaseStuck(state: RaftState): boolean {
  * each byte of snapshot that is sent. A follower that receives faster than the log grows therefore stays within it
  * however large the state is, and the snapshots for one that does not cost less than the log traffic they replace.
  */
-function releaseSlow(state: RaftState, previous: LogIndex): void {
-  for (const [id, progress] of state.progress) {
+function releaseSlow(state: Leader, previous: LogIndex): void {
+  for (const [id, progress] of state.leader.progress) {
     if (holdsBack(state, progress) && progress.keepsAfter < state.log.tailBefore(previous, 2 * progress.snapshotBytes))
       release(state, id, progress, 'slow');
   }
@@ -88,11 +91,11 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
 }
 
 /** Asks the host, once, to send the snapshot to a follower that needs it and answers. */
-export function requestSnapshot(state: RaftState, peer: NodeId, progress: Progress): void {
+export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress): void {
   const isReachable = progress.hasAnswered && state.now - progress.contactAt < state.options.electionTimeoutMs.max;
   if (progress.isStreaming || !isReachable || state.now < progress.snapshotAgainAt) return;
   // While entries are not being committed, the quorum may depend on this follower, so it does not have to wait.
-  const isCommitting = state.log.commitIndex >= state.catchUp.index;
+  const isCommitting = state.log.commitIndex >= state.leader.catchUp.index;
   if (state.now < progress.catchUpAgainAt && isCommitting) return;
   progress.isStreaming = true;
   progress.streamId = 0;

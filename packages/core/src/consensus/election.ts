@@ -5,12 +5,13 @@ import { isVoter } from './configuration.js';
 import { isDiskHealthy } from './extensions/disk-health.js';
 import { countCampaign, recordAnswer, recordRemoval, removalOf } from './extensions/missing-votes.js';
 import { victoryReason } from './extensions/priority.js';
-import { followQuiescence, isQuiescent, resetQuiescence } from './extensions/quiescence.js';
+import { followQuiescence, isQuiescent } from './extensions/quiescence.js';
 import { hasLostStorage, hasOtherStorage, isVoteUnreliable } from './extensions/store-identity.js';
+import { quorumOf } from './followers.js';
 import { becomeLeader } from './leader.js';
 import { voteResult } from './quorum.js';
-import { failReads, retryReads, takeOverReads } from './read-index.js';
-import type { RaftState } from './state.js';
+import { failReads, retryReads } from './read-index.js';
+import type { Candidate, Follower, Leader, RaftState } from './state.js';
 
 // Terms and roles (section 5.1)
 
@@ -49,17 +50,9 @@ export function followLaterTerm(state: RaftState, message: Message): boolean {
 
 /** Follows `leaderId` (undefined: unknown) in `term`. Within the same term the vote stays as it is. */
 export function becomeFollower(state: RaftState, term: Term, leaderId: NodeId | undefined, reason: string): void {
-  const wasLeader = state.role === 'leader';
   if (term > state.currentTerm) state.setTermAndVote(term, undefined);
+  if (state.isLeader()) endLeadership(state);
   state.setRole('follower', leaderId, reason);
-  state.votes.clear();
-  state.agreedIndex = state.log.commitIndex;
-  state.receivedRound = 0;
-  state.rejectedAppend = undefined;
-  state.mustReply = false;
-  state.repliedMatchIndex = 0;
-  resetQuiescence(state);
-  if (wasLeader) endLeadership(state);
   retryReads(state);
   state.drawElectionTimeout();
 }
@@ -69,14 +62,10 @@ export function stepDown(state: RaftState, reason: string): void {
   becomeFollower(state, state.currentTerm, undefined, reason);
 }
 
-function endLeadership(state: RaftState): void {
-  state.progress.clear();
+function endLeadership(state: Leader): void {
   resetAttempts(state);
   state.loads = [];
   state.messagesNow = [];
-  state.uncommittedBytes = 0;
-  state.mustStepDown = false;
-  state.removedFollowers = 0;
   // The target of a transfer still has to win its election.
   if (state.transfer !== undefined) state.transfer.deadline = state.now + 2 * state.electionTimeoutsMs.max;
   failReads(state);
@@ -89,17 +78,21 @@ function resetAttempts({ attempts }: RaftState): void {
 }
 
 /** AppendEntries or InstallSnapshot from the leader of this term: a candidate becomes a follower (section 5.2). */
-export function recognizeLeader(state: RaftState, { term, from, round }: AppendEntries | InstallSnapshot): void {
-  if (state.role !== 'follower' || state.leaderId !== from) {
+export function recognizeLeader(
+  state: RaftState,
+  { term, from, round }: AppendEntries | InstallSnapshot,
+): asserts state is Follower {
+  if (!state.isFollower() || state.leaderId !== from) {
     assert(state.leaderId === undefined, `two leaders in term ${term}: ${state.leaderId} and ${from}`);
     becomeFollower(state, term, from, `${from} leads`);
   }
+  assert(state.isFollower(), 'the role has not changed');
   resetAttempts(state);
   state.removedBy = undefined;
   state.leaderContactAt = state.now;
   state.electionDeadline = state.now + state.electionTimeoutMs;
-  if (round > state.receivedRound) state.mustReply = true;
-  state.receivedRound = Math.max(state.receivedRound, round);
+  if (round > state.follower.receivedRound) state.follower.mustReply = true;
+  state.follower.receivedRound = Math.max(state.follower.receivedRound, round);
   followQuiescence(state, round, false);
 }
 
@@ -136,13 +129,11 @@ export function campaign(state: RaftState): void {
 export function campaignAtOnce(state: RaftState): void {
   if (!canCampaign(state) || state.apply.isStalled) return;
   startCampaign(state, false, 'the leader has sent TimeoutNow');
-  state.isTransferCampaign = true;
+  if (state.isCandidate()) state.candidate.isTransfer = true;
 }
 
 /** On conversion to candidate: increment currentTerm, vote for self, reset election timer, send RequestVote. */
 function startCampaign(state: RaftState, preVote: boolean, reason: string): void {
-  state.isTransferCampaign = false;
-  resetQuiescence(state);
   if (preVote) state.setRole('preCandidate', undefined, reason);
   else {
     state.setTermAndVote(state.currentTerm + 1, state.id);
@@ -150,16 +141,15 @@ function startCampaign(state: RaftState, preVote: boolean, reason: string): void
     state.setRole('candidate', undefined, reason);
   }
   state.drawElectionTimeout();
-  state.votes.clear();
   // A pre-vote promises nothing, but RequestVote waits until the vote for itself is durable: `ownVoteDurable` sends it.
-  if (!preVote) return;
+  if (!preVote || !state.isCandidate()) return;
   requestVotes(state, true);
   recordVote(state, state.id, true);
 }
 
 /** `persisted` calls this once the candidate's term and its own vote are durable: it counts, and the others are asked. */
 export function ownVoteDurable(state: RaftState): void {
-  if (state.role !== 'candidate' || state.votes.has(state.id)) return;
+  if (!state.isCandidate() || state.role !== 'candidate' || state.candidate.votes.has(state.id)) return;
   // Voters with slow disks answer late, so each campaign in vain gives them twice as long as the one before.
   state.electionDeadline = state.now + state.electionTimeoutMs * 2 ** Math.min(state.attempts.candidacies - 1, 3);
   requestVotes(state, false);
@@ -175,7 +165,7 @@ export function requestVotes(state: RaftState, preVote: boolean): void {
       to,
       term: preVote ? state.currentTerm + 1 : state.currentTerm,
       preVote,
-      transfer: state.isTransferCampaign,
+      transfer: state.candidate?.isTransfer ?? false,
       lastLogIndex: state.log.lastIndex,
       lastLogTerm: state.log.lastTerm,
       storeId: state.options.storeId,
@@ -243,24 +233,22 @@ export function receiveRequestVoteResponse(state: RaftState, message: RequestVot
   if (recordRemoval(state, message)) return stepDown(state, `${from} reports that this node is removed`);
   const expectedRole = preVote ? 'preCandidate' : 'candidate';
   const expectedTerm = preVote && granted ? state.currentTerm + 1 : state.currentTerm;
-  if (state.role === expectedRole && message.term === expectedTerm) recordVote(state, from, granted);
+  if (state.isCandidate() && state.role === expectedRole && message.term === expectedTerm)
+    recordVote(state, from, granted);
 }
 
 /** If votes received from a majority of servers: become leader (figure 2). */
-function recordVote(state: RaftState, from: NodeId, granted: boolean): void {
-  if (!state.votes.has(from)) state.votes.set(from, granted);
-  const result = voteResult(state.configuration, state.votes);
+function recordVote(state: Candidate, from: NodeId, granted: boolean): void {
+  if (!state.candidate.votes.has(from)) state.candidate.votes.set(from, granted);
+  const result = voteResult(state.configuration, state.candidate.votes);
   if (result === 'lost') stepDown(state, 'no majority grants the vote');
   else if (result === 'won' && state.role === 'preCandidate') startCampaign(state, false, 'won the pre-vote');
-  else if (result === 'won') {
-    becomeLeader(state, victoryReason(state));
-    takeOverReads(state);
-  }
+  else if (result === 'won') becomeLeader(state, victoryReason(state));
 }
 
 // Check Quorum (thesis, section 6.2)
 
-export function quorumLostAt(state: RaftState): number {
+export function quorumLostAt(state: Leader): number {
   if (!state.options.checkQuorum) return Number.POSITIVE_INFINITY;
-  return state.quorumOf(state.now, (progress) => progress.contactAt) + state.options.electionTimeoutMs.max;
+  return quorumOf(state, state.now, (progress) => progress.contactAt) + state.options.electionTimeoutMs.max;
 }

@@ -4,12 +4,14 @@ import { stamp } from './extensions/cluster-uuid.js';
 import { diskHasRoom, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
 import { raiseCommandVersion } from './extensions/command-version.js';
 import { completeConfiguration } from './extensions/readmission.js';
+import { dropRemovedFollowers } from './followers.js';
+import { sendHeartbeats } from './heartbeats.js';
 import type { Unwritten } from './log.js';
 import { reportRemoval } from './membership.js';
 import { requestReads, startReads } from './read-index.js';
 import { replyToLeader, sendAppends } from './replication.js';
 import { requestMissingSnapshot, sendInstalledReplies } from './snapshot.js';
-import type { RareEffects, RaftState } from './state.js';
+import type { Leader, RaftState, RareEffects } from './state.js';
 import { continueTransfer, settleTransfer, stepDownAfterRemoval } from './transfer.js';
 
 const none: readonly never[] = [];
@@ -21,7 +23,7 @@ const nothingUnwritten: Unwritten = { resetTo: undefined, truncateFrom: undefine
  * `README.md` lists what each flag becomes.
  */
 export function flush(state: RaftState): Effects {
-  if (state.role === 'leader') flushLeader(state);
+  if (state.isLeader()) flushLeader(state);
   if (state.transfer !== undefined) settleTransfer(state);
   requestReads(state);
   reportRemoval(state);
@@ -57,13 +59,15 @@ export function flush(state: RaftState): Effects {
   return effects;
 }
 
-function flushLeader(state: RaftState): void {
-  if (state.storeIdentity.mustRecord) completeConfiguration(state);
+function flushLeader(state: Leader): void {
+  if (state.leader.mustRecord) completeConfiguration(state);
   raiseCommandVersion(state);
   startReads(state);
   sendAppends(state);
+  sendHeartbeats(state);
+  if (state.leader.removedFollowers > 0) dropRemovedFollowers(state);
   continueTransfer(state);
-  if (state.mustStepDown) stepDownAfterRemoval(state);
+  if (state.leader.mustStepDown) stepDownAfterRemoval(state);
 }
 
 function takeWrite(state: RaftState): Effects['write'] {

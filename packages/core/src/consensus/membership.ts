@@ -4,7 +4,7 @@ import { encodeConfiguration, isVoter, membersOf, withReturning } from './config
 import type { ChangeRejection } from './effects.js';
 import { hasOtherStorage, storeOf, withStores } from './extensions/store-identity.js';
 import { appendEntry, startHeartbeatRound } from './leader.js';
-import type { RaftState } from './state.js';
+import type { Leader, RaftState } from './state.js';
 
 // Membership changes by joint consensus (section 6). A change of the voters takes two entries: C(old,new), in which
 // `outgoing` holds the old voters, and C(new). Between them every election and commit needs both majorities
@@ -50,6 +50,7 @@ export interface Composition {
 
 /** Appends C(old,new), or C(new) at once if the voters stay the same. */
 export function changeMembership(state: RaftState, change: Change): ChangeOutcome {
+  if (!state.isLeader()) return { refusal: { why: 'notLeader' } };
   const next = plan(state, change);
   if ('refusal' in next) return next;
   const { configuration } = state;
@@ -61,9 +62,9 @@ export function changeMembership(state: RaftState, change: Change): ChangeOutcom
 }
 
 /** After C(old,new) is committed, C(new) follows. After C(new) is committed, a leader without a vote steps down. */
-export function configurationCommitted(state: RaftState): void {
+export function configurationCommitted(state: Leader): void {
   const { configuration, now, options } = state;
-  for (const progress of state.progress.values()) {
+  for (const progress of state.leader.progress.values()) {
     if (progress.removedBy !== undefined)
       progress.leavesAt = Math.min(progress.leavesAt, now + options.electionTimeoutMs.max);
   }
@@ -74,7 +75,7 @@ export function configurationCommitted(state: RaftState): void {
     appendEntry(state, EntryType.configuration, encodeConfiguration(next));
   } else if (!isVoter(configuration, state.id)) {
     startHeartbeatRound(state);
-    state.mustStepDown = true;
+    state.leader.mustStepDown = true;
   }
 }
 
@@ -91,12 +92,13 @@ export function previewMembership(
   state: RaftState,
   change: Change,
 ): ChangePreview | { readonly refusal: ChangeRejection } {
+  if (!state.isLeader()) return { refusal: { why: 'notLeader' } };
   const next = plan(state, change);
   if ('refusal' in next) return next;
-  const { configuration, log, progress } = state;
+  const { configuration, leader, log } = state;
   const joining = next.voters.filter((id) => !configuration.voters.includes(id));
   const behind = joining.map((id) => {
-    const known = progress.get(id);
+    const known = leader.progress.get(id);
     return { id, lag: known?.hasAnswered === true ? log.lastIndex - known.matchIndex : undefined };
   });
   return {
@@ -117,7 +119,7 @@ const compositionOf = ({ voters, learners }: Configuration): Composition => ({
 // The next configuration
 
 /** C(new), or why the change cannot begin. */
-function plan(state: RaftState, change: Change): Configuration | { readonly refusal: ChangeRejection } {
+function plan(state: Leader, change: Change): Configuration | { readonly refusal: ChangeRejection } {
   const rejection = validateMoment(state, change) ?? validateChange(state.configuration, change);
   if (rejection !== undefined) return { refusal: rejection };
   const next = apply(state, change);
@@ -128,10 +130,9 @@ function plan(state: RaftState, change: Change): Configuration | { readonly refu
 }
 
 /** Rejects a second change at a time, and any before the leader knows the committed entries. */
-function validateMoment(state: RaftState, { expected }: Change): ChangeRejection | undefined {
+function validateMoment(state: Leader, { expected }: Change): ChangeRejection | undefined {
   const { configurationIndex: index, log } = state;
-  if (state.role !== 'leader') return { why: 'notLeader' };
-  if (log.commitIndex < state.emptyEntryIndex) return { why: 'notReady' };
+  if (log.commitIndex < state.leader.emptyEntryIndex) return { why: 'notReady' };
   if (index > log.commitIndex || state.configuration.outgoing.length > 0) return { why: 'inProgress', index };
   if (state.disk.retryAt !== undefined) return { why: 'diskFull' };
   if (state.transfer !== undefined) return { why: 'transferring' };
@@ -155,7 +156,7 @@ function validateChange(configuration: Configuration, change: Change): ChangeRej
   return voters.length + add.length > 0 ? undefined : invalid('nobody would be left to vote: keep or add a voter');
 }
 
-function apply(state: RaftState, { add = [], remove = [], learners = [], addresses }: Change): Configuration {
+function apply(state: Leader, { add = [], remove = [], learners = [], addresses }: Change): Configuration {
   const { configuration } = state;
   const without = (ids: readonly NodeId[], other: readonly NodeId[]): NodeId[] =>
     ids.filter((id) => !other.includes(id));

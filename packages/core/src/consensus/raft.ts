@@ -100,7 +100,7 @@ export class Raft extends RaftStatus {
     state.log.persisted(sequence);
     writeAnswered(state, sequence, answeredAt);
     if (state.isHardStateDurable) ownVoteDurable(state);
-    if (state.role === 'leader') advanceCommitIndex(state);
+    if (state.isLeader()) advanceCommitIndex(state);
   }
 
   /**
@@ -109,7 +109,7 @@ export class Raft extends RaftStatus {
    */
   storageFull(sequence: number, now: number): void {
     const state = this.#at(now);
-    if (diskIsFull(state, sequence) && state.role === 'leader') transferAway(state, { mustStepDown: false });
+    if (diskIsFull(state, sequence) && state.isLeader()) transferAway(state, { mustStepDown: false });
   }
 
   entriesLoaded(request: LoadRequest, entries: readonly Entry[], now: number): void {
@@ -148,7 +148,7 @@ export class Raft extends RaftStatus {
    */
   propose(data: Uint8Array, now: number, type: EntryType = EntryType.command): LogIndex {
     const state = this.#at(now);
-    assert(state.role === 'leader', 'only a leader takes proposals');
+    assert(state.isLeader(), 'only a leader takes proposals');
     return appendEntry(state, type, data);
   }
 
@@ -242,7 +242,7 @@ export class Raft extends RaftStatus {
   /** The transport has lost the connection to `peer`, which may be the leader of a quiescent group. */
   peerDown(peer: NodeId, now: number): void {
     const state = this.#at(now);
-    if (memberDisconnected(state, peer) && state.role !== 'leader') wakeGroup(state);
+    if (memberDisconnected(state, peer) && !state.isLeader()) wakeGroup(state);
   }
 
   peerUp(peer: NodeId, now: number): void {

@@ -1,8 +1,10 @@
 import type { ReadIndex, ReadIndexResponse } from '../messages.js';
 import type { LogIndex } from '../types.js';
+import { quorumOf } from './followers.js';
 import { startHeartbeatRound } from './leader.js';
 import type { ReadLevel } from './options.js';
-import type { RaftState, Reader, ReadRequest } from './state.js';
+import type { Reader } from './role-state.js';
+import type { Leader, RaftState, ReadRequest } from './state.js';
 
 // Linearizable reads without the log (thesis, section 6.4). A read gets the leader's commit index once a quorum has
 // confirmed the leader; the host answers it when that index is applied.
@@ -10,10 +12,9 @@ import type { RaftState, Reader, ReadRequest } from './state.js';
 const levels: readonly ReadLevel[] = ['linearizable', 'lease'];
 
 export function read(state: RaftState, reader: Reader, level: ReadLevel): void {
-  const { log, reads, role } = state;
-  if (role === 'leader' && level === 'lease' && holdsLease(state)) answer(state, reader, log.commitIndex);
-  else if (role === 'leader') reads.waiting.push(reader);
-  else if (typeof reader === 'number') reads.requests[level].waiting.push(reader);
+  if (state.isLeader() && level === 'lease' && holdsLease(state)) answer(state, reader, state.log.commitIndex);
+  else if (state.isLeader()) state.leader.waitingReads.push(reader);
+  else if (typeof reader === 'number') state.readRequests[level].waiting.push(reader);
   else answer(state, reader, undefined);
 }
 
@@ -34,65 +35,57 @@ function answer(state: RaftState, reader: Reader, index: LogIndex | undefined): 
  * All reads that arrive during a round share the next one, because an answer to an earlier round proves nothing for a
  * later read.
  */
-export function startReads(state: RaftState): void {
-  const { log, reads } = state;
+export function startReads(state: Leader): void {
+  const { leader, log } = state;
   // 1. Until an entry of its own term is committed, a leader does not know which entries are.
-  if (reads.waiting.length === 0 || reads.batch !== undefined || log.commitIndex < state.emptyEntryIndex) return;
-  reads.batch = { round: startHeartbeatRound(state), index: log.commitIndex, readers: reads.waiting };
-  reads.waiting = [];
+  if (leader.waitingReads.length === 0 || leader.readBatch !== undefined || log.commitIndex < leader.emptyEntryIndex)
+    return;
+  leader.readBatch = { round: startHeartbeatRound(state), index: log.commitIndex, readers: leader.waitingReads };
+  leader.waitingReads = [];
   completeReads(state);
 }
 
-export function completeReads(state: RaftState): void {
-  const { batch } = state.reads;
+export function completeReads(state: Leader): void {
+  const batch = state.leader.readBatch;
   if (batch === undefined || answeredRound(state) < batch.round) return;
-  state.reads.batch = undefined;
+  state.leader.readBatch = undefined;
   for (const reader of batch.readers) answer(state, reader, batch.index);
 }
 
-const answeredRound = (state: RaftState): number => state.quorumOf(state.round, (progress) => progress.ackedRound);
+const answeredRound = (state: Leader): number => quorumOf(state, state.leader.round, (progress) => progress.ackedRound);
 
 /**
  * The leader's lease (thesis, section 6.4.1): after a heartbeat a voter refuses its vote to others for the smallest
  * election timeout, by its own clock. That holds with Check Quorum only, and not after a TimeoutNow.
  */
-export function holdsLease(state: RaftState): boolean {
+export function holdsLease(state: Leader): boolean {
   const { checkQuorum, electionTimeoutMs, maxClockDrift } = state.options;
   const timeoutMs = Math.min(electionTimeoutMs.min, state.leaseTimeoutMs);
-  if (!checkQuorum || state.reads.isLeaseRevoked || state.log.commitIndex < state.emptyEntryIndex) return false;
-  const age = state.reads.heartbeats.age(answeredRound(state), state.now, state.wallNow);
+  if (!checkQuorum || state.leader.isLeaseRevoked || state.log.commitIndex < state.leader.emptyEntryIndex) return false;
+  const age = state.leader.heartbeats.age(answeredRound(state), state.now, state.wallNow);
   return age < timeoutMs * (1 - maxClockDrift);
 }
 
 /** The leadership has ended, so the waiting reads get no index from this node. */
-export function failReads(state: RaftState): void {
-  const { reads } = state;
-  const readers = [...(reads.batch?.readers ?? []), ...reads.waiting];
-  reads.batch = undefined;
-  reads.waiting = [];
+export function failReads(state: Leader): void {
+  const { readBatch, waitingReads } = state.leader;
+  const readers = [...(readBatch?.readers ?? []), ...waitingReads];
   for (const reader of readers) answer(state, reader, undefined);
-}
-
-/** A new leader answers the reads itself that it had sent, or meant to send, to another. */
-export function takeOverReads({ reads }: RaftState): void {
-  for (const request of Object.values(reads.requests)) {
-    reads.waiting.push(...request.sent, ...request.waiting);
-    request.sent = [];
-    request.waiting = [];
-  }
 }
 
 export function receiveReadIndex(state: RaftState, { from, id, lease }: ReadIndex): void {
   // A repeated request is in the queue already.
-  const isQueued = state.reads.waiting.some((one) => typeof one !== 'number' && one.from === from && one.id === id);
-  if (!isQueued) read(state, { from, id }, lease ? 'lease' : 'linearizable');
+  const isQueued = state.leader?.waitingReads.some(
+    (one) => typeof one !== 'number' && one.from === from && one.id === id,
+  );
+  if (isQueued !== true) read(state, { from, id }, lease ? 'lease' : 'linearizable');
 }
 
 // Other nodes
 
 /** The leader has changed: reads that were sent to the old one are sent again. */
-export function retryReads({ reads }: RaftState): void {
-  for (const request of Object.values(reads.requests)) {
+export function retryReads({ readRequests }: RaftState): void {
+  for (const request of Object.values(readRequests)) {
     if (request.sent.length === 0) continue;
     request.waiting = request.sent.concat(request.waiting);
     request.sent = [];
@@ -102,9 +95,9 @@ export function retryReads({ reads }: RaftState): void {
 /** Sends a follower's reads to its leader; elsewhere they fail. */
 export function requestReads(state: RaftState): void {
   for (const level of levels) {
-    const request = state.reads.requests[level];
+    const request = state.readRequests[level];
     if (request.waiting.length === 0 && request.sent.length === 0) continue;
-    if (state.role === 'follower' && state.leaderId !== undefined) send(state, request, state.leaderId, level);
+    if (state.isFollower() && state.leaderId !== undefined) send(state, request, state.leaderId, level);
     else {
       for (const id of request.sent.concat(request.waiting)) answer(state, id, undefined);
       request.sent = [];
@@ -126,7 +119,7 @@ function send(state: RaftState, request: ReadRequest, to: string, level: ReadLev
 }
 
 export function receiveReadIndexResponse(state: RaftState, { id, index }: ReadIndexResponse): void {
-  for (const request of Object.values(state.reads.requests)) {
+  for (const request of Object.values(state.readRequests)) {
     if (request.sent.length === 0 || request.id !== id) continue;
     for (const reader of request.sent) answer(state, reader, index);
     request.sent = [];
@@ -134,8 +127,8 @@ export function receiveReadIndexResponse(state: RaftState, { id, index }: ReadIn
 }
 
 /** When a request has to be repeated; Infinity if none is in flight. */
-export function readRetryAt({ reads: { requests } }: RaftState): number {
-  const { linearizable, lease } = requests;
+export function readRetryAt({ readRequests }: RaftState): number {
+  const { linearizable, lease } = readRequests;
   const first = linearizable.sent.length > 0 ? linearizable.retryAt : Number.POSITIVE_INFINITY;
   return lease.sent.length > 0 ? Math.min(first, lease.retryAt) : first;
 }

@@ -6,13 +6,13 @@ import { canCampaign, recognizeLeader } from './election.js';
 import { reportedPriority } from './extensions/priority.js';
 import { announcesQuiescence, followQuiescence } from './extensions/quiescence.js';
 import { recordReport } from './extensions/follower-report.js';
-import { dropRemovedFollowers } from './followers.js';
+import { quorumOf } from './followers.js';
 import { endOfFitting, sizeOf } from './log.js';
 import type { RaftLog } from './log.js';
 import { configurationCommitted } from './membership.js';
 import type { Progress } from './progress.js';
 import { completeReads } from './read-index.js';
-import type { RaftState } from './state.js';
+import type { Follower, Leader, RaftState } from './state.js';
 
 const none: readonly Entry[] = [];
 
@@ -27,13 +27,13 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
   recognizeLeader(state, message);
   // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm.
   if (!hasPrevious(log, message)) {
-    state.rejectedAppend = message;
-    state.mustReply = true;
+    state.follower.rejectedAppend = message;
+    state.follower.mustReply = true;
     return;
   }
   const lastNewIndex = prevLogIndex + entries.length;
   // The reply to a repeated message cannot wait for a write, because there is none: the first reply may be lost.
-  if (entries.length > 0 && lastNewIndex <= state.agreedIndex) state.mustReply = true;
+  if (entries.length > 0 && lastNewIndex <= state.follower.agreedIndex) state.follower.mustReply = true;
   for (const entry of entries) {
     if (entry.index <= log.commitIndex) assertCommitted(log, from, entry.index, entry.term);
     else if (log.termAt(entry.index) !== entry.term) {
@@ -44,11 +44,11 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
       state.appendToLog(entry);
     }
   }
-  state.agreedIndex = Math.max(state.agreedIndex, lastNewIndex);
+  state.follower.agreedIndex = Math.max(state.follower.agreedIndex, lastNewIndex);
   // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry). Entries after that
   //    one may differ from the leader's. `agreedIndex` is that index, or a later one that this leader has verified:
-  //    `becomeFollower` resets it.
-  const commitIndex = Math.min(leaderCommit, state.agreedIndex);
+  //    a new leader or term starts with a new `state.follower`.
+  const commitIndex = Math.min(leaderCommit, state.follower.agreedIndex);
   if (commitIndex > log.commitIndex) log.commitTo(commitIndex);
   followQuiescence(state, message.round, message.quiesce);
 }
@@ -69,25 +69,25 @@ function assertCommitted(log: RaftLog, leader: NodeId, index: LogIndex, term: Te
   );
 }
 
-function deleteConflictingEntries(state: RaftState, from: LogIndex): void {
-  assert(from > state.agreedIndex, `entry ${from} conflicts although it was verified`);
+function deleteConflictingEntries(state: Follower, from: LogIndex): void {
+  assert(from > state.follower.agreedIndex, `entry ${from} conflicts although it was verified`);
   state.log.truncate(from);
   state.configurations.truncate(from);
 }
 
 /** Replies once to all messages of a turn: how far this disk agrees with the leader, and the latest heartbeat round. */
 export function replyToLeader(state: RaftState): void {
-  if (state.role !== 'follower' || state.leaderId === undefined || !state.isHardStateDurable) return;
-  const matchIndex = Math.min(state.agreedIndex, state.log.durableIndex);
-  if (!state.mustReply && matchIndex <= state.repliedMatchIndex) return;
-  reply(state, state.leaderId, state.receivedRound, matchIndex, rejectionOf(state));
-  state.mustReply = false;
-  state.rejectedAppend = undefined;
-  state.repliedMatchIndex = Math.max(state.repliedMatchIndex, matchIndex);
+  if (!state.isFollower() || state.leaderId === undefined || !state.isHardStateDurable) return;
+  const matchIndex = Math.min(state.follower.agreedIndex, state.log.durableIndex);
+  if (!state.follower.mustReply && matchIndex <= state.follower.repliedMatchIndex) return;
+  reply(state, state.leaderId, state.follower.receivedRound, matchIndex, rejectionOf(state));
+  state.follower.mustReply = false;
+  state.follower.rejectedAppend = undefined;
+  state.follower.repliedMatchIndex = Math.max(state.follower.repliedMatchIndex, matchIndex);
 }
 
 /** Where the logs may agree, a whole term at a time (section 5.3, the optimization of nextIndex). */
-function rejectionOf({ log, rejectedAppend }: RaftState): Rejection | undefined {
+function rejectionOf({ log, follower: { rejectedAppend } }: Follower): Rejection | undefined {
   if (rejectedAppend === undefined) return undefined;
   const { prevLogIndex, prevLogTerm } = rejectedAppend;
   const hintIndex = log.lastIndexWithTermAtMost(prevLogIndex, prevLogTerm);
@@ -124,20 +124,17 @@ function reply(
 // AppendEntries RPC, invoked by the leader (figure 2)
 
 /** If last log index ≥ nextIndex: send AppendEntries with log entries starting at nextIndex (figure 2). */
-export function sendAppends(state: RaftState): void {
-  for (const [id, progress] of state.progress) {
+export function sendAppends(state: Leader): void {
+  for (const [id, progress] of state.leader.progress) {
     while (progress.hasRoom && progress.nextIndex <= state.log.lastIndex) {
       if (!sendEntries(state, id, progress)) break;
     }
     if (progress.state === 'snapshot') requestSnapshot(state, id, progress);
-    sendHeartbeat(state, id, progress);
   }
-  if (state.now >= state.sendCommitAt) state.sendCommitAt = Number.POSITIVE_INFINITY;
-  if (state.removedFollowers > 0) dropRemovedFollowers(state);
 }
 
 /** Returns false if nothing more can be sent now: the entries must be read from the disk first, or are compacted. */
-function sendEntries(state: RaftState, id: NodeId, progress: Progress): boolean {
+function sendEntries(state: Leader, id: NodeId, progress: Progress): boolean {
   if (progress.nextIndex < state.log.firstIndex) {
     progress.needSnapshot();
     return false;
@@ -151,7 +148,7 @@ function sendEntries(state: RaftState, id: NodeId, progress: Progress): boolean 
   return progress.state === 'replicate';
 }
 
-function requestLoad(state: RaftState, peer: NodeId, progress: Progress): void {
+function requestLoad(state: Leader, peer: NodeId, progress: Progress): void {
   if (progress.loadingFrom !== undefined) return;
   progress.loadingFrom = progress.nextIndex;
   state.loads.push({
@@ -165,8 +162,8 @@ function requestLoad(state: RaftState, peer: NodeId, progress: Progress): void {
 
 /** Entries for another term or place are dropped: the next flush requests what is still missing. */
 export function entriesLoaded(state: RaftState, peer: NodeId, term: Term, entries: readonly Entry[]): void {
-  const progress = state.progress.get(peer);
-  if (state.role !== 'leader' || term !== state.currentTerm || progress === undefined) return;
+  const progress = state.leader?.progress.get(peer);
+  if (!state.isLeader() || term !== state.currentTerm || progress === undefined) return;
   progress.loadingFrom = undefined;
   const first = entries[0];
   if (first?.index !== progress.nextIndex || progress.nextIndex < state.log.firstIndex || !progress.hasRoom) return;
@@ -175,25 +172,8 @@ export function entriesLoaded(state: RaftState, peer: NodeId, term: Term, entrie
   sendAppend(state, peer, progress, entries.slice(0, end));
 }
 
-/**
- * Sends a heartbeat in each round. It asks whether the follower has the entries that were sent, so it must not overtake
- * them. While entries are in flight, which may take long, another heartbeat that may overtake them keeps the leader in
- * office, and the log check waits for an interval without any message.
- */
-function sendHeartbeat(state: RaftState, to: NodeId, progress: Progress): void {
-  const isDue = progress.sentRound !== state.round;
-  if (isDue && progress.isAhead) sendOvertakingHeartbeat(state, to, progress);
-  const asks = !progress.isAhead || state.now - progress.sentInOrderAt >= state.options.heartbeatIntervalMs;
-  if ((isDue && asks) || isCommitDue(state, progress)) sendAppend(state, to, progress, none);
-}
-
-/** The commit index travels with the next entries, or by itself if none follow soon. */
-function isCommitDue({ log, now, sendCommitAt }: RaftState, progress: Progress): boolean {
-  const isQuiet = log.commitIndex === log.lastIndex && progress.nextIndex > log.lastIndex && now >= sendCommitAt;
-  return isQuiet && progress.state === 'replicate' && progress.sentCommit < log.commitIndex;
-}
-
-function sendAppend(state: RaftState, to: NodeId, progress: Progress, entries: readonly Entry[]): void {
+/** Sends one AppendEntries that starts at the follower's nextIndex. */
+export function sendAppend(state: Leader, to: NodeId, progress: Progress, entries: readonly Entry[]): void {
   // A follower that waits for a snapshot has no entry to compare.
   const prevLogIndex = progress.state === 'snapshot' ? 0 : progress.nextIndex - 1;
   const prevLogTerm = prevLogIndex === 0 ? 0 : state.log.termAt(prevLogIndex);
@@ -210,14 +190,14 @@ function sendAppend(state: RaftState, to: NodeId, progress: Progress, entries: r
     prevLogIndex,
     prevLogTerm,
     leaderCommit: state.log.commitIndex,
-    round: state.round,
+    round: state.leader.round,
     entries,
     quiesce: announcesQuiescence(state, progress),
     ...(inOrder ? { inOrder } : {}),
   });
   if (entries.length === 0 && !inOrder) progress.signOfLifeAt = state.now;
   // Entries may be in flight for long: they replace a heartbeat only if one that may overtake them is recent.
-  if (state.now - progress.signOfLifeAt < state.options.heartbeatIntervalMs) progress.sentRound = state.round;
+  if (state.now - progress.signOfLifeAt < state.options.heartbeatIntervalMs) progress.sentRound = state.leader.round;
   progress.sentInOrderAt = state.now;
   progress.sentCommit = state.log.commitIndex;
   const last = entries.at(-1);
@@ -228,19 +208,10 @@ function sendAppend(state: RaftState, to: NodeId, progress: Progress, entries: r
     );
 }
 
-/** It compares no entry, so it may arrive before the entries that were sent earlier. */
-function sendOvertakingHeartbeat(state: RaftState, to: NodeId, progress: Progress): void {
-  const { id: from, currentTerm: term, round } = state;
-  const nothing = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0, entries: none, quiesce: false };
-  state.messagesNow.push({ type: 'appendEntries', from, to, term, round, ...nothing });
-  progress.signOfLifeAt = state.now;
-  progress.sentRound = round;
-}
-
 /** Applied entries stay in memory only for the followers that lack them. */
-export function releaseApplied({ log, progress, role }: RaftState, appliedIndex: LogIndex): void {
+export function releaseApplied({ leader, log }: RaftState, appliedIndex: LogIndex): void {
   let index = appliedIndex;
-  if (role === 'leader') for (const { matchIndex } of progress.values()) index = Math.min(index, matchIndex);
+  for (const { matchIndex } of leader?.progress.values() ?? []) index = Math.min(index, matchIndex);
   log.release(index);
 }
 
@@ -248,8 +219,8 @@ export function releaseApplied({ log, progress, role }: RaftState, appliedIndex:
 
 export function receiveAppendEntriesResponse(state: RaftState, message: AppendEntriesResponse): void {
   const { from, matchIndex, rejection, round } = message;
-  const progress = state.progress.get(from);
-  if (state.role !== 'leader' || message.term !== state.currentTerm || progress === undefined) return;
+  const progress = state.leader?.progress.get(from);
+  if (!state.isLeader() || message.term !== state.currentTerm || progress === undefined) return;
   assert(matchIndex <= state.log.lastIndex, `${from} claims entries past the leader's log`);
   recordReport(state, progress, message);
   progress.ackedRound = Math.max(progress.ackedRound, round);
@@ -262,9 +233,9 @@ export function receiveAppendEntriesResponse(state: RaftState, message: AppendEn
 }
 
 /** If successful: update nextIndex and matchIndex. The follower's disk holds this leader's log up to there. */
-export function updateMatchIndex(state: RaftState, progress: Progress, matchIndex: LogIndex): void {
+export function updateMatchIndex(state: Leader, progress: Progress, matchIndex: LogIndex): void {
   if (!progress.acknowledged(matchIndex)) return;
-  progress.matchedRound = state.round;
+  progress.matchedRound = state.leader.round;
   if (progress.keepsAfter !== undefined || progress.state === 'snapshot') caughtUp(state, progress);
   advanceCommitIndex(state);
 }
@@ -292,10 +263,10 @@ function forgetLostEntries(progress: Progress, round: number, { prevLogIndex }: 
  * commitIndex = N (figure 2). An entry of an earlier term is never committed by counting, only together with a later
  * one: another leader could still replace it (section 5.4.2, figure 8).
  */
-export function advanceCommitIndex(state: RaftState): void {
+export function advanceCommitIndex(state: Leader): void {
   const { log } = state;
   const index = Math.min(
-    state.quorumOf(log.durableIndex, (progress) => progress.matchIndex),
+    quorumOf(state, log.durableIndex, (progress) => progress.matchIndex),
     log.lastIndex,
   );
   // Terms never fall along the log: if this entry is of an earlier term, so are all before it.
@@ -304,15 +275,15 @@ export function advanceCommitIndex(state: RaftState): void {
 }
 
 /** Sets commitIndex. Unlike the paper's leader, this one limits what is uncommitted, and notifies followers soon. */
-function commit(state: RaftState, index: LogIndex): void {
+function commit(state: Leader, index: LogIndex): void {
   const { log } = state;
   const previous = log.commitIndex;
-  const own = log.cached(Math.max(previous + 1, state.emptyEntryIndex), index, Number.POSITIVE_INFINITY);
-  for (const entry of own ?? []) state.uncommittedBytes -= sizeOf(entry);
+  const own = log.cached(Math.max(previous + 1, state.leader.emptyEntryIndex), index, Number.POSITIVE_INFINITY);
+  for (const entry of own ?? []) state.leader.uncommittedBytes -= sizeOf(entry);
   log.commitTo(index);
   // A message of its own costs as much as a write, and the next proposal may make it superfluous.
-  state.sendCommitAt = state.now + state.options.commitNoticeDelayMs;
+  state.leader.sendCommitAt = state.now + state.options.commitNoticeDelayMs;
   // A new leader may find a joint configuration that was committed before its election.
-  const isNew = state.configurationIndex > previous || previous < state.emptyEntryIndex;
+  const isNew = state.configurationIndex > previous || previous < state.leader.emptyEntryIndex;
   if (isNew && state.configurationIndex <= index) configurationCommitted(state);
 }

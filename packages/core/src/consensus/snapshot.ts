@@ -40,7 +40,7 @@ export function snapshotInstalled(state: RaftState, meta: SnapshotMeta): void {
   if (log.termAt(meta.index) === meta.term) {
     // 6. If an existing log entry has the same index and term as the snapshot's last included entry, retain the entries
     //    that follow it. A node that leads by now finds out by itself what is committed.
-    if (meta.index > log.commitIndex && state.role !== 'leader') log.commitTo(meta.index);
+    if (meta.index > log.commitIndex && !state.isLeader()) log.commitTo(meta.index);
     state.configurations.compact(meta.index);
     compact(state);
   } else if (meta.index > log.commitIndex) {
@@ -52,48 +52,47 @@ export function snapshotInstalled(state: RaftState, meta: SnapshotMeta): void {
     state.configurations.reset({ index: meta.configurationIndex, configuration: meta.configuration });
     state.founding = undefined;
   }
-  if (state.role === 'follower') state.agreedIndex = Math.max(state.agreedIndex, meta.index);
+  if (state.isFollower()) state.follower.agreedIndex = Math.max(state.follower.agreedIndex, meta.index);
 }
 
 export function chunkReceived(state: RaftState, chunk: WrittenChunk): void {
-  if (state.role === 'follower' && state.leaderId === chunk.to && state.currentTerm === chunk.term) reply(state, chunk);
+  if (state.isFollower() && state.leaderId === chunk.to && state.currentTerm === chunk.term) reply(state, chunk);
 }
 
 function reply(state: RaftState, chunk: WrittenChunk): void {
-  const { id: from, options, receivedRound: round } = state;
+  const { follower, id: from, options } = state;
   const message: InstallSnapshotResponse = {
     type: 'installSnapshotResponse',
     from,
-    round,
+    round: follower?.receivedRound ?? 0,
     storeId: options.storeId,
     ...chunk,
   };
-  if (chunk.outcome === 'installed') state.installedReplies.push(message);
+  if (chunk.outcome === 'installed') follower?.installedReplies.push(message);
   else state.messagesAfterHardState.push(message);
 }
 
 /** `installed` acknowledges the log up to the snapshot's end, so it waits until that is durable too. */
 export function sendInstalledReplies(state: RaftState): void {
-  if (state.installedReplies.length === 0) return;
+  if (!state.isFollower() || state.follower.installedReplies.length === 0) return;
   const waiting: InstallSnapshotResponse[] = [];
-  for (const message of state.installedReplies) {
-    if (message.term !== state.currentTerm || message.to !== state.leaderId) continue;
+  for (const message of state.follower.installedReplies) {
     if (message.index <= state.log.durableIndex) state.messagesAfterHardState.push(message);
     else waiting.push(message);
   }
-  state.installedReplies = waiting;
+  state.follower.installedReplies = waiting;
 }
 
 /** The own snapshot cannot be read. This node keeps its log and its vote, but does not lead without a snapshot. */
 export function snapshotDamaged(state: RaftState): void {
   state.needsSnapshot = true;
-  if (state.role !== 'follower') stepDown(state, 'the snapshot is damaged');
+  if (!state.isFollower()) stepDown(state, 'the snapshot is damaged');
 }
 
 /** The leader does not know that this node needs a snapshot. The request is repeated with each heartbeat round. */
 export function requestMissingSnapshot(state: RaftState): void {
   const { currentTerm: term, leaderId: to, snapshot } = state;
-  if (!state.needsSnapshot || !state.mustReply || state.role !== 'follower' || to === undefined) return;
+  if (!state.needsSnapshot || !state.isFollower() || !state.follower.mustReply || to === undefined) return;
   reply(state, { to, term, streamId: NO_STREAM, index: snapshot?.index ?? 0, offset: 0, outcome: 'refused' });
 }
 
@@ -105,17 +104,18 @@ export function snapshotChunk(
   term: Term,
   chunk: SnapshotChunk,
 ): InstallSnapshot | undefined {
-  const progress = state.progress.get(to);
-  if (state.role !== 'leader' || state.currentTerm !== term || progress?.isStreaming !== true) return undefined;
+  const progress = state.leader?.progress.get(to);
+  if (!state.isLeader() || state.currentTerm !== term || progress?.isStreaming !== true) return undefined;
   progress.streamId = chunk.streamId;
   progress.snapshotBytes = Math.max(progress.snapshotBytes, chunk.offset + chunk.data.length);
-  const { clusterUuid, id: from, round } = state;
+  const { clusterUuid, id: from } = state;
+  const { round } = state.leader;
   return { type: 'installSnapshot', from, to, term, round, ...chunk, clusterUuid };
 }
 
 export function receiveInstallSnapshotResponse(state: RaftState, message: InstallSnapshotResponse): void {
-  const progress = state.progress.get(message.from);
-  if (state.role !== 'leader' || message.term !== state.currentTerm || progress === undefined) return;
+  const progress = state.leader?.progress.get(message.from);
+  if (!state.isLeader() || message.term !== state.currentTerm || progress === undefined) return;
   recordContact(state, message.from, progress, message.storeId);
   progress.ackedRound = Math.max(progress.ackedRound, message.round);
   if (message.outcome === 'installed') {
@@ -140,7 +140,7 @@ const MAX_DOUBLINGS = 4;
 
 /** The host has aborted the stream to this follower, so its entries are not retained until the next attempt. */
 export function snapshotFailed(state: RaftState, peer: NodeId, why: 'silent' | 'refused'): void {
-  const progress = state.progress.get(peer);
+  const progress = state.leader?.progress.get(peer);
   if (progress?.isStreaming !== true) return;
   progress.isStreaming = false;
   progress.keepsAfter = undefined;

@@ -1,24 +1,15 @@
-import type { AppendEntries, InstallSnapshotResponse, Message } from '../messages.js';
+import type { Message } from '../messages.js';
 import { EntryType } from '../types.js';
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import { ConfigurationLog } from './configuration-log.js';
 import { decodeConfiguration, isVoter } from './configuration.js';
 import type { ActiveRole, Effects, LoadRequest, ReadOutcome, RoleChange } from './effects.js';
-import type {
-  ApplyHealth,
-  DiskHealth,
-  Forwarding,
-  Founding,
-  PriorityTransfers,
-  Quiescence,
-  StoreIdentity,
-} from './extensions/state.js';
+import type { ApplyHealth, DiskHealth, Forwarding, Founding, Quiescence } from './extensions/state.js';
 import { WriteTimes } from './extensions/write-times.js';
-import { HeartbeatTimes } from './heartbeat-times.js';
 import { RaftLog } from './log.js';
 import type { InitialState, RaftOptions, RaftSettings, ReadLevel } from './options.js';
-import type { Progress } from './progress.js';
-import { quorumValue } from './quorum.js';
+import { newCandidateState, newFollowerState, newLeaderState } from './role-state.js';
+import type { CandidateState, FollowerState, LeaderState } from './role-state.js';
 
 /** The state of one server: figure 2 first, then what this implementation adds. Only events (`raft.ts`) change it. */
 export class RaftState {
@@ -37,62 +28,28 @@ export class RaftState {
 
   // Figure 2. Volatile state on all servers: commitIndex is `log.commitIndex`, and the host keeps lastApplied.
 
-  // Figure 2. Volatile state on leaders:
-  /** nextIndex[] and matchIndex[], by follower. */
-  readonly progress: Map<NodeId, Progress> = new Map();
-
   // Role and elections (section 5.2).
   role: ActiveRole = 'follower';
   leaderId: NodeId | undefined;
-  readonly votes: Map<NodeId, boolean> = new Map();
+  // Exactly one of these three is set. `setRole` replaces it, so no value survives from an earlier role or term.
+  /** Includes the volatile state on leaders of figure 2. */
+  leader: LeaderState | undefined;
+  follower: FollowerState | undefined;
+  candidate: CandidateState | undefined;
   electionTimeoutMs: number = 0;
   electionDeadline: number;
   /** When a leader last sent something. It may have lost its term since, but still rely on its lease. */
   leaderContactAt: number = Number.NEGATIVE_INFINITY;
-  /** The present campaign answers the leader's TimeoutNow. */
-  isTransferCampaign = false;
-  /** How often in a row this node has tried to find or to become a leader. */
-  readonly attempts: Attempts = { candidacies: 0, campaigns: 0, leaderQueries: 0 };
+  /** Consecutive failed attempts, which determine how long this node waits before the next one. */
+  readonly attempts: Attempts = { candidacies: 0, campaigns: 0, leaderQueries: 0, priorityTransfers: 0 };
 
   /** Milliseconds of the host's monotonic clock at the present event. */
   now: number;
   /** Milliseconds of the wall clock at the present turn; without one, those of `now`. */
   wallNow: number;
 
-  // Follower: its log compared with the leader's, and the pending reply.
-  /** Up to this index the log is known to equal that of this term's leader. */
-  agreedIndex: LogIndex = 0;
-  /** The leader's latest heartbeat round that has arrived. */
-  receivedRound = 0;
-  /** The last AppendEntries whose previous entry is missing here. */
-  rejectedAppend: AppendEntries | undefined;
-  /** The leader gets a reply with the next flush, even if nothing more has become durable. */
-  mustReply = false;
-  repliedMatchIndex: LogIndex = 0;
-
-  // Leader.
-  /** The leader's first entry of its term. Nothing is known to be committed in this term before it is. */
-  emptyEntryIndex: LogIndex = 0;
-  leaderSince = 0;
-  /** The latest heartbeat round, and when the next one begins. */
-  round = 0;
-  heartbeatAt = 0;
-  /** When followers get the commit index by itself if no entries carry it before; Infinity: they have it. */
-  sendCommitAt: number = Number.POSITIVE_INFINITY;
-  uncommittedBytes = 0;
-  /** A follower with entry `index` has caught up. From `nextAt` on, half an election timeout later, it needs `next`. */
-  catchUp: { readonly index: LogIndex; readonly next: LogIndex; readonly nextAt: number } = {
-    index: 0,
-    next: 0,
-    nextAt: 0,
-  };
-
   // Membership (section 6).
   readonly configurations: ConfigurationLog;
-  /** Followers that the configuration no longer names and that still get the entry that says so. */
-  removedFollowers = 0;
-  /** This leader's own removal is committed: it steps down with the next flush. */
-  mustStepDown = false;
   /** The entry that removed this node, by a voter's word. Until a leader writes to it, the node does not campaign. */
   removedBy: LogIndex | undefined;
   /** The committed configuration that was last checked for this node's own removal. */
@@ -102,34 +59,20 @@ export class RaftState {
   snapshot: SnapshotMeta | undefined;
   /** See {@link InitialState}. */
   needsSnapshot: boolean;
-  /** Replies to an installed snapshot that wait until the log is durable up to its end. */
-  installedReplies: InstallSnapshotResponse[] = [];
 
-  /** Linearizable reads (thesis, section 6.4). */
-  readonly reads: Reads = {
-    waiting: [],
-    batch: undefined,
-    requests: { linearizable: noReadRequest(), lease: noReadRequest() },
-    heartbeats: new HeartbeatTimes(),
-    isLeaseRevoked: false,
+  /** This node's reads that need an index from the leader (thesis, section 6.4). They survive a change of leader. */
+  readonly readRequests: Readonly<Record<ReadLevel, ReadRequest>> = {
+    linearizable: noReadRequest(),
+    lease: noReadRequest(),
   };
 
-  /** The leadership transfer in progress (thesis, section 3.10). */
+  /** The leadership transfer in progress (thesis, section 3.10). Its outcome is known only after this node steps down. */
   transfer: Transfer | undefined;
 
   // Extensions, by the names of their files in `extensions/`.
-  readonly quiescence: Quiescence = {
-    isQuiescent: false,
-    unreachable: new Map(),
-    isHeld: false,
-    announcedRound: undefined,
-    resumedRound: 1,
-    idleSince: Number.POSITIVE_INFINITY,
-  };
-  readonly storeIdentity: StoreIdentity = { mustRecord: false, newClusterUuid: '' };
+  readonly quiescence: Quiescence = { isQuiescent: false, unreachable: new Map(), isHeld: false };
   readonly disk: DiskHealth;
   readonly apply: ApplyHealth = { isStalled: false, slowUntil: Number.NEGATIVE_INFINITY, handoverAt: 0, handovers: 0 };
-  readonly priority: PriorityTransfers = { nextAt: 0, attempts: 0 };
   /** The term at the start of this process. An earlier process of this node may have led in any term up to it. */
   readonly startTerm: Term;
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
@@ -171,7 +114,7 @@ export class RaftState {
     this.votedFor = initial.hardState.votedFor;
     this.configurations = new ConfigurationLog(initial.configurations);
     this.writtenCommit = this.log.commitIndex;
-    this.agreedIndex = this.log.commitIndex;
+    this.follower = newFollowerState(this.log.commitIndex);
     this.snapshot = initial.snapshot;
     this.needsSnapshot = initial.needsSnapshot === true;
     this.disk = {
@@ -201,10 +144,28 @@ export class RaftState {
     return !this.hardStateDirty && this.persistedSequence >= this.hardStateSequence;
   }
 
+  /** Starts a role with fresh state, also when a follower only changes its term or its leader. */
   setRole(role: ActiveRole, leaderId: NodeId | undefined, reason: string): void {
     this.role = role;
     this.leaderId = leaderId;
+    this.leader = role === 'leader' ? newLeaderState(this.log.lastIndex + 1, this.now) : undefined;
+    this.follower = role === 'follower' ? newFollowerState(this.log.commitIndex) : undefined;
+    this.candidate = role === 'candidate' || role === 'preCandidate' ? newCandidateState() : undefined;
+    this.quiescence.isQuiescent = false;
     this.roleChange = { role, term: this.currentTerm, leaderId, reason };
+  }
+
+  isLeader(): this is Leader {
+    return this.leader !== undefined;
+  }
+
+  isFollower(): this is Follower {
+    return this.follower !== undefined;
+  }
+
+  /** Also true during the pre-vote. */
+  isCandidate(): this is Candidate {
+    return this.candidate !== undefined;
   }
 
   /** The options stay the same object, as the followers' windows refer to it. */
@@ -212,10 +173,10 @@ export class RaftState {
     const { maxUncommittedBytes, retainedEntries } = limits;
     const times = { heartbeatIntervalMs, electionTimeoutMs, commitNoticeDelayMs };
     Object.assign(this.options, times, { maxUncommittedBytes, retainedEntries });
-    if (this.role !== 'leader') return this.drawElectionTimeout();
-    this.heartbeatAt = Math.min(this.heartbeatAt, this.now + heartbeatIntervalMs);
+    if (this.leader === undefined) return this.drawElectionTimeout();
+    this.leader.heartbeatAt = Math.min(this.leader.heartbeatAt, this.now + heartbeatIntervalMs);
     // The followers answered at the former interval, so the new timeout begins now.
-    for (const progress of this.progress.values()) progress.contactAt = this.now;
+    for (const progress of this.leader.progress.values()) progress.contactAt = this.now;
   }
 
   /** Drawn anew for each term and campaign (paper, section 5.2). */
@@ -248,15 +209,6 @@ export class RaftState {
     return this.configurations.at(this.log.commitIndex).configuration.clusterUuid ?? '';
   }
 
-  /** The largest value that a quorum has reached (`quorumValue`), with this node's own. */
-  quorumOf(own: number, valueOf: (progress: Progress) => number): number {
-    return quorumValue(this.configuration, (id) => {
-      if (id === this.id) return own;
-      const progress = this.progress.get(id);
-      return progress === undefined || progress.hasOtherStorage ? Number.NEGATIVE_INFINITY : valueOf(progress);
-    });
-  }
-
   /** All entries enter the log here, so that a configuration is in force at once. Returns whether it was one. */
   appendToLog(entry: Entry): boolean {
     this.log.append(entry);
@@ -279,11 +231,19 @@ export class RaftState {
   }
 }
 
+// A function that applies to only one role takes one of these types, so the compiler checks that its caller has tested
+// the role. It must not use the role's state after a call that changes the role.
+export type Leader = RaftState & { readonly leader: LeaderState };
+export type Follower = RaftState & { readonly follower: FollowerState };
+export type Candidate = RaftState & { readonly candidate: CandidateState };
+
 interface Attempts {
   candidacies: number;
   /** Campaigns after an election timeout count, with or without a pre-vote. */
   campaigns: number;
   leaderQueries: number;
+  /** Transfers to a voter with a higher priority. */
+  priorityTransfers: number;
 }
 
 export type RareEffects = {
@@ -291,22 +251,6 @@ export type RareEffects = {
 };
 
 type RareName = Exclude<keyof Effects, 'write' | 'messages' | 'loads' | 'reads' | 'roleChange'>;
-
-interface Reads {
-  /** Leader: reads that wait for the next heartbeat round. */
-  waiting: Reader[];
-  /** Leader: reads whose round is in progress. */
-  batch: { readonly round: number; readonly index: LogIndex; readonly readers: readonly Reader[] } | undefined;
-  /** Other nodes: one request to the leader at a time for each level. */
-  readonly requests: Readonly<Record<ReadLevel, ReadRequest>>;
-  /** When the latest rounds began: the leader's lease counts from there. */
-  readonly heartbeats: HeartbeatTimes;
-  /** The leader has sent a TimeoutNow in this term: voters may elect another leader at any time. */
-  isLeaseRevoked: boolean;
-}
-
-/** A read of this node, by its number, or the request of a follower. */
-export type Reader = number | { readonly from: NodeId; readonly id: number };
 
 /** A follower's reads of one level that need an index from the leader. */
 export interface ReadRequest {

@@ -10,6 +10,8 @@ import type { Progress } from './progress.js';
 import type { RaftState } from './state.js';
 import { campaignsItself, nextDeadline, nextWakeAt } from './tick.js';
 
+const noProgress: ReadonlyMap<NodeId, Progress> = new Map();
+
 /** The state of a server that the host may read at any time. */
 export class RaftStatus {
   protected readonly state: RaftState;
@@ -34,7 +36,7 @@ export class RaftStatus {
   }
 
   get wouldCampaign(): boolean {
-    return this.state.role !== 'leader' && campaignsItself(this.state);
+    return !this.state.isLeader() && campaignsItself(this.state);
   }
 
   // State
@@ -110,22 +112,22 @@ export class RaftStatus {
   }
 
   get progress(): ReadonlyMap<NodeId, Readonly<Progress>> {
-    return this.state.progress;
+    return this.state.leader?.progress ?? noProgress;
   }
 
   /** On the leader: whether the member gets what is written in less than an election timeout. */
   hasCaughtUp(id: NodeId): boolean {
-    return hasCaughtUp(this.state, id);
+    return this.state.isLeader() && hasCaughtUp(this.state, id);
   }
 
   /** On the leader: members that have another storage than the one they were admitted with. */
   get wipedMembers(): readonly NodeId[] {
-    return wipedMembers(this.state);
+    return this.state.isLeader() ? wipedMembers(this.state) : [];
   }
 
   /** The next change that restores wiped members, if any: to be handed to `changeMembership`. */
   get readmission(): Change | undefined {
-    return readmission(this.state);
+    return this.state.isLeader() ? readmission(this.state) : undefined;
   }
 
   /** The leader sends no heartbeats, or a follower expects none. */

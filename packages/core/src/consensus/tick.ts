@@ -7,22 +7,28 @@ import { announceIfIdle, isQuiescent, nextProbeAt } from './extensions/quiescenc
 import { askForLeader, needsLeader, probeUnreachable } from './extensions/wake-up.js';
 import { startHeartbeatRound } from './leader.js';
 import { readRetryAt } from './read-index.js';
-import type { RaftState } from './state.js';
+import type { Leader, RaftState } from './state.js';
 import { diskTimeoutAt, stepDownForDisk, transferByPriority, transferIfStalled } from './transfer.js';
 
 // Timers: the host calls `tick` when the next deadline has passed.
 
 export function nextDeadline(state: RaftState): number {
-  const { electionDeadline, heartbeatAt, sendCommitAt, transfer } = state;
+  const { electionDeadline, transfer } = state;
   const always = Math.min(diskRetryAt(state), transfer?.deadline ?? Number.POSITIVE_INFINITY);
   if (state.founding !== undefined) return Math.min(always, electionDeadline);
-  if (state.role === 'leader' && !isQuiescent(state))
-    return Math.min(always, heartbeatAt, sendCommitAt, quorumLostAt(state), diskTimeoutAt(state));
+  if (state.isLeader() && !isQuiescent(state))
+    return Math.min(
+      always,
+      state.leader.heartbeatAt,
+      state.leader.sendCommitAt,
+      quorumLostAt(state),
+      diskTimeoutAt(state),
+    );
   return Math.min(always, readRetryAt(state), allowedWakeAt(state));
 }
 
 export function nextWakeAt(state: RaftState): number {
-  if (state.role === 'leader') return nextProbeAt(state);
+  if (state.isLeader()) return nextProbeAt(state);
   return campaignsItself(state) || needsLeader(state) ? state.electionDeadline : Number.POSITIVE_INFINITY;
 }
 
@@ -32,9 +38,9 @@ const allowedWakeAt = (state: RaftState): number =>
 
 export function tick(state: RaftState): void {
   if (state.founding !== undefined) return continueFounding(state, state.founding);
-  if (state.role === 'leader' && !isQuiescent(state)) return tickLeader(state);
+  if (state.isLeader() && !isQuiescent(state)) return tickLeader(state);
   if (state.now < allowedWakeAt(state)) return;
-  if (state.role === 'leader') probeUnreachable(state);
+  if (state.isLeader()) probeUnreachable(state);
   else if (campaignsItself(state)) campaign(state);
   else askForLeader(state);
 }
@@ -43,11 +49,11 @@ export function campaignsItself(state: RaftState): boolean {
   return !leavesCampaignToOthers(state) && !isQuiescent(state) && canCampaign(state);
 }
 
-function tickLeader(state: RaftState): void {
+function tickLeader(state: Leader): void {
   const { now } = state;
   if (now >= quorumLostAt(state)) stepDown(state, 'no quorum answered within the election timeout');
   else if (now >= diskTimeoutAt(state)) stepDownForDisk(state);
-  else if (now >= state.heartbeatAt) {
+  else if (now >= state.leader.heartbeatAt) {
     releaseStuckFollowers(state);
     transferIfStalled(state);
     transferByPriority(state);
@@ -63,7 +69,7 @@ export function startTurn(state: RaftState, now: number, wallNow: number): void 
   state.now = Math.max(state.now, now);
   state.wallNow = wallNow;
   if (!isLate) return;
-  if (state.role === 'leader') stepDown(state, 'this node paused for more than an election timeout');
+  if (state.isLeader()) stepDown(state, 'this node paused for more than an election timeout');
   // Messages that have arrived meanwhile are handled before this node campaigns.
   else state.drawElectionTimeout();
 }

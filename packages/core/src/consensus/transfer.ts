@@ -6,14 +6,14 @@ import { handoverTarget } from './extensions/apply-health.js';
 import { preferredLeader } from './extensions/priority.js';
 import { isReachable } from './extensions/quiescence.js';
 import type { Progress } from './progress.js';
-import type { RaftState } from './state.js';
+import type { Leader, RaftState } from './state.js';
 
 // Leadership transfer (thesis, section 3.10): the leader stops taking proposals, brings the target's log up to date,
 // and sends TimeoutNow. The target campaigns at once.
 
 export function transferLeadership(state: RaftState, target: NodeId | undefined): ChangeRejection | undefined {
-  if (state.role !== 'leader') return { why: 'notLeader' };
-  if (state.transfer?.isRequested === true || state.mustStepDown) return { why: 'transferring' };
+  if (!state.isLeader()) return { why: 'notLeader' };
+  if (state.transfer?.isRequested === true || state.leader.mustStepDown) return { why: 'transferring' };
   const chosen = target ?? anySuccessor(state);
   const message = chosen === undefined ? 'no other voter is reachable: wait for one' : validateTarget(state, chosen);
   if (chosen === undefined || message !== undefined) return { why: 'invalid', message: message ?? '' };
@@ -21,10 +21,10 @@ export function transferLeadership(state: RaftState, target: NodeId | undefined)
   return undefined;
 }
 
-function validateTarget(state: RaftState, target: NodeId): string | undefined {
+function validateTarget(state: Leader, target: NodeId): string | undefined {
   if (target === state.id) return `node ${target} leads already`;
   if (!state.configuration.voters.includes(target)) return `node ${target} is no voter: name one that is`;
-  return state.progress.get(target)?.hasOtherStorage === true
+  return state.leader.progress.get(target)?.hasOtherStorage === true
     ? `node ${target} has lost its storage: wait until it is a voter again`
     : undefined;
 }
@@ -39,10 +39,10 @@ function begin(
 }
 
 /** The reachable voter with the most entries. */
-function bestSuccessor(state: RaftState, leastPriority = 1): NodeId | undefined {
+function bestSuccessor(state: Leader, leastPriority = 1): NodeId | undefined {
   let best: { readonly id: NodeId; readonly progress: Progress } | undefined;
   for (const id of state.configuration.voters) {
-    const progress = state.progress.get(id);
+    const progress = state.leader.progress.get(id);
     if (progress === undefined || progress.hasOtherStorage || progress.priority < leastPriority) continue;
     if (!isReachable(state, id, progress)) continue;
     if (best === undefined || progress.matchIndex > best.progress.matchIndex) best = { id, progress };
@@ -51,12 +51,12 @@ function bestSuccessor(state: RaftState, leastPriority = 1): NodeId | undefined 
 }
 
 /** A voter of priority 0 may be unable to lead, so it is the last choice. */
-const anySuccessor = (state: RaftState): NodeId | undefined => bestSuccessor(state) ?? bestSuccessor(state, 0);
+const anySuccessor = (state: Leader): NodeId | undefined => bestSuccessor(state) ?? bestSuccessor(state, 0);
 
 // Transfers that this node starts itself
 
 /** Returns false if there is no successor. With `mustStepDown`, the leader steps down even if the transfer fails. */
-export function transferAway(state: RaftState, { mustStepDown }: { readonly mustStepDown: boolean }): boolean {
+export function transferAway(state: Leader, { mustStepDown }: { readonly mustStepDown: boolean }): boolean {
   if (state.transfer !== undefined) {
     state.transfer.mustStepDown ||= mustStepDown;
     return true;
@@ -68,26 +68,26 @@ export function transferAway(state: RaftState, { mustStepDown }: { readonly must
 
 /** Transfers the leadership only to a voter that has nearly all entries, so that proposals hardly wait. */
 export function transferIfReady(state: RaftState): void {
+  if (!state.isLeader() || state.transfer !== undefined) return;
   const target = bestSuccessor(state);
-  if (state.role !== 'leader' || state.transfer !== undefined || target === undefined) return;
-  if (state.progress.get(target)?.state === 'replicate')
+  if (target !== undefined && state.leader.progress.get(target)?.state === 'replicate')
     begin(state, target, { isRequested: false, mustStepDown: false });
 }
 
-export function transferByPriority(state: RaftState): void {
+export function transferByPriority(state: Leader): void {
   const target = preferredLeader(state);
   if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
 }
 
 /** A leader whose state machine is stalled keeps leading if the transfer fails: the others may be just as slow. */
-export function transferIfStalled(state: RaftState): void {
+export function transferIfStalled(state: Leader): void {
   if (!state.apply.isStalled || state.transfer !== undefined) return;
   const target = handoverTarget(state, bestSuccessor(state));
   if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
 }
 
 /** When a leader steps down because its disk does not answer. It gets more time if all disks are slow. */
-export function diskTimeoutAt(state: RaftState): number {
+export function diskTimeoutAt(state: Leader): number {
   const { disk, electionTimeoutsMs, options, transfer } = state;
   if (transfer?.mustStepDown === true || disk.pendingSince === Number.POSITIVE_INFINITY)
     return Number.POSITIVE_INFINITY;
@@ -96,7 +96,7 @@ export function diskTimeoutAt(state: RaftState): number {
   return disk.pendingSince + (isAlone ? electionTimeoutsMs.max : max);
 }
 
-export function stepDownForDisk(state: RaftState): void {
+export function stepDownForDisk(state: Leader): void {
   if (transferAway(state, { mustStepDown: true })) return;
   stepDown(state, 'its disk has not answered within an election timeout');
 }
@@ -104,27 +104,27 @@ export function stepDownForDisk(state: RaftState): void {
 // The course of a transfer
 
 /** Sends TimeoutNow once the target has the whole log, and again with each heartbeat round: it may be lost. */
-export function continueTransfer(state: RaftState): void {
+export function continueTransfer(state: Leader): void {
   const { transfer } = state;
-  if (transfer === undefined || transfer.sentRound >= state.round) return;
-  if (state.progress.get(transfer.target)?.matchIndex !== state.log.lastIndex) return;
-  transfer.sentRound = state.round;
+  if (transfer === undefined || transfer.sentRound >= state.leader.round) return;
+  if (state.leader.progress.get(transfer.target)?.matchIndex !== state.log.lastIndex) return;
+  transfer.sentRound = state.leader.round;
   sendTimeoutNow(state, transfer.target);
 }
 
-function sendTimeoutNow(state: RaftState, to: NodeId): void {
+function sendTimeoutNow(state: Leader, to: NodeId): void {
   // Voters will grant their votes to the target although this leader is alive.
-  state.reads.isLeaseRevoked = true;
+  state.leader.isLeaseRevoked = true;
   state.messagesNow.push({ type: 'timeoutNow', from: state.id, to, term: state.currentTerm });
 }
 
 export function receiveTimeoutNow(state: RaftState, message: TimeoutNow): void {
-  if (state.role !== 'follower' || message.term !== state.currentTerm || message.from !== state.leaderId) return;
+  if (!state.isFollower() || message.term !== state.currentTerm || message.from !== state.leaderId) return;
   campaignAtOnce(state);
 }
 
 /** This leader's removal is committed: it sends the commit index, lets a successor campaign, and steps down. */
-export function stepDownAfterRemoval(state: RaftState): void {
+export function stepDownAfterRemoval(state: Leader): void {
   const target = anySuccessor(state);
   if (target !== undefined) sendTimeoutNow(state, target);
   const lastMessages = state.messagesNow;
@@ -135,13 +135,13 @@ export function stepDownAfterRemoval(state: RaftState): void {
 export function settleTransfer(state: RaftState): void {
   const { transfer } = state;
   if (transfer === undefined) return;
-  if (state.role === 'leader' && state.currentTerm === transfer.term) {
+  if (state.isLeader() && state.currentTerm === transfer.term) {
     if (state.now < transfer.deadline) return;
     end(state, undefined, `${transfer.target} did not take over within an election timeout`);
     if (transfer.mustStepDown) stepDown(state, 'its disk does not answer');
   } else if (state.leaderId === state.id) end(state, undefined, 'this node was elected again');
   else if (state.leaderId !== undefined) {
-    if (state.leaderId === transfer.target) state.priority.attempts = 0;
+    if (state.leaderId === transfer.target) state.attempts.priorityTransfers = 0;
     end(state, state.leaderId, `${state.leaderId} leads`);
   } else if (state.now >= transfer.deadline)
     end(state, undefined, 'this node has stepped down, and no other leader is known');

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../types.js';
-import type { RaftState } from '../state.js';
+import type { Leader, RaftState } from '../state.js';
 import { isReachable, wakeGroup } from './quiescence.js';
 
 // A leader whose state machine hangs keeps sending heartbeats, but cannot answer a proposal or a read. Like a leader
@@ -22,7 +22,7 @@ export function recordApplyWait(state: RaftState, since: number): void {
   apply.isStalled = isStalled;
   apply.handoverAt = now;
   apply.handovers = 0;
-  if (isStalled && state.role === 'leader') wakeGroup(state);
+  if (isStalled && state.isLeader()) wakeGroup(state);
 }
 
 export const isApplySlow = ({ apply, now }: RaftState): boolean => now < apply.slowUntil;
@@ -32,12 +32,12 @@ export const isApplySlow = ({ apply, now }: RaftState): boolean => now < apply.s
  * being able to lead. Priority 0 means either that a voter is slow too or that it is configured that way, so without a
  * healthy voter the leader waits a while and then tries them round-robin. A stalled voter ignores TimeoutNow.
  */
-export function handoverTarget(state: RaftState, healthy: NodeId | undefined): NodeId | undefined {
+export function handoverTarget(state: Leader, healthy: NodeId | undefined): NodeId | undefined {
   const { apply, now, options } = state;
   const pauseMs = HANDOVER_PAUSE * options.electionTimeoutMs.max;
   if (now < apply.handoverAt + (healthy === undefined ? pauseMs : 0)) return undefined;
   const reachable = state.configuration.voters.filter((id) => {
-    const progress = state.progress.get(id);
+    const progress = state.leader.progress.get(id);
     return progress !== undefined && !progress.hasOtherStorage && isReachable(state, id, progress);
   });
   const target = healthy ?? reachable[apply.handovers++ % reachable.length];

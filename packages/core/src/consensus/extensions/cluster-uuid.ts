@@ -33,14 +33,14 @@ function isUnnamedMember({ configuration, id, options }: RaftState, message: Mes
  * follower whose log has a UUID that was never committed.
  */
 export function stamp(state: RaftState, messages: readonly Message[]): readonly Message[] {
-  const { configuration, progress, storeIdentity } = state;
-  const inLog = configuration.clusterUuid ?? storeIdentity.newClusterUuid;
+  const { configuration, leader } = state;
+  const inLog = configuration.clusterUuid ?? leader?.newClusterUuid ?? '';
   if (inLog === '') return messages;
   for (const message of messages) {
     const isResponse = message.type.endsWith('Response');
     const clusterUuid = isResponse ? state.clusterUuid : inLog;
     if (clusterUuid !== '') (message as Stamped).clusterUuid = clusterUuid;
-    if (message.type === 'appendEntries' && progress.get(message.to)?.isSameCluster !== true)
+    if (message.type === 'appendEntries' && leader?.progress.get(message.to)?.isSameCluster !== true)
       (message as Stamped).recordedStoreId = configuration.stores[message.to] ?? '';
   }
   return messages;

@@ -24,7 +24,7 @@ export function writeAnswered(state: RaftState, sequence: number, answeredAt: nu
   const wasLate = now - disk.pendingSince >= options.electionTimeoutMs.min;
   disk.pendingSince = sequence >= state.writeSequence ? Number.POSITIVE_INFINITY : now;
   // While the disk was silent this node could not vote, so the candidates get time to ask it again.
-  if (wasLate && state.role === 'follower') state.drawElectionTimeout();
+  if (wasLate && state.isFollower()) state.drawElectionTimeout();
   if (disk.retrySequence !== undefined && sequence >= disk.retrySequence) diskHasRoom(state);
 }
 
@@ -51,7 +51,7 @@ export function diskHasRoom(state: RaftState): void {
   state.disk.retryAt = undefined;
   state.disk.retrySequence = undefined;
   state.rareEffects.diskFull = false;
-  if (state.role === 'follower') state.drawElectionTimeout();
+  if (state.isFollower()) state.drawElectionTimeout();
 }
 
 /** No other voter has taken over from the leader, so it rejects proposals instead of keeping them waiting. */

@@ -1,10 +1,10 @@
 import type { AppendEntriesResponse } from '../../messages.js';
 import type { Progress } from '../progress.js';
-import type { RaftState } from '../state.js';
+import type { Leader } from '../state.js';
 import { recordClusterUuid, recordContact } from './store-identity.js';
 
 /** Records what a follower reports of itself with each response, beside the results that the paper has. */
-export function recordReport(state: RaftState, progress: Progress, message: AppendEntriesResponse): void {
+export function recordReport(state: Leader, progress: Progress, message: AppendEntriesResponse): void {
   const { clusterUuid, commandVersion = 0, from, priority, storeId } = message;
   recordContact(state, from, progress, storeId);
   recordClusterUuid(state, progress, clusterUuid);

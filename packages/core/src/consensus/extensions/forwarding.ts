@@ -8,7 +8,7 @@ import type { RaftState } from '../state.js';
 
 /** Returns the number of the first command, which the others follow; undefined if no leader is known. */
 export function forward(state: RaftState, commands: readonly ForwardedCommand[]): number | undefined {
-  if (state.role !== 'follower' || state.leaderId === undefined || commands.length === 0) return undefined;
+  if (!state.isFollower() || state.leaderId === undefined || commands.length === 0) return undefined;
   const id = state.takeRequestIds(commands.length);
   const { id: from, leaderId: to, currentTerm: term } = state;
   state.messagesAfterHardState.push({ type: 'propose', from, to, term, id, commands });
@@ -29,9 +29,8 @@ export function receivePropose(state: RaftState, message: Propose): void {
   if (taken.get(from)?.some((last) => id <= last && id > last - SAME_PROCESS)) return;
   // `taken` does not survive a restart, so this node may have accepted the same message before. Term 0 has no leader.
   if (term > 0 && term <= state.startTerm) return;
-  const leads = state.role === 'leader' && term === state.currentTerm;
-  if (!leads) return respond(state, message, 0, 0, 'notLeader');
-  const isMember = state.progress.has(from);
+  if (!state.isLeader() || term !== state.currentTerm) return respond(state, message, 0, 0, 'notLeader');
+  const isMember = state.leader.progress.has(from);
   if (!isMember && !taken.has(from) && taken.size >= MAX_SENDERS) return;
   // Rejected commands are remembered too: the sender may be a member when the message arrives again.
   remember(state, message);

@@ -34,7 +34,7 @@ export function recordAnswer(state: RaftState, { from, storeId, granted }: Reque
 
 /** A voter may report that this node is removed. Returns whether that is new. */
 export function recordRemoval(state: RaftState, { removedBy }: RequestVoteResponse): boolean {
-  if (removedBy === undefined || state.role === 'leader' || state.removedBy !== undefined) return false;
+  if (removedBy === undefined || state.isLeader() || state.removedBy !== undefined) return false;
   state.removedBy = state.rareEffects.removed = removedBy;
   return true;
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../types.js';
-import type { RaftState } from '../state.js';
+import type { Candidate, Leader, RaftState } from '../state.js';
 import { isApplySlow } from './apply-health.js';
 import { isDiskSlow } from './disk-health.js';
 import { hasCaughtUp } from '../followers.js';
@@ -20,26 +20,26 @@ export function reportedPriority(state: RaftState, canCampaign: boolean): number
   return canCampaign && !isDiskSlow(state) && !isApplySlow(state) ? state.options.priority : 0;
 }
 
-export function victoryReason({ isTransferCampaign, options }: RaftState): string {
-  return options.priority > 0 || isTransferCampaign
+export function victoryReason({ candidate, options }: Candidate): string {
+  return options.priority > 0 || candidate.isTransfer
     ? 'won the election'
     : 'won the election although its priority is 0: no other voter did';
 }
 
 /** Proposals wait during a transfer, so the pause doubles with each one that fails. */
-export function schedulePriorityTransfer({ now, options, priority }: RaftState): void {
-  priority.nextAt = now + 4 * 2 ** Math.min(priority.attempts, 5) * options.electionTimeoutMs.max;
+export function schedulePriorityTransfer({ attempts, leader, now, options }: Leader): void {
+  leader.priorityCheckAt = now + 4 * 2 ** Math.min(attempts.priorityTransfers, 5) * options.electionTimeoutMs.max;
 }
 
-export function preferredLeader(state: RaftState): NodeId | undefined {
-  if (state.transfer !== undefined || state.now < state.priority.nextAt) return undefined;
+export function preferredLeader(state: Leader): NodeId | undefined {
+  if (state.transfer !== undefined || state.now < state.leader.priorityCheckAt) return undefined;
   let best: { readonly id: NodeId; readonly priority: number } | undefined;
   for (const id of state.configuration.voters) {
-    const priority = state.progress.get(id)?.priority ?? 0;
+    const priority = state.leader.progress.get(id)?.priority ?? 0;
     if (priority > (best?.priority ?? state.options.priority) && hasCaughtUp(state, id)) best = { id, priority };
   }
   if (best === undefined) return undefined;
-  state.priority.attempts++;
+  state.attempts.priorityTransfers++;
   schedulePriorityTransfer(state);
   return best.id;
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../types.js';
 import type { Progress } from '../progress.js';
 import { quorumValue } from '../quorum.js';
-import type { RaftState } from '../state.js';
+import type { Follower, Leader, RaftState } from '../state.js';
 
 // An idle group sends nothing: with thousands of groups in a process, heartbeats would be all its load. The leader
 // announces with a heartbeat that no other follows, and becomes quiescent once every reachable follower has answered
@@ -17,49 +17,43 @@ const SILENT_TIMEOUTS = 4;
 
 export const isQuiescent = ({ quiescence }: RaftState): boolean => quiescence.isQuiescent;
 
-/** A group is awake when a server takes another role. */
-export function resetQuiescence({ quiescence }: RaftState): void {
-  quiescence.isQuiescent = false;
-  quiescence.announcedRound = undefined;
-  quiescence.resumedRound = 1;
-  quiescence.idleSince = Number.POSITIVE_INFINITY;
-}
-
 /** There is something to do: a leader sends heartbeats again, and a follower expects them. */
 export function wakeGroup(state: RaftState): void {
-  const { quiescence } = state;
-  quiescence.announcedRound = undefined;
-  quiescence.idleSince = Number.POSITIVE_INFINITY;
+  const { leader, quiescence } = state;
+  if (leader !== undefined) {
+    leader.announcedRound = undefined;
+    leader.idleSince = Number.POSITIVE_INFINITY;
+  }
   if (!quiescence.isQuiescent) return;
   quiescence.isQuiescent = false;
-  if (state.role !== 'leader') return state.drawElectionTimeout();
-  for (const progress of state.progress.values()) progress.contactAt = state.now;
-  quiescence.resumedRound = state.round + 1;
-  state.heartbeatAt = state.now;
+  if (leader === undefined) return state.drawElectionTimeout();
+  for (const progress of leader.progress.values()) progress.contactAt = state.now;
+  leader.resumedRound = leader.round + 1;
+  leader.heartbeatAt = state.now;
 }
 
 // Becoming quiescent
 
 /** A heartbeat round begins. Without anything to do it announces that no other follows. */
-export function announceIfIdle(state: RaftState): void {
-  const { now, options, quiescence } = state;
+export function announceIfIdle(state: Leader): void {
+  const { leader, now, options } = state;
   if (!options.quiesce) return;
   findSilentMembers(state);
   if (!hasNothingToDo(state)) return wakeGroup(state);
-  quiescence.idleSince = Math.min(quiescence.idleSince, now);
-  if (now - quiescence.idleSince >= IDLE_HEARTBEATS * options.heartbeatIntervalMs)
-    quiescence.announcedRound ??= state.round;
+  leader.idleSince = Math.min(leader.idleSince, now);
+  if (now - leader.idleSince >= IDLE_HEARTBEATS * options.heartbeatIntervalMs)
+    leader.announcedRound ??= state.leader.round;
 }
 
-function hasNothingToDo(state: RaftState): boolean {
-  const { disk, log, progress, quiescence, reads } = state;
+function hasNothingToDo(state: Leader): boolean {
+  const { disk, leader, log, quiescence } = state;
   const isLogSettled =
     log.commitIndex === log.lastIndex && log.durableIndex === log.lastIndex && disk.retryAt === undefined;
-  const isWaitedFor = reads.waiting.length > 0 || reads.batch !== undefined || state.transfer !== undefined;
-  if (!isLogSettled || isWaitedFor || state.mustStepDown || state.storeIdentity.mustRecord) return false;
+  const isWaitedFor = leader.waitingReads.length > 0 || leader.readBatch !== undefined || state.transfer !== undefined;
+  if (!isLogSettled || isWaitedFor || state.leader.mustStepDown || state.leader.mustRecord) return false;
   if (state.configuration.outgoing.length > 0) return false;
   if (state.apply.isStalled) return false;
-  for (const [id, follower] of progress) {
+  for (const [id, follower] of leader.progress) {
     if (follower.removedBy !== undefined) return false;
     if (quiescence.unreachable.has(id)) continue;
     if (follower.state !== 'replicate' || follower.hasOtherStorage) return false;
@@ -70,24 +64,22 @@ function hasNothingToDo(state: RaftState): boolean {
 }
 
 /** Whether a message to this follower announces quiescence. A lagging follower must not stop waiting for entries. */
-export function announcesQuiescence({ log, quiescence }: RaftState, { matchIndex }: Progress): boolean {
-  return quiescence.announcedRound !== undefined && matchIndex === log.lastIndex;
+export function announcesQuiescence({ leader, log }: Leader, { matchIndex }: Progress): boolean {
+  return leader.announcedRound !== undefined && matchIndex === log.lastIndex;
 }
 
 /** The follower's side. An overtaken message does not count: the leader may have resumed since. */
-export function followQuiescence(
-  { options, quiescence, receivedRound }: RaftState,
-  round: number,
-  quiesce: boolean,
-): void {
-  if (round === receivedRound) quiescence.isQuiescent = quiesce && options.quiesce;
+export function followQuiescence({ follower, options, quiescence }: Follower, round: number, quiesce: boolean): void {
+  if (round === follower.receivedRound) quiescence.isQuiescent = quiesce && options.quiesce;
 }
 
 /** The leader becomes quiescent once all reachable followers have answered its announcement. */
 export function quiesceIfAllKnow(state: RaftState): void {
-  const { announcedRound, isQuiescent, unreachable } = state.quiescence;
+  if (!state.isLeader()) return;
+  const { announcedRound } = state.leader;
+  const { isQuiescent, unreachable } = state.quiescence;
   if (announcedRound === undefined || isQuiescent) return;
-  for (const [id, { ackedRound, matchIndex }] of state.progress)
+  for (const [id, { ackedRound, matchIndex }] of state.leader.progress)
     if (!unreachable.has(id) && (ackedRound < announcedRound || matchIndex !== state.log.lastIndex)) return;
   state.quiescence.isQuiescent = isQuorumReachable(state);
 }
@@ -99,7 +91,7 @@ export function memberDisconnected(state: RaftState, peer: NodeId): boolean {
   const { isQuiescent, unreachable } = state.quiescence;
   forgetCluster(state, peer);
   unreachable.set(peer, { probeAt: Number.POSITIVE_INFINITY, pauseMs: state.options.electionTimeoutMs.max });
-  return state.role === 'leader' ? isQuiescent && !isQuorumReachable(state) : state.leaderId === peer;
+  return state.isLeader() ? isQuiescent && !isQuorumReachable(state) : state.leaderId === peer;
 }
 
 /**
@@ -115,8 +107,8 @@ export function memberConnected(state: RaftState, peer: NodeId): boolean {
 }
 
 /** Another process may be there now. */
-function forgetCluster({ progress }: RaftState, peer: NodeId): void {
-  const follower = progress.get(peer);
+function forgetCluster({ leader }: RaftState, peer: NodeId): void {
+  const follower = leader?.progress.get(peer);
   if (follower !== undefined) follower.isSameCluster = false;
 }
 
@@ -127,14 +119,14 @@ export function probeSoon(state: RaftState, peer: NodeId): void {
 
 /** A member has sent something. The leader may have become quiescent without it. */
 export function memberReturned(state: RaftState, peer: NodeId): void {
-  if (state.quiescence.unreachable.delete(peer) && state.role === 'leader') wakeGroup(state);
+  if (state.quiescence.unreachable.delete(peer) && state.isLeader()) wakeGroup(state);
 }
 
 /** Members that have not answered for long although their connections are up. */
-function findSilentMembers(state: RaftState): void {
+function findSilentMembers(state: Leader): void {
   const { max } = state.options.electionTimeoutMs;
   const { unreachable } = state.quiescence;
-  for (const [id, { contactAt }] of state.progress) {
+  for (const [id, { contactAt }] of state.leader.progress) {
     if (state.now - contactAt <= SILENT_TIMEOUTS * max || unreachable.has(id)) continue;
     unreachable.set(id, { probeAt: state.now + max, pauseMs: max });
   }
@@ -145,11 +137,12 @@ export function isQuorumReachable({ configuration, quiescence: { unreachable } }
 }
 
 /** When a quiescent leader has to act: to probe an unreachable member, or at once if it has lost its quorum. */
-export function nextProbeAt(state: RaftState): number {
+export function nextProbeAt(state: Leader): number {
   let at = Number.POSITIVE_INFINITY;
   if (!isQuiescent(state)) return at;
   if (!isQuorumReachable(state)) return 0;
-  for (const [id, { probeAt }] of state.quiescence.unreachable) if (state.progress.has(id)) at = Math.min(at, probeAt);
+  for (const [id, { probeAt }] of state.quiescence.unreachable)
+    if (state.leader.progress.has(id)) at = Math.min(at, probeAt);
   return at;
 }
 

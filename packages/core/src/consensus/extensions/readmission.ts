@@ -4,7 +4,7 @@ import { encodeConfiguration, isVoter, membersOf } from '../configuration.js';
 import { hasCaughtUp } from '../followers.js';
 import { appendEntry } from '../leader.js';
 import type { Change } from '../membership.js';
-import type { RaftState } from '../state.js';
+import type { Leader } from '../state.js';
 import { newUuid } from './cluster-uuid.js';
 import { isUnrecorded, storeOf, withStores } from './store-identity.js';
 
@@ -12,14 +12,14 @@ import { isUnrecorded, storeOf, withStores } from './store-identity.js';
  * Adds to the configuration the storage ids that it lacks, and the cluster's UUID: when all are known, or else the
  * known ones after an election timeout. A learner's storage is replaced, because a learner has given no vote.
  */
-export function completeConfiguration(state: RaftState): void {
-  if (!state.storeIdentity.mustRecord || !isSettled(state)) return;
+export function completeConfiguration(state: Leader): void {
+  if (!state.leader.mustRecord || !isSettled(state)) return;
   const { configuration } = state;
   const members = [...membersOf(configuration)];
   const missing = members.filter((id) => isUnrecorded(state, id) || isLearnerWithOtherStorage(state, id));
   const isComplete = members.every((id) => storeOf(state, id) !== '' || (configuration.stores[id] ?? '') !== '');
-  if (!isComplete && state.now < state.leaderSince + state.options.electionTimeoutMs.max) return;
-  state.storeIdentity.mustRecord = false;
+  if (!isComplete && state.now < state.leader.since + state.options.electionTimeoutMs.max) return;
+  state.leader.mustRecord = false;
   const clusterUuid = configuration.clusterUuid ?? chooseClusterUuid(state);
   if (missing.length === 0 && clusterUuid === configuration.clusterUuid) return;
   const stores = withStores(state, configuration.stores, missing);
@@ -31,10 +31,10 @@ export function completeConfiguration(state: RaftState): void {
  * snapshots, and the cluster could get a second one. For the same reason a UUID that a member knows comes before a new
  * one.
  */
-function chooseClusterUuid(state: RaftState): string | undefined {
-  if (state.storeIdentity.newClusterUuid !== '') return state.storeIdentity.newClusterUuid;
+function chooseClusterUuid(state: Leader): string | undefined {
+  if (state.leader.newClusterUuid !== '') return state.leader.newClusterUuid;
   const known: string[] = [];
-  for (const { clusterUuid, removedBy } of state.progress.values()) {
+  for (const { clusterUuid, removedBy } of state.leader.progress.values()) {
     if (removedBy !== undefined) continue;
     if (clusterUuid === undefined) return undefined;
     known.push(clusterUuid);
@@ -42,17 +42,17 @@ function chooseClusterUuid(state: RaftState): string | undefined {
   return known.find((uuid) => uuid !== '') ?? newUuid(state.options.random);
 }
 
-const isLearnerWithOtherStorage = (state: RaftState, id: NodeId): boolean =>
-  state.progress.get(id)?.hasOtherStorage === true && !isVoter(state.configuration, id);
+const isLearnerWithOtherStorage = (state: Leader, id: NodeId): boolean =>
+  state.leader.progress.get(id)?.hasOtherStorage === true && !isVoter(state.configuration, id);
 
-export function wipedMembers(state: RaftState): NodeId[] {
+export function wipedMembers(state: Leader): NodeId[] {
   const wiped: NodeId[] = [];
-  for (const [id, progress] of state.progress) if (progress.hasOtherStorage) wiped.push(id);
+  for (const [id, progress] of state.leader.progress) if (progress.hasOtherStorage) wiped.push(id);
   return wiped;
 }
 
 /** The next step to restore wiped voters: they become learners, and voters again once they have caught up. */
-export function readmission(state: RaftState): Change | undefined {
+export function readmission(state: Leader): Change | undefined {
   if (!isSettled(state)) return undefined;
   const { voters } = state.configuration;
   const wiped = wipedMembers(state).filter((id) => voters.includes(id));
@@ -62,11 +62,10 @@ export function readmission(state: RaftState): Change | undefined {
 }
 
 /** The leader has committed an entry of its own term, and no change of the configuration is in progress. */
-export function isSettled(state: RaftState): boolean {
+export function isSettled(state: Leader): boolean {
   const { commitIndex } = state.log;
   return (
-    state.role === 'leader' &&
-    commitIndex >= state.emptyEntryIndex &&
+    commitIndex >= state.leader.emptyEntryIndex &&
     commitIndex >= state.configurationIndex &&
     state.configuration.outgoing.length === 0
   );

@@ -9,25 +9,12 @@ export interface Quiescence {
   readonly unreachable: Map<NodeId, UnreachableMember>;
   /** The host resumes other groups first (`Raft.hold`). */
   isHeld: boolean;
-  /** The heartbeat round that announces that no other follows; undefined while the leader has announced nothing. */
-  announcedRound: number | undefined;
-  /** The first heartbeat round of this leadership, or since the group was last quiescent. */
-  resumedRound: number;
-  /** Since when the leader has nothing to do; Infinity while it has. */
-  idleSince: number;
 }
 
 interface UnreachableMember {
   /** When a quiescent leader probes the member next; Infinity while the transport reports it as disconnected. */
   probeAt: number;
   pauseMs: number;
-}
-
-export interface StoreIdentity {
-  /** The leader has learned storage ids, or needs a cluster UUID, that the configuration lacks. */
-  mustRecord: boolean;
-  /** The UUID that the first leader of a new cluster has chosen, until the configuration has it. */
-  newClusterUuid: string;
 }
 
 export interface DiskHealth {
@@ -51,13 +38,6 @@ export interface ApplyHealth {
   /** When a stalled leader may next try to hand over, and how many voters of priority 0 it has tried. */
   handoverAt: number;
   handovers: number;
-}
-
-export interface PriorityTransfers {
-  /** When the leader next checks for a voter of a higher priority. */
-  nextAt: number;
-  /** How many transfers in a row have failed. */
-  attempts: number;
 }
 
 export interface Forwarding {

@@ -2,7 +2,7 @@ import type { RequestVote } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { isVoter } from '../configuration.js';
 import type { Progress } from '../progress.js';
-import type { RaftState } from '../state.js';
+import type { Leader, RaftState } from '../state.js';
 import { newUuid } from './cluster-uuid.js';
 
 // A storage gets a random id when it is created, and the configuration records with which storage each member takes
@@ -32,7 +32,7 @@ export function isVoteUnreliable(state: RaftState, request: RequestVote): boolea
 const MAX_REPORTED_STORES = 100;
 
 /** The leader has received a reply of its own term. */
-export function recordContact(state: RaftState, id: NodeId, progress: Progress, storeId: string): void {
+export function recordContact(state: Leader, id: NodeId, progress: Progress, storeId: string): void {
   progress.contactAt = state.now;
   progress.hasAnswered = true;
   if (storeId === progress.storeId) return;
@@ -41,7 +41,7 @@ export function recordContact(state: RaftState, id: NodeId, progress: Progress, 
 }
 
 /** Called for each new storage id and each new configuration. */
-export function compareStore(state: RaftState, id: NodeId, progress: Progress): void {
+export function compareStore(state: Leader, id: NodeId, progress: Progress): void {
   const { configuration } = state;
   const isOther = hasOtherStorage(configuration, id, progress.storeId);
   // Two processes with one id replace each other again and again: each storage is reported once.
@@ -51,22 +51,22 @@ export function compareStore(state: RaftState, id: NodeId, progress: Progress): 
     (state.rareEffects.wiped ??= []).push(id);
   }
   progress.hasOtherStorage = isOther;
-  if (isOther ? !isVoter(configuration, id) : isUnrecorded(state, id)) state.storeIdentity.mustRecord = true;
+  if (isOther ? !isVoter(configuration, id) : isUnrecorded(state, id)) state.leader.mustRecord = true;
 }
 
 /** The storage id of a member as last received; empty if it is unknown or the member is removed. */
-export function storeOf(state: RaftState, id: NodeId): string {
+export function storeOf(state: Leader, id: NodeId): string {
   if (id === state.id) return state.options.storeId;
-  const progress = state.progress.get(id);
+  const progress = state.leader.progress.get(id);
   return progress === undefined || progress.removedBy !== undefined ? '' : progress.storeId;
 }
 
-export const isUnrecorded = (state: RaftState, id: NodeId): boolean =>
+export const isUnrecorded = (state: Leader, id: NodeId): boolean =>
   storeOf(state, id) !== '' && (state.configuration.stores[id] ?? '') === '';
 
 /** `stores` with the ids of `members` that are known. */
 export function withStores(
-  state: RaftState,
+  state: Leader,
   stores: Configuration['stores'],
   members: Iterable<NodeId>,
 ): Configuration['stores'] {
@@ -79,19 +79,19 @@ export function withStores(
 }
 
 /** A new leader completes the configuration: with its own storage, and in a new cluster with the cluster's UUID. */
-export function planRecording(state: RaftState): void {
-  const { configuration, id, log, options, storeIdentity } = state;
+export function planRecording(state: Leader): void {
+  const { configuration, id, leader, log, options } = state;
   // A storage without an id does not keep the cluster's UUID either.
-  storeIdentity.mustRecord =
+  leader.mustRecord =
     options.storeId !== '' && (configuration.stores[id] === undefined || configuration.clusterUuid === undefined);
   // No member can know another UUID while the log holds nothing but the first entry.
-  storeIdentity.newClusterUuid = storeIdentity.mustRecord && log.lastIndex <= 1 ? newUuid(options.random) : '';
+  leader.newClusterUuid = leader.mustRecord && log.lastIndex <= 1 ? newUuid(options.random) : '';
 }
 
 /** A follower has reported the UUID of its cluster, which the configuration may lack. */
-export function recordClusterUuid(state: RaftState, progress: Progress, clusterUuid: string | undefined): void {
+export function recordClusterUuid(state: Leader, progress: Progress, clusterUuid: string | undefined): void {
   progress.isSameCluster = clusterUuid !== undefined && clusterUuid === state.configuration.clusterUuid;
   if (progress.clusterUuid === clusterUuid) return;
   progress.clusterUuid = clusterUuid;
-  state.storeIdentity.mustRecord ||= state.options.storeId !== '' && state.configuration.clusterUuid === undefined;
+  state.leader.mustRecord ||= state.options.storeId !== '' && state.configuration.clusterUuid === undefined;
 }

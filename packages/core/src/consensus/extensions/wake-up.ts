@@ -1,9 +1,10 @@
 import type { Message } from '../../messages.js';
 import { membersOf } from '../configuration.js';
 import { stepDown, canCampaign, requestVotes } from '../election.js';
+import { sendHeartbeats } from '../heartbeats.js';
 import { startHeartbeatRound } from '../leader.js';
 import { replyWithTerm, sendAppends } from '../replication.js';
-import type { RaftState } from '../state.js';
+import type { Leader, RaftState } from '../state.js';
 import { stamp } from './cluster-uuid.js';
 import { leavesCampaignToOthers } from './priority.js';
 import { isQuiescent, isQuorumReachable, quiesceIfAllKnow, wakeGroup } from './quiescence.js';
@@ -26,7 +27,7 @@ export function wakeForMessage(state: RaftState, message: Message): void {
       )
         return;
       // The quiescent leader has to answer before the candidate tries again, or it would be deposed for its silence.
-      if (isQuiescent(state) && state.role === 'follower' && state.leaderId !== undefined)
+      if (isQuiescent(state) && state.isFollower() && state.leaderId !== undefined)
         replyWithTerm(state, state.leaderId);
       return wakeGroup(state);
     case 'readIndex':
@@ -37,7 +38,7 @@ export function wakeForMessage(state: RaftState, message: Message): void {
 }
 
 /** A quiescent leader probes unreachable members. Without a quorum it has to find out that it cannot lead. */
-export function probeUnreachable(state: RaftState): void {
+export function probeUnreachable(state: Leader): void {
   if (!isQuorumReachable(state)) return wakeGroup(state);
   startHeartbeatRound(state);
   const { max } = state.options.electionTimeoutMs;
@@ -66,7 +67,7 @@ export function needsLeader(state: RaftState): boolean {
  */
 export function askForLeader(state: RaftState): void {
   // Votes of an earlier campaign count no more.
-  if (state.role !== 'follower') stepDown(state, 'this node cannot campaign: it asks for a leader');
+  if (!state.isFollower()) stepDown(state, 'this node cannot campaign: it asks for a leader');
   state.drawElectionTimeout();
   state.electionDeadline += (2 ** Math.min(state.attempts.leaderQueries++, 4) - 1) * state.electionTimeoutMs;
   requestVotes(state, true);
@@ -74,9 +75,10 @@ export function askForLeader(state: RaftState): void {
 
 /** The last messages of a leader that stops: quiescent followers would not notice its end otherwise. */
 export function finalHeartbeats(state: RaftState): readonly Message[] {
-  if (state.role !== 'leader' || !state.options.quiesce) return [];
+  if (!state.isLeader() || !state.options.quiesce) return [];
   wakeGroup(state);
   startHeartbeatRound(state);
   sendAppends(state);
+  sendHeartbeats(state);
   return stamp(state, state.messagesNow);
 }

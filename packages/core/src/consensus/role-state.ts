@@ -1,0 +1,125 @@
+import type { AppendEntries, InstallSnapshotResponse } from '../messages.js';
+import type { LogIndex, NodeId } from '../types.js';
+import { HeartbeatTimes } from './heartbeat-times.js';
+import type { Progress } from './progress.js';
+
+// State that exists only in one role. `RaftState.setRole` creates it, and drops that of the previous role.
+
+export interface LeaderState {
+  /** nextIndex[] and matchIndex[] of figure 2, by follower. */
+  readonly progress: Map<NodeId, Progress>;
+  /** The leader's first entry of its term. Until it is committed, the leader does not know which entries are. */
+  readonly emptyEntryIndex: LogIndex;
+  /** When this node was elected. */
+  readonly since: number;
+  uncommittedBytes: number;
+
+  // Heartbeats (section 5.2).
+  /** The latest heartbeat round, and when the next one starts. */
+  round: number;
+  heartbeatAt: number;
+  /** When to send the commit index alone, unless entries carry it earlier. Infinity if the followers have it. */
+  sendCommitAt: number;
+
+  // Membership (section 6).
+  /** A follower that has entry `index` has caught up. At `nextAt`, half an election timeout later, it needs `next`. */
+  catchUp: { readonly index: LogIndex; readonly next: LogIndex; readonly nextAt: number };
+  /** The number of removed followers that still receive the log, so that they learn of their removal. */
+  removedFollowers: number;
+  /** The leader's own removal is committed, so it steps down in the next flush. */
+  mustStepDown: boolean;
+
+  // Linearizable reads (thesis, section 6.4).
+  /** Reads that wait for the next heartbeat round. */
+  waitingReads: Reader[];
+  /** Reads whose round is in progress. */
+  readBatch: { readonly round: number; readonly index: LogIndex; readonly readers: readonly Reader[] } | undefined;
+  /** When the latest rounds started. The lease is counted from there. */
+  readonly heartbeats: HeartbeatTimes;
+  /** The leader has sent TimeoutNow, so voters may elect another leader at any time. */
+  isLeaseRevoked: boolean;
+
+  // `extensions/quiescence.ts`
+  /** The heartbeat round that announced that no other follows; undefined while the group is busy. */
+  announcedRound: number | undefined;
+  /** The first heartbeat round of this term, or since the group was last quiescent. */
+  resumedRound: number;
+  /** When the leader ran out of work; Infinity while it is busy. */
+  idleSince: number;
+
+  // `extensions/store-identity.ts`
+  /** The leader has learned storage ids, or needs a cluster UUID, that the configuration lacks. */
+  mustRecord: boolean;
+  /** The UUID that the first leader of a new cluster has chosen, until the configuration has it. */
+  newClusterUuid: string;
+
+  // `extensions/priority.ts`
+  /** When the leader next looks for a voter with a higher priority. */
+  priorityCheckAt: number;
+}
+
+/** The id of a local read, or the request of a follower. */
+export type Reader = number | { readonly from: NodeId; readonly id: number };
+
+export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderState {
+  return {
+    progress: new Map(),
+    emptyEntryIndex,
+    since: now,
+    uncommittedBytes: 0,
+    round: 0,
+    heartbeatAt: now,
+    sendCommitAt: Number.POSITIVE_INFINITY,
+    catchUp: { index: emptyEntryIndex, next: emptyEntryIndex, nextAt: now },
+    removedFollowers: 0,
+    mustStepDown: false,
+    waitingReads: [],
+    readBatch: undefined,
+    heartbeats: new HeartbeatTimes(),
+    isLeaseRevoked: false,
+    announcedRound: undefined,
+    resumedRound: 1,
+    idleSince: Number.POSITIVE_INFINITY,
+    mustRecord: false,
+    newClusterUuid: '',
+    priorityCheckAt: now,
+  };
+}
+
+/** What a follower knows about one leader in one term, and what it still has to reply. */
+export interface FollowerState {
+  /** Up to this index, the log is known to match the leader's. */
+  agreedIndex: LogIndex;
+  /** The latest heartbeat round received. */
+  receivedRound: number;
+  /** The last AppendEntries that failed the consistency check. */
+  rejectedAppend: AppendEntries | undefined;
+  /** The next flush replies to the leader, even if no further entry has become durable. */
+  mustReply: boolean;
+  repliedMatchIndex: LogIndex;
+  /** Replies to an installed snapshot, held until the log is durable up to the snapshot's index. */
+  installedReplies: InstallSnapshotResponse[];
+}
+
+/** Committed entries are in every leader's log (section 5.4), so the logs match up to the commit index. */
+export function newFollowerState(commitIndex: LogIndex): FollowerState {
+  return {
+    agreedIndex: commitIndex,
+    receivedRound: 0,
+    rejectedAppend: undefined,
+    mustReply: false,
+    repliedMatchIndex: 0,
+    installedReplies: [],
+  };
+}
+
+/** One election, or one pre-vote. */
+export interface CandidateState {
+  readonly votes: Map<NodeId, boolean>;
+  /** The leader requested this campaign with TimeoutNow. */
+  isTransfer: boolean;
+}
+
+export function newCandidateState(): CandidateState {
+  return { votes: new Map(), isTransfer: false };
+}
