@@ -1,6 +1,7 @@
 import { RaftError, StorageError } from '@raft/core';
 import type { IndexRange } from '@raft/core';
 import { restoreAdvice } from '@raft/storage-common';
+import { CorruptionError } from '@raft/storage-common/internal';
 
 const fullCodes: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
@@ -37,20 +38,15 @@ export interface DamagePlace {
 }
 
 /** `RAFT_STORAGE_CORRUPT`, with the place of the damage. */
-export class DamageError extends StorageError {
+export class DamageError extends CorruptionError {
   readonly place: DamagePlace;
-  /** The message without the advice at its end. */
-  readonly what: string;
 
   constructor(place: DamagePlace, why: string) {
     const { path, offset, entries } = place;
     const which = entries
       ? ` (entries ${entries.to === undefined ? `from ${entries.from} on` : `${entries.from} to ${entries.to}`})`
       : '';
-    const what = `${path} is damaged at offset ${offset}${which}: ${why}`;
-    super('RAFT_STORAGE_CORRUPT', `${what}. ${restoreAdvice}`);
-    this.name = 'StorageError';
-    this.what = what;
+    super(`${path} is damaged at offset ${offset}${which}: ${why}`, restoreAdvice);
     this.place = place;
   }
 }

@@ -279,6 +279,17 @@ describe('storage-file: repair', () => {
     assert.deepEqual((await verify()).problems, []);
   });
 
+  test('starts empty when the log is lost and the snapshot is corrupt', async () => {
+    await makeLog({ snapshot: 30 });
+    rmSync(join(directory, '0000000001.log'));
+    change('0000000001.snapshot', (bytes) => (bytes[400_000]! ^= 1));
+    const plan = await inspecting((inspector) => inspector.repair({ apply: true, copyTo: join(root, 'copy') }));
+    assert.deepEqual([plan.lost, plan.forgets, plan.left], [{ from: 1, to: 60 }, true, []]);
+    assert.deepEqual((await verify()).problems, []);
+    const { restored } = await open();
+    assert.deepEqual([restored.lastIndex, restored.snapshot, restored.hardState.commitIndex], [0, undefined, 0]);
+  });
+
   test.each(['gone', 'damaged'] as const)(
     'recreates the store file from the other files when it is %s',
     async (how) => {

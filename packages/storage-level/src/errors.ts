@@ -1,6 +1,6 @@
 import { RaftError, StorageError } from '@raft/core';
 import { restoreAdvice } from '@raft/storage-common';
-import { saysTableIsCut } from './leveldb/file-names.js';
+import { CorruptionError } from '@raft/storage-common/internal';
 
 const advice = `${restoreAdvice}. \`raft-server storage repair\` repairs it, as \`inspectLevelStorage\` does`;
 
@@ -19,22 +19,32 @@ export function storageError(error: unknown, action: string): StorageError {
     const message = `cannot ${action}: it is in use by another storage, in this process or another. Stop that one, or use another directory`;
     return new StorageError('RAFT_STORAGE_IN_USE', message, { cause: error });
   }
-  if (codes.has('LEVEL_CORRUPTION') || saysTableIsCut(cause))
+  const reason = classifyLevelMessage(cause);
+  if (codes.has('LEVEL_CORRUPTION') || reason === 'truncatedTable') {
     return corrupt(`cannot ${action}: ${cause}`, { cause: error });
-  const isFull = codes.has('ENOSPC') || /no space left on device|quota exceeded/i.test(cause);
+  }
+  const isFull = codes.has('ENOSPC') || reason === 'diskFull';
   const hint = isFull ? '. Free some space and start again' : '';
   return new StorageError('RAFT_STORAGE_IO', `cannot ${action}: ${cause}${hint}`, { cause: error });
 }
 
+/**
+ * The only place that branches on the text of a message. LevelDB reports every failed system call as `LEVEL_IO_ERROR`, and
+ * passes on the errno only as text. A read past the end of a truncated table shows up as EINVAL.
+ */
+function classifyLevelMessage(message: string): 'truncatedTable' | 'diskFull' | undefined {
+  if (/\.ldb: (Invalid argument|No such file or directory)/.test(message)) return 'truncatedTable';
+  return /no space left on device|quota exceeded/i.test(message) ? 'diskFull' : undefined;
+}
+
 /** `what` names the file or key, and the damage. */
 export function corrupt(what: string, options?: { cause?: unknown }): StorageError {
-  return new StorageError('RAFT_STORAGE_CORRUPT', `${what}. ${advice}`, options);
+  return new CorruptionError(what, advice, options);
 }
 
 /** The error's message without the advice that {@link corrupt} appends. */
-export function withoutAdvice(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
-  return message.replace(`. ${advice}`, '');
+export function withoutAdvice(error: StorageError): string {
+  return error instanceof CorruptionError ? error.what : error.message;
 }
 
 /** Runs an operation and turns its errors into {@link StorageError}s. See {@link storageError}. */

@@ -13,6 +13,7 @@ import type {
   Storage,
   StorageIdentity,
 } from '@raft/core';
+import { checkIdentity } from '@raft/storage-common/internal';
 import type { Database, DatabaseOptions } from './database.js';
 import { defaultReserveBytes } from './disk/space.js';
 import { GroupStorage } from './group-storage.js';
@@ -83,7 +84,7 @@ class SharedDatabase {
       }
       const database = this.#database ?? (await openDatabase(this.#options, identity));
       try {
-        checkIdentity(database, identity, only);
+        checkOwner(database, identity, only);
       } catch (error) {
         if (this.#database === undefined) await database.close();
         throw error;
@@ -117,15 +118,10 @@ class SharedDatabase {
 }
 
 /** `only`: the database must not contain any other group. */
-function checkIdentity({ store, records, path }: Database, identity: StorageIdentity, only: boolean): void {
-  const reject = (what: string, found: string, wanted: string): never => {
-    const message = `${path} belongs to ${what} ${found}, not to ${what} ${wanted}: give each its own directory`;
-    throw new StorageError('RAFT_STORAGE_IDENTITY', message);
-  };
-  if (store.clusterId !== identity.clusterId) reject('cluster', store.clusterId, identity.clusterId);
-  if (store.nodeId !== identity.nodeId) reject('node', store.nodeId, identity.nodeId);
-  const other = [...records.keys()].find((id) => id !== identity.groupId);
-  if (only && other !== undefined) reject('group', other, identity.groupId);
+function checkOwner({ store, records, path }: Database, identity: StorageIdentity, only: boolean): void {
+  const other = only ? [...records.keys()].find((id) => id !== identity.groupId) : undefined;
+  const { clusterId, nodeId } = store;
+  checkIdentity(path, { clusterId, nodeId, groupId: other ?? identity.groupId }, identity);
 }
 
 class LevelStorage implements Storage {

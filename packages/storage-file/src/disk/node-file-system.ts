@@ -1,10 +1,10 @@
 import * as fs from 'node:fs';
-import { copyFile, mkdir, open as openHandle, readdir, rename, unlink } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, rename, unlink } from 'node:fs/promises';
 import { dirname, normalize, resolve } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { StorageError } from '@raft/core';
 import { lockDirectory, watchDirectory } from '@raft/storage-common';
+import { retryWhileOutOfDescriptors, syncDirectory, syncFile } from '@raft/storage-common/internal';
 import type { File, FileSystem, OpenMode } from './file-system.js';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE, O_CREAT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR } = fs.constants;
@@ -23,27 +23,9 @@ const flags: Readonly<Record<OpenMode, number>> = {
 const open = promisify(fs.open);
 const close = promisify(fs.close);
 
-/** Longer than a connection that never sends a handshake stays open, so that such connections cannot end the storage. */
-const retryForMs = 15_000;
-const retryEveryMs = 50;
-
-/** Retries while too many files are open in the process or the system: that passes, and the disk is not at fault. */
-async function whenFilesAreFree<T>(open: () => Promise<T>): Promise<T> {
-  const deadline = performance.now() + retryForMs;
-  for (;;) {
-    try {
-      return await open();
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      if ((code !== 'EMFILE' && code !== 'ENFILE') || performance.now() > deadline) throw error;
-      await setTimeout(retryEveryMs);
-    }
-  }
-}
-
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
-    const fd = await whenFilesAreFree(() => open(path, flags[mode], 0o600));
+    const fd = await retryWhileOutOfDescriptors(() => open(path, flags[mode], 0o600));
     return new NodeFile(path, fd, mode);
   },
   async makeDirectory(path) {
@@ -56,34 +38,17 @@ export const nodeFileSystem: FileSystem = {
       if (resolve(made) === resolve(first)) return;
     }
   },
-  list: (directory) => whenFilesAreFree(() => readdir(directory)),
+  list: (directory) => retryWhileOutOfDescriptors(() => readdir(directory)),
   rename,
   remove: unlink,
   async copy(from, to) {
-    await whenFilesAreFree(() => copyFile(from, to, COPYFILE_EXCL | COPYFILE_FICLONE));
-    // Windows syncs only what is open for writing.
-    const handle = await whenFilesAreFree(() => openHandle(to, process.platform === 'win32' ? 'r+' : 'r'));
-    try {
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
+    await retryWhileOutOfDescriptors(() => copyFile(from, to, COPYFILE_EXCL | COPYFILE_FICLONE));
+    await syncFile(to);
   },
   syncDirectory,
   lock: lockDirectory,
   watch: watchDirectory,
 };
-
-async function syncDirectory(path: string): Promise<void> {
-  // Windows cannot open a directory. NTFS journals names itself.
-  if (process.platform === 'win32') return;
-  const handle = await whenFilesAreFree(() => openHandle(path, 'r'));
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
 
 type Done<T> = (error: Error | null, value: T) => void;
 

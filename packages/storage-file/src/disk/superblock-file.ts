@@ -1,19 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { StorageError } from '@raft/core';
-import type { StorageIdentity, StoreIdentity } from '@raft/core';
+import type { StorageIdentity } from '@raft/core';
 import { syncName } from '@raft/storage-common';
+import { checkIdentity, MARK_BYTES, MARK_OFFSET, SUPERBLOCK_BYTES } from '@raft/storage-common/internal';
 import { storeFileName, temporarySuffix } from '../format/layout.js';
 import type { LogPlace, Superblock } from '../format/records.js';
-import {
-  decodeSuperblockFile,
-  encodeMark,
-  encodeSlot,
-  MARK_BYTES,
-  MARK_OFFSET,
-  newSuperblock,
-  SUPERBLOCK_BYTES,
-} from '../format/superblock.js';
+import { decodeSuperblockFile, encodeMark, encodeSlot, newSuperblock } from '../format/superblock.js';
 import type { SuperblockContent } from '../format/superblock.js';
 import { withContext } from '../errors.js';
 import { writeWhole } from './file-system.js';
@@ -129,7 +121,7 @@ export async function openSuperblock(
     const file = await fileSystem.open(path, 'write');
     try {
       const content = await readSuperblock(file, path);
-      checkIdentity(content.superblock.identity, identity, directory);
+      checkIdentity(directory, content.superblock.identity, identity);
       return { store: new SuperblockFile(file, path, content.superblock), content };
     } catch (error) {
       await file.close();
@@ -143,18 +135,6 @@ export async function readSuperblock(file: File, path: string): Promise<Superblo
   const bytes = Buffer.alloc(SUPERBLOCK_BYTES);
   await file.read(bytes, 0);
   return decodeSuperblockFile(bytes, path);
-}
-
-function checkIdentity(found: StoreIdentity, wanted: StorageIdentity, directory: string): void {
-  for (const [key, name] of [
-    ['clusterId', 'cluster'],
-    ['nodeId', 'node'],
-    ['groupId', 'group'],
-  ] as const) {
-    if (found[key] === wanted[key]) continue;
-    const message = `${directory} belongs to ${name} ${found[key]}, not to ${name} ${wanted[key]}: give each its own directory`;
-    throw new StorageError('RAFT_STORAGE_IDENTITY', message);
-  }
 }
 
 async function writeSlot(file: File, superblock: Superblock): Promise<void> {

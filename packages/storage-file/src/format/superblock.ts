@@ -1,6 +1,6 @@
-import { crc32 } from 'node:zlib';
 import { InvalidArgumentError } from '@raft/core';
 import type { StoreIdentity } from '@raft/core';
+import { readMark, readNewestSlot, sealMark, SLOT_BYTES, superblockRepairs } from '@raft/storage-common/internal';
 import { DamageError } from '../errors.js';
 import { FrameType, saltOf } from './frame.js';
 import { decodeMessageFile, encodeMessageFile } from './message-file.js';
@@ -10,22 +10,11 @@ import { decodeSuperblock, encodeSuperblock } from './records.js';
 import type { LogPlace, Superblock } from './records.js';
 
 /*
- * SUPERBLOCK, the file `store`
+ * SUPERBLOCK, the file `store`, in the layout of superblock.ts in @raft/storage-common
  *
- *      0  slot 0  preamble, store frame, zeros
- *   4096  slot 1  preamble, store frame, zeros
- *   8192  mark    u32 CRC-32 of the next 12 bytes, u32 segment, u32 offset, u32 0
- *   8208          zeros up to 8704
- *
- * The slots are written in turn and synced; the valid one with the higher generation counts. So a torn write leaves the other
- * slot whole. The mark is written after each write to the log and says up to where the log was durable then. It is not synced:
- * it survives the end of the process, but perhaps not that of the machine. It lies within one sector, so it is never torn.
+ *   slot  preamble, store frame, zeros
+ *   mark  u32 CRC-32, u32 segment, u32 offset, u32 0: the position up to which the log is durable
  */
-
-const SLOT_BYTES = 4096;
-export const MARK_OFFSET: number = 2 * SLOT_BYTES;
-export const MARK_BYTES = 16;
-export const SUPERBLOCK_BYTES: number = MARK_OFFSET + 512;
 
 /** A constant, because the store's own key is only known once the superblock has been read. */
 const salt: number = saltOf('store');
@@ -62,16 +51,13 @@ export interface SuperblockContent {
 
 /** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither slot is valid. */
 export function decodeSuperblockFile(file: Buffer, path: string): SuperblockContent {
-  const slots = [decodeSlot(file, 0, path), decodeSlot(file, 1, path)];
-  const superblock = slots.reduce((a, b) => (!a || (b && b.generation > a.generation) ? b : a));
-  if (!superblock) throw new DamageError({ path, offset: 0 }, 'neither slot is intact');
-  const mark = decodeMark(file.subarray(MARK_OFFSET, MARK_OFFSET + MARK_BYTES));
-  const isMarkDamaged = mark === 'damaged';
-  const repairs: string[] = [];
-  // Generation 0 leaves the other slot empty.
-  if (slots.includes(undefined) && superblock.generation > 0) repairs.push(`one of the two slots of ${path} was torn`);
-  if (isMarkDamaged) repairs.push(`the mark of ${path} at offset ${MARK_OFFSET} was damaged`);
-  const durable = typeof mark === 'string' ? superblock.durable : laterPlace(superblock.durable, mark);
+  const newest = readNewestSlot(file, (bytes, position) => decodeSlot(bytes, position, path));
+  if (!newest) throw new DamageError({ path, offset: 0 }, 'neither slot is intact');
+  const superblock = newest.slot;
+  const mark = readMark(file, salt);
+  const isMarkDamaged = mark === 'corrupt';
+  const repairs = superblockRepairs(path, newest.isOtherSlotTorn, isMarkDamaged);
+  const durable = typeof mark === 'string' ? superblock.durable : laterPlace(superblock.durable, decodeMark(mark));
   return { superblock, durable, isMarkDamaged, repairs };
 }
 
@@ -79,23 +65,21 @@ export function encodeMark(buffer: Buffer, { segment, offset }: LogPlace): void 
   buffer.writeUInt32LE(segment, 4);
   buffer.writeUInt32LE(offset, 8);
   buffer.writeUInt32LE(0, 12);
-  buffer.writeUInt32LE(crc32(buffer.subarray(4, MARK_BYTES), salt), 0);
+  sealMark(buffer, salt);
 }
 
 function envelopeOf(slot: number): Envelope {
   return { magic: storeMagic, type: FrameType.store, segment: slot, salt };
 }
 
-function decodeSlot(file: Buffer, slot: number, path: string): Superblock | undefined {
-  const found = decodeMessageFile(envelopeOf(slot), file.subarray(slot * SLOT_BYTES, (slot + 1) * SLOT_BYTES));
+function decodeSlot(bytes: Buffer, slot: number, path: string): Superblock | undefined {
+  const found = decodeMessageFile(envelopeOf(slot), bytes);
   if (!found) return undefined;
   checkVersion(found.version, path);
   return decodeSuperblock(found.message);
 }
 
-function decodeMark(mark: Buffer): LogPlace | 'none' | 'damaged' {
-  if (mark.every((byte) => byte === 0)) return 'none';
-  if (crc32(mark.subarray(4), salt) !== mark.readUInt32LE(0)) return 'damaged';
+function decodeMark(mark: Buffer): LogPlace {
   return { segment: mark.readUInt32LE(4), offset: mark.readUInt32LE(8) };
 }
 

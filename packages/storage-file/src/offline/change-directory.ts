@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
-import { InvalidArgumentError, StorageError } from '@raft/core';
+import type { StorageError } from '@raft/core';
+import { existingCopyError, unfinishedChangeError } from '@raft/storage-common/internal';
 import { writeWhole } from '../disk/file-system.js';
 import type { FileSystem } from '../disk/file-system.js';
 import { withContext } from '../errors.js';
@@ -38,9 +39,7 @@ export async function changeDirectory(
   try {
     await carryOut(fileSystem, directory, change);
   } catch (error) {
-    const { code, message } = error as StorageError;
-    const advice = `the ${what} is decided and in part done; the next start, or use of this tool, does the rest`;
-    throw new StorageError(code, `${message}; ${advice}`, { cause: error });
+    throw unfinishedChangeError(error as StorageError);
   }
 }
 
@@ -55,9 +54,7 @@ async function copyFiles(
       () => true,
       (error: NodeJS.ErrnoException) => error.code !== 'ENOENT',
     );
-    if (exists) {
-      throw new InvalidArgumentError(`${copyTo} exists: name a directory that does not, for a copy of what is changed`);
-    }
+    if (exists) throw existingCopyError(copyTo);
     await fileSystem.makeDirectory(copyTo);
   });
   for (const name of names) {

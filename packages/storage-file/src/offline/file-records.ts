@@ -1,7 +1,7 @@
 import type { StorageRecord } from '@raft/core';
+import { SUPERBLOCK_BYTES } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { snapshotName, snapshotPath, storeFileName } from '../format/layout.js';
-import { SUPERBLOCK_BYTES } from '../format/superblock.js';
 import { openSnapshotFile } from '../snapshot/snapshot-reader.js';
 import { tornPlace } from './directory-content.js';
 import type { DirectoryContent } from './directory-content.js';

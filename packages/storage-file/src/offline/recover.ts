@@ -1,6 +1,5 @@
-import { randomUUID } from 'node:crypto';
-import { encodeRecoveryEntry, EntryType, InvalidArgumentError, StorageError } from '@raft/core';
 import type { LogBatch, RecoverOptions, RecoverPlan, StoreIdentity } from '@raft/core';
+import { planRecovery, repairFirstError } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { reopenSuperblock } from '../disk/superblock-file.js';
 import { restoredHardState } from '../log/log-state.js';
@@ -18,65 +17,30 @@ export async function recover(
   fileSystem: FileSystem,
   directory: string,
   content: DirectoryContent,
-  { apply, copyTo, clusterId, configuration }: RecoverOptions,
+  options: RecoverOptions,
 ): Promise<RecoverPlan> {
   const damage = content.storeDamage ?? content.logDamage ?? content.snapshotDamage;
-  if (damage) throw new StorageError(damage.code, `${damage.what}. Repair it first`, { cause: damage });
-  const { superblock } = content.store!;
-  const before = superblock.identity;
-  checkOptions(before, clusterId, configuration.voters);
+  if (damage) throw repairFirstError(damage.what, 'corrupt', damage);
   const snapshotDamage = await damageOfSnapshot(fileSystem, directory, content);
-  if (snapshotDamage !== undefined) {
-    const advice = `Repair it first; where the log has not all that the snapshot covers, recover another node's directory`;
-    throw new StorageError('RAFT_STORAGE_CORRUPT', `${snapshotDamage}. ${advice}`);
-  }
+  if (snapshotDamage !== undefined) throw repairFirstError(snapshotDamage, 'snapshot');
+  const { superblock } = content.store!;
   const { state } = content.log.builder;
-  const hardState = restoredHardState(state, superblock.hardState);
-  const lastIndex = Math.max(state.lastIndex, content.snapshot?.index ?? 0);
-  if (lastIndex > state.lastIndex) {
-    const message = `${directory} has a snapshot that was not finished: start the node once with its old cluster, then recover`;
-    throw new StorageError('RAFT_STORAGE_CORRUPT', message);
-  }
-  const after = { ...before, clusterId };
-  // The entry needs a term of its own, so that no node of the old cluster has another entry with this index and term.
-  const entry = { index: lastIndex + 1, term: Math.max(hardState.term, state.last.term) + 1 };
-  const { commitIndex } = hardState;
-  const steps = [
-    `append entry ${entry.index} of term ${entry.term}, in a new file: ${describe(configuration.voters, configuration.learners)}`,
-    `call the cluster ${clusterId} instead of ${before.clusterId}: its old nodes are strangers from now on, and are to be wiped before they are added`,
-  ];
-  const plan = { steps, before, after, commitIndex, lastIndex, entry, applied: apply };
-  const data = encodeRecoveryEntry(configuration, {
-    index: entry.index,
-    wallNow: Date.now(),
-    randomUuid: randomUUID(),
-  });
-  if (!apply) return plan;
-  const batch = {
-    hardState: { term: entry.term, votedFor: undefined, commitIndex },
-    entries: [{ ...entry, type: EntryType.configuration, data }],
+  const { groupId } = superblock.identity;
+  const group = {
+    groupId,
+    hardState: restoredHardState(state, superblock.hardState),
+    last: state.last,
+    snapshotIndex: content.snapshot?.index ?? 0,
   };
-  const { names } = content;
-  await changeDirectory(fileSystem, directory, { what: 'recovery', names, copyTo }, (staged) =>
-    appendAs(after, batch, staged, directory, content),
-  );
-  return plan;
-}
-
-function checkOptions(before: StoreIdentity, clusterId: string, voters: readonly string[]): void {
-  if (clusterId === '' || clusterId === before.clusterId) {
-    throw new InvalidArgumentError(
-      `the cluster needs a new id, not ${before.clusterId}: under that its old nodes could come back`,
+  const { plan, changes } = planRecovery(superblock.identity, [group], options);
+  if (options.apply) {
+    const { entry, hardState } = changes.get(groupId)!;
+    const task = { what: 'recovery', names: content.names, copyTo: options.copyTo };
+    await changeDirectory(fileSystem, directory, task, (staged) =>
+      appendAs(plan.after, { hardState, entries: [entry] }, staged, directory, content),
     );
   }
-  if (!voters.includes(before.nodeId)) {
-    throw new InvalidArgumentError(`node ${before.nodeId}, whose data these are, must be among the voters`);
-  }
-}
-
-function describe(voters: readonly string[], learners: readonly string[]): string {
-  const others = learners.length > 0 ? `, learners ${learners.join(', ')}` : '';
-  return `the voters are ${voters.join(', ')}${others}`;
+  return { ...plan, applied: options.apply };
 }
 
 async function appendAs(

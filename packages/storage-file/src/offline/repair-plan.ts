@@ -1,4 +1,6 @@
 import type { HardState, IndexRange, RepairPlan, StorageRecord, TermRun } from '@raft/core';
+import { chooseRepair, hardStateAfterLoss, newStoreIdStep } from '@raft/storage-common/internal';
+import type { RepairAction } from '@raft/storage-common/internal';
 import { segmentName, segmentPath, snapshotName } from '../format/layout.js';
 import type { LogPlace, Superblock } from '../format/records.js';
 import { restoredHardState } from '../log/log-state.js';
@@ -32,9 +34,11 @@ export async function planRepair(
 ): Promise<PlannedRepair> {
   const { storeDamage, logDamage } = content;
   const { superblock, repairs } = content.store!;
-  const cut = planCut(content);
-  const dropSnapshot = snapshotDamage !== undefined && canDropSnapshot(content, cut);
-  // A snapshot with damaged chunks can stay if the log continues after it: the node then fetches another one from its leader.
+  const action = actionFor(content, snapshotDamage !== undefined);
+  // The storage cannot start with a snapshot whose metadata is unreadable.
+  if (action === 'keepCorruptSnapshot' && content.snapshotDamage) throw content.snapshotDamage;
+  const cut = planCut(content, action);
+  const dropSnapshot = snapshotDamage !== undefined && action !== 'keepCorruptSnapshot';
   const left = snapshotDamage !== undefined && !dropSnapshot ? [snapshotDamage] : [];
   const steps: string[] = repairs.map((what) => `write the store's file anew: ${what}`);
   if (storeDamage) steps.push(describeOwner(superblock, storeDamage.what));
@@ -44,34 +48,36 @@ export async function planRepair(
   const forgets = (cut !== undefined && logDamage !== undefined) || storeDamage !== undefined;
   const traces = forgets ? await findTraces(content, cut, records) : undefined;
   const lost = cut !== undefined && logDamage !== undefined ? traces?.lost : undefined;
-  if (forgets)
-    steps.push('give the storage a new store id, so that the cluster knows that it may have forgotten something');
+  if (forgets) steps.push(newStoreIdStep);
   const hardState = hardStateAfter(content, cut, traces?.term);
   return { plan: { steps, left, lost, forgets }, cut, dropSnapshot, hardState };
 }
 
-/** Keeps the log up to the first damage. */
-function planCut({ log, logDamage, segments, snapshot, snapshotDamage }: DirectoryContent): Cut | undefined {
-  const { state } = log.builder;
-  const last = log.scanned.at(-1);
-  const isTorn = log.torn > 0 || log.spare?.content === 'torn';
-  if (!logDamage && !isTorn) return undefined;
-  if (last && state.missingThrough <= state.base.index) {
-    const at = { segment: last.id, offset: last.end.offset };
-    return { at, remove: segments.filter((id) => id > last.id), beginAfter: undefined };
-  }
-  // Nothing of the log is usable. A new one can begin after a sound snapshot; without one the node starts empty.
-  const hasSnapshot = logDamage !== undefined && snapshot !== undefined && !snapshotDamage;
-  const beginAfter = hasSnapshot ? { index: snapshot.index, term: snapshot.term } : undefined;
-  return { at: undefined, remove: segments, beginAfter };
+function needsCut({ log, logDamage }: DirectoryContent): boolean {
+  return logDamage !== undefined || log.torn > 0 || log.spare?.content === 'torn';
 }
 
-/** A damaged snapshot can be removed if the log still holds everything from entry 1 on, or if it holds nothing at all. */
-function canDropSnapshot({ snapshotDamage, log }: DirectoryContent, cut: Cut | undefined): boolean {
-  const isEmpty = cut !== undefined && !cut.at && !cut.beginAfter;
-  const isWhole = log.builder.state.base.index === 0 && (cut === undefined || cut.at !== undefined);
-  if (!isEmpty && !isWhole && snapshotDamage) throw snapshotDamage;
-  return isEmpty || isWhole;
+function actionFor(content: DirectoryContent, isSnapshotCorrupt: boolean): RepairAction {
+  const { scanned, builder } = content.log;
+  const { base, missingThrough } = builder.state;
+  const isLost = needsCut(content) && (scanned.length === 0 || missingThrough > base.index);
+  const usable = base.index === 0 ? 'complete' : 'partial';
+  // Without corruption, a lost log is a first segment that a crash tore. Removing it is enough.
+  const readable = content.snapshot && content.logDamage ? 'intact' : 'none';
+  return chooseRepair({ log: isLost ? 'lost' : usable, snapshot: isSnapshotCorrupt ? 'corrupt' : readable });
+}
+
+/** Keeps the log up to the first corrupt or torn record. */
+function planCut(content: DirectoryContent, action: RepairAction): Cut | undefined {
+  if (!needsCut(content)) return undefined;
+  const { log, segments, snapshot } = content;
+  if (action === 'restartEmpty') return { at: undefined, remove: segments, beginAfter: undefined };
+  if (action === 'restartAfterSnapshot') {
+    return { at: undefined, remove: segments, beginAfter: { index: snapshot!.index, term: snapshot!.term } };
+  }
+  const last = log.scanned.at(-1)!;
+  const at = { segment: last.id, offset: last.end.offset };
+  return { at, remove: segments.filter((id) => id > last.id), beginAfter: undefined };
 }
 
 function describeOwner({ identity }: Superblock, why: string): string {
@@ -130,13 +136,10 @@ function lastIndexAfter({ log }: DirectoryContent, cut: Cut | undefined): number
   return cut && !cut.at ? (cut.beginAfter?.index ?? 0) : log.builder.state.lastIndex;
 }
 
-/**
- * `tracedTerm` is defined when something was lost. That may have been a vote, so the node moves on to a term in which it has not
- * voted.
- */
+/** `tracedTerm` is defined if writes may have been lost. */
 function hardStateAfter(content: DirectoryContent, cut: Cut | undefined, tracedTerm: number | undefined): HardState {
   const known = restoredHardState(content.log.builder.state, content.store?.superblock.hardState);
-  const commitIndex = Math.min(known.commitIndex, lastIndexAfter(content, cut));
-  if (tracedTerm === undefined) return { ...known, commitIndex };
-  return { term: Math.max(known.term, tracedTerm) + 1, votedFor: undefined, commitIndex };
+  const lastIndex = lastIndexAfter(content, cut);
+  if (tracedTerm !== undefined) return hardStateAfterLoss(known, tracedTerm, lastIndex);
+  return { ...known, commitIndex: Math.min(known.commitIndex, lastIndex) };
 }

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
-import type { StorageProblem, StorageRecord, Verification } from '@raft/core';
+import type { HardState, StorageProblem, StorageRecord, Verification } from '@raft/core';
+import { checkConsistency } from '@raft/storage-common/internal';
 import type { DamageError } from '../errors.js';
 import { segmentName, snapshotName, storeFileName } from '../format/layout.js';
 import { restoredHardState } from '../log/log-state.js';
@@ -63,7 +64,7 @@ function tornProblems(content: DirectoryContent): StorageProblem[] {
 /** Compares the log with hard state and snapshot, unless the log could not be read to its end. */
 function logProblems(
   { log, logDamage, snapshot, snapshotDamage, snapshotId, segments }: DirectoryContent,
-  hardState: { term: number; commitIndex: number },
+  hardState: HardState,
 ): StorageProblem[] {
   if (logDamage || segments.length === 0) return [];
   const { base, last } = log.builder.state;
@@ -71,23 +72,13 @@ function logProblems(
   const add = (kind: StorageProblem['kind'], file: string, message: string): void =>
     void problems.push({ kind, file, offset: undefined, entries: undefined, message });
   const logFile = segmentName(segments[0]!);
-  if (last.term > hardState.term) {
-    add(
-      'corrupt',
-      logFile,
-      `the log ends in term ${last.term}, but the hard state knows of term ${hardState.term} only`,
-    );
+  const snapshotFile = snapshotId === 0 ? logFile : snapshotName(snapshotId);
+  for (const { kind, message } of checkConsistency({ hardState, base, last, snapshotIndex: snapshot?.index ?? 0 })) {
+    if (kind === 'corrupt') add(kind, logFile, message);
+    // An unreadable snapshot is already reported, and what it covers is unknown.
+    else if (!snapshotDamage) add(kind, snapshotFile, message);
   }
-  if (hardState.commitIndex > Math.max(last.index, snapshot?.index ?? 0)) {
-    add('corrupt', logFile, `entry ${hardState.commitIndex} was committed, but the log ends at entry ${last.index}`);
-  }
-  if (snapshotDamage) return problems;
-  const covered = snapshot?.index ?? 0;
-  const snapshotFile = snapshotName(snapshotId);
-  if (covered < base.index) {
-    const missing = `entries ${covered + 1} to ${base.index} are neither in a snapshot nor in the log`;
-    add('snapshot', snapshotId === 0 ? logFile : snapshotFile, missing);
-  } else if (snapshot && snapshot.index <= last.index) {
+  if (snapshot && snapshot.index >= base.index && snapshot.index <= last.index) {
     const term = log.builder.state.termOf(snapshot.index);
     if (term !== snapshot.term) {
       const message = `the snapshot ends with entry ${snapshot.index} of term ${snapshot.term}, which in the log has term ${term}`;

@@ -3,19 +3,12 @@ import { open, rename } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncName } from '@raft/storage-common';
+import { MARK_BYTES, MARK_OFFSET, SUPERBLOCK_BYTES, syncDirectory } from '@raft/storage-common/internal';
 import { superblockName } from '../format/layout.js';
 import { saltOf } from '../format/records.js';
 import type { StoreRecord } from '../format/records.js';
-import {
-  decodeSuperblock,
-  encodeMark,
-  encodeSlot,
-  MARK_BYTES,
-  MARK_OFFSET,
-  SUPERBLOCK_BYTES,
-} from '../format/superblock.js';
+import { decodeSuperblock, encodeMark, encodeSlot } from '../format/superblock.js';
 import type { Superblock, SuperblockContent } from '../format/superblock.js';
-import { syncDirectory } from './file-system.js';
 
 /** The open file `raft-level`. */
 export class SuperblockFile {

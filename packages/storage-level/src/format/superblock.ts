@@ -1,30 +1,21 @@
 import { crc32 } from 'node:zlib';
 import { InvalidArgumentError, StorageError } from '@raft/core';
+import { readMark, readNewestSlot, sealMark, SLOT_BYTES, superblockRepairs } from '@raft/storage-common/internal';
 import { corrupt } from '../errors.js';
 import { FORMAT_VERSION, parseJson, saltOf } from './records.js';
 import type { StoreRecord } from './records.js';
 
 /*
- * SUPERBLOCK, the file `raft-level`
+ * SUPERBLOCK, the file `raft-level`, in the layout of superblock.ts in @raft/storage-common
  *
- *      0  slot 0  u32 CRC-32 of the rest of the slot, u32 bytes of JSON, JSON (`Superblock`), zeros
- *   4096  slot 1  the same
- *   8192  mark    u32 CRC-32 of the next 12 bytes, u48 number of durable writes, zeros
- *   8208          zeros up to 8704
+ *   slot  u32 CRC-32 of the rest of the slot, u32 bytes of JSON, JSON (`Superblock`), zeros
+ *   mark  u32 CRC-32, u48 number of durable writes, zeros
  *
  * LevelDB drops what it cannot read at the end of its log, and makes a new database where it finds none. The superblock lies
  * outside of the database and counts its durable writes, so that lost ones are noticed.
- *
- * The slots are written in turn and synced; the valid one with the higher generation counts. So a torn write leaves the other
- * slot whole. The mark is written after each write to the database, before that is acknowledged. It is not synced: it survives the
- * end of the process, but perhaps not that of the machine. It lies within one sector, so it is never torn.
  */
 
-const SLOT_BYTES = 4096;
 const SLOT_HEADER_BYTES = 8;
-export const MARK_OFFSET: number = 2 * SLOT_BYTES;
-export const MARK_BYTES = 16;
-export const SUPERBLOCK_BYTES: number = MARK_OFFSET + 512;
 
 export interface Superblock extends StoreRecord {
   /** Counts the updates; the slot with the higher number is the newer one. */
@@ -46,20 +37,17 @@ export interface SuperblockContent {
 
 /** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither slot is valid, `RAFT_STORAGE_IO` for a later format. */
 export function decodeSuperblock(file: Buffer, path: string): SuperblockContent {
-  const slots = [decodeSlot(file.subarray(0, SLOT_BYTES)), decodeSlot(file.subarray(SLOT_BYTES, 2 * SLOT_BYTES))];
-  const slot = slots.reduce((a, b) => (!a || (b && b.generation > a.generation) ? b : a));
-  if (slot === undefined) throw corrupt(`${path} is damaged at offset 0: neither slot is intact`);
+  const newest = readNewestSlot(file, decodeSlot);
+  if (newest === undefined) throw corrupt(`${path} is damaged at offset 0: neither slot is intact`);
+  const { slot, isOtherSlotTorn } = newest;
   if (slot.format > FORMAT_VERSION) {
     const message = `${path} was written by a later version (format ${slot.format}): use that version`;
     throw new StorageError('RAFT_STORAGE_IO', message);
   }
-  const repairs: string[] = [];
-  // Generation 0 leaves the other slot empty.
-  if (slots.includes(undefined) && slot.generation > 0) repairs.push(`one of the two slots of ${path} was torn`);
-  const mark = decodeMark(file.subarray(MARK_OFFSET, MARK_OFFSET + MARK_BYTES), saltOf(slot.databaseId));
-  const isMarkDamaged = mark === 'damaged';
-  if (isMarkDamaged) repairs.push(`the mark of ${path} at offset ${MARK_OFFSET} was damaged`);
-  const writes = typeof mark === 'string' ? slot.writes : Math.max(slot.writes, mark);
+  const mark = readMark(file, saltOf(slot.databaseId));
+  const isMarkDamaged = mark === 'corrupt';
+  const repairs = superblockRepairs(path, isOtherSlotTorn, isMarkDamaged);
+  const writes = typeof mark === 'string' ? slot.writes : Math.max(slot.writes, mark.readUIntLE(4, 6));
   return { slot, superblock: { ...slot, writes }, isMarkDamaged, repairs };
 }
 
@@ -91,11 +79,5 @@ function isCount(value: unknown): boolean {
 
 export function encodeMark(mark: Buffer, salt: number, writes: number): void {
   mark.writeUIntLE(writes, 4, 6);
-  mark.writeUInt32LE(crc32(mark.subarray(4, MARK_BYTES), salt), 0);
-}
-
-function decodeMark(mark: Buffer, salt: number): number | 'none' | 'damaged' {
-  if (mark.every((byte) => byte === 0)) return 'none';
-  if (crc32(mark.subarray(4), salt) !== mark.readUInt32LE(0)) return 'damaged';
-  return mark.readUIntLE(4, 6);
+  sealMark(mark, salt);
 }

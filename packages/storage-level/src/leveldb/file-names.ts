@@ -25,7 +25,3 @@ export const isManifest = (file: string): boolean => /(^|[/\\])MANIFEST-\d+$/.te
 
 /** Whether the file holds data of the database. */
 export const holdsData = (name: string): boolean => !/^LO(CK|G)/.test(name);
-
-/** Whether LevelDB's message says that a table is missing or too short: it reports a read beyond the end as EINVAL. */
-export const saysTableIsCut = (message: string): boolean =>
-  /\.ldb: (Invalid argument|No such file or directory)/.test(message);

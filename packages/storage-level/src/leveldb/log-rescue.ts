@@ -1,7 +1,8 @@
 import { copyFile, link, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
-import { exists, syncDirectory } from '../disk/file-system.js';
+import { syncDirectory } from '@raft/storage-common/internal';
+import { exists } from '../disk/file-system.js';
 import { rootKey } from '../format/keys.js';
 import { databaseName, keptLogsName, partialLogsName } from '../format/layout.js';
 import { checksumBytes } from '../format/records.js';

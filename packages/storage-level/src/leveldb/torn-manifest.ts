@@ -1,5 +1,5 @@
 import { readdir, readFile, truncate } from 'node:fs/promises';
-import { syncFile } from '../disk/file-system.js';
+import { syncFile } from '@raft/storage-common/internal';
 import { scanLog } from './log-file.js';
 import { findManifest, readManifest } from './manifest.js';
 

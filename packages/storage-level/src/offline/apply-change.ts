@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { InvalidArgumentError } from '@raft/core';
+import { existingCopyError } from '@raft/storage-common/internal';
 import { exists } from '../disk/file-system.js';
 import { createSuperblock } from '../disk/superblock-file.js';
 import { withContext } from '../errors.js';
@@ -33,9 +33,7 @@ export async function applyChange(
   { store, groups, salvage }: PlannedChange,
   copy: string,
 ): Promise<void> {
-  if (await withContext(`look for ${copy}`, () => exists(copy))) {
-    throw new InvalidArgumentError(`${copy} exists: name a directory that does not, for a copy of what is changed`);
-  }
+  if (await withContext(`look for ${copy}`, () => exists(copy))) throw existingCopyError(copy);
   const files = (await databaseFiles(join(path, databaseName))).map((name) => join(databaseName, name));
   const hasSuperblock = await withContext(`look into ${path}`, () => exists(join(path, superblockName)));
   await copyFiles(path, [...files, ...(hasSuperblock ? [superblockName] : [])], copy);

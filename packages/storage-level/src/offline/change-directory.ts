@@ -1,7 +1,7 @@
 import { link, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { StorageError } from '@raft/core';
-import { syncDirectory, syncFile } from '../disk/file-system.js';
+import type { StorageError } from '@raft/core';
+import { syncDirectory, syncFile, unfinishedChangeError } from '@raft/storage-common/internal';
 import { withContext } from '../errors.js';
 import { changeName, databaseName } from '../format/layout.js';
 import { lockName } from '../leveldb/file-names.js';
@@ -26,8 +26,6 @@ export async function changeDirectory(path: string, made: string): Promise<void>
   try {
     await finishChange(path);
   } catch (error) {
-    const { code, message } = error as StorageError;
-    const advice = 'it is decided and may be done in part; the next start, or use of this tool, does the rest';
-    throw new StorageError(code, `${message}; ${advice}`, { cause: error });
+    throw unfinishedChangeError(error as StorageError);
   }
 }

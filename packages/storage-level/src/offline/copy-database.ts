@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { copyFile, link, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
-import { syncFile } from '../disk/file-system.js';
+import { syncFile } from '@raft/storage-common/internal';
 import { withContext } from '../errors.js';
 import { databaseName } from '../format/layout.js';
 import { holdsData, isLog, isTable, lostName } from '../leveldb/file-names.js';

@@ -1,5 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
 import type { GroupId, LogIndex, StorageProblem, Term } from '@raft/core';
+import { checkConsistency } from '@raft/storage-common/internal';
 import { GroupKeys, lastSnapshot } from '../format/keys.js';
 import { databaseName } from '../format/layout.js';
 import { decodeChunk, decodeEntry } from '../format/records.js';
@@ -48,28 +49,34 @@ export async function examineGroup(
   let sound = { index: base.index, term: base.term };
   const highest = { index: last.index, term: Math.max(last.term, hardState.term) };
   let damage: string | undefined;
+  let isLastReplaced = false;
   for await (const [key, value] of level.iterator(keys.entries(base.index + 1))) {
     const index = keys.indexOf(key);
     const stored = decodeEntry(salt, key, index, value);
     highest.index = Math.max(highest.index, index);
     highest.term = Math.max(highest.term, stored?.entry.term ?? 0);
-    if (damage !== undefined) continue;
+    if (damage !== undefined || isLastReplaced) continue;
     if (index !== sound.index + 1) damage = `entry ${sound.index + 1} is missing`;
     else if (index > last.index) damage = `entry ${index} is beyond the end`;
     else if (stored === undefined) damage = `entry ${index} is damaged`;
-    else if (stored.previousTerm !== sound.term) damage = `entry ${sound.index} is not the one that was written`;
+    else if (stored.previousTerm !== sound.term) isLastReplaced = true;
     else sound = { index, term: stored.entry.term };
   }
-  if (damage === undefined && sound.index < last.index) damage = `entry ${sound.index + 1} is missing`;
-  if (damage === undefined && sound.term !== last.term) damage = `entry ${last.index} is not the one that was written`;
-  // The next entry shows that the last one was replaced, so the log is sound only up to the one before.
-  if (damage?.endsWith('was written') && sound.index > base.index)
-    sound = await before(level, salt, keys, sound.index, record);
+  if (damage === undefined && !isLastReplaced) {
+    if (sound.index < last.index) damage = `entry ${sound.index + 1} is missing`;
+    else isLastReplaced = sound.term !== last.term;
+  }
+  if (isLastReplaced) {
+    // The next entry, or the group's record, expects another term here, so the log is intact only up to the entry before.
+    damage = `entry ${sound.index} is not the one that was written`;
+    if (sound.index > base.index) sound = await before(level, salt, keys, sound.index, record);
+  }
   if (damage !== undefined) {
     const entries = { from: sound.index + 1, to: highest.index };
     problems.push(problem('corrupt', `${damage} (${group}, entries ${entries.from} to ${entries.to})`, { entries }));
   } else {
-    compare(record, group, problems);
+    const stored = { hardState, base, last, snapshotIndex: snapshot?.meta.index ?? 0 };
+    for (const { kind, message } of checkConsistency(stored)) problems.push(problem(kind, `${message} (${group})`));
   }
   const isSnapshotSound = !snapshot || (await examineSnapshot(level, salt, keys, record, group, problems));
   return { id, record, isRecordLost: false, sound, highest, isSnapshotSound };
@@ -112,21 +119,6 @@ async function before(
     if (stored) return { index: index - 1, term: stored.entry.term };
   }
   return { index: base.index, term: base.term };
-}
-
-function compare({ base, last, hardState, snapshot }: GroupRecord, group: string, problems: StorageProblem[]): void {
-  const add = (kind: StorageProblem['kind'], message: string): void =>
-    void problems.push(problem(kind, `${message} (${group})`));
-  if (last.term > hardState.term) {
-    add('corrupt', `the log ends in term ${last.term}, but the hard state knows of term ${hardState.term} only`);
-  }
-  if (hardState.commitIndex > Math.max(last.index, snapshot?.meta.index ?? 0)) {
-    add('corrupt', `entry ${hardState.commitIndex} was committed, but the log ends at entry ${last.index}`);
-  }
-  if ((snapshot?.meta.index ?? 0) < base.index) {
-    const from = (snapshot?.meta.index ?? 0) + 1;
-    add('snapshot', `entries ${from} to ${base.index} are neither in a snapshot nor in the log`);
-  }
 }
 
 async function examineSnapshot(

@@ -17,18 +17,26 @@ export interface Findings {
   /** Groups that cannot be restored: their record is lost, and their log does not begin with entry 1. */
   readonly lostGroups: readonly GroupId[];
   readonly problems: readonly StorageProblem[];
+  /** The problems that cannot be attributed to a single group. They are in `problems` too. */
+  readonly rootProblems: readonly StorageProblem[];
 }
 
 /** Verifies every record of a database. */
 export async function examine(level: Level, superblock: Superblock | undefined): Promise<Findings> {
   const problems: StorageProblem[] = [];
-  const add = (message: string): void => void problems.push(problem('corrupt', message));
+  const rootProblems: StorageProblem[] = [];
+  const add = (message: string): void => {
+    const found = problem('corrupt', message);
+    problems.push(found);
+    rootProblems.push(found);
+  };
   const store = (await read(level, 0, storeKey)) as StoreRecord | undefined;
   if (store === undefined) add('the record that tells whose database it is is missing or damaged');
   if (store && superblock && store.databaseId !== superblock.databaseId)
     add(`it is not the database of ${superblockName}`);
   const databaseId = store?.databaseId ?? superblock?.databaseId;
-  if (databaseId === undefined) return { store, root: undefined, groups: new Map(), lostGroups: [], problems };
+  if (databaseId === undefined)
+    return { store, root: undefined, groups: new Map(), lostGroups: [], problems, rootProblems };
   const salt = saltOf(databaseId);
   const root = (await read(level, salt, rootKey)) as RootRecord | undefined;
   if (root === undefined) add('the root record is missing or damaged');
@@ -58,7 +66,8 @@ export async function examine(level: Level, superblock: Superblock | undefined):
     else lostGroups.push(id);
   }
   // The database sorts groups by the length of their ids first.
-  return { store, root, groups: new Map([...groups].toSorted(([a], [b]) => (a < b ? -1 : 1))), lostGroups, problems };
+  const sorted = new Map([...groups].toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  return { store, root, groups: sorted, lostGroups, problems, rootProblems };
 }
 
 /** Groups that have entries or chunks. */

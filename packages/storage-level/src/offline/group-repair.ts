@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { IndexRange } from '@raft/core';
+import { chooseRepair, hardStateAfterLoss } from '@raft/storage-common/internal';
 import { GroupKeys, lastSnapshot } from '../format/keys.js';
 import type { KeyRange } from '../format/keys.js';
 import type { GroupRecord } from '../format/records.js';
@@ -48,9 +49,7 @@ export function planGroupRepair(
   let { storeId, hardState } = record;
   if (forgets) {
     storeId = randomUUID();
-    // A vote may be lost, so the node moves on to a term in which it has not voted.
-    const term = Math.max(hardState.term, highest.term) + 1;
-    hardState = { term, votedFor: undefined, commitIndex: Math.min(hardState.commitIndex, last.index) };
+    hardState = hardStateAfterLoss(hardState, highest.term, last.index);
   }
   const isEndUnknown = losesEnd || isRecordLost;
   const from = Math.min(sound.index, last.index) + 1;
@@ -70,25 +69,33 @@ function extentOf({ id, record: { base, snapshot }, sound, isSnapshotSound }: Gr
   if (snapshot === undefined) return unchanged;
   const keys = new GroupKeys(id);
   const { index, term } = snapshot.meta;
-  const endsBeforeSnapshot = sound.index < index;
-  if (isSnapshotSound) {
-    if (!isCut || !endsBeforeSnapshot) return unchanged;
-    const step = `begin a new log of group ${id} after the snapshot of entries 1 to ${index}`;
-    return { base: { index, term }, last: { index, term }, snapshot, erase: [keys.entries(0)], step };
-  }
-  if (endsBeforeSnapshot ? !isCut : base.index > 0) {
-    return {
-      ...unchanged,
-      left: `snapshot ${index} of group ${id} is damaged, and the log has not all that it covers`,
-    };
-  }
   const chunks = keys.chunks(snapshot.id, snapshot.id);
-  if (base.index === 0 && sound.index > 0) {
-    const why = endsBeforeSnapshot ? 'the log begins with entry 1' : 'the log has all that it covers';
-    const step = `remove snapshot ${index} of group ${id}, which is damaged: ${why}`;
-    return { ...unchanged, snapshot: undefined, erase: [chunks], step };
+  const endsBeforeSnapshot = sound.index < index;
+  // A log that ends before the snapshot without being cut belongs to an interrupted installation, and cannot replace it.
+  const isComplete = base.index === 0 && sound.index > 0 && (isCut || !endsBeforeSnapshot);
+  // An intact snapshot supersedes a log that is cut before it. With a corrupt one, entries from 1 on are still useful.
+  const isLost = isCut && endsBeforeSnapshot && (isSnapshotSound || !isComplete);
+  const usable = isComplete ? 'complete' : 'partial';
+  switch (chooseRepair({ log: isLost ? 'lost' : usable, snapshot: isSnapshotSound ? 'intact' : 'corrupt' })) {
+    case 'keep':
+      return unchanged;
+    case 'restartAfterSnapshot': {
+      const step = `begin a new log of group ${id} after the snapshot of entries 1 to ${index}`;
+      return { base: { index, term }, last: { index, term }, snapshot, erase: [keys.entries(0)], step };
+    }
+    case 'keepCorruptSnapshot': {
+      const left = `snapshot ${index} of group ${id} is damaged, and the log has not all that it covers`;
+      return { ...unchanged, left };
+    }
+    case 'dropSnapshot': {
+      const why = endsBeforeSnapshot ? 'the log begins with entry 1' : 'the log has all that it covers';
+      const step = `remove snapshot ${index} of group ${id}, which is damaged: ${why}`;
+      return { ...unchanged, snapshot: undefined, erase: [chunks], step };
+    }
+    case 'restartEmpty': {
+      const nothing = { index: 0, term: 0 };
+      const step = `begin the log of group ${id} EMPTY: neither it nor snapshot ${index} is whole`;
+      return { base: nothing, last: nothing, snapshot: undefined, erase: [keys.entries(0), chunks], step };
+    }
   }
-  const nothing = { index: 0, term: 0 };
-  const step = `begin the log of group ${id} EMPTY: neither it nor snapshot ${index} is whole`;
-  return { base: nothing, last: nothing, snapshot: undefined, erase: [keys.entries(0), chunks], step };
 }

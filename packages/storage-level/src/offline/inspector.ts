@@ -15,19 +15,19 @@ import type {
   Verification,
 } from '@raft/core';
 import { lockDirectory } from '@raft/storage-common';
+import { repairFirstError, SUPERBLOCK_BYTES } from '@raft/storage-common/internal';
 import { exists } from '../disk/file-system.js';
 import { corrupt, storageError, withContext } from '../errors.js';
 import { GroupKeys } from '../format/keys.js';
 import { changeName, databaseName, superblockName } from '../format/layout.js';
 import { decodeEntry, saltOf } from '../format/records.js';
-import { SUPERBLOCK_BYTES } from '../format/superblock.js';
 import { finishChange } from '../start/finish-change.js';
 import { applyChange } from './apply-change.js';
 import type { PlannedChange } from './apply-change.js';
 import { databaseRecords } from './database-records.js';
 import { problem } from './examine-group.js';
 import type { GroupFindings } from './examine-group.js';
-import { planRecovery } from './recovery-plan.js';
+import { planDatabaseRecovery } from './recovery-plan.js';
 import { planRepair } from './repair-plan.js';
 import { lockDatabase, removeScratches } from './scratch.js';
 import type { Scratch } from './scratch.js';
@@ -173,15 +173,12 @@ class LevelInspector implements StorageInspector {
 
   async recover(options: RecoverOptions): Promise<RecoverPlan> {
     const damage = problemsOf(this.#use()).find(({ kind }) => kind !== 'torn');
-    if (damage) {
-      const advice = `Repair it first${damage.kind === 'snapshot' ? "; where the log has not all that the snapshot covers, recover another node's directory" : ''}`;
-      throw new StorageError('RAFT_STORAGE_CORRUPT', `${this.#path} is damaged: ${damage.message}. ${advice}`);
-    }
+    if (damage) throw repairFirstError(`${this.#path} is damaged: ${damage.message}`, damage.kind);
     const before = this.identity;
     if (before === undefined) {
       throw new StorageError('RAFT_STORAGE_CORRUPT', `${this.#path} holds no group that could begin a cluster`);
     }
-    const { plan, change } = planRecovery(this.#use().findings, before, before.groupId, options);
+    const { plan, change } = planDatabaseRecovery(this.#use().findings, before, options);
     if (options.apply) await this.#apply(change, options.copyTo);
     return { ...plan, applied: options.apply };
   }

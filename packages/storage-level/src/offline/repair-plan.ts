@@ -1,5 +1,6 @@
 import { StorageError } from '@raft/core';
 import type { GroupId, RepairPlan, StorageRecord } from '@raft/core';
+import { newStoreIdStep } from '@raft/storage-common/internal';
 import { GroupKeys } from '../format/keys.js';
 import { superblockName } from '../format/layout.js';
 import type { StoreRecord } from '../format/records.js';
@@ -41,9 +42,7 @@ export function planRepair(
   const losesEnd = unopened !== undefined || areWritesMissing || files.some(({ kind }) => kind !== 'torn');
 
   // The root has a checksum over all groups. If it does not match, any group may have lost something.
-  const rootProblems = findings.problems.filter(
-    ({ kind, message }) => kind === 'corrupt' && !message.includes('(group '),
-  );
+  const { rootProblems } = findings;
   for (const { message } of rootProblems) steps.push(`write the root record anew: ${message}`);
   const allForget = losesEnd || superblockProblem !== undefined || rootProblems.length > 0;
 
@@ -70,9 +69,7 @@ export function planRepair(
   }
   const lost = isEmpty ? { from: 1, to: undefined } : groups.find(({ id }) => id === (groupId ?? id))?.lost;
   const forgets = allForget || groups.some((group) => group.lost !== undefined);
-  if (forgets) {
-    steps.push('give the storage a new store id, so that the cluster knows that it may have forgotten something');
-  }
+  if (forgets) steps.push(newStoreIdStep);
   return {
     plan: { steps, left, lost, forgets },
     change: {

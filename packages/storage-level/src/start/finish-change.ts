@@ -1,6 +1,7 @@
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { exists, syncDirectory } from '../disk/file-system.js';
+import { syncDirectory } from '@raft/storage-common/internal';
+import { exists } from '../disk/file-system.js';
 import { withContext } from '../errors.js';
 import { changeName, databaseName, superblockName } from '../format/layout.js';
 import { dropLogs } from '../leveldb/log-rescue.js';

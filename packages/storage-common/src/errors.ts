@@ -1,0 +1,35 @@
+import { InvalidArgumentError, StorageError } from '@raft/core';
+import type { StorageIdentity } from '@raft/core';
+
+/** `RAFT_STORAGE_CORRUPT`. The offline tools report `what` alone, because they give their own advice. */
+export class CorruptionError extends StorageError {
+  /** Names the file or key, and what is wrong with it. */
+  readonly what: string;
+
+  constructor(what: string, advice: string, options?: { cause?: unknown }) {
+    super('RAFT_STORAGE_CORRUPT', `${what}. ${advice}`, options);
+    this.name = 'StorageError';
+    this.what = what;
+  }
+}
+
+/** Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if the directory belongs to another cluster, node or group. */
+export function checkIdentity(directory: string, found: StorageIdentity, wanted: StorageIdentity): void {
+  for (const name of ['cluster', 'node', 'group'] as const) {
+    const key = `${name}Id` as const;
+    if (found[key] === wanted[key]) continue;
+    const message = `${directory} belongs to ${name} ${found[key]}, not to ${name} ${wanted[key]}: give each its own directory`;
+    throw new StorageError('RAFT_STORAGE_IDENTITY', message);
+  }
+}
+
+/** A repair or recovery never overwrites the backup that an earlier one made. */
+export function existingCopyError(copyTo: string): InvalidArgumentError {
+  return new InvalidArgumentError(`${copyTo} exists: name a new directory for the backup of the changed files`);
+}
+
+/** Wraps an error that occurred after the commit point of a repair or recovery, which can no longer be rolled back. */
+export function unfinishedChangeError(cause: StorageError): StorageError {
+  const advice = 'the change is committed but incomplete; the next start, or the next run of this tool, completes it';
+  return new StorageError(cause.code, `${cause.message}; ${advice}`, { cause });
+}

@@ -1,0 +1,17 @@
+/** @internal Shared by the disk storage backends, and outside the compatibility promise. */
+export { checkConsistency } from './consistency.js';
+export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
+export { planRecovery, repairFirstError } from './recovery-plan.js';
+export { chooseRepair, hardStateAfterLoss, newStoreIdStep } from './repair-plan.js';
+export type { RepairAction } from './repair-plan.js';
+export {
+  MARK_BYTES,
+  MARK_OFFSET,
+  readMark,
+  readNewestSlot,
+  sealMark,
+  SLOT_BYTES,
+  SUPERBLOCK_BYTES,
+  superblockRepairs,
+} from './superblock.js';
+export { retryWhileOutOfDescriptors, syncDirectory, syncFile } from './sync.js';

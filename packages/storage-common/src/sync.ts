@@ -1,0 +1,39 @@
+import { open } from 'node:fs/promises';
+import { setTimeout } from 'node:timers/promises';
+
+/** Longer than a connection without a handshake stays open, so that such connections cannot stop the storage. */
+const retryForMs = 15_000;
+const retryEveryMs = 50;
+
+/** Retries while the process or the system is out of file descriptors, which is temporary and not a disk failure. */
+export async function retryWhileOutOfDescriptors<T>(operation: () => Promise<T>): Promise<T> {
+  const deadline = performance.now() + retryForMs;
+  for (;;) {
+    try {
+      return await operation();
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if ((code !== 'EMFILE' && code !== 'ENFILE') || performance.now() > deadline) throw error;
+      await setTimeout(retryEveryMs);
+    }
+  }
+}
+
+export async function syncFile(path: string): Promise<void> {
+  // Windows can only fsync a file that is open for writing.
+  await sync(path, process.platform === 'win32' ? 'r+' : 'r');
+}
+
+export async function syncDirectory(path: string): Promise<void> {
+  // Windows cannot open a directory. NTFS journals directory entries itself.
+  if (process.platform !== 'win32') await sync(path, 'r');
+}
+
+async function sync(path: string, flags: string): Promise<void> {
+  const handle = await retryWhileOutOfDescriptors(() => open(path, flags));
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
