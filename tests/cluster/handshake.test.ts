@@ -71,13 +71,17 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     await expect(one.probe?.(stranger.address, '2')).rejects.toMatchObject({
       code: difference.kind === undefined ? 'RAFT_CHANNEL_REFUSED' : 'RAFT_CHANNEL_LOST',
       message: expect.stringMatching(message),
+      failure: 'clusterUuid' in difference ? 'otherCluster' : 'kind' in difference ? 'otherTransport' : undefined,
     });
   });
 
   test('a probe reports that no node listens, or that the address does not exist', async () => {
     const one = await start({ kind, nodeId: '1' });
     const free = `127.0.0.1:${await freeBasePort()}`;
-    await expect(one.probe?.(free, '2')).rejects.toThrow(`nobody listens at ${free}`);
+    await expect(one.probe?.(free, '2')).rejects.toMatchObject({
+      message: `nobody listens at ${free}`,
+      failure: 'noListener',
+    });
     await expect(one.probe?.('A:1,5=B:2', '2')).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
   });
 

@@ -164,8 +164,12 @@ describe('a client that reaches no server', () => {
     ] as const;
     let connections = 0;
     const address = await listener(() => void connections++);
-    const connectionsAfter = async (code: ChannelErrorCode, message: string): Promise<number> => {
-      const request = async (): Promise<never> => Promise.reject(new ChannelError(code, message, 'maybe'));
+    const connectionsAfter = async (
+      code: ChannelErrorCode,
+      message: string,
+      failure?: ChannelError['failure'],
+    ): Promise<number> => {
+      const request = async (): Promise<never> => Promise.reject(new ChannelError(code, message, 'maybe', { failure }));
       const connector = { connect: () => ({ closed: false, request, close() {} }) };
       const attempts = new Attempts({ addresses: [address], transport: 'grpc' }, connector);
       await expect(attempts.connect(address).request(new Uint8Array())).rejects.toThrow(message);
@@ -173,7 +177,7 @@ describe('a client that reaches no server', () => {
       return connections;
     };
     for (const [code, message] of errors) expect([code, await connectionsAfter(code, message)]).toEqual([code, 0]);
-    expect(await connectionsAfter('RAFT_CHANNEL_LOST', 'it does not speak gRPC as this side does')).toBeGreaterThan(0);
+    expect(await connectionsAfter('RAFT_CHANNEL_LOST', 'any text', 'otherTransport')).toBeGreaterThan(0);
   });
 
   it('names the transport of the one server that runs', async () => {

@@ -1,6 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { read, repositoryFiles } from '../../../tests/repo/files.js';
-import { logEvents } from '../src/node/log-events.js';
 import { createLog } from '../src/node/log.js';
 import { describeError } from '../src/usage-error.js';
 
@@ -77,33 +76,24 @@ describe('the log', () => {
     });
   });
 
-  it.each([
-    ['leader in term 2: won the election', 'role'],
-    ['lost the connection to peer 2 at host:1: closed; trying again', 'peer_unreachable'],
-    ['not ready yet: entry 3 of 10 is applied', 'replaying'],
-    ['a partial snapshot could not be removed', undefined],
-  ])('gives "%s" the event %s', (message, event) => {
+  it('takes the event name from the fields, whatever the message says', () => {
     const output = fakeOutput();
-    createLog('info', output, {}).logger('info', message);
-    expect((JSON.parse(output.lines[0] ?? '') as { event?: string }).event).toBe(event);
+    const { logger } = createLog('info', output, {});
+    logger('info', 'reworded', { event: 'role' });
+    logger('info', 'leader in term 2: won the election');
+    expect(output.lines.map((line) => (JSON.parse(line) as { event?: string }).event)).toEqual(['role', undefined]);
   });
 
-  it('has events whose messages are in the sources, and whose names are in the manual', () => {
-    const files = repositoryFiles().filter((path) =>
-      /^(packages\/core|proto|apps\/server)\/src\/.*(?<!log-events)\.ts$/.test(path),
-    );
-    const sources = files
+  it('documents exactly the event names that the sources log', () => {
+    const sources = repositoryFiles()
+      .filter((path) => /^(packages\/(core|net)|apps\/server)\/src\/.*\.ts$/.test(path))
       .map((path) => read(path))
-      .join('')
-      .replaceAll(/\$\{[\w.]+\}/g, '*')
-      .replaceAll('`', "'");
-    expect(
-      Object.values(logEvents)
-        .flat()
-        .filter((beginning) => !sources.includes(`'${beginning}`)),
-    ).toEqual([]);
-    const manual = read('apps/server/README.md');
-    expect(Object.keys(logEvents).filter((event) => !manual.includes(`| \`${event}\``))).toEqual([]);
+      .join('');
+    const logged = [...sources.matchAll(/(?:(?<!on\()\bevent: |#log\('\w+', )'(\w+)'/g)].map(([, name]) => name);
+    const [table = ''] = /^\| event .*?\n\n/ms.exec(read('apps/server/README.md')) ?? [];
+    const documented = [...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
+    expect(documented).toContain('role');
+    expect(new Set(logged)).toEqual(new Set(documented));
   });
 
   it('leaves out what is below its level', () => {

@@ -8,6 +8,7 @@ const other = new ChannelError(
   'RAFT_CHANNEL_REFUSED',
   'it belongs to the cluster b, and this node to the cluster a',
   'no',
+  { failure: 'otherCluster' },
 );
 
 /** Node 2 with data, of a cluster with the members 1 to 3; `answers`: who answers at which address. */

@@ -240,14 +240,33 @@ export class TransportError extends RaftError {
   }
 }
 
+/**
+ * Why a request failed, for the causes that callers handle specially:
+ *
+ * - `noListener`: nothing listens at the address.
+ * - `otherCluster`: the server belongs to a cluster with a different UUID.
+ * - `otherTransport`: the server appears to use a different transport, or TLS.
+ * - `closed`: the server closed the connection without giving a reason.
+ * - `stillMoving`: the request timed out while a large request or response was still being transferred.
+ */
+export type ChannelFailure = 'noListener' | 'otherCluster' | 'otherTransport' | 'closed' | 'stillMoving';
+
+export interface ChannelErrorOptions {
+  readonly cause?: unknown;
+  readonly failure?: ChannelFailure | undefined;
+}
+
 /** A client's request ended without an answer. */
 export class ChannelError extends RaftError {
   declare readonly code: ChannelErrorCode;
   /** Whether the server may have received the request. */
   readonly delivered: 'no' | 'maybe';
+  /** Undefined for all other causes. */
+  readonly failure?: ChannelFailure | undefined;
 
-  constructor(code: ChannelErrorCode, message: string, delivered: 'no' | 'maybe', options?: { cause?: unknown }) {
+  constructor(code: ChannelErrorCode, message: string, delivered: 'no' | 'maybe', options?: ChannelErrorOptions) {
     super(code, message, { ...options, maybeDone: delivered === 'maybe' });
     this.delivered = delivered;
+    this.failure = options?.failure;
   }
 }

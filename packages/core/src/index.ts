@@ -59,6 +59,8 @@ export {
 } from './errors.js';
 export type {
   ChannelErrorCode,
+  ChannelErrorOptions,
+  ChannelFailure,
   MembershipErrorCode,
   RaftErrorCode,
   StorageErrorCode,

@@ -38,7 +38,7 @@ export class GrpcChannel implements Channel {
   #writer: StreamWriter | undefined;
   #openedAt = 0;
   /** No attempt is made before `until`. `reason` is that of the failure. */
-  #pause = { until: -Infinity, reason: '' };
+  #pause: Pick<LinkEnd, 'reason' | 'failure'> & { readonly until: number } = { until: -Infinity, reason: '' };
   /** Empty messages, by which the server reports that a long request is arriving. Bytes would count pings too. */
   #reports = 0;
   #closed = false;
@@ -98,7 +98,8 @@ export class GrpcChannel implements Channel {
       return unsent('RAFT_CHANNEL_BUSY', `${maxRequests} requests wait for answers on ${to}: wait for some`);
     }
     if (this.#dialled === undefined && clock.now() < this.#pause.until) {
-      return unsent('RAFT_CHANNEL_LOST', `${to} is not connected: ${this.#pause.reason}; trying again soon`);
+      const { reason, failure } = this.#pause;
+      return new ChannelError('RAFT_CHANNEL_LOST', `${to} is not connected: ${reason}`, 'no', { failure });
     }
     return undefined;
   }
@@ -133,12 +134,12 @@ export class GrpcChannel implements Channel {
     this.#writer?.stop();
     this.#writer = undefined;
     if (end.opened && clock.now() - this.#openedAt >= stableMs) this.#backoff.reset();
-    else this.#pause = { until: clock.now() + this.#backoff.next(), reason: end.reason };
+    else this.#pause = { until: clock.now() + this.#backoff.next(), reason: end.reason, failure: end.failure };
     if (!this.#closed) {
       const what = end.opened ? 'lost the connection to' : end.refused ? 'refused by' : 'cannot reach';
       logger('debug', `${what} ${this.#address}: ${end.reason}`);
     }
-    this.#failAll(end.refused ? 'RAFT_CHANNEL_REFUSED' : 'RAFT_CHANNEL_LOST', end.reason);
+    this.#failAll(end.refused ? 'RAFT_CHANNEL_REFUSED' : 'RAFT_CHANNEL_LOST', end.reason, end.failure);
   }
 
   #onReplies(bytes: Uint8Array): void {
@@ -155,8 +156,8 @@ export class GrpcChannel implements Channel {
     return calls && encodeCalls(calls);
   }
 
-  #failAll(code: ChannelErrorCode, reason: string): void {
-    this.#requests.failAll(code, `${this.#name} was lost: ${reason}`);
+  #failAll(code: ChannelErrorCode, reason: string, failure?: LinkEnd['failure']): void {
+    this.#requests.failAll(code, `${this.#name} was lost: ${reason}`, failure);
   }
 }
 

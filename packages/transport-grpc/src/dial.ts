@@ -6,7 +6,7 @@ import type { Address, Clock, Timer } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
 import { parseAddress } from '@raft/net';
-import { dialEither, lookupHost, validateReply } from '@raft/net/internal';
+import { dialEither, lookupHost, replyFailure, socketFailure, validateReply } from '@raft/net/internal';
 import type { DialledLink, LinkEnd, TlsIdentity } from '@raft/net/internal';
 import { asBuffer } from './bytes.js';
 import { OwnedCredentials } from './tls.js';
@@ -85,7 +85,7 @@ class Dialled implements DialledLink {
     this.#credentials = new OwnedCredentials(tls, { host, nodeId: hello.targetId });
     const probe = connect({ host, port, lookup: lookupHost });
     this.#probe = probe;
-    probe.on('error', (error) => this.destroy(describe(error)));
+    probe.on('error', (error) => this.destroy(describe(error), socketFailure(error)));
     probe.once('connect', () => this.#open(probe));
     this.#timer = clock.setTimer(clock.now() + limits.handshakeTimeoutMs, () =>
       this.destroy(`no handshake within ${limits.handshakeTimeoutMs} ms`),
@@ -107,7 +107,7 @@ class Dialled implements DialledLink {
   }
 
   /** Closes at once. */
-  destroy(reason: string): void {
+  destroy(reason: string, failure?: LinkEnd['failure']): void {
     if (this.#state === 'closed') return;
     const opened = this.#state === 'open';
     const refused = this.#state === 'refused';
@@ -117,7 +117,7 @@ class Dialled implements DialledLink {
     this.#stream?.cancel();
     this.#client?.close();
     this.#credentials.destroy();
-    this.#options.closed({ reason, opened, refused });
+    this.#options.closed({ reason, opened, refused, failure });
   }
 
   #open(probe: Socket): void {
@@ -150,7 +150,7 @@ class Dialled implements DialledLink {
       if (this.#state !== 'dialling') return;
       if (reply === undefined) return this.#reject('it is not a Raft node');
       const rejection = validateReply(this.#options.hello, reply);
-      if (rejection !== undefined) return this.#reject(rejection);
+      if (rejection !== undefined) return this.#reject(rejection, reply);
       this.#timer.cancel();
       this.#state = 'open';
       this.#scheduleCheck();
@@ -162,10 +162,12 @@ class Dialled implements DialledLink {
     this.#guard(() => {
       if (this.#state !== 'dialling') return;
       const reply = replyFrom(metadata);
-      if (reply !== undefined) this.#reject(validateReply(this.#options.hello, reply) ?? details);
+      if (reply !== undefined) this.#reject(validateReply(this.#options.hello, reply) ?? details, reply);
       else if (code === Status.UNIMPLEMENTED) this.#reject(details);
     });
-    this.destroy(code === Status.OK ? 'closed by the other side' : `${Status[code] ?? code}: ${plain(details)}`);
+    if (code === Status.OK) return this.destroy('closed by the other side', 'closed');
+    const failure = details.includes(handshakeFailed) ? 'otherTransport' : undefined;
+    this.destroy(`${Status[code] ?? code}: ${plain(details)}`, failure);
   }
 
   /** Checks the connection regularly. */
@@ -189,9 +191,9 @@ class Dialled implements DialledLink {
     arm();
   }
 
-  #reject(reason: string): void {
+  #reject(reason: string, reply?: HelloReply): void {
     this.#state = 'refused';
-    this.destroy(reason);
+    this.destroy(reason, reply && replyFailure(this.#options.hello, reply));
   }
 
   /** Malformed input closes this stream and affects nothing else. */
@@ -231,11 +233,17 @@ function channelOptions({ address, limits, keepAliveMs = limits.silenceTimeoutMs
   };
 }
 
+/**
+ * Text fallback: grpc-js reports every failed connection attempt as UNAVAILABLE. Only this text shows that the server
+ * accepted the connection but did not respond with HTTP/2.
+ */
+const handshakeFailed = 'No connection established. Last error: Failed to connect';
+
 /** Removes the time of the attempt, which grpc-js adds, so that the same error has the same text each time. */
 function plain(details: string): string {
   // The probe has shown that a server listens.
   const known = details.replace(
-    'No connection established. Last error: Failed to connect',
+    handshakeFailed,
     'it does not speak gRPC as this side does: has it another transport, or TLS?',
   );
   return known.replace(/ \(\d{4}-[\d-]+T[\d:.]+Z\)/g, '').replace(/\. Resolution note: $/, '');

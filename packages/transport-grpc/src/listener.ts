@@ -239,9 +239,11 @@ export class Listener {
   }
 }
 
-function describe({ message }: Error): string {
-  // What HTTP/2 reports when the first bytes are not its own.
-  const isForeign = message.includes('bad client magic');
+/** NGHTTP2_ERR_BAD_CLIENT_MAGIC: the first bytes of a connection are not the HTTP/2 preface. */
+const badClientMagic = -903;
+
+function describe({ message, errno }: NodeJS.ErrnoException): string {
+  const isForeign = errno === badClientMagic;
   return isForeign ? 'it does not speak gRPC as this server does: has it another transport, or TLS?' : message;
 }
 

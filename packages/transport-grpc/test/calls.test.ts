@@ -305,7 +305,7 @@ describe('a channel', () => {
     await startNode({ listen: node.address, onCall: (call) => call.respond(call.payload) });
     await expect(channel.request(bytes('x'))).rejects.toMatchObject({
       delivered: 'no',
-      message: expect.stringContaining('trying again soon'),
+      message: expect.stringContaining('is not connected'),
     });
     let answer: Uint8Array | undefined;
     await until(() => {

@@ -43,7 +43,14 @@ export class TcpChannel implements Channel {
   #connection: Connection | undefined;
   #openedAt = 0;
   /** No attempt is made before `until`. `reason` and `code` are those of the failure. */
-  #pause: { readonly until: number; readonly reason: string; readonly code: ChannelErrorCode } | undefined;
+  #pause:
+    | {
+        readonly until: number;
+        readonly reason: string;
+        readonly code: ChannelErrorCode;
+        readonly failure: DialEnd['failure'];
+      }
+    | undefined;
   #closed = false;
 
   constructor(address: Address, context: ChannelContext, token: string | undefined) {
@@ -97,7 +104,7 @@ export class TcpChannel implements Channel {
       return new ChannelError('RAFT_CHANNEL_BUSY', message, 'no');
     }
     if (this.#pause !== undefined && clock.now() < this.#pause.until) {
-      return new ChannelError(this.#pause.code, this.#pause.reason, 'no');
+      return new ChannelError(this.#pause.code, this.#pause.reason, 'no', { failure: this.#pause.failure });
     }
     return undefined;
   }
@@ -139,8 +146,8 @@ export class TcpChannel implements Channel {
     logger(end.fault ? 'warn' : 'debug', reason);
     const now = clock.now();
     if (end.opened && now - this.#openedAt >= stableMs) this.#backoff.reset();
-    else this.#pause = { until: now + this.#backoff.next(), reason, code };
-    this.#requests.failAll(code, reason);
+    else this.#pause = { until: now + this.#backoff.next(), reason, code, failure: end.failure };
+    this.#requests.failAll(code, reason, end.failure);
   }
 
   #onFrame(kind: number, payload: Uint8Array): void {

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
-import type { Clock, Timer } from '@raft/core';
+import type { ChannelFailure, Clock, Timer } from '@raft/core';
+import { socketFailure } from '@raft/net/internal';
 import { DecodeError } from '@raft/proto';
 import { FrameError, frameHeaderBytes, writeFrameHeader } from './frame.js';
 import type { FrameKind } from './frame.js';
@@ -31,6 +32,7 @@ export interface ConnectionEnd {
   readonly reason: string;
   /** The other side broke the protocol or a limit, which is worth a warning. */
   readonly fault: boolean;
+  readonly failure?: ChannelFailure | undefined;
 }
 
 /** A socket that carries frames. An error closes it and appears in `closed`. */
@@ -65,10 +67,12 @@ export class Connection {
       events.frame(kind, payload);
     });
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));
-    socket.on('error', (error: NodeJS.ErrnoException) => this.#endWith({ reason: describe(error), fault: false }));
+    socket.on('error', (error: NodeJS.ErrnoException) =>
+      this.#endWith({ reason: describe(error), fault: false, failure: socketFailure(error) }),
+    );
     socket.on('close', () => {
       this.#stopReading();
-      events.closed(this.#end ?? { reason: 'closed by the other side', fault: false });
+      events.closed(this.#end ?? { reason: 'closed by the other side', fault: false, failure: 'closed' });
     });
   }
 

@@ -2,7 +2,7 @@ import type { Address, Clock } from '@raft/core';
 import { decodeHelloReply, encodeHello } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
 import { parseAddress } from '@raft/net';
-import { dialEither, validateReply } from '@raft/net/internal';
+import { dialEither, replyFailure, validateReply } from '@raft/net/internal';
 import type { LinkEnd } from '@raft/net/internal';
 import { Connection } from './connection.js';
 import type { ConnectionEnd } from './connection.js';
@@ -80,7 +80,8 @@ function dialOnce(options: DialOptions): Dialled {
       deadline.cancel();
       liveness.stop();
       const reason = speaksHttp ? 'it speaks gRPC, and this side tcp' : end.reason;
-      options.closed({ ...end, reason, opened: state === 'open', refused: state === 'refused' });
+      const failure = speaksHttp ? 'otherTransport' : end.failure;
+      options.closed({ ...end, reason, failure, opened: state === 'open', refused: state === 'refused' });
     },
   });
   const liveness = new Liveness(connection, clock, keepAliveMs ?? limits.silenceTimeoutMs, keepAliveMs !== undefined);
@@ -100,7 +101,7 @@ function dialOnce(options: DialOptions): Dialled {
     deadline.cancel();
     if (rejection !== undefined) {
       state = 'refused';
-      return connection.destroy({ reason: rejection, fault: true });
+      return connection.destroy({ reason: rejection, fault: true, failure: replyFailure(hello, reply) });
     }
     state = 'open';
     connection.maxFrameBytes = limits.maxFrameBytes;

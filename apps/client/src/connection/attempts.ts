@@ -11,9 +11,12 @@ const lastAnswersMs = 500;
 /** The reason of a server that was reached, and has not answered before a deadline. */
 const tooSlow = 'reached, but gave no answer in time';
 
+/**
+ * Text fallback, used only to choose advice: protocol version 1 has no code for a rejected handshake, and grpc-js passes
+ * on TLS errors without their codes.
+ */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [/clients are connected, more/, 'close other clients, or start the servers with a higher --max-clients'],
-  [/^reached, but gave no answer/, 'the servers may be busy, or the link slow: give more time with --timeout'],
   [
     /wrong version number|before secure TLS connection/,
     'they speak no TLS: leave out --tls-ca, --tls-cert and --tls-key',
@@ -30,6 +33,9 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 
 /** What to do when all servers failed for the same kind of reason, or else what is worth a look anyway. */
 function advise(reasons: readonly string[]): string {
+  if (reasons.every((reason) => reason === tooSlow)) {
+    return 'the servers may be busy, or the link slow: give more time with --timeout';
+  }
   const remedy = remedies.find(([pattern]) => reasons.every((reason) => pattern.test(reason)));
   return remedy?.[1] ?? 'see that they run, and that --peers and --transport are theirs';
 }
@@ -106,15 +112,11 @@ export class Attempts implements Connector {
   }
 
   #failed(address: Address, error: unknown): void {
-    const message = error instanceof Error ? error.message : String(error);
     const isLate = error instanceof ChannelError && error.code === 'RAFT_TIMEOUT' && error.delivered === 'maybe';
     const hadAnswered = this.#answered.delete(address);
-    // A channel in its pause repeats the previous error, which is recorded already.
-    if (!this.#failures.has(address) || !message.endsWith('; trying again soon')) {
-      this.#failures.set(address, isLate ? tooSlow : shortReason(message, address));
-    }
-    const isForeign = suggestsOtherTransport(message);
-    const isClosed = !hadAnswered && message.includes('closed by the other side');
+    this.#failures.set(address, isLate ? tooSlow : shortReason(error, address));
+    const isForeign = suggestsOtherTransport(error);
+    const isClosed = !hadAnswered && error instanceof ChannelError && error.failure === 'closed';
     if (!(isForeign || isClosed) || this.#speaks.has(address)) return;
     this.#speaks.set(address, undefined);
     this.#checks.push(this.#check(address, isForeign));

@@ -99,7 +99,10 @@ export interface Search {
 }
 
 /** The last error of each server, unless nothing listens at its address. */
-type Failures = Map<string, { readonly why: string; readonly isRejection: boolean }>;
+type Failures = Map<
+  string,
+  { readonly why: string; readonly isRejection: boolean; readonly isOtherTransport?: boolean }
+>;
 
 /** Returns the first place where a cluster answers. Rejects with {@link TimeoutError}. */
 export async function findCluster({ places, transport, timeoutMs, note }: Search): Promise<Cluster> {
@@ -130,7 +133,7 @@ async function explain(
   const rejections = [...failures].filter(([, { isRejection }]) => isRejection);
   if (rejections.length > 0) return rejections.map(([address, { why }]) => `${address} refuses: ${why}`).join(', ');
   const speakOther = places.filter(({ addresses }) =>
-    addresses.some((address) => suggestsOtherTransport(failures.get(address)?.why ?? '')),
+    addresses.some((address) => failures.get(address)?.isOtherTransport === true),
   );
   const [other] = transport === undefined ? [] : await checkPlaces(speakOther, otherTransport[transport], new Map());
   if (other !== undefined)
@@ -175,10 +178,11 @@ async function checkPlace(
       const error = await probeServer(address, { transport, tls: place.tls }, signal);
       if (error === undefined) return { ...place, transport };
       failures.set(address, {
-        why: shortReason(error.message, address),
+        why: shortReason(error, address),
         isRejection: error.code === 'RAFT_CHANNEL_REFUSED',
+        isOtherTransport: suggestsOtherTransport(error),
       });
-      if (!suggestsOtherTransport(error.message)) break;
+      if (!suggestsOtherTransport(error)) break;
     }
   }
   return undefined;

@@ -1,4 +1,4 @@
-import { RaftError } from '@raft/core';
+import { ChannelError, RaftError } from '@raft/core';
 import type { Connector } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import type { TlsFiles } from '@raft/cli';
@@ -28,8 +28,8 @@ export const otherTransport: Readonly<Record<TransportName, TransportName>> = { 
  * Whether an error shows that the server speaks the other transport. No other error is a reason to try that, because
  * each wrong attempt leaves a warning in the server's log.
  */
-export function suggestsOtherTransport(message: string): boolean {
-  return /it speaks gRPC, and this side tcp|it does not speak gRPC/.test(message);
+export function suggestsOtherTransport(error: unknown): boolean {
+  return error instanceof ChannelError && error.failure === 'otherTransport';
 }
 
 const answerMs = 1000;
@@ -54,8 +54,9 @@ export async function probeServer(
 }
 
 /** Shortens a transport's error for a text that has the address already. */
-export function shortReason(message: string, address: string): string {
+export function shortReason(error: unknown, address: string): string {
+  if (error instanceof ChannelError && error.failure === 'noListener') return 'connection refused';
+  const message = error instanceof Error ? error.message : String(error);
   const after = message.includes(address) ? message.slice(message.indexOf(address) + address.length) : message;
-  const reason = /^[^:]*: (.+)$/s.exec(after)?.[1] ?? after.trim();
-  return reason.replace(`connect ECONNREFUSED ${address}`, 'connection refused').replace('; trying again soon', '');
+  return /^[^:]*: (.+)$/s.exec(after)?.[1] ?? after.trim();
 }

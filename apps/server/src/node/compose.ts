@@ -115,7 +115,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   });
   node.on('fatal', ({ error }) => options.onFatal(error));
   // The node logs its other important events itself.
-  node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { index }));
+  node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));
   let http: HttpServer | undefined;
   let stopLearningMemory = (): void => {};
   const stopReloading = certificates?.watch(logger);

@@ -1,7 +1,6 @@
 import type { Logger } from '@raft/core';
 import { pino } from 'pino';
 import { withStartCommand } from '../flags/start-command.js';
-import { eventOf } from './log-events.js';
 
 export const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 export type LogLevelName = (typeof logLevels)[number];
@@ -49,7 +48,7 @@ export function createLog(
     { write: (line) => sink.write(render(line)) },
   );
   return {
-    logger: (at, message, fields) => log[at]({ event: eventOf(message), ...fields }, withStartCommand(message)),
+    logger: (at, message, fields) => log[at]({ ...fields }, withStartCommand(message)),
     line: (text) => sink.write(`${withStartCommand(text).replaceAll(/\s*\n\s*/g, ' ')}\n`),
     flush: async (timeoutMs) => sink.flush(timeoutMs),
   };
@@ -83,7 +82,7 @@ function boundedSink(output: Output, render: (line: string) => string): Sink {
     if (isClosed || dropped === 0) return;
     const time = new Date().toISOString();
     const msg = 'log lines were dropped: stderr was not read';
-    output.write(render(`${JSON.stringify({ level: 'warn', time, event: eventOf(msg), dropped, msg })}\n`));
+    output.write(render(`${JSON.stringify({ level: 'warn', time, event: 'log_dropped', dropped, msg })}\n`));
     dropped = 0;
   };
   return {

@@ -58,7 +58,7 @@ async function probeMember(
     const whose = `${address} answers, but it belongs to the cluster ${found.clusterUuid}`;
     return { mismatch: `${whose}, and the data to one that an earlier version began` };
   } catch (error) {
-    const isMismatch = error instanceof ChannelError && error.message.includes('belongs to the cluster');
+    const isMismatch = error instanceof ChannelError && error.failure === 'otherCluster';
     return isMismatch ? { mismatch: error.message } : 'none';
   }
 }

@@ -63,7 +63,7 @@ export class Readiness {
       const now = performance.now();
       if (reason === undefined) {
         upOnce();
-        return logger('info', 'ready: reads are answered', { afterMs: Math.round(now - start) });
+        return logger('info', 'ready: reads are answered', { event: 'ready', afterMs: Math.round(now - start) });
       }
       const { appliedIndex, commitIndex, leaderId, membership } = this.#host.status();
       const isReplaying = appliedIndex < commitIndex;
@@ -75,6 +75,7 @@ export class Readiness {
       if (isReplaying && now >= saidAt + progressEveryMs) {
         saidAt = now;
         logger('info', `not ready yet: entry ${appliedIndex} of ${commitIndex} is applied`, {
+          event: 'replaying',
           appliedIndex,
           commitIndex,
         });

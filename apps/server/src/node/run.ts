@@ -80,10 +80,10 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
     ...(directory === '' ? {} : { data: directory }),
     ...(server.http === undefined ? {} : { http: server.http }),
   };
-  log.logger('info', `starting, ${where}`, fields);
+  log.logger('info', `starting, ${where}`, { event: 'starting', ...fields });
   server.announce((waitsFor) => {
     const caveat = waitsFor === undefined ? '' : ` (no reads yet: it waits for ${waitsFor})`;
-    log.logger('info', `up, ${where}${caveat}`, { ...fields, ready: waitsFor === undefined });
+    log.logger('info', `up, ${where}${caveat}`, { event: 'up', ...fields, ready: waitsFor === undefined });
   });
   const needsTls = tls?.optional === false;
   const exposure = transport.listens ? describeExposure({ ...options, needsTls }) : undefined;
@@ -94,7 +94,7 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
 
 async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): Promise<never> {
   const failed = ending.kind === 'failed';
-  if (!failed) log.logger('info', `stopping: ${ending.by}`);
+  if (!failed) log.logger('info', `stopping: ${ending.by}`, { event: 'stopping' });
   const closing = starting.then(
     async (server) => {
       if (!failed) await server.transferLeadership();

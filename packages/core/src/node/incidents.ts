@@ -54,12 +54,16 @@ export class Incidents {
     for (const stranger of strangers) this.#reportStranger(stranger, raft.clusterUuid);
     for (const laggard of laggards) this.#reportLaggard(laggard);
     for (const id of wiped) {
-      this.#logger('warn', `node ${id} has lost what its storage held: its votes and acknowledgements do not count`);
+      this.#logger('warn', `node ${id} has lost what its storage held: its votes and acknowledgements do not count`, {
+        event: 'peer_wiped',
+      });
       this.#events.emit('wiped', { id });
     }
     if (removed !== undefined) {
       this.isRemoved = true;
-      this.#logger('warn', `entry ${removed} removed this node from the cluster: it may be stopped`);
+      this.#logger('warn', `entry ${removed} removed this node from the cluster: it may be stopped`, {
+        event: 'removed',
+      });
       this.#events.emit('removed', { index: removed });
     }
     if (diskFull !== undefined) this.#reportDiskSpace(diskFull);
@@ -68,10 +72,12 @@ export class Incidents {
   reportApply(isStalled: boolean, appliedIndex: LogIndex): void {
     if (isStalled === this.#isApplyStalled) return;
     this.#isApplyStalled = isStalled;
-    if (!isStalled) return this.#logger('info', 'the state machine is applying entries again');
+    if (!isStalled)
+      return this.#logger('info', 'the state machine is applying entries again', { event: 'apply_resumed' });
     this.#logger(
       'warn',
       `the state machine is stalled after index ${appliedIndex}: applying a batch or restoring a snapshot is taking longer than an election timeout, so this node leads only if no other voter can`,
+      { event: 'apply_stalled' },
     );
   }
 
@@ -93,13 +99,19 @@ export class Incidents {
     this.#logger(
       'warn',
       `node ${id} is not catching up: ${cause}; the entries it needs are being compacted, and its next snapshot is delayed by ${Math.round(pauseMs)} ms`,
+      { event: 'peer_lagging' },
     );
   }
 
   #reportDiskSpace(isFull: boolean): void {
     this.isDiskFull = isFull;
-    if (isFull) this.#logger('error', 'the disk is full: free some space, nothing more is written until there is room');
-    else this.#logger('info', 'the disk has room again');
+    if (isFull) {
+      this.#logger('error', 'the disk is full: free some space, nothing more is written until there is room', {
+        event: 'disk_full',
+      });
+    } else {
+      this.#logger('info', 'the disk has room again', { event: 'disk_free' });
+    }
     this.#events.emit('diskFull', { full: isFull });
   }
 
@@ -107,7 +119,7 @@ export class Incidents {
     const loggedMs = this.#slowWriteMs;
     if (stretchedTimeoutMs === undefined) {
       this.#slowWriteMs = undefined;
-      if (loggedMs !== undefined) this.#logger('info', 'writes are fast enough again');
+      if (loggedMs !== undefined) this.#logger('info', 'writes are fast enough again', { event: 'disk_fast' });
       return;
     }
     if (loggedMs !== undefined && writeMs < SLOWER * loggedMs) return;
@@ -115,6 +127,7 @@ export class Incidents {
     this.#logger(
       'warn',
       `the disk is slow or the processor is busy: a synced write takes ${Math.round(writeMs)} ms, so elections may wait for ${Math.round(stretchedTimeoutMs)} ms`,
+      { event: 'disk_slow' },
     );
   }
 
@@ -129,7 +142,7 @@ export class Incidents {
     const advice =
       '; if the former storage is lost for good, "raft-server storage recover" begins a new cluster with what this node has';
     this.#obstacle = `no leader is elected: ${missing.join(', ')}`;
-    this.#logger('warn', `${this.#obstacle}${wiped.length > 0 ? advice : ''}`);
+    this.#logger('warn', `${this.#obstacle}${wiped.length > 0 ? advice : ''}`, { event: 'no_leader' });
   }
 
   #reportStranger({ id, clusterUuid }: Stranger, ownUuid: string): void {

@@ -313,7 +313,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const settings = settingsOf(this.#options);
     if (JSON.stringify(settings) !== JSON.stringify(before)) {
       this.#driver?.configure();
-      this.#options.logger('info', 'configured until the next start', { ...settings });
+      this.#options.logger('info', 'configured until the next start', { event: 'configured', ...settings });
     }
     return settings;
   }

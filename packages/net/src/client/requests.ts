@@ -1,5 +1,5 @@
 import { BusyMap, ChannelError, onAbort } from '@raft/core';
-import type { Address, ChannelErrorCode, Clock, RequestOptions, Timer } from '@raft/core';
+import type { Address, ChannelErrorCode, ChannelFailure, Clock, RequestOptions, Timer } from '@raft/core';
 import type { EncodedCall } from '@raft/proto';
 import { LateAnswers } from './late-answers.js';
 import { maxBatchCalls } from '../server/call-batch.js';
@@ -178,10 +178,10 @@ export class Requests {
   }
 
   /** The connection is lost, or there is none. */
-  failAll(code: ChannelErrorCode, message: string): void {
+  failAll(code: ChannelErrorCode, message: string, failure?: ChannelFailure): void {
     for (const request of this.#requests.values()) {
       this.#settle(request);
-      request.reject(new ChannelError(code, message, request.delivered));
+      request.reject(new ChannelError(code, message, request.delivered, { failure }));
     }
     this.#queue = [];
     this.#cancels = [];
@@ -191,10 +191,10 @@ export class Requests {
   }
 
   /** Fails a request early and cancels it at the server. */
-  #fail(request: Request, code: ChannelErrorCode, message: string): void {
+  #fail(request: Request, code: ChannelErrorCode, message: string, failure?: ChannelFailure): void {
     const { id, lastDeadline, onLateAnswer, delivered } = request;
     this.#settle(request);
-    request.reject(new ChannelError(code, message, delivered));
+    request.reject(new ChannelError(code, message, delivered, { failure }));
     if (delivered === 'no') return;
     if (code === 'RAFT_TIMEOUT' && onLateAnswer !== undefined)
       return this.#late.expect(id, lastDeadline, this.#context.clock.now(), onLateAnswer);
@@ -235,7 +235,12 @@ export class Requests {
       }
       if (request.deadline > now) next = Math.min(next, request.deadline, watchFrom > now ? watchFrom : Infinity);
       else if (isMoving)
-        this.#fail(request, 'RAFT_TIMEOUT', `bytes were still moving to or from ${address}: raise the timeout`);
+        this.#fail(
+          request,
+          'RAFT_TIMEOUT',
+          `bytes were still moving to or from ${address}: raise the timeout`,
+          'stillMoving',
+        );
       else this.#fail(request, 'RAFT_TIMEOUT', `${address} gave no answer within ${Math.round(request.timeoutMs)} ms`);
     }
     this.#answeredId = 0;

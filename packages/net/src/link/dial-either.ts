@@ -20,7 +20,7 @@ export function dialEither<End extends LinkEnd>(
   let isEnded = false;
   let link = dial(true, (end) => {
     // Where no server listens, a connection without TLS would fail too.
-    if (isEnded || end.opened || end.refused || end.reason.includes('ECONNREFUSED')) return closed(end);
+    if (isEnded || end.opened || end.refused || end.failure === 'noListener') return closed(end);
     link = dial(false, (second) => {
       const isKnown = second.opened || second.refused || second.reason === end.reason;
       closed(isKnown ? second : { ...second, reason: `${end.reason}; without TLS: ${second.reason}` });

@@ -1,4 +1,4 @@
-import type { Address, Clock, GroupId, Message, NodeId, Random, Timer } from '@raft/core';
+import type { Address, ChannelFailure, Clock, GroupId, Message, NodeId, Random, Timer } from '@raft/core';
 import type { Hello } from '@raft/proto';
 import { Backoff } from '../link/backoff.js';
 import { EnvelopeQueue } from './envelope-queue.js';
@@ -32,6 +32,8 @@ export interface LinkEnd {
   readonly opened: boolean;
   /** The other side rejected the connection, or is not the expected node. */
   readonly refused: boolean;
+  /** Set for the failures that callers handle specially. `reason` is only for people. */
+  readonly failure?: ChannelFailure | undefined;
 }
 
 export interface PeerLinkEvents {
@@ -214,7 +216,7 @@ export class Peer {
     this.#failed.clear();
     this.#foundAt = this.#address;
     const instead = this.#address === this.#named ? '' : `: it is not at ${this.#named}, where it should be`;
-    this.#log('info', `connected to peer ${this.id} at ${this.#address}${instead}`);
+    this.#log('info', 'peer_connected', `connected to peer ${this.id} at ${this.#address}${instead}`);
     this.#lastWarning = undefined;
     writer.flush();
     this.#context.up(this.id);
@@ -269,12 +271,12 @@ export class Peer {
         : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; trying again`;
     if (warning === this.#lastWarning) return;
     this.#lastWarning = warning;
-    this.#log('warn', warning);
+    this.#log('warn', 'peer_unreachable', warning);
   }
 
-  #log(level: 'info' | 'warn', message: string): void {
+  #log(level: 'info' | 'warn', event: string, message: string): void {
     if (this.#shortLived > maxShortLived)
-      this.#context.log(`${this.id} comes and goes: ${message}`, 'seldom', level, message);
-    else this.#context.log(`peer ${this.id}`, 10, level, message);
+      this.#context.log(`${this.id} comes and goes: ${message}`, 'seldom', level, message, { event });
+    else this.#context.log(`peer ${this.id}`, 10, level, message, { event });
   }
 }

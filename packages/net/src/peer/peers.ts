@@ -115,7 +115,7 @@ export class Peers {
     } catch (error) {
       // The address comes from the replicated log, so the node goes on and treats the member as unreachable.
       const reason = error instanceof Error ? error.message : String(error);
-      this.#context.logger('error', `cannot reach peer ${id}: ${reason}`);
+      this.#context.logger('error', `cannot reach peer ${id}: ${reason}`, { event: 'peer_unreachable' });
       return false;
     }
   }

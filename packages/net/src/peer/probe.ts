@@ -26,14 +26,14 @@ export function probe(
         resolve(new Map(identities.map(({ groupId, ...identity }) => [groupId, identity])));
         link.destroy('answered');
       },
-      closed: (end) => reject(failure(address, end)),
+      closed: (end) => reject(errorOf(address, end)),
     });
   });
 }
 
-function failure(address: Address, { reason, refused }: LinkEnd): ChannelError {
-  if (refused) return new ChannelError('RAFT_CHANNEL_REFUSED', `${address} answers, but ${reason}`, 'no');
-  const isRefused = reason.includes('ECONNREFUSED');
-  const message = isRefused ? `nobody listens at ${address}` : `no such node answers at ${address}: ${reason}`;
-  return new ChannelError('RAFT_CHANNEL_LOST', message, 'no');
+function errorOf(address: Address, { reason, refused, failure }: LinkEnd): ChannelError {
+  if (refused) return new ChannelError('RAFT_CHANNEL_REFUSED', `${address} answers, but ${reason}`, 'no', { failure });
+  const message =
+    failure === 'noListener' ? `nobody listens at ${address}` : `no such node answers at ${address}: ${reason}`;
+  return new ChannelError('RAFT_CHANNEL_LOST', message, 'no', { failure });
 }

@@ -2,7 +2,7 @@ import type { Address, Clock, Timer } from '@raft/core';
 import { decodeHelloReply, encodeHello } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
 import type { EnvelopeSource } from '../peer/envelope-queue.js';
-import { validateReply } from '../security/handshake.js';
+import { replyFailure, validateReply } from '../security/handshake.js';
 import { connectionDefaults } from '../limits.js';
 import type { LinkEnd, PeerLink, PeerWriter } from '../peer/peer.js';
 import type { Pipe, PipeNetwork } from './pipe.js';
@@ -31,6 +31,7 @@ export function dialPipe(
   let pipe: Pipe | undefined;
   let opened = false;
   let refused = false;
+  let failure: LinkEnd['failure'];
   /** Why this side has closed the pipe. */
   let ended: string | undefined;
   let unanswered = 0;
@@ -54,7 +55,7 @@ export function dialPipe(
 
   function closed(reason: string): void {
     timer.cancel();
-    events.closed({ reason: ended ?? reason, opened, refused });
+    events.closed({ reason: ended ?? reason, opened, refused, failure });
   }
 
   function received(message: Uint8Array): void {
@@ -68,7 +69,10 @@ export function dialPipe(
     }
     const rejection = validateReply(hello, reply);
     refused = rejection !== undefined;
-    if (rejection !== undefined) return close(rejection);
+    if (rejection !== undefined) {
+      failure = replyFailure(hello, reply);
+      return close(rejection);
+    }
     opened = true;
     events.answered(pipe!, reply);
   }

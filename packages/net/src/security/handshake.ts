@@ -1,4 +1,4 @@
-import type { NodeId } from '@raft/core';
+import type { ChannelFailure, NodeId } from '@raft/core';
 import { PROTOCOL_VERSION } from '@raft/proto';
 import type { GroupIdentity, Hello, HelloReply } from '@raft/proto';
 import { isSame } from './cluster-secret.js';
@@ -67,6 +67,13 @@ function validateClusterUuid(who: string, one: Identified, whom: string, other: 
   const where = first.groupId === 'default' ? '' : `, in group ${JSON.stringify(first.groupId)}`;
   const both = `${who} belongs to the cluster ${first.theirs}, and ${whom} to the cluster ${first.ours}${where}`;
   return `${both}: a node joins another cluster with an empty data directory`;
+}
+
+/** Classifies a reply that {@link validateReply} has rejected. */
+export function replyFailure(hello: Hello, reply: HelloReply): ChannelFailure | undefined {
+  const isExpectedNode = reply.clusterId === hello.clusterId && reply.nodeId === hello.targetId;
+  const hasOtherUuid = validateClusterUuid('it', reply, 'this node', hello) !== undefined;
+  return isExpectedNode && hasOtherUuid ? 'otherCluster' : undefined;
 }
 
 /**

@@ -282,7 +282,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.proposals.failDeposed(this.raft);
     // A node that campaigns in vain for long would fill the log.
     const level = this.raft.isLongUnelected ? 'debug' : 'info';
-    options.logger(level, `${role} in term ${term}: ${reason}`, { leaderId, voters: membership.voters });
+    options.logger(level, `${role} in term ${term}: ${reason}`, { event: 'role', leaderId, voters: membership.voters });
     this.announceRole(reason);
   }
 
