@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
-import { Dice } from '../../packages/testkit/src/simulator/dice.js';
+import { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
 import { mutate } from './mutate.js';
 import { difference } from './parser.js';
 import type { Parser } from './parser.js';

@@ -1,4 +1,4 @@
-import type { Dice } from '../../packages/testkit/src/simulator/dice.js';
+import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
 import { WireReader, WireType } from '../../proto/src/wire.js';
 import { joined, varint } from './bytes.js';
 

@@ -1,4 +1,4 @@
-import type { Dice } from '../../packages/testkit/src/simulator/dice.js';
+import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
 import { joined, varint } from './bytes.js';
 import { changeFields } from './mutate-fields.js';
 

@@ -1,4 +1,4 @@
-import type { Dice } from '../../packages/testkit/src/simulator/dice.js';
+import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
 
 /**
  * A parser of ours as the fuzzer sees it. It has to read what was written, and to answer any other bytes with one of

@@ -1,11 +1,11 @@
 // The exports that also run in browsers: bundlers take this file for a page.
 
 // The simulator: whole clusters of real nodes on virtual time, from a seed.
-export { simulate } from './simulator/simulation.js';
-export type { SimulationOptions, SimulationResult } from './simulator/options.js';
-export type { OwnMachine } from './simulator/clients/own-machine.js';
-export type { OwnStorage } from './simulator/cluster/mirror.js';
-export type { Counts, Situation, Strikes } from './simulator/batch/coverage.js';
+export { simulate } from './simulator/node/simulation.js';
+export type { SimulationOptions, SimulationResult } from './simulator/node/options.js';
+export type { OwnMachine } from './simulator/node/clients/own-machine.js';
+export type { OwnStorage } from './simulator/node/cluster/mirror.js';
+export type { Counts, Situation, Strikes } from './simulator/node/coverage.js';
 
 // Checkers of histories: what clients saw, held against what was promised.
 export { checkLinearizable } from './checker/linearizable.js';

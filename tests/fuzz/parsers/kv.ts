@@ -4,7 +4,7 @@ import type { Applied } from '@raft/core';
 import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '@raft/kv';
 import type { KvNode, KvQuery } from '@raft/kv';
 import { DecodeError, kvV1 } from '@raft/proto';
-import type { Dice } from '../../../packages/testkit/src/simulator/dice.js';
+import type { Dice } from '../../../packages/testkit/src/simulator/shared/dice.js';
 import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js';
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
 import { parseRequest } from '../../../packages/kv/src/wire/request.js';

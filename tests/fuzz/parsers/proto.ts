@@ -16,7 +16,7 @@ import type { Entry, Message } from '@raft/core';
 import { InvalidArgumentError } from '@raft/core';
 import { formatAddress, parseAddress } from '@raft/net';
 import type { HostPort } from '@raft/net';
-import type { Dice } from '../../../packages/testkit/src/simulator/dice.js';
+import type { Dice } from '../../../packages/testkit/src/simulator/shared/dice.js';
 import { packedBytes, packEntries, unpackEntries } from '../../../proto/src/entries.js';
 import type { Parser } from '../parser.js';
 import { bytes, entries, list, name, number, perhaps, snapshotMeta } from './values.js';

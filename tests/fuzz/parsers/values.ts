@@ -1,6 +1,6 @@
 import { EntryType } from '@raft/core';
 import type { Configuration, Entry, HardState, SnapshotMeta, TermRun } from '@raft/core';
-import type { Dice } from '../../../packages/testkit/src/simulator/dice.js';
+import type { Dice } from '../../../packages/testkit/src/simulator/shared/dice.js';
 
 // Valid values that several formats have in common.
 

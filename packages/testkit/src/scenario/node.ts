@@ -3,7 +3,7 @@ import { Raft } from '@raft/core/consensus';
 import type { Effects, RaftOptions } from '@raft/core/consensus';
 import { EntryType } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
-import { Content } from '../simulator/cluster/content.js';
+import { Content } from '../simulator/shared/content.js';
 import { concat } from '../values.js';
 
 /** The names of messages in scripts. */

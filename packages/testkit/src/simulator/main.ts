@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { simulateMany } from './batch/batch.js';
-import { checkWhole, MAX_SEED } from './options.js';
+import { checkWhole, MAX_SEED } from './node/options.js';
 
 const usage = `pnpm simulate [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes] [--brief]
               [--seed-timeout MS]

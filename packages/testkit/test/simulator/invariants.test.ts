@@ -320,8 +320,8 @@ describe('the invariants', () => {
   });
 
   it('are all shown to fail', () => {
-    const sources = ['invariants', 'messages', 'ledger'].map((name) =>
-      readFileSync(new URL(`../../src/simulator/checks/${name}.ts`, import.meta.url), 'utf8'),
+    const sources = ['node/checks/invariants', 'shared/messages', 'shared/ledger'].map((name) =>
+      readFileSync(new URL(`../../src/simulator/${name}.ts`, import.meta.url), 'utf8'),
     );
     // The beginning of each text that a check can fail with, up to what is filled in last.
     const texts = sources.join('').matchAll(/\(\) =>\s*`([^`]*)`/g);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readHistory, simulate, simulateMany } from '../../src/index.js';
 import type { SimulationOptions } from '../../src/index.js';
-import { Coverage } from '../../src/simulator/batch/coverage.js';
+import { Coverage } from '../../src/simulator/node/coverage.js';
 import { bank, Bank } from './bank.js';
 
 /** Its snapshots leave an account out, which shows once a node has started from one. */

@@ -1,9 +1,9 @@
 import { EntryType } from '@raft/core';
 import type { Applied, Entry, LogBatch, Message, NodeId, NodeStatus } from '@raft/core';
-import { Agenda } from '../../src/simulator/agenda.js';
-import { Dice } from '../../src/simulator/dice.js';
-import { Disk } from '../../src/simulator/cluster/disk.js';
-import { Invariants } from '../../src/simulator/checks/invariants.js';
+import { Agenda } from '../../src/simulator/shared/agenda.js';
+import { Dice } from '../../src/simulator/shared/dice.js';
+import { Disk } from '../../src/simulator/node/cluster/disk.js';
+import { Invariants } from '../../src/simulator/node/checks/invariants.js';
 
 export const ids = ['1', '2', '3'] as const;
 

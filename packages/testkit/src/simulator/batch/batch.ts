@@ -2,13 +2,13 @@ import { mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { Coverage } from './coverage.js';
-import { faultNames } from '../faults/faults.js';
+import { Coverage } from '../node/coverage.js';
+import { faultNames } from '../node/faults/faults.js';
 import { failureReport, replay, summary } from './report.js';
-import { checkOptions, checkWhole, MAX_SEED } from '../options.js';
-import { simulate } from '../simulation.js';
-import type { SimulationOptions, SimulationResult } from '../options.js';
-import { messageOf } from '../checks/violation.js';
+import { checkOptions, checkWhole, MAX_SEED } from '../node/options.js';
+import { simulate } from '../node/simulation.js';
+import type { SimulationOptions, SimulationResult } from '../node/options.js';
+import { messageOf } from '../shared/violation.js';
 import type { Task } from './worker.js';
 
 export interface BatchOptions {

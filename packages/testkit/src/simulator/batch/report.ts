@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeHistory } from '../../checker/history.js';
-import type { Coverage } from './coverage.js';
-import { featureNames, mayMeet } from '../features.js';
+import type { Coverage } from '../node/coverage.js';
+import { featureNames, mayMeet } from '../node/features.js';
 import { shrink } from './shrink.js';
-import { simulate } from '../simulation.js';
-import type { SimulationOptions, SimulationResult } from '../options.js';
+import { simulate } from '../node/simulation.js';
+import type { SimulationOptions, SimulationResult } from '../node/options.js';
 
 /** Number of log lines to print. The file contains all of them. */
 const LAST_LINES = 40;

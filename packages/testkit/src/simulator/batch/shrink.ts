@@ -1,5 +1,5 @@
-import { simulate } from '../simulation.js';
-import type { SimulationOptions, SimulationResult } from '../options.js';
+import { simulate } from '../node/simulation.js';
+import type { SimulationOptions, SimulationResult } from '../node/options.js';
 
 /** Maximum number of runs for shrinking one failure. */
 const MAX_RUNS = 100;

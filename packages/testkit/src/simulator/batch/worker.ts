@@ -1,8 +1,8 @@
 import { openSync, writeSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import { failureReport } from './report.js';
-import { simulate } from '../simulation.js';
-import type { SimulationOptions, SimulationResult } from '../options.js';
+import { simulate } from '../node/simulation.js';
+import type { SimulationOptions, SimulationResult } from '../node/options.js';
 
 /** A task for a thread of a batch. */
 export type Task =

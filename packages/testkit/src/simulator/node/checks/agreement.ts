@@ -1,0 +1,57 @@
+import type { NodeStatus } from '@raft/core';
+import { describe } from '../../../values.js';
+import type { Application } from '../clients/application.js';
+import type { Invariants } from './invariants.js';
+import type { Member } from '../cluster/member.js';
+import { must } from '../../shared/violation.js';
+
+/** The voters and learners in the leader's configuration. */
+function participants(members: readonly Member[], { membership }: NodeStatus): Member[] {
+  return members.filter(({ id }) => membership.voters.includes(id) || membership.learners.includes(id));
+}
+
+/**
+ * Returns why the cluster has not converged, or undefined if it has: all members follow one leader and have applied the same log, and no
+ * message or write is in flight.
+ */
+export function disagreement(members: readonly Member[], leader: Member | undefined): string | undefined {
+  const leading = leader?.status;
+  if (leader === undefined || leading === undefined) return 'there is no leader';
+  if (leading.membership.outgoing.length > 0) return 'a joint phase goes on';
+  const present = participants(members, leading);
+  for (const { id, status, disk, address } of present) {
+    if (status === undefined) return `${id} is down`;
+    // A single node has no peer that could report its address.
+    const known = leading.membership.addresses[id];
+    if (known !== address && present.length > 1) return `${id} is at ${address}, and taken to be at ${known}`;
+    if (status.leaderId !== leader.id) return `${id} follows ${status.leaderId}, not ${leader.id}`;
+    const { appliedIndex, lastIndex } = status;
+    if (appliedIndex !== leading.lastIndex || lastIndex !== leading.lastIndex)
+      return `${id} has applied ${appliedIndex} of ${lastIndex}, the leader has ${leading.lastIndex}`;
+    if (describe(status.membership) !== describe(leading.membership)) return `${id} knows of another membership`;
+    if (disk.unsynced > 0) return `${id} is still writing`;
+  }
+  for (const { id, inflightMessages, inflightBytes, matchIndex, state } of leading.peers) {
+    if (inflightMessages > 0 || inflightBytes > 0) return `${inflightBytes} bytes are in flight to ${id}`;
+    if (state !== 'replicate' || matchIndex !== leading.lastIndex)
+      return `${id} matches up to ${matchIndex} (${state})`;
+  }
+  return undefined;
+}
+
+/** Checks that every state machine equals a new one that applied the same commands without faults. */
+export async function checkContents(
+  application: Application,
+  commands: Invariants['commands'],
+  members: readonly Member[],
+  leader: Member | undefined,
+): Promise<void> {
+  const machine = application.createMachine();
+  for (const { index, term, command } of commands) await machine.apply([{ index, term, command }]);
+  const expected = await application.contents(machine);
+  const leading = leader?.status;
+  for (const { id, machine: own } of leading === undefined ? [] : participants(members, leading)) {
+    const content = await application.contents(own);
+    must(content === expected, () => `${id} holds ${content}, but the commands lead to ${expected}`);
+  }
+}

@@ -1,0 +1,48 @@
+import type { LogIndex, NodeId, Term } from '@raft/core';
+import type { Ledger } from '../../shared/ledger.js';
+import { must } from '../../shared/violation.js';
+
+/** Where a leader appended the entry of a call. */
+export interface EntryPosition {
+  readonly index: LogIndex;
+  readonly term: Term;
+}
+
+/**
+ * Checks that a node reports an appended entry as "not applied" only once the committed log decides its fate.
+ *
+ * The checks at the end of a run notice a false report only if the entry is really committed later, which takes a rare
+ * sequence of elections (paper, figure 8). This check fails as soon as the report is premature.
+ */
+export class Denials {
+  readonly #ledger: Ledger;
+  readonly #pending = new Map<NodeId, EntryPosition[]>();
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+  }
+
+  /** Records that a node has told its caller that this entry was not applied. */
+  record(id: NodeId, position: EntryPosition): void {
+    this.#pending.set(id, [...(this.#pending.get(id) ?? []), position]);
+  }
+
+  /** Checks the reports of a node. The ledger must already have what the node committed in the same step. */
+  check(id: NodeId): void {
+    const { committedIndex } = this.#ledger;
+    const committedTerm = this.#ledger.committed(committedIndex)?.entry.term ?? 0;
+    for (const { index, term } of this.#pending.get(id) ?? []) {
+      // Terms never decrease along a log, so an entry cannot follow a committed one of a later term.
+      must(
+        index <= committedIndex || term < committedTerm,
+        () => `${id} reports entry ${index}:${term} as not applied, but it can still be committed`,
+      );
+    }
+    this.forget(id);
+  }
+
+  /** Drops the reports of a process that ended in the middle of a step: the ledger may lack what it committed then. */
+  forget(id: NodeId): void {
+    this.#pending.delete(id);
+  }
+}

@@ -1,0 +1,70 @@
+import type { AppendEntries, Message, NodeId, Term } from '@raft/core';
+import type { World } from '../cluster/member.js';
+import type { Fate, NetworkWatcher } from '../cluster/network.js';
+import { describeMessage } from '../../shared/trace.js';
+
+/** Number of missing heartbeats after which a leader counts as quiescent. */
+const SILENT_HEARTBEATS = 3;
+
+/** Checks and counts the messages between nodes, and derives from them which leaders are quiescent. */
+export class Traffic implements NetworkWatcher {
+  readonly #world: World;
+  readonly #isStranger: (id: NodeId) => boolean;
+  readonly #lastHeartbeats = new Map<NodeId, { readonly at: number; readonly term: Term; readonly quiesce: boolean }>();
+
+  constructor(world: World, isStranger: (id: NodeId) => boolean) {
+    this.#world = world;
+    this.#isStranger = isStranger;
+  }
+
+  sending(from: NodeId, messages: readonly Message[]): void {
+    if (this.#isStranger(from)) return;
+    const { invariants, coverage } = this.#world;
+    invariants.sending(from, messages);
+    const { counts } = coverage;
+    for (const message of messages) {
+      if (message.type === 'requestVoteResponse' && !message.granted)
+        counts[message.preVote ? 'preVotesRefused' : 'votesRefused']++;
+      if (message.type === 'installSnapshot') counts.snapshotPieces++;
+      if (message.type === 'appendEntries') this.#heartbeat(from, message);
+      if (message.type === 'appendEntriesResponse' && message.rejection !== undefined) counts.appendsRefused++;
+    }
+  }
+
+  fate(what: Fate, messages: readonly Message[]): void {
+    const { counts } = this.#world.coverage;
+    if (what === 'lost') counts.messagesLost += messages.length;
+    if (what === 'duplicated') counts.messagesDuplicated += messages.length;
+    if (what === 'reordered') counts.messagesReordered += messages.length;
+    if (what === 'late') counts.messagesLate += messages.length;
+    if (what !== 'cut') return;
+    counts.messagesCut += messages.length;
+    if (messages.some(({ type }) => type === 'installSnapshot')) counts.snapshotsCut++;
+  }
+
+  delivering(to: NodeId, messages: readonly Message[], bytes: number): void {
+    const { trace, agenda } = this.#world;
+    trace.fact(messages.length, bytes);
+    for (const message of messages) trace.note(agenda.now, () => describeMessage(message, to));
+  }
+
+  losing(node: NodeId, peer: NodeId): void {
+    const { coverage, trace, agenda } = this.#world;
+    coverage.counts.peersLost++;
+    trace.note(agenda.now, () => `${node}  has lost ${peer}`);
+  }
+
+  /** Whether the leader of the term announced in its last heartbeat that it quiesces, and has been silent for several intervals since. */
+  isQuiescent(id: NodeId, term: Term): boolean {
+    const last = this.#lastHeartbeats.get(id);
+    if (last?.term !== term || !last.quiesce) return false;
+    const { agenda, profile } = this.#world;
+    return agenda.now - last.at > SILENT_HEARTBEATS * profile.node.heartbeatIntervalMs;
+  }
+
+  #heartbeat(id: NodeId, { term, quiesce }: AppendEntries): void {
+    const { coverage, agenda } = this.#world;
+    if (this.isQuiescent(id, term)) coverage.counts.rests++;
+    this.#lastHeartbeats.set(id, { at: agenda.now, term, quiesce });
+  }
+}

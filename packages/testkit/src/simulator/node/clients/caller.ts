@@ -1,0 +1,295 @@
+import { NodeStoppedError, RaftError } from '@raft/core';
+import type { Address, LogIndex, NodeId, ReadLevel, SessionPosition } from '@raft/core';
+import type { Operation } from '../../../checker/history.js';
+import type { PlacedOperation } from '../../../checker/sequential.js';
+import type { Coverage } from '../coverage.js';
+import type { EntryPosition } from '../checks/denials.js';
+import type { Invariants } from '../checks/invariants.js';
+import type { Dice } from '../../shared/dice.js';
+import { LostCallError } from '../cluster/member.js';
+import type { Member, SimulatedNode } from '../cluster/member.js';
+import type { Profile } from '../profile.js';
+import { messageOf } from '../../shared/violation.js';
+
+/** The simulation as a client sees it. */
+export interface LoadScene {
+  readonly coverage: Coverage;
+  readonly invariants: Pick<Invariants, 'denials'>;
+  readonly members: readonly Member[];
+  readonly leader: Member | undefined;
+  /** The current addresses of members. */
+  addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
+  readonly profile: Pick<Profile, 'load' | 'features' | 'node' | 'clockDrift' | 'voters'>;
+  /** Number of voters after the membership change in progress; undefined: none is in progress. */
+  votersAsked: number | undefined;
+  /** Whether the node's disk was replaced and some voter has not recorded the new storage yet. */
+  awaitsReadmission(id: NodeId): boolean;
+  /** Calls that must be linearizable. */
+  readonly history: Operation[];
+  /** Reads from single replicas, which must be sequentially consistent. */
+  readonly placed: PlacedOperation[];
+  /** The highest log index of the writes that were acknowledged by that tick. */
+  acknowledgedBy(tick: number): LogIndex;
+  acknowledged(index: LogIndex): void;
+  /** The virtual time in nanoseconds. Each call returns a later one, so that no two events coincide. */
+  tick(): number;
+  readonly now: number;
+  sleep(ms: number): Promise<void>;
+  note(text: () => string): void;
+}
+
+/** The outcome of a call. `no`: it certainly had no effect. */
+export type Outcome<T> =
+  | { readonly end: 'done'; readonly value: T }
+  | { readonly end: 'no' | 'unknown'; readonly error: unknown };
+
+/** A read from a single replica, which the checkers compare with the log order. */
+export interface PlacedRead {
+  /** Names a sequence of reads that must not go back in time. */
+  readonly client: string;
+  readonly level: ReadLevel;
+  readonly atLeast: LogIndex;
+  readonly counter: 'localReads' | 'atLeastReads' | 'staleReads';
+}
+
+interface Session {
+  readonly id: LogIndex;
+  sequence: number;
+  /** Sequence numbers of the commands whose results are still needed. */
+  readonly open: Set<number>;
+}
+
+/** Maximum number of attempts for one command in a session. */
+export const MAX_TRIES = 8;
+
+/** A simulated client that makes random calls. Subclasses add the commands and queries of a state machine. */
+export abstract class Caller {
+  readonly name: string;
+  protected readonly dice: Dice;
+  protected readonly scene: LoadScene;
+  readonly #hasSessions: boolean;
+  #session: Session | undefined;
+  #placed = 0;
+  /** Whether all calls use the longest timeout of the profile. */
+  patient = false;
+  /** The highest log index that this client knows from its acknowledged writes. */
+  protected index: LogIndex = 0;
+
+  constructor(name: string, dice: Dice, scene: LoadScene) {
+    this.name = name;
+    this.dice = dice;
+    this.scene = scene;
+    this.#hasSessions = scene.profile.features.sessions && dice.chance(0.6);
+  }
+
+  /** Makes one random call. `client` names the sequence of calls that it belongs to: they do not overlap. */
+  protected abstract once(member: Member, client: string): Promise<unknown>;
+  abstract lastWrite(member: Member): Promise<Outcome<unknown>>;
+  /** `client` defaults to the name of this client, `level` to linearizable. */
+  abstract lastRead(member: Member, client?: string, level?: 'linearizable' | 'lease'): Promise<Outcome<unknown>>;
+
+  async run(isOver: () => boolean): Promise<void> {
+    const { gapMs } = this.scene.profile.load;
+    for (;;) {
+      await this.scene.sleep(this.dice.between(0, 2 * gapMs));
+      await this.#pause();
+      if (isOver()) return;
+      if (this.#hasSessions && this.#session === undefined) await this.#openSession();
+      if (this.#session !== undefined && this.dice.chance(0.1)) await this.#tendSession(this.#session.id);
+      // A session may have several commands in flight.
+      const together = this.#session !== undefined && this.dice.chance(0.2) ? this.dice.whole(2, 4) : 1;
+      const clients = Array.from({ length: together }, (_, i) => (i === 0 ? this.name : `${this.name}/${i + 1}`));
+      await Promise.all(clients.map((client) => this.once(this.#chooseMember(), client)));
+    }
+  }
+
+  /** All clients pause at the same time, so that the group can become quiescent. */
+  async #pause(): Promise<void> {
+    const { workMs, restMs } = this.scene.profile.load;
+    const place = this.scene.now % (workMs + restMs);
+    if (place >= workMs) await this.scene.sleep(workMs + restMs - place);
+  }
+
+  // Writes
+
+  protected async propose(member: Member, command: Uint8Array): Promise<Outcome<unknown>> {
+    const outcome =
+      this.#session === undefined
+        ? await this.#attempt(member, command)
+        : await this.#proposeInSession(member, command, this.#session);
+    const { counts } = this.scene.coverage;
+    if (outcome.end === 'done') {
+      counts.writesAcknowledged++;
+      if (member.status?.role === 'follower') counts.forwarded++;
+    } else counts[outcome.end === 'unknown' ? 'writesUnknown' : 'writesRefused']++;
+    return outcome;
+  }
+
+  /** Proposes the command once. */
+  async #attempt(member: Member, command: Uint8Array, session?: SessionPosition): Promise<Outcome<unknown>> {
+    let appended: EntryPosition | undefined;
+    const outcome = await this.#call(member, (node) =>
+      node.propose(command, {
+        timeoutMs: this.#timeoutMs(),
+        session,
+        onAppended: (index) => void (appended = { index, term: node.status().term }),
+      }),
+    );
+    if (outcome.end === 'no' && appended !== undefined) this.scene.invariants.denials.record(member.id, appended);
+    return outcome;
+  }
+
+  /** Records the log index of an acknowledged write. */
+  protected learned(index: LogIndex): void {
+    this.index = Math.max(this.index, index);
+    this.scene.acknowledged(index);
+  }
+
+  // Sessions
+
+  async #openSession(): Promise<void> {
+    const outcome = await this.#call(this.#chooseMember(), (node) =>
+      node.registerSession({ timeoutMs: this.#timeoutMs() }),
+    );
+    if (outcome.end !== 'done') return;
+    this.scene.coverage.counts.sessionsOpened++;
+    this.#session = { id: outcome.value, sequence: 0, open: new Set() };
+    this.scene.note(() => `   ${this.name} has session ${outcome.value}`);
+  }
+
+  /** Keeps the session alive, or closes it. */
+  async #tendSession(id: LogIndex): Promise<void> {
+    const { counts } = this.scene.coverage;
+    const options = { timeoutMs: this.#timeoutMs() };
+    const isOver = this.dice.chance(0.3);
+    const outcome = await this.#call(this.#chooseMember(), (node) =>
+      isOver ? node.closeSession(id, options) : node.keepSession(id, options),
+    );
+    if (outcome.end === 'done') counts[isOver ? 'sessionsClosed' : 'sessionsKept']++;
+    if (isOver || (outcome.end === 'no' && isExpired(outcome.error))) this.#session = undefined;
+  }
+
+  /** Retries the command, on any member, until its outcome is known or the attempts are used up. */
+  async #proposeInSession(first: Member, command: Uint8Array, session: Session): Promise<Outcome<unknown>> {
+    const sequence = ++session.sequence;
+    session.open.add(sequence);
+    const position = { id: session.id, sequence, firstUnacknowledged: Math.min(...session.open) };
+    try {
+      return await this.#repeat(first, command, position);
+    } finally {
+      session.open.delete(sequence);
+    }
+  }
+
+  async #repeat(first: Member, command: Uint8Array, position: SessionPosition): Promise<Outcome<unknown>> {
+    const { counts } = this.scene.coverage;
+    let member = first;
+    let mayBeApplied = false;
+    let outcome: Outcome<unknown> = { end: 'no', error: undefined };
+    for (let tries = 1; tries <= MAX_TRIES; tries++) {
+      outcome = await this.#attempt(member, command, position);
+      if (outcome.end === 'done') {
+        if (mayBeApplied) counts.commandsRepeated++;
+        return outcome;
+      }
+      if (outcome.end === 'unknown') mayBeApplied = true;
+      const isOver = isExpired(outcome.error);
+      if (isOver) counts.sessionsExpired++;
+      if (isOver || codeOf(outcome.error) === 'RAFT_RESULT_FORGOTTEN') {
+        this.#session = undefined;
+        break;
+      }
+      if (!mayBeApplied && this.dice.chance(0.3)) break;
+      await this.scene.sleep(this.dice.between(0, this.scene.profile.node.electionTimeoutMs.max));
+      member = this.#chooseMember();
+    }
+    return mayBeApplied && outcome.end === 'no' ? { end: 'unknown', error: outcome.error } : outcome;
+  }
+
+  // Reads
+
+  async read(member: Member, query: unknown, level: ReadLevel = 'linearizable'): Promise<Outcome<unknown>> {
+    const outcome = await this.#call(member, (node) => node.read(query, { timeoutMs: this.#timeoutMs(), level }));
+    const { counts } = this.scene.coverage;
+    counts[outcome.end === 'done' ? 'readsAnswered' : 'readsRefused']++;
+    if (outcome.end === 'done' && level === 'lease') counts.leaseReads++;
+    if (outcome.end === 'done' && member.status?.role === 'follower') counts.readsOnFollowers++;
+    return outcome;
+  }
+
+  /** Picks one of the read levels that the profile enables, together with the guarantee to check. */
+  protected chooseLevel(member: Member): 'linearizable' | 'lease' | PlacedRead {
+    const { features, node, clockDrift } = this.scene.profile;
+    const kind = this.dice.pick(['lease', 'local', 'atLeast', 'stale'] as const);
+    if (kind === 'lease') return features.lease ? 'lease' : 'linearizable';
+    if (!features.levels) return 'linearizable';
+    // Local reads from one process never go back in time. The other levels guarantee nothing across reads.
+    if (kind === 'local') {
+      const client = `${this.name}@${member.id}/${member.life}`;
+      return { client, level: 'local', atLeast: 0, counter: 'localReads' };
+    }
+    const client = `${this.name}#${++this.#placed}`;
+    if (kind === 'atLeast')
+      return { client, level: { atLeast: this.index }, atLeast: this.index, counter: 'atLeastReads' };
+    const boundedStalenessMs = this.dice.spread(1, node.electionTimeoutMs.max * 4);
+    // The node measures the staleness with its own clock, which may run slower.
+    const sinceNs = (boundedStalenessMs * 1_000_000) / (1 - clockDrift);
+    const atLeast = this.scene.acknowledgedBy(this.scene.tick() - sinceNs);
+    return { client, level: { boundedStalenessMs }, atLeast, counter: 'staleReads' };
+  }
+
+  /** Reads from a single replica and records the result. `show` turns it into the text that the checkers compare. */
+  protected async readPlaced(
+    member: Member,
+    { key, query }: { readonly key: string; readonly query: unknown },
+    { client, level, atLeast, counter }: PlacedRead,
+    show: (answer: unknown) => string | null,
+  ): Promise<void> {
+    const call = this.scene.tick();
+    const outcome = await this.read(member, query, level);
+    if (outcome.end !== 'done') return;
+    this.scene.coverage.counts[counter]++;
+    const output = show(outcome.value);
+    const operation = { client, op: 'get', key, output, call, return: this.scene.tick(), atLeast } as const;
+    this.scene.placed.push(operation);
+    this.scene.note(() => `   ${JSON.stringify(operation)}`);
+  }
+
+  // Calls
+
+  async #call<T>(member: Member, make: (node: SimulatedNode) => Promise<T>): Promise<Outcome<T>> {
+    try {
+      return { end: 'done', value: await member.call(make) };
+    } catch (error) {
+      this.scene.note(() => `   ${this.name} gets an error from ${member.id}: ${messageOf(error)}`);
+      return { end: mayBeDone(error) ? 'unknown' : 'no', error };
+    }
+  }
+
+  #timeoutMs(): number {
+    const { timeoutMs } = this.scene.profile.load;
+    return this.patient ? timeoutMs.max : this.dice.within(timeoutMs);
+  }
+
+  /** Picks the leader most of the time, and sometimes a deposed one that does not know it yet. */
+  #chooseMember(): Member {
+    const { members, leader } = this.scene;
+    const leaders = members.filter((member) => member.status?.role === 'leader');
+    if (leaders.length > 0 && this.dice.chance(0.8))
+      return this.dice.chance(0.6) ? (leader ?? this.dice.pick(leaders)) : this.dice.pick(leaders);
+    return this.dice.pick(members);
+  }
+}
+
+const codeOf = (error: unknown): string | undefined => (error instanceof RaftError ? error.code : undefined);
+
+const isExpired = (error: unknown): boolean => codeOf(error) === 'RAFT_SESSION_EXPIRED';
+
+/** Whether a failed call may have taken effect. Rethrows an error that no call may end with. */
+export function mayBeDone(error: unknown): boolean {
+  if (error instanceof LostCallError) return error.maybeDone;
+  if (!(error instanceof RaftError)) throw error;
+  // A dropped result means that an earlier attempt applied the command.
+  if (error.code === 'RAFT_UNKNOWN_OUTCOME' || error.code === 'RAFT_RESULT_FORGOTTEN') return true;
+  return error instanceof NodeStoppedError && error.maybeDone;
+}

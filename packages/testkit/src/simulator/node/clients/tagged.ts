@@ -1,0 +1,88 @@
+import type { Applied, Codec, StateMachine } from '@raft/core';
+import { concat } from '../../../values.js';
+import type { Machine } from '../cluster/machine.js';
+
+/** The result of a command, with its log index. */
+export interface PlacedResult {
+  readonly index: number;
+  readonly result: unknown;
+}
+
+/** Length of the prefix of each command: a unique number. */
+const TAG_BYTES = 4;
+/** Length of the prefix of each stored result: the log index of the command. */
+const INDEX_BYTES = 8;
+
+export function tagged(tag: number, command: Uint8Array): Uint8Array {
+  const head = new DataView(new ArrayBuffer(TAG_BYTES));
+  head.setUint32(0, tag);
+  return concat([new Uint8Array(head.buffer), command]);
+}
+
+const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
+  new DataView(buffer, byteOffset, byteLength);
+
+export const tagOf = (bytes: Uint8Array): number => viewOf(bytes).getUint32(0);
+
+/** Returns the command without its number, as the machine under test expects it. */
+export const untagged = (bytes: Uint8Array): Uint8Array => bytes.slice(TAG_BYTES);
+
+export type AnyMachine = StateMachine<unknown, unknown, unknown, unknown>;
+
+export const encodeFor = ({ codec }: AnyMachine, command: unknown): Uint8Array =>
+  codec === undefined ? (command as Uint8Array) : codec.encode(command);
+
+/** Wraps the machine under test. It strips the number of each command, and adds the log index to each result. */
+export class TaggedMachine implements Machine {
+  readonly resultCodec?: Codec<unknown>;
+  readonly #inner: AnyMachine;
+
+  constructor(inner: AnyMachine) {
+    this.#inner = inner;
+    const { resultCodec } = inner;
+    if (resultCodec !== undefined) this.resultCodec = placedCodec(resultCodec);
+  }
+
+  apply(entries: readonly Applied<Uint8Array>[]): readonly PlacedResult[] | Promise<readonly PlacedResult[]> {
+    const placed = (results: readonly unknown[]): PlacedResult[] => {
+      if (results.length !== entries.length)
+        throw new Error(`apply gave ${results.length} results for ${entries.length} commands`);
+      return entries.map(({ index }, place) => ({ index, result: results[place] }));
+    };
+    const results = this.#inner.apply(
+      entries.map(({ index, term, command }) => ({ index, term, command: this.#decode(untagged(command)) })),
+    );
+    return results instanceof Promise ? results.then(placed) : placed(results);
+  }
+
+  query(query: unknown): unknown {
+    return this.#inner.query(query);
+  }
+
+  snapshot(): AsyncIterable<Uint8Array> {
+    return this.#inner.snapshot();
+  }
+
+  restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    return this.#inner.restore(chunks);
+  }
+
+  #decode(bytes: Uint8Array): unknown {
+    const { codec } = this.#inner;
+    return codec === undefined ? bytes : codec.decode(bytes);
+  }
+}
+
+function placedCodec(inner: Codec<unknown>): Codec<unknown> {
+  return {
+    encode(value) {
+      const { index, result } = value as PlacedResult;
+      const head = new DataView(new ArrayBuffer(INDEX_BYTES));
+      head.setFloat64(0, index);
+      return concat([new Uint8Array(head.buffer), inner.encode(result)]);
+    },
+    decode(bytes): PlacedResult {
+      return { index: viewOf(bytes).getFloat64(0), result: inner.decode(bytes.slice(INDEX_BYTES)) };
+    },
+  };
+}

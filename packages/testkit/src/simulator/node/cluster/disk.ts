@@ -1,0 +1,175 @@
+import type { Agenda } from '../../shared/agenda.js';
+import { Content } from '../../shared/content.js';
+import type { Rot } from '../../shared/content.js';
+import type { Dice, Range } from '../../shared/dice.js';
+import type { Mirror } from './mirror.js';
+
+export interface DiskProfile {
+  /** Duration of an fsync in milliseconds. */
+  readonly syncMs: Range;
+  /** Duration of reading entries or a chunk of a snapshot, in milliseconds. */
+  readonly readMs: Range;
+}
+
+/** The operations of a storage, each of which can fail. */
+export const diskOperations = [
+  'open',
+  'append',
+  'entries',
+  'compact',
+  'createSnapshot',
+  'write',
+  'commit',
+  'openSnapshot',
+  'read',
+  'close',
+] as const;
+
+export type DiskOperation = (typeof diskOperations)[number];
+
+interface Write {
+  /** Whether a crash can tear the write, which the next start must then repair. */
+  readonly canTear: boolean;
+  readonly apply: (content: Content) => void;
+  readonly done: () => void;
+  /** Repeats the write on the mirror, once it is durable. */
+  readonly mirror?: (mirror: Mirror) => void;
+}
+
+export interface CrashReport {
+  readonly lost: number;
+  readonly survived: number;
+  readonly torn: boolean;
+}
+
+/** A simulated disk, which survives the processes that use it. A crash may lose writes that were not synced, the latest first. */
+export class Disk {
+  readonly profile: DiskProfile;
+  readonly #agenda: Agenda;
+  readonly #dice: Dice;
+  /** Identity of the storage on this disk. It changes when the disk is replaced. */
+  storeId: string;
+  /** The data that survives a crash. */
+  durable: Content = new Content();
+  /** The data with all writes so far, synced or not. */
+  written: Content = new Content();
+  /** The data on the disk that this one replaced. A leader may have counted it towards a commit before it was lost. */
+  lost: Content | undefined;
+  #unsynced: Write[] = [];
+  #isSyncing = false;
+  #stalls = 0;
+  /** Number of crashes so far. A sync that began before a crash never completes. */
+  #crashes = 0;
+  /** Factor by which all operations are slower than in the profile. */
+  slowness = 1;
+  isFull = false;
+  /** Whether a full disk still has room for the hard state. */
+  hasReserve = true;
+  /** The kind of operation that fails the next time. */
+  failing: DiskOperation | undefined;
+  /** Damage to the next snapshot that is committed. */
+  rotNext: Rot | undefined;
+  /** Repairs that the storage reports at its next start. */
+  repairs: string[] = [];
+  /** A storage under test, which must hold the same data. */
+  mirror: Mirror | undefined;
+  /** The storage that has locked the disk. */
+  owner: object | undefined;
+
+  constructor(profile: DiskProfile, agenda: Agenda, dice: Dice) {
+    this.profile = profile;
+    this.#agenda = agenda;
+    this.#dice = dice;
+    this.storeId = `store-${dice.seed().toString(16)}`;
+  }
+
+  get unsynced(): number {
+    return this.#unsynced.length;
+  }
+
+  get isStalled(): boolean {
+    return this.#stalls > 0;
+  }
+
+  delay(range: Range): number {
+    return this.#dice.within(range) * this.slowness;
+  }
+
+  /** Queues a write after the earlier ones. It calls `done` once the write is durable. */
+  write(write: Write): void {
+    write.apply(this.written);
+    this.#unsynced.push(write);
+    this.#sync();
+  }
+
+  stall(): void {
+    this.#stalls++;
+  }
+
+  free(): void {
+    this.#stalls = Math.max(0, this.#stalls - 1);
+    this.#sync();
+  }
+
+  /** Simulates a power failure. A random prefix of the unsynced writes survives, and the write after it may be torn. */
+  crash(): CrashReport {
+    this.#crashes++;
+    this.#isSyncing = false;
+    const unsynced = this.#unsynced;
+    const survived = this.#dice.whole(0, unsynced.length);
+    for (const write of unsynced.slice(0, survived)) this.#settle(write);
+    this.mirror?.crash();
+    const torn = unsynced[survived]?.canTear === true && this.#dice.chance(0.7);
+    if (torn) this.repairs.push('cut off a write that was torn by a crash');
+    this.#unsynced = [];
+    this.written = this.durable.copy();
+    this.owner = undefined;
+    return { lost: unsynced.length - survived, survived, torn };
+  }
+
+  /** Whether a snapshot on the disk is damaged, or the next one will be. */
+  get isRotten(): boolean {
+    return (
+      [this.durable, this.written].some(({ snapshot }) => snapshot?.rot !== undefined) || this.rotNext !== undefined
+    );
+  }
+
+  /** Replaces the disk by an empty one. Its storage gets a new identity, by which the cluster detects the loss. */
+  wipe(): void {
+    this.crash();
+    this.failing = undefined;
+    this.lost = this.durable;
+    this.durable = new Content();
+    this.written = new Content();
+    this.repairs = [];
+    this.rotNext = undefined;
+    this.mirror?.wipe();
+    this.storeId = `store-${this.#dice.seed().toString(16)}`;
+  }
+
+  /** Runs one sync at a time. Writes that arrive meanwhile share the next one (group commit). */
+  #sync(): void {
+    const count = this.#unsynced.length;
+    if (this.#isSyncing || this.isStalled || count === 0) return;
+    this.#isSyncing = true;
+    const crashes = this.#crashes;
+    this.#agenda.after(this.delay(this.profile.syncMs), () => {
+      if (crashes !== this.#crashes) return;
+      this.#isSyncing = false;
+      const synced = this.#unsynced.splice(0, count);
+      for (const write of synced) this.#settle(write);
+      const end = (): void => {
+        for (const { done } of synced) done();
+        this.#sync();
+      };
+      // The simulation waits for the mirror before it runs the next event.
+      if (this.mirror === undefined) end();
+      else this.#agenda.after(0, () => crashes === this.#crashes && end());
+    });
+  }
+
+  #settle({ apply, mirror }: Write): void {
+    apply(this.durable);
+    if (this.mirror !== undefined) mirror?.(this.mirror);
+  }
+}

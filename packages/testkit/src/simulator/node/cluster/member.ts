@@ -1,0 +1,384 @@
+import { createNode } from '@raft/core';
+import type { Address, LogBatch, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
+import type { Agenda } from '../../shared/agenda.js';
+import type { Coverage } from '../coverage.js';
+import type { Dice } from '../../shared/dice.js';
+import type { Disk, DiskOperation } from './disk.js';
+import type { Victim } from '../faults/scene.js';
+import { HealthChecks } from '../checks/health.js';
+import type { Invariants } from '../checks/invariants.js';
+import { watchMachine } from './machine.js';
+import type { Machine } from './machine.js';
+import { MachineHangs } from './machine-hangs.js';
+import type { Network } from './network.js';
+import { Process } from './process.js';
+import type { Profile } from '../profile.js';
+import { StateDisk } from './state-disk.js';
+import { SimulatedStorage } from './storage.js';
+import type { Trace } from '../../shared/trace.js';
+import { messageOf, must, Violation } from '../../shared/violation.js';
+
+export type SimulatedNode = RaftNode<Uint8Array, unknown, unknown, unknown>;
+
+/** The simulation as a member sees it. */
+export interface World {
+  readonly application: { createMachine(now?: () => number): Machine };
+  /** Whether state machines keep their state across restarts. */
+  readonly stateOnDisk: boolean;
+  readonly agenda: Agenda;
+  readonly coverage: Coverage;
+  readonly invariants: Invariants;
+  readonly network: Network;
+  readonly profile: Profile;
+  readonly trace: Trace;
+  addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
+  /** Whether the member leads a quiescent group: it sends no heartbeats because there is nothing to do. */
+  leadsQuiescentGroup(member: Member): boolean;
+  /** Marks a member whose process ran in this step, so that its invariants are checked. */
+  ran(member: Member): void;
+  /** Reports a violated invariant from a place that cannot throw. */
+  violated(error: unknown): void;
+}
+
+/** The connection of a call ended before the response arrived. */
+export class LostCallError extends Error {
+  override readonly name = 'LostCallError';
+  /** False: the call never reached the node. */
+  readonly maybeDone: boolean;
+
+  constructor(maybeDone: boolean) {
+    super(maybeDone ? 'the connection was lost' : 'the node is unreachable');
+    this.maybeDone = maybeDone;
+  }
+}
+
+const addressOf = (id: NodeId, port: number): Address => `node-${id}:${port}`;
+
+/** One node of the simulated cluster: a sequence of processes, and the disk that survives them. */
+export class Member implements Victim {
+  readonly id: NodeId;
+  readonly disk: Disk;
+  readonly #world: World;
+  readonly #dice: Dice;
+  readonly #clockRate: number;
+  /** The port that the node listens on. Each move changes it. */
+  #port = 1;
+  /** The addresses of the initial members in the node's flags. They date from its last move and may be outdated. */
+  #peers: Readonly<Record<NodeId, Address>> | undefined;
+  /** Number of processes started so far; identifies the current one. */
+  life = 0;
+  #state: 'up' | 'stopping' | 'down' = 'down';
+  #process: Process;
+  #node: SimulatedNode | undefined;
+  #machine: Machine;
+  #stateDisk: StateDisk | undefined;
+  readonly #hangs = new MachineHangs();
+  #health: HealthChecks | undefined;
+  /** Callbacks that fail the calls in flight when the process ends. */
+  readonly #calls = new Set<() => void>();
+  /** Whether a node of another cluster runs under this id and address. */
+  isReplaced = false;
+  /** The disk has failed under the current process, so the node may stop by itself. */
+  #mayFail = false;
+  /** A restart was requested after such an error, while the process was still running. */
+  #mustRestart = false;
+
+  constructor(id: NodeId, disk: Disk, dice: Dice, world: World) {
+    const { clockDrift } = world.profile;
+    this.id = id;
+    this.disk = disk;
+    this.#world = world;
+    this.#dice = dice;
+    this.#clockRate = dice.between(1 - clockDrift, 1 + clockDrift);
+    this.#process = this.#newProcess();
+    this.#machine = world.application.createMachine();
+    if (world.stateOnDisk) this.#stateDisk = new StateDisk(dice.fork());
+  }
+
+  get address(): Address {
+    return addressOf(this.id, this.#port);
+  }
+
+  get isUp(): boolean {
+    return this.#state === 'up';
+  }
+
+  get isRunning(): boolean {
+    return this.isUp && !this.#process.isPaused;
+  }
+
+  /** The status that the node reports; undefined while it is down. */
+  get status(): NodeStatus | undefined {
+    return this.#state === 'down' ? undefined : this.#node?.status();
+  }
+
+  /** The state machine of the current process, or of the last one. */
+  get machine(): Machine {
+    return this.#machine;
+  }
+
+  get pendingCalls(): number {
+    return this.#calls.size;
+  }
+
+  start(): void {
+    const { agenda, profile, network, invariants } = this.#world;
+    this.#process = this.#newProcess();
+    this.#state = 'up';
+    this.#mayFail = false;
+    this.#mustRestart = false;
+    const process = this.#process;
+    const machine = this.#world.application.createMachine(() => process.wallTime());
+    this.#stateDisk?.restart(this.disk.storeId);
+    this.#machine = this.#stateDisk?.attach(machine, (index) => invariants.continued(this.id, index)) ?? machine;
+    this.life++;
+    if (this.disk.durable.snapshot !== undefined) this.#world.coverage.counts.startsFromSnapshot++;
+    invariants.started(this.id);
+    this.#peers ??= this.#world.addressesOf(profile.voters);
+    // All nodes must bootstrap a cluster with the same flags.
+    const peers =
+      this.disk.durable.hardState.term > 0
+        ? this.#peers
+        : Object.fromEntries(profile.voters.map((id) => [id, addressOf(id, 1)]));
+    const transport = network.transport(this.id, this.address, process);
+    const watched = watchMachine(this.#machine, {
+      applied: (entries, results) => invariants.applied(this.id, entries, results),
+      restored: () => invariants.restored(this.id),
+    });
+    const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
+      id: this.id,
+      storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
+      transport,
+      stateMachine: this.#hangs.attach(watched, process),
+      ...(profile.voters.includes(this.id) ? { bootstrap: peers } : {}),
+      ...profile.node,
+      priority: profile.priorities[this.id] ?? 1,
+      clock: process,
+      random: this.#dice.fork().random,
+      logger: (level, message) => this.#note(() => `${level}: ${message}`),
+    } satisfies RaftNodeOptions<Uint8Array, unknown, unknown, unknown>);
+    this.#node = node;
+    const health = (this.#health = new HealthChecks(process, profile.node));
+    node.on('role', (event) => health.roleEmitted(event));
+    node.on('snapshot', ({ source, index }) => {
+      this.#world.coverage.counts[source === 'taken' ? 'snapshotsTaken' : 'snapshotsInstalled']++;
+      this.#note(() => `snapshot ${index} ${source}`);
+      this.#guard(() => invariants.snapshotted(this.id));
+    });
+    node.on('fatal', ({ error }) => agenda.after(0, () => this.#endedByItself(process, error)));
+    process.run('arrival', () => {
+      void transport.start();
+      node.start().catch((error: unknown) => {
+        this.#note(() => `does not start: ${String(error)}`);
+        agenda.after(0, () => this.#endedByItself(process, error));
+      });
+    });
+  }
+
+  /** The process ended by itself. Only a disk error permits that. */
+  #endedByItself(process: Process, why: unknown): void {
+    if (process !== this.#process || this.#state !== 'up') return;
+    this.#note(() => 'ends');
+    if (!this.#mayFail) {
+      const message = `${this.id} stopped itself, and its disk had not failed: ${messageOf(why)}`;
+      this.#world.violated(new Violation(message, { cause: why }));
+    }
+    this.#kill();
+    if (this.#mustRestart) return this.restart();
+    const { life } = this;
+    this.#world.agenda.after(this.#dice.within(this.#world.profile.node.electionTimeoutMs), () => {
+      if (life === this.life) this.restart();
+    });
+  }
+
+  /** Calls the node over a simulated connection. Rejects with {@link LostCallError} if the process ends first. */
+  call<T>(make: (node: SimulatedNode) => Promise<T>): Promise<T> {
+    const node = this.#node;
+    if (node === undefined || !this.isUp) return Promise.reject(new LostCallError(false));
+    return new Promise((resolve, reject) => {
+      const lost = (): void => reject(new LostCallError(true));
+      this.#calls.add(lost);
+      const end = (): void => void this.#calls.delete(lost);
+      this.#process.run('arrival', () => void make(node).then(resolve, reject).finally(end));
+    });
+  }
+
+  crash(): void {
+    if (this.#state === 'down') return;
+    const { counts } = this.#world.coverage;
+    counts.crashes++;
+    if (this.status?.role === 'leader') {
+      counts.leadersCrashed++;
+      if (this.#world.leadsQuiescentGroup(this)) counts.leadersLostAtRest++;
+    }
+    this.#note(() => 'crashes');
+    this.#kill();
+  }
+
+  /**
+   * Crashes the node and gives it another address for its next start. Returns false for a node that did not bootstrap the cluster, as its
+   * flags name no other member, and for one whose cluster has not started.
+   */
+  move(): boolean {
+    const { coverage, profile } = this.#world;
+    if (!profile.voters.includes(this.id) || this.disk.durable.hardState.term === 0) return false;
+    coverage.counts.moves++;
+    this.crash();
+    this.#port++;
+    this.#peers = undefined;
+    this.#note(() => `moves to ${this.address}`);
+    return true;
+  }
+
+  stop(): void {
+    const node = this.#node;
+    if (!this.isUp || node === undefined) return;
+    this.#world.coverage.counts.stops++;
+    this.#state = 'stopping';
+    this.#note(() => 'is asked to stop');
+    const process = this.#process;
+    const ended = (): void => {
+      if (process === this.#process && this.#state === 'stopping')
+        this.#world.agenda.after(0, () => this.#stopped(process));
+    };
+    process.run('arrival', () => void node.stop().then(ended, ended));
+  }
+
+  #stopped(process: Process): void {
+    if (process !== this.#process || this.#state !== 'stopping') return;
+    must(this.#calls.size === 0, () => `${this.id} stopped, and ${this.#calls.size} callers wait`);
+    this.#note(() => 'has stopped');
+    this.#kill();
+  }
+
+  restart(): void {
+    if (this.isReplaced) return;
+    if (this.#state === 'up') {
+      this.#mustRestart = this.#mayFail;
+      return;
+    }
+    if (this.#state === 'stopping') this.crash();
+    this.start();
+    this.#note(() => `restarts in term ${this.disk.durable.hardState.term}`);
+  }
+
+  pause(): void {
+    this.#pause((process) => process.pause());
+  }
+
+  suspend(): void {
+    this.#pause((process) => process.suspend());
+  }
+
+  #pause(pause: (process: Process) => void): void {
+    if (!this.isRunning) return;
+    const { counts } = this.#world.coverage;
+    counts.pauses++;
+    if (this.#world.leadsQuiescentGroup(this)) counts.leadersLostAtRest++;
+    pause(this.#process);
+    this.#world.network.paused(this.id, this.#process);
+  }
+
+  resume(): void {
+    if (this.#process.isPaused) this.#process.resume();
+  }
+
+  jump(ms: number): void {
+    this.#process.jump(ms);
+  }
+
+  hangMachine(): () => void {
+    return this.#hangs.begin();
+  }
+
+  /** Called after each step in which the process ran, also when the node has stopped. */
+  checkHealth(status: NodeStatus): void {
+    this.#health?.stepped(status, this.#hangs.since);
+  }
+
+  #newProcess(): Process {
+    const { agenda, profile } = this.#world;
+    const process: Process = new Process(
+      agenda,
+      this.#dice.fork(),
+      { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs },
+      () => this.#world.ran(this),
+    );
+    return process;
+  }
+
+  #kill(): void {
+    const { counts } = this.#world.coverage;
+    this.#state = 'down';
+    this.#process.kill();
+    this.#world.network.ended(this.id);
+    const { lost, survived, torn } = this.disk.crash();
+    if (lost > 0) counts.writesLost++;
+    if (survived > 0) counts.unreportedWritesSurvived++;
+    if (torn) counts.writesTorn++;
+    if (lost + survived > 0) this.#note(() => `${survived} of ${lost + survived} unsynced writes survive`);
+    for (const lostCall of this.#calls) lostCall();
+    this.#calls.clear();
+  }
+
+  #watchStorage(): ConstructorParameters<typeof SimulatedStorage>[3] {
+    const { invariants, coverage } = this.#world;
+    return {
+      appending: (batch) => {
+        if (batch.truncateFrom !== undefined) {
+          coverage.counts.truncations++;
+          if (this.disk.unsynced > 0) coverage.counts.truncationsUnderWrite++;
+        }
+        if (batch.resetTo !== undefined) coverage.counts.logsReset++;
+        this.#note(() => `writes${describeBatch(batch)}`);
+        this.#guard(() => invariants.appending(this.id, batch));
+      },
+      appended: (batch) => invariants.appended(this.id, batch, true),
+      refused: (batch) => {
+        coverage.counts.writesRefusedByFullDisk++;
+        invariants.appended(this.id, batch, false);
+        // A node cannot start if its disk has no room for its first entry.
+        if (this.#node?.status().state !== 'running') this.#mayFail = true;
+        this.#note(() => 'its disk is full and rejects that');
+      },
+      snapshotRefused: () => void coverage.counts.snapshotsRefusedByFullDisk++,
+      failed: (operation) => {
+        this.#mayFail = true;
+        invariants.diskFailed(this.id);
+        coverage.counts[errorsAt(operation)]++;
+        this.#note(() => `its disk fails at ${operation}`);
+      },
+      compacting: () => void coverage.counts.compactions++,
+      readRot: () => void coverage.counts.rotRead++,
+    };
+  }
+
+  /** Runs a check inside a storage callback, where the node would treat an exception as a storage error. */
+  #guard(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      this.#world.violated(error);
+    }
+  }
+
+  #note(text: () => string): void {
+    this.#world.trace.note(this.#world.agenda.now, () => `${this.id}  ${text()}`);
+  }
+}
+
+const errorsAt = (operation: DiskOperation): `errorsAt${Capitalize<DiskOperation>}` =>
+  `errorsAt${operation[0]?.toUpperCase()}${operation.slice(1)}` as `errorsAt${Capitalize<DiskOperation>}`;
+
+function describeBatch({ hardState, resetTo, truncateFrom, entries }: LogBatch): string {
+  const first = entries[0];
+  const last = entries.at(-1);
+  return [
+    hardState === undefined
+      ? ''
+      : ` term ${hardState.term}, vote ${hardState.votedFor ?? '-'}, commit ${hardState.commitIndex}`,
+    resetTo === undefined ? '' : ` reset to ${resetTo.index}:${resetTo.term}`,
+    truncateFrom === undefined ? '' : ` truncate from ${truncateFrom}`,
+    first === undefined || last === undefined ? '' : ` +${first.index}:${first.term}..${last.index}:${last.term}`,
+  ].join('');
+}

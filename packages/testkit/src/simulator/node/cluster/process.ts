@@ -1,0 +1,156 @@
+import type { Clock, Timer } from '@raft/core';
+import type { Agenda, Appointment } from '../../shared/agenda.js';
+import type { Dice, Range } from '../../shared/dice.js';
+
+export interface ProcessProfile {
+  /** Speed of the process's clock relative to virtual time. */
+  readonly clockRate: number;
+  /** Delay from an event to the turn of the event loop that handles it, in milliseconds. */
+  readonly turnDelayMs: Range;
+}
+
+/** After a pause, an event loop runs the expired timers first, then the handlers of received data, then deferred tasks. */
+const order = { timer: 0, arrival: 1, deferred: 2 } as const;
+export type Kind = keyof typeof order;
+
+interface Alarm {
+  readonly at: number;
+  readonly ring: () => void;
+  appointment: Appointment | undefined;
+}
+
+/** One process of a node, with its monotonic clock and its event loop. It can be paused, suspended and killed. */
+export class Process implements Clock {
+  readonly #agenda: Agenda;
+  readonly #dice: Dice;
+  readonly #profile: ProcessProfile;
+  readonly #ran: () => void;
+  readonly #alarms = new Set<Alarm>();
+  /** The clock's value at virtual time 0. */
+  #offset: number;
+  readonly #wallStart: number;
+  /** Lower bound that keeps the clock monotonic, and not earlier than any timer that has fired. */
+  #floor = 0;
+  #held: { readonly kind: Kind; readonly task: () => void }[] = [];
+  isAlive = true;
+  isPaused = false;
+  /** Virtual time at which the clock stopped; undefined: it runs. */
+  #suspendedAt: number | undefined;
+  /** Number of pauses so far; identifies the current one. */
+  pauses = 0;
+
+  /** `ran` is called after each task. */
+  constructor(agenda: Agenda, dice: Dice, profile: ProcessProfile, ran: () => void) {
+    this.#agenda = agenda;
+    this.#dice = dice;
+    this.#profile = profile;
+    this.#ran = ran;
+    const start = dice.between(0, 100_000);
+    this.#offset = start - agenda.now * profile.clockRate;
+    this.#wallStart = start * 1e7;
+  }
+
+  get isRunning(): boolean {
+    return this.isAlive && !this.isPaused;
+  }
+
+  now(): number {
+    const at = this.#suspendedAt ?? this.#agenda.now;
+    this.#floor = Math.max(this.#floor, this.#offset + at * this.#profile.clockRate);
+    return this.#floor;
+  }
+
+  /** A clock that continues while the machine is suspended. */
+  wallNow(): number {
+    return this.#wallStart + this.#agenda.now * this.#profile.clockRate;
+  }
+
+  /**
+   * The wall clock that the state machine sees. It differs by years between processes, and runs a thousand times as fast as
+   * {@link Process.now}, so that a lease of seconds expires within a run.
+   */
+  wallTime(): number {
+    return Math.floor(this.#wallStart + this.now() * 1000);
+  }
+
+  setTimer(at: number, task: () => void): Timer {
+    const ring = (): void => {
+      this.#alarms.delete(alarm);
+      this.#floor = Math.max(this.#floor, at);
+      this.run('timer', () => {
+        if (!cancelled) task();
+      });
+    };
+    let cancelled = false;
+    const alarm: Alarm = { at, ring, appointment: undefined };
+    this.#alarms.add(alarm);
+    this.#arm(alarm);
+    return {
+      cancel: () => {
+        cancelled = true;
+        alarm.appointment?.cancel();
+        this.#alarms.delete(alarm);
+      },
+    };
+  }
+
+  defer(task: () => void): void {
+    this.#agenda.after(this.#dice.within(this.#profile.turnDelayMs), () => this.run('deferred', task));
+  }
+
+  /** Runs a task at once, or after the current pause. A process that has ended drops it. */
+  run(kind: Kind, task: () => void): void {
+    if (!this.isAlive) return;
+    if (this.isPaused) {
+      this.#held.push({ kind, task });
+      return;
+    }
+    task();
+    this.#ran();
+  }
+
+  pause(): void {
+    this.isPaused = true;
+    this.pauses++;
+  }
+
+  /** Pauses the process as a suspended machine does: its clock stops too. */
+  suspend(): void {
+    this.pause();
+    this.#suspendedAt = this.#agenda.now;
+    for (const alarm of this.#alarms) alarm.appointment?.cancel();
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    if (this.#suspendedAt !== undefined) {
+      this.#offset -= (this.#agenda.now - this.#suspendedAt) * this.#profile.clockRate;
+      this.#suspendedAt = undefined;
+      for (const alarm of this.#alarms) this.#arm(alarm);
+    }
+    const held = this.#held.sort((a, b) => order[a.kind] - order[b.kind]);
+    this.#held = [];
+    for (const { kind, task } of held) this.#agenda.after(0, () => this.run(kind, task));
+  }
+
+  /** Moves the clock forward, as happens when a machine wakes from sleep. */
+  jump(ms: number): void {
+    this.#offset += ms;
+    for (const alarm of this.#alarms) {
+      alarm.appointment?.cancel();
+      this.#arm(alarm);
+    }
+  }
+
+  kill(): void {
+    this.isAlive = false;
+    this.#held = [];
+    for (const alarm of this.#alarms) alarm.appointment?.cancel();
+    this.#alarms.clear();
+  }
+
+  #arm(alarm: Alarm): void {
+    if (this.#suspendedAt !== undefined) return;
+    alarm.appointment = this.#agenda.at((alarm.at - this.#offset) / this.#profile.clockRate, alarm.ring);
+  }
+}

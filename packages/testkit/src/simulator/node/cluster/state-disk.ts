@@ -1,0 +1,74 @@
+import type { Applied, LogIndex } from '@raft/core';
+import type { Dice } from '../../shared/dice.js';
+import type { Machine } from './machine.js';
+
+/** The disk of a state machine that keeps its own state: a copy of the whole state, and the commands that were applied since. */
+export class StateDisk {
+  readonly #dice: Dice;
+  #storeId = '';
+  #copy: { readonly index: LogIndex; readonly chunks: readonly Uint8Array[] } = { index: 0, chunks: [] };
+  #commands: Applied<Uint8Array>[] = [];
+  /** The part that survives a crash. */
+  #syncedIndex: LogIndex = 0;
+  /** Number of the current process. What a machine of an earlier one still does has no effect. */
+  #life = 0;
+
+  constructor(dice: Dice) {
+    this.#dice = dice;
+  }
+
+  /** A process starts. The last one may not have synced its latest commands, and a node whose log is lost begins with an empty state too. */
+  restart(storeId: string): void {
+    this.#life++;
+    if (storeId !== this.#storeId) {
+      this.#copy = { index: 0, chunks: [] };
+      this.#commands = [];
+      this.#syncedIndex = 0;
+    }
+    this.#storeId = storeId;
+    const synced = this.#commands.filter(({ index }) => index <= this.#syncedIndex).length;
+    this.#commands.length = this.#dice.whole(synced, this.#commands.length);
+  }
+
+  /** Returns the machine with the state of this disk. `continued` gets the index from which it goes on. */
+  attach(machine: Machine, continued: (index: LogIndex) => void): Machine {
+    const life = this.#life;
+    return {
+      ...(machine.resultCodec === undefined ? {} : { resultCodec: machine.resultCodec }),
+      appliedIndex: async () => {
+        const { index, chunks } = this.#copy;
+        if (index > 0) await machine.restore(streamOf(chunks));
+        if (this.#commands.length > 0) await machine.apply(this.#commands);
+        const last = this.#commands.at(-1)?.index ?? index;
+        continued(last);
+        return last;
+      },
+      apply: async (entries) => {
+        const results = await machine.apply(entries);
+        if (life === this.#life) this.#commands.push(...entries);
+        return results;
+      },
+      query: (query) => machine.query(query),
+      snapshot: () => this.#syncing(machine.snapshot(), life),
+      restore: async (chunks, index = 0) => {
+        const copied: Uint8Array[] = [];
+        for await (const chunk of chunks) copied.push(chunk.slice());
+        await machine.restore(streamOf(copied));
+        if (life !== this.#life) return;
+        this.#copy = { index, chunks: copied };
+        this.#commands = [];
+        this.#syncedIndex = index;
+      },
+    };
+  }
+
+  /** Requests the first chunk when it is asked for its own, so that the machine shows the state of that moment. */
+  async *#syncing(chunks: AsyncIterable<Uint8Array>, life: number): AsyncGenerator<Uint8Array> {
+    yield* chunks;
+    if (life === this.#life) this.#syncedIndex = this.#commands.at(-1)?.index ?? this.#copy.index;
+  }
+}
+
+async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+}

@@ -1,0 +1,155 @@
+import { createNode, encodeRecoveryEntry, EntryType, RaftError } from '@raft/core';
+import type { LogIndex } from '@raft/core';
+import type { Application } from '../clients/application.js';
+import type { Content } from '../../shared/content.js';
+import { Disk } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import type { Member, SimulatedNode, World } from '../cluster/member.js';
+import { Process } from '../cluster/process.js';
+import { SimulatedStorage } from '../cluster/storage.js';
+import type { Dice } from '../../shared/dice.js';
+import { must } from '../../shared/violation.js';
+
+const ID = 'restored';
+/** The operator's wall clock at virtual time 0, in milliseconds. */
+const WALL_START = Date.UTC(2030, 0);
+
+interface Scene extends World {
+  readonly application: Application;
+  readonly members: readonly Member[];
+  sleep(ms: number): Promise<void>;
+}
+
+interface Started {
+  readonly node: SimulatedNode;
+  readonly machine: Machine;
+  readonly started: Promise<void>;
+  kill(): void;
+}
+
+/**
+ * A backup of one disk, taken during the faults. At the end of the run, when the cluster has long moved on, it is
+ * recovered twice as a new cluster. Neither may reuse an index or honor a session of a cluster before it.
+ */
+export class Backup {
+  readonly #scene: Scene;
+  readonly #content: Content;
+  readonly #dice: Dice;
+
+  constructor(scene: Scene, disk: Disk, dice: Dice) {
+    this.#scene = scene;
+    this.#content = disk.durable.copy();
+    this.#dice = dice;
+  }
+
+  /** Throws {@link Violation}. Virtual time must advance meanwhile. */
+  async restore(): Promise<void> {
+    const { snapshot, lastIndex, entries } = this.#content;
+    // The offline tool rejects these: an empty log, a corrupt snapshot, and one that is not fully installed.
+    if (lastIndex === 0 || snapshot?.rot !== undefined) return;
+    if (snapshot !== undefined && this.#content.termAt(snapshot.meta.index) !== snapshot.meta.term) return;
+    const sessions = entries.filter(({ type }) => type === EntryType.session).map(({ index }) => index);
+    const used = Math.max(lastIndex, ...this.#scene.members.map(({ disk }) => disk.written.lastIndex));
+    const first = await this.#restoreOnce(used, sessions.slice(-3));
+    await this.#restoreOnce(first, [first]);
+  }
+
+  /** `used` is the highest index that clients may hold. Returns the id of a session in the new cluster. */
+  async #restoreOnce(used: LogIndex, oldSessions: readonly LogIndex[]): Promise<LogIndex> {
+    const { agenda, coverage, profile, trace } = this.#scene;
+    trace.note(agenda.now, () => `** the backup up to ${this.#content.lastIndex} is recovered`);
+    const disk = this.#recoveredDisk();
+    // A crash may interrupt the first start at any of its writes.
+    const interrupted = this.#start(disk);
+    interrupted.started.catch((error: unknown) => this.#scene.violated(error));
+    await this.#scene.sleep(this.#dice.spread(0.1, 10 * profile.disk.syncMs.max));
+    interrupted.kill();
+    const { node, machine, started, kill } = this.#start(disk);
+    await started;
+    await this.#checkState(machine);
+    const options = { timeoutMs: 100 * profile.node.electionTimeoutMs.max };
+    // Until its own entries are committed, a leader with a small `maxUncommittedBytes` rejects calls as overloaded.
+    const isReady = ({ role, commitIndex, lastIndex } = node.status()): boolean =>
+      role === 'leader' && commitIndex === lastIndex;
+    while (!isReady()) await this.#scene.sleep(profile.node.electionTimeoutMs.min);
+    for (const id of oldSessions) {
+      const error: unknown = await node.keepSession(id, options).catch((error: unknown) => error);
+      const isExpired = error instanceof RaftError && error.code === 'RAFT_SESSION_EXPIRED';
+      must(isExpired, () => `the restored cluster does not reject session ${id} of the lost one`);
+    }
+    const session = await node.registerSession(options);
+    const lowest = Math.min(session, node.status().membership.index);
+    must(lowest > used, () => `the restored cluster hands out index ${lowest}, but the lost one reached ${used}`);
+    kill();
+    coverage.counts.backupsRestored++;
+    return session;
+  }
+
+  /** Does to a copy of the backup what `storage recover` does. */
+  #recoveredDisk(): Disk {
+    const { agenda, profile } = this.#scene;
+    const disk = new Disk(profile.disk, agenda, this.#dice.fork());
+    const content = this.#content.copy();
+    const index = content.lastIndex + 1;
+    const term = Math.max(content.hardState.term, content.termAt(content.lastIndex)!) + 1;
+    const configuration = { voters: [ID], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
+    const randomUuid = `restored-${this.#dice.seed()}`;
+    const data = encodeRecoveryEntry(configuration, { index, wallNow: WALL_START + agenda.now, randomUuid });
+    content.append({
+      hardState: { ...content.hardState, term, votedFor: undefined },
+      entries: [{ index, term, type: EntryType.configuration, data }],
+    });
+    disk.durable = content;
+    disk.written = content.copy();
+    return disk;
+  }
+
+  #start(disk: Disk): Started {
+    const { agenda, application, network, profile } = this.#scene;
+    const ignore = (): void => {};
+    const process = new Process(agenda, this.#dice.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs }, ignore);
+    const machine = application.createMachine();
+    const storage = new SimulatedStorage(disk, process, agenda, {
+      appending: ignore,
+      appended: ignore,
+      refused: ignore,
+      snapshotRefused: ignore,
+      failed: ignore,
+      compacting: ignore,
+      readRot: ignore,
+    });
+    const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
+      id: ID,
+      storage,
+      transport: network.transport(ID, ID, process),
+      stateMachine: machine,
+      ...profile.node,
+      clock: process,
+      random: this.#dice.fork().random,
+    });
+    const kill = (): void => {
+      process.kill();
+      disk.crash();
+    };
+    return { node, machine, started: node.start(), kill };
+  }
+
+  /** The state must be that of the backup's whole log, if the lost cluster is known to have committed all of it. */
+  async #checkState(machine: Machine): Promise<void> {
+    const { application, invariants, members } = this.#scene;
+    const { lastIndex, hardState } = this.#content;
+    const term = this.#content.termAt(lastIndex);
+    const isCommitted =
+      hardState.commitIndex >= lastIndex ||
+      members.some(
+        ({ disk, status }) => (status?.appliedIndex ?? 0) >= lastIndex && disk.durable.termAt(lastIndex) === term,
+      );
+    if (!isCommitted) return;
+    const reference = application.createMachine();
+    for (const { index, term, command } of invariants.commands) {
+      if (index <= lastIndex) await reference.apply([{ index, term, command }]);
+    }
+    const [expected, found] = [await application.contents(reference), await application.contents(machine)];
+    must(found === expected, () => `the restored cluster holds ${found}, but its backup leads to ${expected}`);
+  }
+}

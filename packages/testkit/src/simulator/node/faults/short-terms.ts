@@ -1,0 +1,52 @@
+import type { Dice } from '../../shared/dice.js';
+import type { Fault, FaultScene } from './scene.js';
+
+/**
+ * Produces a series of leaders that append entries but cannot replicate them, so that several logs have different
+ * entries at the same indexes (paper, figure 8).
+ *
+ * The network drops the messages that carry entries and delivers the small ones, as a path with a wrong MTU does. A cut
+ * link cannot do that: a follower that learns the index of a forwarded command also receives its entry. Each leader is
+ * isolated after a short while, until another one is elected. The regular clients soon all wait for a result, so new ones
+ * keep writing through one node.
+ */
+export function shortTerms(scene: FaultScene, dice: Dice): Fault | undefined {
+  const { network, members, electionTimeoutMs } = scene;
+  if (members.length < 3) return undefined;
+  const gateway = dice.pick(members);
+  let isOver = false;
+  let isolated: string | undefined;
+  const setLinks = (change: 'cut' | 'mend'): void => {
+    for (const { id } of members) {
+      if (isolated === undefined || id === isolated) continue;
+      network[change](id, isolated);
+      network[change](isolated, id);
+    }
+  };
+  const isolateLeader = (): void => {
+    if (isOver) return;
+    const leader = scene.leader?.id;
+    if (leader !== undefined && leader !== isolated) {
+      setLinks('mend');
+      isolated = leader;
+      setLinks('cut');
+    }
+    scene.after(dice.between(0, electionTimeoutMs.max), isolateLeader);
+  };
+  const write = (): void => {
+    if (isOver) return;
+    scene.writeThrough(gateway, dice);
+    scene.after(dice.between(0, electionTimeoutMs.min), write);
+  };
+  network.entryBlocks++;
+  write();
+  scene.after(dice.between(0, electionTimeoutMs.max), isolateLeader);
+  return {
+    description: 'drop all entries, and isolate one leader after another',
+    undo() {
+      isOver = true;
+      network.entryBlocks--;
+      setLinks('mend');
+    },
+  };
+}

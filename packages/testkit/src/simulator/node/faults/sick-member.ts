@@ -1,0 +1,48 @@
+import type { Dice } from '../../shared/dice.js';
+import type { Fault, FaultScene, Victim } from './scene.js';
+
+// Faults after which a member still answers heartbeats, but does no useful work.
+
+/**
+ * Election timeouts for which a fault is extended and no other fault begins, in runs with snapshots. A follower only
+ * holds back the log if the same leader stays in office for that long.
+ */
+export const quietTimeouts: Readonly<Record<string, number>> = { fullAfterSnapshot: 12 };
+
+export function hangMachine(member: Victim): Fault {
+  return { description: `hang the state machine of ${member.id}`, undo: member.hangMachine() };
+}
+
+/** Keeps a follower down until it may need a snapshot, and fills its disk as soon as it has stored a new one. */
+export function fullAfterSnapshot(scene: FaultScene, dice: Dice): Fault | undefined {
+  const followers = scene.members.filter((member) => member !== scene.leader);
+  if (followers.length < 2) return undefined;
+  const member = dice.pick(followers);
+  const { disk, id } = member;
+  const { min, max } = scene.electionTimeoutMs;
+  const snapshotIndex = (): number => disk.durable.snapshot?.meta.index ?? 0;
+  let isOver = false;
+  member.crash();
+  const before = snapshotIndex();
+
+  function fillOnceInstalled(): void {
+    if (isOver) return;
+    if (snapshotIndex() <= before) return scene.after(min / 20, fillOnceInstalled);
+    scene.coverage.counts.disksFull++;
+    disk.isFull = true;
+    disk.hasReserve = true;
+  }
+
+  scene.after(dice.between(max, 3 * max), () => {
+    if (!isOver) member.restart();
+    fillOnceInstalled();
+  });
+  return {
+    description: `crash ${id}, and fill its disk after its next snapshot`,
+    undo() {
+      isOver = true;
+      disk.isFull = false;
+      member.restart();
+    },
+  };
+}

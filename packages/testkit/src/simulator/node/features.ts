@@ -1,0 +1,51 @@
+import type { Dice } from '../shared/dice.js';
+
+export const featureNames = [
+  /** The operator requests snapshots, and nodes take them at small thresholds. */
+  'snapshots',
+  /** Clients open sessions and retry commands whose outcome is unknown. */
+  'sessions',
+  /** Clients read from single replicas, with weaker guarantees than linearizability. */
+  'levels',
+  /** Clients use lease reads. The clocks then stay within their drift bound. */
+  'lease',
+  'transfers',
+  'membership',
+  /** Idle groups become quiescent. All clients pause at the same time, so that this happens. */
+  'quiescence',
+] as const;
+
+export type Feature = (typeof featureNames)[number];
+
+/** The features that a simulation uses besides commands and linearizable reads. */
+export type Features = Readonly<Record<Feature, boolean>>;
+
+const likelihood: Readonly<Record<Feature, number>> = {
+  snapshots: 0.6,
+  sessions: 0.6,
+  levels: 0.6,
+  lease: 0.4,
+  transfers: 0.4,
+  membership: 0.4,
+  quiescence: 0.4,
+};
+
+export function drawFeatures(dice: Dice): Features {
+  return Object.fromEntries(featureNames.map((name) => [name, dice.chance(likelihood[name])])) as Features;
+}
+
+export const featuresIn = (features: Features): Feature[] => featureNames.filter((name) => features[name]);
+
+/**
+ * Faults with the feature that excludes them. A clock jump violates the assumption behind leases. With a changing membership, the only
+ * remaining voter could not replace a damaged snapshot. A member that moves before it learns of a new leader cannot report its address to
+ * that leader: an operator has to.
+ */
+const exclusions: Readonly<Record<string, Feature>> = {
+  clockJump: 'lease',
+  rotSnapshot: 'membership',
+  move: 'membership',
+  moveAll: 'membership',
+};
+
+export const mayMeet = (fault: string, feature: string): boolean => exclusions[fault] !== feature;

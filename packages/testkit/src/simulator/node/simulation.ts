@@ -1,0 +1,427 @@
+import { OverloadedError, systemClock } from '@raft/core';
+import type { Address, LogIndex, NodeId, Term } from '@raft/core';
+import type { Operation } from '../../checker/history.js';
+import type { PlacedOperation } from '../../checker/sequential.js';
+import { Admin } from './clients/admin.js';
+import { Agenda } from '../shared/agenda.js';
+import { checkContents, disagreement } from './checks/agreement.js';
+import type { Application } from './clients/application.js';
+import { MAX_TRIES } from './clients/caller.js';
+import type { Caller, LoadScene, Outcome } from './clients/caller.js';
+import { Coverage } from './coverage.js';
+import { Dice } from '../shared/dice.js';
+import { Disk } from './cluster/disk.js';
+import { DiskLosses } from './faults/disk-losses.js';
+import { FaultSchedule } from './faults/fault-schedule.js';
+import { faultNames } from './faults/faults.js';
+import type { FaultScene, Victim } from './faults/scene.js';
+import { Backup } from './faults/restore.js';
+import { Invariants } from './checks/invariants.js';
+import { kvApplication } from './clients/kv.js';
+import { Member } from './cluster/member.js';
+import type { World } from './cluster/member.js';
+import { Network } from './cluster/network.js';
+import { Mirror } from './cluster/mirror.js';
+import { OwnApplication } from './clients/own-machine.js';
+import { checkOptions } from './options.js';
+import type { SimulationOptions, SimulationResult } from './options.js';
+import { drawProfile } from './profile.js';
+import type { Profile } from './profile.js';
+import { Strangers } from './cluster/stranger.js';
+import { digest, Trace } from '../shared/trace.js';
+import { Views } from './views.js';
+import { Traffic } from './checks/traffic.js';
+import { messageOf, must, Violation } from '../shared/violation.js';
+
+/**
+ * Simulates one cluster from a seed. It runs under faults first. Then all faults end, and the cluster must elect a leader, converge, serve
+ * requests and still hold every acknowledged write. Throws a RangeError for invalid options.
+ */
+export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
+  checkOptions(options);
+  return new Simulation(options).run();
+}
+
+/** Turns of the event loop that the simulation grants to pending promises before it advances the virtual time. */
+const IDLE_TURNS = 4;
+
+const turn = (): Promise<void> => new Promise((resolve) => systemClock().defer(resolve));
+
+const roles = ['follower', 'learner', 'preCandidate', 'candidate', 'leader'];
+
+class Simulation implements World, FaultScene, LoadScene {
+  readonly application: Application;
+  readonly agenda: Agenda = new Agenda();
+  readonly coverage: Coverage = new Coverage(faultNames);
+  readonly trace: Trace;
+  readonly profile: Profile;
+  readonly invariants: Invariants;
+  readonly network: Network;
+  readonly members: readonly Member[];
+  readonly history: Operation[] = [];
+  readonly placed: PlacedOperation[] = [];
+  readonly #acknowledgements: { readonly tick: number; readonly index: LogIndex }[] = [];
+  readonly electionTimeoutMs: { readonly min: number; readonly max: number };
+  readonly stateOnDisk: boolean;
+  readonly #options: SimulationOptions;
+  readonly #dice: Dice;
+  readonly #views: Views | undefined;
+  readonly #ran = new Set<Member>();
+  votersAsked: number | undefined;
+  #violation: unknown;
+  #isStorm = true;
+  #backup: Backup | undefined;
+  /** Number of calls and clients that have not finished. */
+  #pending = 0;
+  #lastTick = 0;
+  /** Number of clients that faults have added. */
+  #writers = 0;
+  /** The highest term in which a leader was observed. */
+  #lastLeaderTerm: Term = 0;
+  #lastJoint: LogIndex = 0;
+  readonly #strangers: Strangers = new Strangers(this);
+  readonly #traffic: Traffic = new Traffic(this, (id) => this.#strangers.has(id));
+  readonly #diskLosses: DiskLosses = new DiskLosses(this, () => this.#strangers.size > 0);
+  readonly #faults: FaultSchedule = new FaultSchedule(this);
+
+  constructor(options: SimulationOptions) {
+    this.#options = options;
+    this.stateOnDisk = options.stateOnDisk ?? false;
+    this.trace = new Trace({ log: options.log ?? false });
+    const dice = new Dice(options.seed);
+    this.application = options.stateMachine === undefined ? kvApplication() : new OwnApplication(options.stateMachine);
+    const profile = drawProfile(dice, options.nodes);
+    const sessions = profile.features.sessions && this.application.keepsResults;
+    this.profile = { ...profile, features: { ...profile.features, sessions } };
+    this.electionTimeoutMs = this.profile.node.electionTimeoutMs;
+    this.#dice = dice.fork();
+    this.note(() => `profile ${JSON.stringify({ ...this.profile, faults: this.profile.faults.length })}`);
+    this.network = new Network(this.profile.network, {
+      agenda: this.agenda,
+      dice: dice.fork(),
+      watcher: this.#traffic,
+    });
+    const disks = new Map(
+      this.profile.ids.map((id) => [id, new Disk(this.profile.disk, this.agenda, dice.fork())] as const),
+    );
+    if (options.storage !== undefined)
+      for (const [id, disk] of disks) disk.mirror = new Mirror(id, options.storage, (error) => this.violated(error));
+    this.invariants = new Invariants(disks, (result) => this.application.describe(result));
+    this.members = [...disks].map(([id, disk]) => new Member(id, disk, dice.fork(), this));
+    this.#views = options.onView && new Views(this.members, this.network, options.onView);
+  }
+
+  async run(): Promise<SimulationResult> {
+    let failure: Error | undefined;
+    const stray = (what: string) => (error: unknown) =>
+      this.violated(new Violation(`${what} without a handler: ${messageOf(error)}`, { cause: error }));
+    const [rejected, thrown] = [stray('a rejection'), stray('an exception')];
+    // In a browser such errors are in its console.
+    const { process } = globalThis as Partial<Pick<typeof globalThis, 'process'>>;
+    process?.on('unhandledRejection', rejected).on('uncaughtException', thrown);
+    try {
+      await this.#play();
+    } catch (error) {
+      failure = error instanceof Error ? error : new Error(String(error));
+      this.note(() => `FAILED: ${failure?.message}`);
+    } finally {
+      await this.#disposeMirrors();
+      process?.off('unhandledRejection', rejected).off('uncaughtException', thrown);
+    }
+    for (const operation of [...this.history, ...this.placed]) this.trace.fact(digest(JSON.stringify(operation)));
+    return {
+      seed: this.#options.seed,
+      hash: this.trace.hash,
+      failure,
+      counts: this.coverage.counts,
+      strikes: this.coverage.strikes,
+      virtualMs: this.agenda.now,
+      steps: this.agenda.steps,
+      operations: this.history.length + this.placed.length,
+      history: this.history,
+      plannedFaults: this.profile.faults.length,
+      log: this.trace.lines ?? [],
+    };
+  }
+
+  async #play(): Promise<void> {
+    for (const member of this.members) member.start();
+    const callers = [
+      new Admin(this.#dice.fork(), this),
+      ...Array.from({ length: this.profile.load.clients }, (_, place) =>
+        this.application.createClient(`c${place + 1}`, this.#dice.fork(), this),
+      ),
+    ];
+    for (const caller of callers) this.#track(caller.run(() => !this.#isStorm));
+    this.#faults.plan(this.#options.onlyFaults);
+    await this.#runUntil(this.profile.stormMs);
+    this.#calm();
+    await this.#converge('after the storm');
+    await this.#runUntil(this.agenda.now + 12 * this.electionTimeoutMs.max + this.profile.load.gapMs * 2);
+    // Each call ends by its deadline, but a client with a session retries, possibly on nodes that were removed.
+    const latest = this.agenda.now + (MAX_TRIES + 3) * this.profile.load.timeoutMs.max + this.profile.load.restMs;
+    while (this.#pending > 0 && this.agenda.now < latest)
+      await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
+    must(this.#pending === 0, () => 'a call hangs: neither its result nor an error came by its deadline');
+    await this.#serve();
+    await this.#converge('after one more write and read');
+    await this.application.check(this, this.invariants.commands);
+    await checkContents(this.application, this.invariants.commands, this.members, this.leader);
+    await this.#restoreBackup();
+    await turn();
+    this.#throwViolation();
+    const { counts } = this.coverage;
+    counts.convergences++;
+    this.#diskLosses.countReadmitted(this.leader?.status?.membership.voters ?? []);
+    counts.splitVotes += this.invariants.ledger.termsWithoutLeader;
+    counts.repetitionsApplied += this.invariants.repetitions;
+    counts.oldTermsCommitted += this.invariants.ledger.oldTermsCommitted;
+  }
+
+  async #restoreBackup(): Promise<void> {
+    if (this.#backup === undefined) return;
+    this.#track(this.#backup.restore());
+    const latest = this.agenda.now + 1000 * this.electionTimeoutMs.max;
+    while (this.#pending > 0 && this.agenda.now < latest)
+      await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
+    must(this.#pending === 0, () => 'the restored cluster does not start serving');
+  }
+
+  /** Tracks calls that must finish before the simulation ends. */
+  #track(calls: Promise<unknown>): void {
+    this.#pending++;
+    calls.then(
+      () => this.#pending--,
+      (error: unknown) => this.violated(error),
+    );
+  }
+
+  /** Writes through the new leader, then reads from deposed leaders that do not know it yet: they must not return stale data. */
+  async #readFromDeposedLeaders(leader: Member, others: readonly Member[]): Promise<void> {
+    const name = `doubter ${++this.coverage.counts.leadersDoubted}`;
+    const doubter = this.application.createClient(name, this.#dice.fork(), this);
+    await doubter.lastWrite(leader);
+    const levels = this.profile.features.lease ? (['linearizable', 'lease'] as const) : (['linearizable'] as const);
+    await Promise.all(
+      others.flatMap((other) =>
+        levels.map((level) => doubter.lastRead(other, `${name}, ${level} at ${other.id}`, level)),
+      ),
+    );
+  }
+
+  // Time
+
+  async #runUntil(time: number): Promise<void> {
+    for (;;) {
+      // All promises of a step settle before the next step, so that their effects belong to it. A state machine may yield to the event
+      // loop, as the map does between blocks of a snapshot: it gets a few turns even if no event is due.
+      if (!this.agenda.isDue(time))
+        for (let turns = 0; turns < IDLE_TURNS && !this.agenda.isDue(time); turns++) await turn();
+      if (!this.agenda.isDue(time)) break;
+      this.agenda.keepNext();
+      await turn();
+      await this.#settleMirrors();
+      this.#views?.look(this.agenda.now);
+      for (const member of this.#ran) this.#check(member);
+      this.#ran.clear();
+      this.#throwViolation();
+    }
+    this.agenda.now = Math.max(this.agenda.now, time);
+  }
+
+  async #settleMirrors(): Promise<void> {
+    if (this.#options.storage === undefined) return;
+    for (const { disk } of this.members) await disk.mirror?.idle();
+  }
+
+  /** Closes the storages under test and deletes their data. */
+  async #disposeMirrors(): Promise<void> {
+    for (const { disk } of this.members) disk.mirror?.wipe();
+    await this.#settleMirrors();
+  }
+
+  #throwViolation(): void {
+    if (this.#violation !== undefined) throw this.#violation as Error;
+  }
+
+  ran(member: Member): void {
+    this.#ran.add(member);
+  }
+
+  violated(error: unknown): void {
+    this.#violation ??= error;
+  }
+
+  after(delayMs: number, task: () => void): void {
+    this.agenda.after(delayMs, task);
+  }
+
+  addressesOf(ids: readonly NodeId[]): Record<NodeId, Address> {
+    const members = this.members.filter(({ id }) => ids.includes(id));
+    return Object.fromEntries(members.map(({ id, address }) => [id, address]));
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.agenda.after(ms, resolve));
+  }
+
+  get now(): number {
+    return this.agenda.now;
+  }
+
+  tick(): number {
+    this.#lastTick = Math.max(this.#lastTick + 1, Math.round(this.agenda.now * 1_000_000));
+    return this.#lastTick;
+  }
+
+  acknowledged(index: LogIndex): void {
+    const last = this.#acknowledgements.at(-1)?.index ?? 0;
+    if (index > last) this.#acknowledgements.push({ tick: this.tick(), index });
+  }
+
+  acknowledgedBy(tick: number): LogIndex {
+    return this.#acknowledgements.findLast((one) => one.tick <= tick)?.index ?? 0;
+  }
+
+  note(text: () => string): void {
+    this.trace.note(this.agenda.now, text);
+  }
+
+  #check(member: Member): void {
+    const { status } = member;
+    if (status === undefined) return;
+    member.checkHealth(status);
+    if (status.state !== 'running') return;
+    const { term, role, lastIndex, commitIndex, appliedIndex, membership } = status;
+    this.trace.fact(
+      this.agenda.now * 1000,
+      Number(member.id),
+      term,
+      roles.indexOf(role),
+      lastIndex,
+      commitIndex,
+      appliedIndex,
+    );
+    this.invariants.stepped(member.id, status);
+    if (role === 'leader' && membership.outgoing.length > 0 && membership.index !== this.#lastJoint) {
+      this.#lastJoint = membership.index;
+      this.coverage.counts.jointPhases++;
+    }
+    if (role !== 'leader' || term <= this.#lastLeaderTerm) return;
+    const { counts } = this.coverage;
+    counts.leaders++;
+    if (this.#lastLeaderTerm > 0) counts.leaderChanges++;
+    if (membership.outgoing.length > 0) counts.jointLeadersLost++;
+    this.#lastLeaderTerm = term;
+    const others = this.members.filter(
+      (other) => other !== member && other.isRunning && other.status?.role === 'leader',
+    );
+    if (this.#isStorm && others.length > 0) this.#track(this.#readFromDeposedLeaders(member, others));
+  }
+
+  leadsQuiescentGroup({ id, status }: Member): boolean {
+    return status?.role === 'leader' && this.#traffic.isQuiescent(id, status.term);
+  }
+
+  // Faults
+
+  /** The leader of the highest term: deposed leaders may not know it yet. */
+  get leader(): Member | undefined {
+    let best: Member | undefined;
+    let bestTerm = -1;
+    for (const member of this.members) {
+      const status = member.isRunning ? member.status : undefined;
+      if (status?.role !== 'leader' || status.term <= bestTerm) continue;
+      best = member;
+      bestTerm = status.term;
+    }
+    return best;
+  }
+
+  canLoseDisk(victim: Victim): boolean {
+    return this.#diskLosses.canLoseDisk(victim);
+  }
+
+  backUp({ disk }: Victim, dice: Dice): void {
+    this.#backup = new Backup(this, disk, dice);
+  }
+
+  writeThrough({ id }: Victim, dice: Dice): void {
+    const client = this.application.createClient(`writer ${++this.#writers}`, dice.fork(), this);
+    client.patient = true;
+    this.#track(client.lastWrite(this.members.find((member) => member.id === id) as Member));
+  }
+
+  canLoseSnapshot(victim: Victim): boolean {
+    return this.#diskLosses.canLoseSnapshot(victim);
+  }
+
+  awaitsReadmission(id: NodeId): boolean {
+    return this.#diskLosses.awaitsReadmission(id);
+  }
+
+  replaceByStranger(victim: Victim, dice: Dice): (() => void) | undefined {
+    return this.#strangers.replace(this.members, victim, dice);
+  }
+
+  /** Ends all faults. */
+  #calm(): void {
+    this.#isStorm = false;
+    this.#faults.endAll();
+    this.network.mendAll();
+    this.network.profile = { ...this.network.profile, lossRate: 0, duplicateRate: 0, lateRate: 0 };
+    this.note(() => '** all faults have ended');
+    for (const member of this.members) {
+      member.disk.failing = undefined;
+      member.disk.slowness = 1;
+      member.disk.isFull = false;
+      while (member.disk.isStalled) member.disk.free();
+      member.resume();
+      member.restart();
+    }
+  }
+
+  // Convergence
+
+  /** Waits, for a bounded time, until a leader exists and all nodes hold and have applied the same log. */
+  async #converge(when: string): Promise<void> {
+    const { network, disk, turnDelayMs } = this.profile;
+    const { electionTimeoutMs } = this;
+    const entries = Math.max(...this.members.map((member) => member.status?.lastIndex ?? 0)) + 100;
+    const messageMs = 2 * (network.delayMs.max + disk.syncMs.max + disk.readMs.max + turnDelayMs.max);
+    const until = this.agenda.now + network.lateMs + 40 * electionTimeoutMs.max + entries * messageMs;
+    let difference: string | undefined = 'nothing has happened';
+    while (difference !== undefined && this.agenda.now < until) {
+      await this.#runUntil(this.agenda.now + electionTimeoutMs.min / 2);
+      difference = disagreement(this.members, this.leader);
+    }
+    must(difference === undefined, () => `the cluster has not converged ${when}: ${difference}`);
+  }
+
+  /** The entries that expire sessions may leave no room for the write, which the node then rejects as overloaded. One retry is enough. */
+  async #lastWrite(client: Caller, leader: Member): Promise<Outcome<unknown>> {
+    const outcome = await client.lastWrite(leader);
+    if (outcome.end === 'done' || !(outcome.error instanceof OverloadedError)) return outcome;
+    await this.sleep(this.electionTimeoutMs.min);
+    return client.lastWrite(leader);
+  }
+
+  /** A cluster that has converged must accept a write and answer a read. */
+  async #serve(): Promise<void> {
+    const create = (name: string): Caller => {
+      const client = this.application.createClient(name, this.#dice.fork(), this);
+      client.patient = true;
+      return client;
+    };
+    const { leader } = this;
+    must(leader !== undefined, () => 'there is no leader');
+    const ends: string[] = [];
+    for (const call of [this.#lastWrite(create('last writer'), leader), create('last reader').lastRead(leader)])
+      call.then(
+        ({ end }) => ends.push(end),
+        (error: unknown) => this.violated(error),
+      );
+    await this.#runUntil(this.agenda.now + this.profile.load.timeoutMs.max * 2);
+    must(ends.join() === 'done,done', () => `the last write and the last read end in: ${ends.join()}`);
+  }
+}

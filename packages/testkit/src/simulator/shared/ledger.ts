@@ -1,0 +1,169 @@
+import { EntryType } from '@raft/core';
+import type { Entry, LogIndex, NodeId, NodeStatus, Term, TermRun } from '@raft/core';
+import type { Content } from './content.js';
+import { must } from './violation.js';
+
+/** Combines term and index in one number. A log may have up to 2^20 entries. */
+const keyOf = (term: Term, index: LogIndex): number => term * 1_048_576 + index;
+
+interface Leadership {
+  readonly id: NodeId;
+  /** The terms in the leader's log at its election, without the compacted part. All later entries have the leader's own term. */
+  readonly electedTerms: readonly TermRun[];
+  readonly electedIndex: LogIndex;
+  /** The leader's disk was full at its election, so it does not show the leader's whole log. */
+  readonly isLogUnknown: boolean;
+  lastIndex: LogIndex;
+}
+
+export type Membership = NodeStatus['membership'];
+
+/** Whether a majority of the voters has something; in a joint configuration, also a majority of the outgoing voters. */
+export function isQuorum({ voters, outgoing }: Membership, has: (id: NodeId) => boolean): boolean {
+  return [voters, outgoing].every((set) => set.length === 0 || set.filter(has).length * 2 > set.length);
+}
+
+/** The global history of votes, leaders and committed entries, against which the safety properties are checked (paper, figure 3). */
+export class Ledger {
+  readonly #entries = new Map<number, { readonly entry: Entry; readonly previousTerm: Term | undefined }>();
+  /** Votes by term, then by voter and storage: a voter with a replaced storage has lost its votes and may vote again. */
+  readonly #votes = new Map<Term, Map<string, NodeId>>();
+  readonly #leaderships = new Map<Term, Leadership>();
+  readonly #committed: { readonly entry: Entry; readonly byTerm: Term }[] = [];
+  readonly #configurations: Entry[] = [];
+  /** Number of entries from earlier terms that were committed together with an entry of the leader's own term. */
+  oldTermsCommitted = 0;
+
+  get committedIndex(): LogIndex {
+    return this.#committed.length;
+  }
+
+  /** Number of terms with votes, but without a leader. */
+  get termsWithoutLeader(): number {
+    return [...this.#votes.keys()].filter((term) => !this.#leaderships.has(term)).length;
+  }
+
+  committed(index: LogIndex): { readonly entry: Entry; readonly byTerm: Term } | undefined {
+    return this.#committed[index - 1];
+  }
+
+  /** The last committed configuration entry up to an index. */
+  configurationAt(index: LogIndex): Entry | undefined {
+    return this.#configurations.findLast((entry) => entry.index <= index);
+  }
+
+  /** Log Matching: entries with the same index and term are equal, and so, by induction, are all entries before them. */
+  recordEntry(id: NodeId, entry: Entry, previousTerm: Term | undefined): void {
+    const key = keyOf(entry.term, entry.index);
+    const known = this.#entries.get(key);
+    if (known === undefined) {
+      this.#entries.set(key, { entry, previousTerm });
+      return;
+    }
+    const same = known.entry.type === entry.type && isSame(known.entry.data, entry.data);
+    must(same, () => `Log Matching: ${id} holds another entry ${entry.index} of term ${entry.term}`);
+    must(
+      known.previousTerm === previousTerm || known.previousTerm === undefined || previousTerm === undefined,
+      () => `Log Matching: before ${entry.index}:${entry.term} ${id} has ${previousTerm}, not ${known.previousTerm}`,
+    );
+  }
+
+  /** Each voter grants one vote per term, also across restarts. */
+  vote(term: Term, voter: NodeId, storeId: string, candidate: NodeId): void {
+    const votes = this.#votes.get(term) ?? new Map<string, NodeId>();
+    this.#votes.set(term, votes);
+    const key = `${voter}@${storeId}`;
+    const before = votes.get(key);
+    must(
+      before === undefined || before === candidate,
+      () => `${voter} votes for ${before} and ${candidate} in term ${term}`,
+    );
+    votes.set(key, candidate);
+  }
+
+  /** Checks Election Safety and Leader Completeness for a new leader. */
+  elect(term: Term, id: NodeId, membership: Membership, log: Content, isLogUnknown: boolean): void {
+    const { stores } = log.configuration();
+    const other = this.#leaderships.get(term)?.id;
+    must(other === undefined, () => `Election Safety: ${other} and ${id} lead in term ${term}`);
+    const votes = [...(this.#votes.get(term) ?? [])].filter(([, candidate]) => candidate === id).map(([key]) => key);
+    // A vote counts only if the voter still has the storage that the configuration records for it.
+    const hasVote = (voter: NodeId): boolean =>
+      votes.some((key) =>
+        stores[voter] === undefined ? key.startsWith(`${voter}@`) : key === `${voter}@${stores[voter]}`,
+      );
+    must(isQuorum(membership, hasVote), () => `${id} leads in term ${term} without the votes of a quorum`);
+    for (const { entry, byTerm } of this.#committed) {
+      must(
+        isLogUnknown || byTerm >= term || log.holds(entry.index, entry.term),
+        () =>
+          `Leader Completeness: ${id} leads in term ${term} without the committed entry ${entry.index}:${entry.term}`,
+      );
+    }
+    const electedTerms = log.terms().filter((run) => run.term < term);
+    const ownFrom = log.terms().find((run) => run.term >= term)?.index;
+    this.#leaderships.set(term, {
+      id,
+      electedTerms,
+      isLogUnknown,
+      electedIndex: ownFrom === undefined ? log.lastIndex : ownFrom - 1,
+      lastIndex: log.lastIndex,
+    });
+  }
+
+  leaderGrew(term: Term, lastIndex: LogIndex): void {
+    const leadership = this.#leaderships.get(term);
+    if (leadership !== undefined) leadership.lastIndex = Math.max(leadership.lastIndex, lastIndex);
+  }
+
+  isLeader(term: Term, id: NodeId): boolean {
+    return this.#leaderships.get(term)?.id === id;
+  }
+
+  /** The term of an entry in the log of the leader of `term`. `none`: the leader has no such entry; undefined: unknown. */
+  leaderTermAt(term: Term, index: LogIndex): Term | 'none' | undefined {
+    const leadership = this.#leaderships.get(term);
+    if (leadership === undefined || index > leadership.lastIndex) return 'none';
+    if (leadership.isLogUnknown) return undefined;
+    if (index > leadership.electedIndex) return term;
+    return leadership.electedTerms.findLast((run) => run.index <= index)?.term;
+  }
+
+  /** A leader may only commit through an entry of its own term (paper, figure 8) that is durable on a quorum. */
+  commit(term: Term, entries: readonly Entry[], isDurable: (entry: Entry) => boolean): void {
+    const last = entries.at(-1);
+    if (last === undefined) return;
+    must(last.term === term, () => `figure 8: the leader of term ${term} commits ${last.index}:${last.term} by itself`);
+    must(isDurable(last), () => `the leader of term ${term} commits ${last.index}, which no quorum has on its disks`);
+    for (const [later, { id }] of this.#leaderships) {
+      const there = later <= term ? term : this.leaderTermAt(later, last.index);
+      must(
+        there === term || there === undefined,
+        () => `Leader Completeness: ${id} leads in term ${later} without the committed entry ${last.index}:${term}`,
+      );
+    }
+    for (const entry of entries) {
+      if (entry.term < term) this.oldTermsCommitted++;
+      this.#committed.push({ entry, byTerm: term });
+      if (entry.type === EntryType.configuration) this.#configurations.push(entry);
+    }
+  }
+
+  /** State Machine Safety: no node may hold another entry at a committed index. */
+  checkCommitted(id: NodeId, index: LogIndex, entry: Entry | undefined): void {
+    const known = this.committed(index)?.entry;
+    must(known !== undefined, () => `${id} takes entry ${index} for committed, which no leader has committed`);
+    if (entry === undefined) return;
+    must(
+      known.term === entry.term && isSame(known.data, entry.data),
+      () => `State Machine Safety: ${id} has ${index}:${entry.term} where ${index}:${known.term} is committed`,
+    );
+  }
+}
+
+export function isSame(a: Uint8Array, b: Uint8Array): boolean {
+  if (a === b) return true;
+  if (a.length !== b.length) return false;
+  for (let place = 0; place < a.length; place++) if (a[place] !== b[place]) return false;
+  return true;
+}

@@ -1,0 +1,110 @@
+import { encodeConfiguration } from '@raft/core';
+import type { LogIndex, Message, NodeId, NodeStatus, SnapshotMeta, Term } from '@raft/core';
+import type { Content } from './content.js';
+import type { Disk } from '../node/cluster/disk.js';
+import { isSame } from './ledger.js';
+import type { Ledger } from './ledger.js';
+import { must } from './violation.js';
+
+interface Voter {
+  readonly id: NodeId;
+  readonly durable: Content;
+  readonly storeId: string;
+}
+
+/** Everything that a message promises must be durable before the message leaves. */
+export function checkMessage(ledger: Ledger, id: NodeId, status: NodeStatus, disk: Disk, message: Message): void {
+  const { durable, storeId } = disk;
+  const { term } = durable.hardState;
+  const voter = { id, durable, storeId };
+  must(message.from === id && message.to !== id, () => `${id} sends a message from ${message.from} to ${message.to}`);
+  switch (message.type) {
+    case 'requestVote':
+      if (!message.preVote) checkVote(ledger, message.term, id, voter);
+      break;
+    case 'requestVoteResponse':
+      if (message.granted && !message.preVote) checkVote(ledger, message.term, message.to, voter);
+      if (!message.preVote || !message.granted) checkTerm(id, message, term);
+      break;
+    case 'appendEntries':
+      must(
+        ledger.isLeader(message.term, id) && message.term === status.term,
+        () => `${id} sends entries in term ${message.term} and does not lead`,
+      );
+      // If the leader is deposed in this step and its disk is full, only this message reveals that it had the entry.
+      if (message.entries.at(-1)?.term === message.term)
+        ledger.leaderGrew(message.term, message.prevLogIndex + message.entries.length);
+      for (const entry of message.entries)
+        ledger.recordEntry(id, entry, entry.index === message.prevLogIndex + 1 ? message.prevLogTerm : undefined);
+      checkTerm(id, message, term);
+      break;
+    case 'appendEntriesResponse':
+      checkMatch(ledger, id, durable, message.term, message.matchIndex);
+      checkTerm(id, message, term);
+      break;
+    case 'installSnapshot':
+      must(
+        ledger.isLeader(message.term, id) && message.term === status.term,
+        () => `${id} sends a snapshot in term ${message.term} and does not lead`,
+      );
+      checkSnapshot(ledger, id, message.snapshot);
+      checkTerm(id, message, term);
+      break;
+    case 'installSnapshotResponse':
+      must(
+        message.outcome !== 'installed' ||
+          message.index <= (durable.snapshot?.meta.index ?? 0) ||
+          message.index <= status.commitIndex,
+        () => `${id} says that it has installed snapshot ${message.index}, which its disk has not`,
+      );
+      checkTerm(id, message, term);
+      break;
+    default:
+  }
+}
+
+/** A snapshot must end at a committed entry and contain the configuration that is active there. */
+export function checkSnapshot(
+  ledger: Ledger,
+  id: NodeId,
+  { index, term, configuration, configurationIndex }: SnapshotMeta,
+): void {
+  const committed = ledger.committed(index)?.entry.term;
+  must(
+    committed === term,
+    () => `${id} has a snapshot that ends at ${index}:${term}, but ${index}:${committed} is committed`,
+  );
+  const there = ledger.configurationAt(index);
+  must(
+    configurationIndex === (there?.index ?? 0) &&
+      (there === undefined || isSame(encodeConfiguration(configuration), there.data)),
+    () => `${id} has a snapshot ${index} with the membership of ${configurationIndex}, not of ${there?.index ?? 0}`,
+  );
+}
+
+function checkTerm(id: NodeId, message: Message, durableTerm: Term): void {
+  must(
+    message.term <= durableTerm,
+    () => `${id} sends term ${message.term} (${message.type}), but its disk has ${durableTerm}`,
+  );
+}
+
+function checkVote(ledger: Ledger, term: Term, candidate: NodeId, { durable, id: voter, storeId }: Voter): void {
+  const { term: durableTerm, votedFor: durableVote } = durable.hardState;
+  must(
+    durableTerm > term || (durableTerm === term && durableVote === candidate),
+    () => `${voter} sends its vote for ${candidate} in term ${term}, but its disk has ${durableVote}`,
+  );
+  ledger.vote(term, voter, storeId, candidate);
+}
+
+function checkMatch(ledger: Ledger, id: NodeId, durable: Content, term: Term, matchIndex: LogIndex): void {
+  if (matchIndex <= durable.base.index || matchIndex <= (durable.snapshot?.meta.index ?? 0)) return;
+  const leaderTerm = ledger.leaderTermAt(term, matchIndex);
+  must(
+    leaderTerm === undefined || durable.termAt(matchIndex) === leaderTerm,
+    () =>
+      `${id} claims to match the leader of term ${term} up to ${matchIndex}:${leaderTerm}, ` +
+      `but its disk has term ${durable.termAt(matchIndex)} there`,
+  );
+}
