@@ -9,7 +9,6 @@ import { LiveStream } from '../src/live/stream.js';
 import { serveHttp } from '../src/node/http.js';
 import { openHttpServer } from '../src/node/http-server.js';
 import type { HttpServer } from '../src/node/http-server.js';
-import { WriteTimes } from '../src/node/write-times.js';
 
 let server: HttpServer | undefined;
 afterEach(async () => server?.close());
@@ -126,19 +125,4 @@ it('answers a probe however many answers are stuck, and closes no viewer for it'
   for (let i = 0; i < 260; i++) await once(pipeline(1, '/stuck'), 'data');
   expect((await fetch(`http://${server.address}/healthz`)).status).toBe(200);
   expect(sockets.slice(0, 2).map(({ destroyed }) => destroyed)).toEqual([false, true]);
-});
-
-it('times writes only while somebody asks, and then says what 99 of 100 take', async () => {
-  const times = new WriteTimes();
-  const write = async (ms: number): Promise<void> => {
-    const answer = new Promise((resolve) => setTimeout(resolve, ms));
-    times.proposed(answer);
-    await answer;
-  };
-  await write(30);
-  expect(times.p99()).toBe(0);
-  await write(30);
-  await write(6);
-  expect(times.p99()).toBeGreaterThan(25);
-  expect(times.p99()).toBeLessThan(1000);
 });

@@ -62,6 +62,11 @@ export interface Transport {
    * `service` to a transport that was created before the node.
    */
   serve?(handler: CallHandler): void;
+  /**
+   * Returns a connector to the other members' services, with this node's identity and credentials. Monitoring uses it to
+   * show the whole cluster.
+   */
+  connector?(): Connector;
   /** Sends each message to its `to`. Drops messages to peers that have no address and no connection. */
   send(group: GroupId, messages: readonly Message[]): void;
   /** Stops listening and closes all connections. Nothing is delivered afterwards. Safe to call twice. */

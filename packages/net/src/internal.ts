@@ -8,7 +8,7 @@ export type { DialledLink } from './link/dial-either.js';
 export { lookupHost } from './link/lookup.js';
 export { socketFailure } from './link/socket-failure.js';
 export type { ThrottledLog } from './log/throttled-log.js';
-export { NetworkTransport } from './network-transport.js';
+export { memberOptions, NetworkTransport } from './network-transport.js';
 export type { EnvelopeSource } from './peer/envelope-queue.js';
 export { inLanes } from './peer/lanes.js';
 export type { LinkEnd, PeerDial, PeerWriter } from './peer/peer.js';

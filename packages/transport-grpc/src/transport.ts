@@ -1,9 +1,9 @@
 import { silent, systemClock } from '@raft/core';
-import type { Address, CallHandler, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
+import type { Address, CallHandler, Connector, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
 import { fileDescriptors } from '@raft/proto/descriptors';
 import type { HelloReply } from '@raft/proto';
 import type { FileDescriptor } from '@raft/proto/descriptors';
-import { inLanes, NetworkTransport, probe } from '@raft/net/internal';
+import { inLanes, memberOptions, NetworkTransport, probe } from '@raft/net/internal';
 import type { NetworkTransportOptions, TokenOptions } from '@raft/net';
 import type { PeerDial } from '@raft/net/internal';
 import type { AcceptedConnection } from './accepted-connection.js';
@@ -11,6 +11,7 @@ import { AnonymousCalls } from './anonymous-calls.js';
 import { identityOf } from './tls.js';
 import type { GrpcTls } from './tls.js';
 import { DescriptorIndex } from './services/descriptor-index.js';
+import { grpcConnector } from './connector.js';
 import { dial } from './dial.js';
 import type { DialContext } from './dial.js';
 import { Health, healthService } from './services/health.js';
@@ -64,6 +65,7 @@ export function grpcTransport(options: GrpcTransportOptions): GrpcTransport {
 }
 
 class Grpc extends NetworkTransport implements GrpcTransport {
+  readonly connector: () => Connector;
   /** Options of its outgoing streams. */
   readonly #dialling: DialContext & { readonly path: string };
   readonly #listener: Listener;
@@ -79,6 +81,8 @@ class Grpc extends NetworkTransport implements GrpcTransport {
     const peerLimits = { ...limits, maxEnvelopeBytes: limits.maxMessageBytes, maxEnvelopeName: 'maxMessageBytes' };
     super(options, peerLimits, dialPeer(dialling));
     this.#dialling = dialling;
+    this.connector = () =>
+      grpcConnector({ ...memberOptions(options), callPath, ...(options.tls && { tls: options.tls }) });
     const connection = (remote: string): AcceptedConnection | undefined => this.#listener.connection(remote);
     this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, connection);
     this.#listener = new Listener(tls, limits, clock, this.log, new AnonymousCalls(options));

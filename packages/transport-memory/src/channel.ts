@@ -1,5 +1,5 @@
 import { ChannelError } from '@raft/core';
-import type { Address, Caller, Channel, Connector } from '@raft/core';
+import type { Address, Caller, Channel, Connector, NodeId } from '@raft/core';
 import { exchange } from './exchange.js';
 import type { Exchange } from './exchange.js';
 import type { Hub } from './hub.js';
@@ -11,11 +11,12 @@ export interface MemoryConnectorOptions {
   readonly maxPendingBytes?: number;
 }
 
-export function createConnector(hub: Hub, options: MemoryConnectorOptions = {}): Connector {
+/** `nodeId` identifies the connector's clients as that member. */
+export function createConnector(hub: Hub, options: MemoryConnectorOptions = {}, nodeId?: NodeId): Connector {
   const { id = 'client', maxPendingBytes = 64 * 1024 * 1024 } = options;
   return {
     connect: (address, { token } = {}) =>
-      createChannel(hub, id, maxPendingBytes, address, { token, nodeId: undefined, logRejection() {} }),
+      createChannel(hub, id, maxPendingBytes, address, { token, nodeId, logRejection() {} }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { InvalidArgumentError, TransportError } from '@raft/core';
 import type { Address, CallHandler, GroupId, NodeId, Receiver, Transport } from '@raft/core';
+import { createConnector } from './channel.js';
 import type { Endpoint, Hub } from './hub.js';
 import { createLink } from './link.js';
 import type { Link } from './link.js';
@@ -74,6 +75,7 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
       state = 'started';
       hub.join(endpoint, names);
     },
+    connector: () => createConnector(hub, { id: nodeId }, nodeId),
     serve(handler) {
       onCall = handler;
     },

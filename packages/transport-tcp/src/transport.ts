@@ -1,10 +1,20 @@
 import type { Socket } from 'node:net';
 import { silent, systemClock, TransportError } from '@raft/core';
-import type { Address, CallHandler, Clock, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
+import type { Address, CallHandler, Clock, Connector, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
 import type { Hello } from '@raft/proto';
-import { Admission, IdleClients, InboundLanes, inLanes, NetworkTransport, probe, remoteName } from '@raft/net/internal';
+import {
+  Admission,
+  IdleClients,
+  InboundLanes,
+  inLanes,
+  memberOptions,
+  NetworkTransport,
+  probe,
+  remoteName,
+} from '@raft/net/internal';
 import type { NetworkTransportOptions, TokenOptions } from '@raft/net';
 import type { PeerDial } from '@raft/net/internal';
+import { tcpConnector } from './connector.js';
 import { dial } from './dial.js';
 import { EnvelopeWriter } from './writer.js';
 import { FrameError } from './frame.js';
@@ -57,6 +67,7 @@ interface Dialling {
 }
 
 class Tcp extends NetworkTransport implements TcpTransport {
+  readonly connector: () => Connector;
   readonly #dialling: Dialling;
   readonly #inboundContext: InboundContext;
   readonly #inbounds = new Set<Inbound>();
@@ -73,6 +84,7 @@ class Tcp extends NetworkTransport implements TcpTransport {
     const peerLimits = { ...limits, maxEnvelopeBytes: limits.maxFrameBytes, maxEnvelopeName: 'maxFrameBytes' };
     super(options, peerLimits, dialPeer(dialling));
     this.#dialling = dialling;
+    this.connector = () => tcpConnector({ ...memberOptions(options), ...(options.tls && { tls: options.tls }) });
     this.#admission = new Admission(limits, this.log, { evictIdle: () => this.#evictIdle() });
     this.#idleClients = new IdleClients(limits.idleTimeoutMs, clock);
     this.#inboundContext = {

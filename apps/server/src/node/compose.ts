@@ -1,5 +1,6 @@
 import { createNode, Observer, RaftError, StorageError, TransportError } from '@raft/core';
 import type { Logger, NodeStatus, RaftNode } from '@raft/core';
+import { instrumentsOf } from '@raft/core/internal';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvNode, KvQuery, KvResult, KvStatus } from '@raft/kv';
 import { openTokenFile } from '../auth/token-file.js';
@@ -11,12 +12,10 @@ import type { HttpServer } from './http-server.js';
 import { logClientLimit } from './limit-options.js';
 import type { ServerOptions } from './options.js';
 import { Readiness } from './readiness.js';
-import { SentMessages } from './sent-messages.js';
 import type { Metrics } from './metrics.js';
 import { checkSameCluster } from './other-cluster.js';
 import { openCertificates } from '../flags/tls-options.js';
 import { UsageError } from '../usage-error.js';
-import { WriteTimes } from './write-times.js';
 
 export interface RunningServer {
   /** The address of `/status` with the actual port. */
@@ -71,12 +70,10 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const tokens = tokenFile?.tokens;
   const memory = new KvMemory({ logger, remedy: '--max-memory MEBIBYTES' });
   const observer = new Observer({ logger });
-  const writeTimes = new WriteTimes();
-  const writeP99Ms = (): number => writeTimes.p99();
-  const messages = new SentMessages((listener) => observer.watch(served, { sent: listener }));
-  const sent = (): KvStatus['sent'] => messages.counts();
+  const writeP99Ms = (): number => instrumentsOf(node)?.writeP99Ms() ?? 0;
+  const sent = (): KvStatus['sent'] => instrumentsOf(node)?.sent();
   const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms, sent };
-  const served = lateBoundNode(writeTimes);
+  const served = lateBoundNode();
   const transport = await options.transport.make({
     nodeId: id,
     clusterId,
@@ -183,9 +180,7 @@ async function transferLeadership(node: Server, electionTimeoutMs: number, logge
  * The transport needs the service and the node needs the transport, so the service gets a node that is bound later,
  * before the transport starts.
  */
-function lateBoundNode(
-  writeTimes: WriteTimes,
-): Required<KvNode> & { bind(node: Required<KvNode>): void; metrics: Metrics | undefined } {
+function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): void; metrics: Metrics | undefined } {
   let bound: Required<KvNode> | undefined;
   const node = (): Required<KvNode> => {
     if (bound === undefined) throw new Error('a request came before the transport was started');
@@ -196,7 +191,6 @@ function lateBoundNode(
     propose(command, options) {
       const answer = node().propose(command, options);
       this.metrics?.proposed(answer);
-      writeTimes.proposed(answer);
       return answer;
     },
     read: (query, options) => node().read(query, options),

@@ -1,4 +1,5 @@
 import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError, RaftError } from '../errors.js';
+import { Instruments } from '../observe/instruments.js';
 import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
 import { describeThrown } from '../thrown.js';
@@ -60,6 +61,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #commandVersions: CommandVersions<Command> | undefined;
   readonly #events: EventEmitter;
   readonly #incidents: Incidents;
+  readonly #instruments: Instruments;
   readonly #calls: PendingCalls;
   readonly #sessions: SessionTable = new SessionTable();
   readonly #sessionCalls: SessionCalls<Command, Result>;
@@ -82,7 +84,14 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.id = options.id;
     const { codec, resultCodec, queryCodec, answerCodec } = options.stateMachine;
     this.codecs = { codec, resultCodec, queryCodec, answerCodec };
-    this.#storage = options.storage;
+    this.#instruments = new Instruments({
+      node: this,
+      clock,
+      logger,
+      hasStopped: () => this.#state === 'stopped',
+      connector: () => options.transport.connector?.(),
+    });
+    this.#storage = this.#instruments.observer.storage(options.storage);
     this.#transport = options.transport;
     this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
     this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
@@ -97,7 +106,11 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         logger,
         calls: this.#calls,
         encode: (command) => this.#encode(command),
-        submit: (type, data, callOptions) => this.#submit(callOptions, () => ({ type, data })),
+        submit: (type, data, callOptions) => {
+          const result = this.#submit(callOptions, () => ({ type, data }));
+          if (type === EntryType.sessionCommand) this.#instruments.proposed(result);
+          return result;
+        },
       },
       { maxSessions, sessionTimeoutMs, electionTimeoutMs: raft.electionTimeoutMs },
     );
@@ -139,7 +152,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       {
         options: this.#options,
         storage: this.#storage,
-        transport: this.#transport,
+        transport: this.#instruments.observer.transport(this.#transport),
+        sharedTransport: this.#transport,
         machine: this.#machine,
         sessions: this.#sessions,
         calls: this.#calls,
@@ -216,11 +230,13 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   // Calls
 
   propose(command: Command, options: ProposeOptions = {}): Promise<Result> {
-    return this.#submit(options, () => {
+    const result = this.#submit(options, () => {
       const data = this.#encode(command);
       if (options.session === undefined) return { type: EntryType.command, data };
       return { type: EntryType.sessionCommand, data: this.#sessionCalls.entryOf(data, options.session) };
-    }) as Promise<Result>;
+    });
+    this.#instruments.proposed(result);
+    return result as Promise<Result>;
   }
 
   /** `make` returns the entry, or throws why there is none. It is called only if the node accepts the call. */

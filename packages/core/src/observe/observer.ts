@@ -113,6 +113,7 @@ export class Observer {
       close: () => transport.close(),
       ...(transport.reachedAt === undefined ? {} : { reachedAt: transport.reachedAt.bind(transport) }),
       ...(transport.serve === undefined ? {} : { serve: transport.serve.bind(transport) }),
+      ...(transport.connector === undefined ? {} : { connector: transport.connector.bind(transport) }),
       ...(transport.probe === undefined ? {} : { probe: transport.probe.bind(transport) }),
     };
   }

@@ -35,6 +35,8 @@ export interface DriverHost<Command, Result, Query, Answer> {
   readonly options: ResolvedOptions;
   readonly storage: Storage;
   readonly transport: Transport;
+  /** `transport` without this node's instruments: the same object for all groups that share it. */
+  readonly sharedTransport: Transport;
   readonly machine: StateMachine<Command, Result, Query, Answer>;
   readonly sessions: SessionTable;
   readonly calls: PendingCalls;
@@ -154,7 +156,7 @@ export class Driver<Command, Result, Query, Answer> {
       initial,
     );
     this.#sessionExpiry = new SessionExpiry(sessions, options.sessionTimeoutMs);
-    this.#wakeThrottle = new WakeThrottle(transport, electionTimeoutMs.max, () => this.turns.plan());
+    this.#wakeThrottle = new WakeThrottle(host.sharedTransport, electionTimeoutMs.max, () => this.turns.plan());
   }
 
   get appliedIndex(): LogIndex {

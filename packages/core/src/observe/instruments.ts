@@ -1,0 +1,72 @@
+import type { Clock } from '../clock.js';
+import type { Logger } from '../logger.js';
+import type { RaftNode } from '../node/api.js';
+import type { Connector } from '../transport.js';
+import { Observer } from './observer.js';
+import { SentMessages } from './sent-messages.js';
+import type { SentCount } from './sent-messages.js';
+import { WriteTimes } from './write-times.js';
+
+/** A registered symbol, so that tools also work with a node from another copy of this package. */
+const INSTRUMENTS = Symbol.for('@raft/core/instruments');
+
+export interface InstrumentsHost {
+  readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Unlike the node's status, this is false before and during startup. */
+  hasStopped(): boolean;
+  /** See `Transport.connector`. */
+  connector(): Connector | undefined;
+}
+
+/**
+ * Gives `@raft/monitor` and `@raft/service` what a node's status and events do not show. Every node has instruments, so
+ * users need no setup; nothing is measured until a tool asks for it.
+ */
+export class Instruments {
+  readonly host: InstrumentsHost;
+  /** The node uses its storage and its transport through this observer. */
+  readonly observer: Observer;
+  readonly #proposalListeners: ((result: Promise<unknown>) => void)[] = [];
+  #writeTimes: WriteTimes | undefined;
+  #sentMessages: SentMessages | undefined;
+
+  constructor(host: InstrumentsHost) {
+    this.host = host;
+    this.observer = new Observer(host);
+    Object.defineProperty(host.node, INSTRUMENTS, { value: this });
+  }
+
+  /** From now on, passes the pending result of every command proposed on this node to `listener`, which must not throw. */
+  onProposal(listener: (result: Promise<unknown>) => void): void {
+    this.#proposalListeners.push(listener);
+  }
+
+  /** Called by the node for every command. */
+  proposed(result: Promise<unknown>): void {
+    for (const listener of this.#proposalListeners) listener(result);
+  }
+
+  /** See {@link WriteTimes.p99}. */
+  writeP99Ms(): number {
+    if (this.#writeTimes === undefined) {
+      const times = new WriteTimes(this.host.clock);
+      this.onProposal((result) => times.proposed(result));
+      this.#writeTimes = times;
+    }
+    return this.#writeTimes.p99();
+  }
+
+  /** See {@link SentMessages}. */
+  sent(): SentCount[] {
+    const { clock, node } = this.host;
+    this.#sentMessages ??= new SentMessages(clock, (sent) => this.observer.watch(node, { sent }));
+    return this.#sentMessages.counts();
+  }
+}
+
+/** Returns undefined for an object that `createNode` did not create, such as a wrapper or a test double. */
+export function instrumentsOf(node: object): Instruments | undefined {
+  return (node as { readonly [INSTRUMENTS]?: Instruments })[INSTRUMENTS];
+}
