@@ -227,6 +227,9 @@ importers:
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../service
       sorted-btree:
         specifier: 2.1.0
         version: 2.1.0
@@ -239,6 +242,8 @@ importers:
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
+
+  packages/service: {}
 
   packages/storage-common:
     dependencies:

@@ -70,7 +70,7 @@ test.each(['tcp', 'grpc'])('no secret is in what the programs write while they r
     written.push(
       ...(await Promise.all([
         ask(/RAFT_UNAUTHENTICATED/, { RAFT_TOKEN: secrets.unknown, RAFT_OUTPUT: 'json' }),
-        ask(/the role read, and changing the map needs write/, { RAFT_TOKEN: secrets.reader }),
+        ask(/the role read, and writing needs write/, { RAFT_TOKEN: secrets.reader }),
         failure('server', secured, /is in use/),
         page(secrets.reader),
         page(secrets.unknown),

@@ -90,14 +90,14 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
       'no token',
       undefined,
       'RAFT_UNAUTHENTICATED',
-      'no token was sent, and changing the map needs one with the role write',
+      'no token was sent, and writing needs one with the role write',
     ],
     ['a wrong token', 'a-guess', 'RAFT_UNAUTHENTICATED', 'the token is unknown here'],
     [
       'a token for reading',
       clientTokens.read,
       'RAFT_PERMISSION_DENIED',
-      'the token "reader" has the role read, and changing the map needs write',
+      'the token "reader" has the role read, and writing needs write',
     ],
   ])('a client with %s writes nothing', async (_, token, code, reason) => {
     const client = new KvClient({ peers: [address], connector: connectors[kind](), token, sessions: false });

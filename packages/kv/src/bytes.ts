@@ -57,19 +57,3 @@ export function concat(chunks: readonly Uint8Array[]): Uint8Array {
   }
   return whole;
 }
-
-/** Returns memory with any content. Small ones come from Node's buffer pool, which costs a quarter of an allocation. */
-export function allocate(bytes: number): Uint8Array {
-  return Buffer === undefined ? new Uint8Array(bytes) : Buffer.allocUnsafe(bytes);
-}
-
-/**
- * Returns bytes that can be kept for long. A received message is a view on everything that arrived with it: a short
- * view is copied, so that it does not keep the rest in memory; one that fills most of its memory stays as it is.
- */
-export function detached(bytes: Uint8Array): Uint8Array {
-  if (bytes.length * 4 >= bytes.buffer.byteLength) return bytes;
-  const copy = allocate(bytes.length);
-  copy.set(bytes);
-  return copy;
-}

@@ -13,20 +13,3 @@ export class HistoryGoneError extends RaftError {
     this.oldest = oldest;
   }
 }
-
-/**
- * A revision, list position or membership index belongs to another history: the cluster was restored from a backup, or
- * restarted with empty storage. The request was not applied.
- */
-export class HistoryChangedError extends RaftError {
-  /** Identifies the cluster's current history. */
-  readonly historyId: number;
-
-  constructor(historyId: number) {
-    super(
-      'RAFT_HISTORY_CHANGED',
-      'the request refers to another history of the cluster, which was restored or restarted empty; earlier writes may be lost, so read the current state again',
-    );
-    this.historyId = historyId;
-  }
-}

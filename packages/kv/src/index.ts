@@ -1,13 +1,13 @@
 // A request goes from client/ through wire/, which encodes it, to server/, which reads the map or proposes a command; every replica
 // applies that in state-machine/. A watch goes from client/watch.ts to server/watches.ts, which reads state-machine/history.ts.
+// Retries, sessions, access control and administration come from @raft/service.
 
 // For clients.
 export { KvClient } from './client/client.js';
-export type { ListOptions } from './client/client.js';
-export type { KvClientOptions } from './client/options.js';
+export type { KvClientOptions, ListOptions } from './client/client.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
 export { HistoryGoneError } from './errors.js';
-export type { Peers } from './client/servers.js';
+export type { Peers, ServerStatus as KvStatus } from '@raft/service';
 export type { Bytes } from './bytes.js';
 export type { Expected } from './wire/command.js';
 export type {
@@ -18,7 +18,6 @@ export type {
   KvItem,
   KvPage,
   KvSelection,
-  KvStatus,
   KvValue,
   SetResult,
 } from './types.js';
@@ -26,7 +25,7 @@ export type {
 // For servers.
 export { KvStateMachine } from './state-machine/state-machine.js';
 export type { KvStateMachineOptions } from './state-machine/state-machine.js';
-export type { KvGrant, KvRole, KvTokens } from './server/access.js';
+export type { ClientRole as KvRole, Grant as KvGrant, Tokens as KvTokens } from '@raft/service';
 export { kvService } from './server/service.js';
 export { kvUnaryService } from './server/unary-service.js';
 export type { UnaryMethod, UnaryService } from './server/unary-service.js';

@@ -2,18 +2,18 @@ import type { Caller, Channel, Connector, ConnectOptions } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import { encodeSet, type KvGrant, KvClient, kvService, kvUnaryService } from '../src/index.js';
-import { BodyTag } from '../src/wire/command.js';
-import { otherRequest, type RequestType, serializedRequest } from '../src/wire/request.js';
+import { protoRequest, serializedRequest } from '../../service/src/wire/request.js';
 import { ask, FakeNode, requestOf } from './support/node.js';
+import { routes } from './support/wire.js';
 
-const needed: Readonly<Record<string, readonly RequestType[]>> = {
+const needed: Readonly<Record<string, readonly string[]>> = {
   read: ['get', 'list', 'watch', 'status', 'members', 'previewMembers'],
   write: ['set', 'delete', 'compareAndSet', 'openSession', 'keepSession', 'closeSession'],
   admin: ['changeMembers', 'transferLeadership', 'snapshot', 'configure'],
 };
 const roles = ['read', 'write', 'admin'] as const;
-const purposes = ['reading', 'changing the map', 'administering the cluster'];
-const types = Object.keys(BodyTag) as RequestType[];
+const purposes = ['reading', 'writing', 'administering the cluster'];
+const types = Object.keys(routes);
 
 const grants = new Map<string, { name: string; role: KvGrant['role'] }>(
   roles.map((role) => [`secret-${role}`, { name: role, role }]),
@@ -33,8 +33,12 @@ const isRejection = (code: string | undefined): boolean =>
   code === 'RAFT_UNAUTHENTICATED' || code === 'RAFT_PERMISSION_DENIED';
 
 /** The codes of the rejections, by request: in a pipeline and as a call of its own. */
-async function rejections(type: RequestType, caller: Client): Promise<(string | undefined)[]> {
-  const pipelined = ask(kvService(new FakeNode(), { tokens }), serializedRequest(type, new Uint8Array(0), 1), caller);
+async function rejections(type: string, caller: Client): Promise<(string | undefined)[]> {
+  const pipelined = ask(
+    kvService(new FakeNode(), { tokens }),
+    serializedRequest(routes[type]!.tag, new Uint8Array(0), 1),
+    caller,
+  );
   const { methods } = kvUnaryService(new FakeNode(), { tokens });
   const name = type[0]!.toUpperCase() + type.slice(1);
   const unary = methods[name]!(new Uint8Array(0), undefined, caller).then(
@@ -85,7 +89,7 @@ describe('with tokens', () => {
     const answer = { type: 'changes', changes: [], next: 1, more: false } as const;
     node.onRead = () => new Promise((resolve) => void changes.push(() => resolve(answer)));
     const grant = grants.get('secret-read')!;
-    const watch = otherRequest({ watch: {} })({ timeoutMs: 1000 });
+    const watch = protoRequest({ watch: {} })({ timeoutMs: 1000 });
     const pipelined = ask(kvService(node, { tokens }), watch, client('secret-read'));
     const unary = kvUnaryService(node, { tokens }).methods['Watch']!(
       new Uint8Array(0),
@@ -116,7 +120,7 @@ describe('with tokens', () => {
     const connector: Connector = { connect: (_, options) => (asked.push(options), channel) };
     const node = new FakeNode();
     node.facts = { ...node.facts, role: 'follower', leaderId: '2' };
-    const request = otherRequest({ members: {} })({ timeoutMs: 1000, forward: true });
+    const request = protoRequest({ members: {} })({ timeoutMs: 1000, forward: true });
     ask(kvService(node, { tokens, connector }), request, client('secret-read'));
     await kvUnaryService(node, { tokens, connector }).methods['Members']!(
       new Uint8Array(0),

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { defaultLimits, encodeCompareAndSet, encodeDelete, encodeSet, kvService } from '../src/index.js';
-import { otherRequest } from '../src/wire/request.js';
+import { protoRequest } from '@raft/service/internal';
 import { ask, FakeNode, requestOf } from './support/node.js';
 
 const bytes = (length: number): Uint8Array => Buffer.alloc(length, 0x78);
@@ -63,10 +63,10 @@ describe('the limits of the service', () => {
   });
 
   it.each([
-    ['get', otherRequest({ get: { key: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
-    ['get of nothing', otherRequest({ get: {} })({ timeoutMs: 1 }), 'the key is empty'],
-    ['prefix', otherRequest({ list: { prefix: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
-    ['after', otherRequest({ list: { after: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
+    ['get', protoRequest({ get: { key: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
+    ['get of nothing', protoRequest({ get: {} })({ timeoutMs: 1 }), 'the key is empty'],
+    ['prefix', protoRequest({ list: { prefix: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
+    ['after', protoRequest({ list: { after: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
   ])('apply to the keys of reads: %s', (_, request, why) => {
     const node = new FakeNode();
     const { response } = ask(kvService(node), request);

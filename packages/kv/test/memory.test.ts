@@ -3,7 +3,7 @@ import type { Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeDelete, encodeSet, KvMemory, kvService, KvStateMachine, learnMemory } from '../src/index.js';
-import { otherRequest } from '../src/wire/request.js';
+import { protoRequest } from '@raft/service/internal';
 import { chunksOf, collect } from './support/machine.js';
 import { ask, FakeNode, requestOf, settled } from './support/node.js';
 
@@ -90,7 +90,7 @@ describe('the memory limit of the map', () => {
     });
     ask(handler, requestOf(encodeDelete('k')));
     expect(node.proposed.length).toBe(5);
-    const read = ask(handler, otherRequest({ get: { key: Buffer.from('k') } })({ timeoutMs: 1 }));
+    const read = ask(handler, protoRequest({ get: { key: Buffer.from('k') } })({ timeoutMs: 1 }));
     await settled();
     expect(read.response?.get).toBeTruthy();
 

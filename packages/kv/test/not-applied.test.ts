@@ -2,7 +2,7 @@ import { RaftError, ResultForgottenError, TimeoutError, TransferError } from '@r
 import type { Channel } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { encodeCompareAndSet, kvService, kvUnaryService } from '../src/index.js';
-import { otherRequest } from '../src/wire/request.js';
+import { protoRequest } from '@raft/service/internal';
 import { decodeResponse, encodeError } from '../src/wire/response.js';
 import { ask, FakeNode, requestOf, settled } from './support/node.js';
 import { world } from './support/world.js';
@@ -44,7 +44,7 @@ describe('the service reports an unknown outcome', () => {
     const fail = (): Promise<never> => Promise.reject(new TypeError('oops'));
     node.changeMembership = fail;
     node.transferLeadership = fail;
-    const call = ask(kvService(node), otherRequest({ [type]: {} })({ timeoutMs: 700 }));
+    const call = ask(kvService(node), protoRequest({ [type]: {} })({ timeoutMs: 700 }));
     await settled();
     expect(call.response?.error).toMatchObject(unknown);
   });

@@ -19,7 +19,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { parseCommand } from '../src/wire/command.js';
 import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '../src/index.js';
 import type { KvNode } from '../src/index.js';
-import { otherRequest, parseRequest } from '../src/wire/request.js';
+import { protoRequest } from '@raft/service/internal';
+import { parseRequest } from './support/wire.js';
 import { decodeResponse, encodeBody, encodedValueBody, encodeError } from '../src/wire/response.js';
 import type { KvAnswer, KvResult } from '../src/types.js';
 import { bare } from './support/machine.js';
@@ -30,7 +31,7 @@ vi.setConfig({ testTimeout: 30_000 });
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const set = requestOf(encodeSet('key', 'value'));
-const get = otherRequest({ get: { key: bytes('key') } })({ timeoutMs: 700 });
+const get = protoRequest({ get: { key: bytes('key') } })({ timeoutMs: 700 });
 
 /** Everything that a node may end a call with, and whether a command may be done then. */
 const outcomes: [RaftError, boolean][] = [
@@ -116,7 +117,7 @@ describe('the service', () => {
     const node = new FakeNode();
     const items = [{ key: bytes('pb'), value: bytes('v'), revision: 3 }];
     node.onRead = async () => ({ type: 'list', items, more: true });
-    const call = ask(kvService(node), otherRequest({ list })({ timeoutMs: 1 }));
+    const call = ask(kvService(node), protoRequest({ list })({ timeoutMs: 1 }));
     await settled();
     const asked = node.reads[1]!.query;
     expect(asked).toEqual({ type: 'list', ...query });
@@ -125,7 +126,7 @@ describe('the service', () => {
 
   it('returns the status of its node at once, whether it leads or not', () => {
     const node = new FakeNode();
-    const { response } = ask(kvService(node, { version: '1.2.3' }), otherRequest({ status: {} })({ timeoutMs: 1 }));
+    const { response } = ask(kvService(node, { version: '1.2.3' }), protoRequest({ status: {} })({ timeoutMs: 1 }));
     const { groupId: _g, state: _s, healthy: _h, diskFull: _d, removed: _r, peers, ...facts } = node.facts;
     expect(response?.status).toMatchObject({
       ...facts,
@@ -142,7 +143,7 @@ describe('the service', () => {
     timeouts(requestOf(encodeSet('k', 'v'), 0));
     timeouts(requestOf(encodeSet('k', 'v'), 0xffff_ffff));
     timeouts(get);
-    timeouts(otherRequest({ list: {} })({ timeoutMs: 90 }));
+    timeouts(protoRequest({ list: {} })({ timeoutMs: 90 }));
     expect(node.proposed.map(({ options }) => options?.timeoutMs)).toEqual([250, 1234, 600_000]);
     expect(node.reads.map(({ options }) => options?.timeoutMs)).toEqual([700, 90]);
     const usual = new FakeNode();
@@ -202,7 +203,7 @@ describe('the service', () => {
     const call = ask(kvService(node, { logger: (level) => logged.push(level) }), request);
     await settled();
     expect(call.ends).toBe(1);
-    expect(call.response?.error?.code ?? call.failure).toMatch(/RAFT_UNKNOWN_OUTCOME|see its log/);
+    expect(call.response?.error?.code ?? call.failure).toMatch(/RAFT_UNKNOWN_OUTCOME|see the server log/);
     expect(logged).toEqual(['error']);
   });
 
@@ -226,29 +227,31 @@ describe('the service', () => {
       { closeSession: { id: 5 } },
     ];
     for (const request of requests) {
-      const call = ask(handler, otherRequest(request)({ timeoutMs: 1 }));
+      const call = ask(handler, protoRequest(request)({ timeoutMs: 1 }));
       expect(call.response?.error).toMatchObject({
         code: 'RAFT_NOT_LEADER',
         leaderId: '2',
         leaderAddress: 'localhost:2',
       });
-      ask(handler, otherRequest(request)({ timeoutMs: 1, forward: true }));
+      ask(handler, protoRequest(request)({ timeoutMs: 1, forward: true }));
     }
     // Nothing is handed to a leader before it is known to live.
     expect(node.proposed.length).toBe(0);
     await settled();
     expect(node.proposed.length).toBe(1);
     expect(node.asked.map(([name]) => name)).toEqual(['registerSession', 'keepSession', 'closeSession']);
-    for (const request of [
-      { members: {} },
-      { changeMembers: {} },
-      { previewMembers: {} },
-      { transferLeadership: {} },
-    ]) {
-      const call = ask(handler, otherRequest(request)({ timeoutMs: 1, forward: true }));
+    const codeOf = async (request: kvV1.Request.$Properties, forward: boolean): Promise<unknown> => {
+      const call = ask(handler, protoRequest(request)({ timeoutMs: 1, forward }));
       await settled();
-      expect(call.response?.error?.code).toBe('RAFT_NOT_LEADER');
+      return call.response?.error?.code;
+    };
+    for (const request of [{ members: {} }, { changeMembers: {} }, { transferLeadership: {} }]) {
+      expect(await codeOf(request, false)).toBe('RAFT_NOT_LEADER');
+      // Without a connector, the follower's own node has to reach the leader.
+      expect(await codeOf(request, true)).toBeUndefined();
     }
+    expect(node.asked.slice(3).map(([name]) => name)).toEqual(['changeMembership', 'transferLeadership']);
+    expect(await codeOf({ previewMembers: {} }, true)).toBe('RAFT_NOT_LEADER');
 
     node.emit('role', { role: 'leader', term: 4, leaderId: '1', reason: 'elected' });
     ask(handler, set);
@@ -275,7 +278,7 @@ describe('the service', () => {
     };
     const handler = kvService(node, { connector });
     const transfer = (timeoutMs: number): Asked =>
-      ask(handler, otherRequest({ transferLeadership: { target: '3' } })({ timeoutMs, forward: true }));
+      ask(handler, protoRequest({ transferLeadership: { target: '3' } })({ timeoutMs, forward: true }));
     const first = transfer(5000);
     node.facts = { ...node.facts, leaderId: '2' };
     await vi.waitFor(() => expect(first.response?.transferLeadership).toBeTruthy());
@@ -295,13 +298,13 @@ describe('the service', () => {
     const handler = kvService(node);
     const read = { get: { key: bytes('k') } };
     const codes = [read, { list: {} }].map(
-      (request) => ask(handler, otherRequest(request)({ timeoutMs: 1 })).response?.error?.code,
+      (request) => ask(handler, protoRequest(request)({ timeoutMs: 1 })).response?.error?.code,
     );
     expect([codes, node.reads.length]).toEqual([['RAFT_NOT_LEADER', 'RAFT_NOT_LEADER'], 0]);
-    ask(handler, otherRequest(read)({ timeoutMs: 1, forward: true }));
-    ask(handler, otherRequest({ get: { key: bytes('k'), level: { local: true } } })({ timeoutMs: 1 }));
+    ask(handler, protoRequest(read)({ timeoutMs: 1, forward: true }));
+    ask(handler, protoRequest({ get: { key: bytes('k'), level: { local: true } } })({ timeoutMs: 1 }));
     node.emit('role', { role: 'follower', term: 4, leaderId: '2', reason: 'elected' });
-    ask(handler, otherRequest(read)({ timeoutMs: 1 }));
+    ask(handler, protoRequest(read)({ timeoutMs: 1 }));
     expect(node.reads.length).toBe(3);
   });
 
@@ -311,7 +314,7 @@ describe('the service', () => {
     node.onRead = async () => ({ type: 'get', found: undefined });
     const handler = kvService(node);
     const read = async (level?: kvV1.ReadLevel.$Properties): Promise<string | undefined> => {
-      const call = ask(handler, otherRequest({ get: { key: bytes('k'), level: level ?? null } })({ timeoutMs: 1 }));
+      const call = ask(handler, protoRequest({ get: { key: bytes('k'), level: level ?? null } })({ timeoutMs: 1 }));
       await settled();
       return call.response?.error?.code ?? undefined;
     };
@@ -336,7 +339,7 @@ describe('the service', () => {
     node.onRead = async () => ({ type: 'changes', changes: [], next: 1, more: false });
     const handler = kvService(node);
     const answer = async (request: kvV1.Request.$Properties): Promise<unknown> => {
-      const call = ask(handler, otherRequest(request)({ timeoutMs: 9 }));
+      const call = ask(handler, protoRequest(request)({ timeoutMs: 9 }));
       await settled();
       return decodeResponse(kvV1.Response.encode(call.response!).finish());
     };
@@ -372,7 +375,7 @@ describe('the service', () => {
     const node = Object.assign(new FakeNode(), { configure }) as unknown as KvNode;
     const answer = async (one: KvNode): Promise<unknown> => {
       const changes = { maxPending: 3, retainedEntries: 0, electionTimeoutMs: { min: 50, max: 70 } };
-      const call = ask(kvService(one), otherRequest({ configure: { changes } })({ timeoutMs: 9 }));
+      const call = ask(kvService(one), protoRequest({ configure: { changes } })({ timeoutMs: 9 }));
       await settled();
       return decodeResponse(kvV1.Response.encode(call.response!).finish());
     };
@@ -389,7 +392,7 @@ describe('the service', () => {
       const node = new FakeNode();
       ask(
         kvService(node, { leaseReads }),
-        otherRequest({ get: { key: bytes('k'), level: { lease: true } } })({ timeoutMs: 1 }),
+        protoRequest({ get: { key: bytes('k'), level: { lease: true } } })({ timeoutMs: 1 }),
       );
       expect(node.reads[0]!.options).toMatchObject({ level });
     }
@@ -494,7 +497,7 @@ describe('the service', () => {
       return { type: 'list', items: [], more: false };
     };
     const handler = kvService(node);
-    const calls = Array.from({ length: 50 }, () => ask(handler, otherRequest({ list: {} })({ timeoutMs: 1 })));
+    const calls = Array.from({ length: 50 }, () => ask(handler, protoRequest({ list: {} })({ timeoutMs: 1 })));
     await vi.waitFor(() => expect(calls.every(({ ends }) => ends === 1)).toBe(true));
     clearImmediate(timer);
     expect(Math.max(...made.filter(Boolean))).toBeLessThanOrEqual(8);
@@ -573,7 +576,7 @@ describe('the service', () => {
         ? { type: 'list', items: [item], more: false }
         : { type: 'changes', changes: [], next: 1, more: false };
     const handler = kvService(node);
-    const list = otherRequest({ list: {} })({ timeoutMs: 1000 });
+    const list = protoRequest({ list: {} })({ timeoutMs: 1000 });
     const [first, second] = [ask(handler, list), ask(handler, list)];
     // After all microtasks, before the next turn of the event loop.
     await new Promise<void>((resolve) => process.nextTick(resolve));

@@ -31,7 +31,7 @@ describe('the unary service', () => {
     expect(name).toBe('kv.v1.KV');
     const proto = readFileSync(new URL('../../../proto/kv/v1/kv.proto', import.meta.url), 'utf8');
     const unary = [...proto.matchAll(/rpc (\w+)\((?!stream)/g)].map(([, method]) => method);
-    expect(Object.keys(methods)).toEqual(unary);
+    expect(new Set(Object.keys(methods))).toEqual(new Set(unary));
   });
 
   it('sets', async () => {

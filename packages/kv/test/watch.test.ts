@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeDelete, encodeSet, HistoryGoneError, kvService, KvStateMachine } from '../src/index.js';
 import { resultCodec } from '../src/state-machine/result-codec.js';
-import { otherRequest } from '../src/wire/request.js';
+import { protoRequest } from '@raft/service/internal';
 import type { KvAnswer, KvChange, KvChanges, KvQuery, KvSelection, StoredChange } from '../src/types.js';
 import { Watches } from '../src/server/watches.js';
 import { bare, chunksOf, collect, encodeStep, hex, someKey, someStep, Twin } from './support/machine.js';
@@ -385,7 +385,7 @@ describe('a watch at a server', () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const handler = kvService(new LiveNode());
-    const request = otherRequest({ watch: { fromRevision: 1, waitMs: 60_000 } })({ timeoutMs: 60_000 });
+    const request = protoRequest({ watch: { fromRevision: 1, waitMs: 60_000 } })({ timeoutMs: 60_000 });
     const calls = Array.from({ length: 1500 }, () => ask(handler, request));
     while (calls.at(-1)!.oncancel === undefined) await settled();
     for (const call of calls) call.oncancel!();
@@ -505,7 +505,7 @@ describe('a watch at a server', () => {
   it('is served to clients', async () => {
     const node = new LiveNode();
     const handler = kvService(node);
-    const request = (watch: object) => otherRequest({ watch })({ timeoutMs: 1000 });
+    const request = (watch: object) => protoRequest({ watch })({ timeoutMs: 1000 });
     const call = ask(handler, request({ prefix: Buffer.from('k'), fromRevision: 1, waitMs: 900 }));
     await settled();
     expect(call.ends).toBe(0);

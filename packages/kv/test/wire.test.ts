@@ -11,12 +11,13 @@ import {
   UnknownOutcomeError,
 } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
+import { type EncodeRequest, protoRequest, readLevelToProto } from '@raft/service/internal';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+import { statusToProto } from '../../service/src/wire/status.js';
 import { BodyTag } from '../src/wire/command.js';
-import { HistoryGoneError } from '../src/index.js';
-import { readLevelToProto } from '../src/wire/read-level.js';
-import { type EncodeRequest, keyValueRequest, otherRequest, parseGet, parseRequest } from '../src/wire/request.js';
+import { HistoryGoneError, type KvStatus } from '../src/index.js';
+import { keyValueRequest, parseGet } from '../src/wire/request.js';
 import {
   answerBody,
   changesBody,
@@ -24,10 +25,10 @@ import {
   encodeBody,
   encodeError,
   encodeResult,
-  statusBody,
 } from '../src/wire/response.js';
-import type { KvAnswer, KvChange, KvItem, KvResult, KvStatus, KvValue } from '../src/types.js';
+import type { KvAnswer, KvChange, KvItem, KvResult, KvValue } from '../src/types.js';
 import { bare, hex } from './support/machine.js';
+import { parseRequest } from './support/wire.js';
 
 // Other work on the machine may slow these down; none of them waits for time.
 vi.setConfig({ testTimeout: 30_000 });
@@ -53,12 +54,12 @@ describe('a request', () => {
       fc.record({ prefix: someBytes, after: someBytes, limit: fc.nat(1000) }).map((list) => ({
         type: 'list' as const,
         body: { list },
-        encode: otherRequest({ list }),
+        encode: protoRequest({ list }),
       })),
       fc.record({ key: someBytes, value: someBytes, expectedRevision: index }).map((compareAndSet) => ({
         type: 'compareAndSet' as const,
         body: { compareAndSet },
-        encode: otherRequest({ compareAndSet }),
+        encode: protoRequest({ compareAndSet }),
       })),
     );
 
@@ -130,7 +131,7 @@ describe('a request', () => {
 
   it('never contains a deadline of 0, which would mean the default, nor one beyond the field', () => {
     const sent = (timeout: number): number =>
-      kvV1.Request.decode(otherRequest({ status: {} })({ timeoutMs: timeout })).timeoutMs;
+      kvV1.Request.decode(protoRequest({ status: {} })({ timeoutMs: timeout })).timeoutMs;
     expect([sent(0.001), sent(-5), sent(99.2), sent(1e12)]).toEqual([1, 1, 100, 0xffff_ffff]);
   });
 
@@ -234,7 +235,9 @@ describe('a response', () => {
 
   it('with a status is decoded unchanged', () => {
     const property = fc.property(statuses, (status) => {
-      expect(bare(decodeResponse(encodeBody(statusBody(status))))).toEqual(bare({ type: 'status', status }));
+      expect(bare(decodeResponse(encodeBody({ status: statusToProto(status) })))).toEqual(
+        bare({ type: 'status', status }),
+      );
     });
     fc.assert(property, runs);
   });
@@ -279,7 +282,7 @@ describe('a response', () => {
     const encoded = fc.oneof(
       results.map(encodeResult),
       answers.map((answer) => encodeBody(answerBody(answer))),
-      statuses.map((status) => encodeBody(statusBody(status))),
+      statuses.map((status) => encodeBody({ status: statusToProto(status) })),
     );
     const property = fc.property(encoded, fc.nat(), fc.nat(255), (response, at, byte) => {
       const bytes = Uint8Array.from(response);

@@ -1,12 +1,16 @@
 import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
-import { type Bytes, detached } from '../bytes.js';
-import { HistoryChangedError, HistoryGoneError } from '../errors.js';
-import { checkTimeout } from '../limits.js';
-import { otherRequest } from '../wire/request.js';
+import {
+  checkTimeout,
+  detached,
+  type Dispatcher,
+  HistoryChangedError,
+  type PreparedRequest,
+  protoRequest,
+} from '@raft/service/internal';
+import type { Bytes } from '../bytes.js';
+import { HistoryGoneError } from '../errors.js';
 import type { KvChange, KvChanges, KvSelection } from '../types.js';
-import type { Caller } from './caller.js';
-import type { PreparedRequest } from './request.js';
-import type { Servers } from './servers.js';
+import type { KeyValueAnswer } from '../wire/response.js';
 
 /** Selects one key, or all keys with a prefix; an empty prefix selects every key. Strings are taken as UTF-8. */
 export type WatchSelection = { readonly key: Bytes } | { readonly prefix: Bytes };
@@ -33,8 +37,7 @@ export interface KvWatch extends AsyncIterable<KvChange> {
 const waitMs = 10_000;
 
 export class Watch implements KvWatch {
-  readonly #caller: Caller;
-  readonly #servers: Servers;
+  readonly #dispatcher: Dispatcher<KeyValueAnswer>;
   readonly #select: KvSelection;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
@@ -42,16 +45,15 @@ export class Watch implements KvWatch {
   /** The history that `#next` belongs to; undefined until the watch has a revision. */
   #epoch: number | undefined;
 
-  constructor(caller: Caller, servers: Servers, select: KvSelection, options: WatchOptions) {
+  constructor(dispatcher: Dispatcher<KeyValueAnswer>, select: KvSelection, options: WatchOptions) {
     const { from = 0, timeoutMs = 60_000, signal } = options;
     checkTimeout(timeoutMs);
-    this.#caller = caller;
-    this.#servers = servers;
+    this.#dispatcher = dispatcher;
     this.#select = select;
     this.#timeoutMs = timeoutMs;
     this.#signal = signal;
     this.#next = from;
-    this.#epoch = from === 0 ? undefined : caller.history.epochOfStart(from);
+    this.#epoch = from === 0 ? undefined : dispatcher.history.epochOfStart(from);
   }
 
   get next(): LogIndex {
@@ -80,10 +82,10 @@ export class Watch implements KvWatch {
 
   async #poll(waitMs: number, options: CallOptions): Promise<KvChanges> {
     const request = this.#request(waitMs);
-    const asked = this.#servers.target;
+    const asked = this.#dispatcher.servers.target;
     try {
-      const found = await this.#caller.call(request, options);
-      this.#epoch ??= this.#caller.history.epoch;
+      const found = await this.#dispatcher.call(request, options);
+      this.#epoch ??= this.#dispatcher.history.epoch;
       return found;
     } catch (error) {
       if (error instanceof HistoryChangedError) throw await this.#goneWithHistory(options);
@@ -94,8 +96,8 @@ export class Watch implements KvWatch {
 
   /** Reports a change of history like any other gap, which applications handle already: they list the keys again. */
   async #goneWithHistory(options: CallOptions): Promise<HistoryGoneError> {
-    const encode = otherRequest({ watch: { ...this.#select, fromRevision: 0 } });
-    const { next } = await this.#caller.call({ type: 'watch', encode, kind: 'read' }, options);
+    const encode = protoRequest({ watch: { ...this.#select, fromRevision: 0 } });
+    const { next } = await this.#dispatcher.call({ type: 'watch', encode, kind: 'read' }, options);
     return new HistoryGoneError(this.#next, next);
   }
 
@@ -103,9 +105,9 @@ export class Watch implements KvWatch {
   async #pollElsewhere(asked: string, gone: HistoryGoneError): Promise<KvChanges> {
     let best = gone;
     const request = this.#request(0);
-    for (const address of this.#servers.addresses.filter((address) => address !== asked)) {
+    for (const address of this.#dispatcher.servers.addresses.filter((address) => address !== asked)) {
       try {
-        return await this.#caller.callServer(address, request, {
+        return await this.#dispatcher.callServer(address, request, {
           timeoutMs: this.#timeoutMs / 4,
           signal: this.#signal,
         });
@@ -114,13 +116,15 @@ export class Watch implements KvWatch {
         if (!(error instanceof RaftError) || error.code === 'RAFT_ABORTED') throw error;
       }
     }
-    if (this.#epoch === this.#caller.history.epoch) this.#caller.history.observeStart(best.oldest);
+    // The error names a revision from which a new watch may start.
+    const { history } = this.#dispatcher;
+    if (this.#epoch === history.epoch) history.note(history.epoch, best.oldest - 1);
     throw best;
   }
 
   #request(waitMs: number): PreparedRequest<'watch'> {
     const watch = { ...this.#select, fromRevision: this.#next, waitMs };
-    return { type: 'watch', encode: otherRequest({ watch }), kind: 'read', epoch: this.#epoch };
+    return { type: 'watch', encode: protoRequest({ watch }), kind: 'read', epoch: this.#epoch };
   }
 }
 

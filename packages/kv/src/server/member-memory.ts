@@ -1,6 +1,6 @@
 import type { Address, Connector } from '@raft/core';
+import { protoRequest } from '@raft/service/internal';
 import type { KvMemory } from '../state-machine/memory.js';
-import { otherRequest } from '../wire/request.js';
 import { decodeResponse } from '../wire/response.js';
 import type { KvNode } from './node.js';
 
@@ -56,7 +56,7 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
 async function fetchLimit(connector: Connector, address: Address): Promise<number | undefined> {
   const channel = connector.connect(address);
   try {
-    const response = decodeResponse(await channel.request(otherRequest({ status: {} })({ timeoutMs }), { timeoutMs }));
+    const response = decodeResponse(await channel.request(protoRequest({ status: {} })({ timeoutMs }), { timeoutMs }));
     return response.type === 'status' ? response.status.memoryLimitBytes : undefined;
   } catch {
     return undefined;

@@ -1,13 +1,6 @@
 import type { RaftNode } from '@raft/core';
+import type { ClusterNode } from '@raft/service';
 import type { KvAnswer, KvQuery, KvResult } from '../types.js';
 
-type Node = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
-
-/** The part of a node that the service uses; its state machine is a {@link KvStateMachine}. Without `configure`, its settings cannot change. */
-export type KvNode = Pick<
-  Node,
-  | ('propose' | 'read' | 'status' | 'on' | 'snapshot')
-  | ('registerSession' | 'keepSession' | 'closeSession')
-  | ('changeMembership' | 'previewMembership' | 'transferLeadership')
-> &
-  Partial<Pick<Node, 'configure'>>;
+/** The part of a node that the service uses. Its state machine is a {@link KvStateMachine}. */
+export type KvNode = ClusterNode & Pick<RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>, 'propose' | 'read'>;

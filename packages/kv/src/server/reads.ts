@@ -1,15 +1,12 @@
-import type { Call, Caller, CallOptions, LogIndex, ReadLevel } from '@raft/core';
+import type { Call, CallOptions, LogIndex, ReadLevel } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
+import { readLevelFrom, type RouteOptions, type ServiceContext, Turns, whenRoom } from '@raft/service/internal';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
 import { maxPageBytes } from '../state-machine/state-machine.js';
 import type { KvAnswer, KvQuery } from '../types.js';
-import { readLevelFrom } from '../wire/read-level.js';
 import { parseGet } from '../wire/request.js';
 import { answerBody, type Body, encodedValueBody } from '../wire/response.js';
-import type { HistoryGuard } from './history-guard.js';
 import type { KvNode } from './node.js';
-import type { NodeRole } from './node-role.js';
-import { type AnswerTurns, Turns, whenRoom } from './turns.js';
 
 /** Pages of listings that are read in one turn of the event loop; each takes some milliseconds. */
 const pagesPerTurn = 4;
@@ -17,41 +14,24 @@ const pagesPerTurn = 4;
 /** A longer value is left out of the first read, because reading copies it, and is read when its answer can be sent. */
 const longValueBytes = 4096;
 
-export interface ReadsOptions {
-  readonly role: NodeRole;
-  readonly history: HistoryGuard;
-  readonly answers: AnswerTurns;
-  readonly limits: KvLimits;
-  /** Grants the level `lease`; otherwise such reads are linearizable. */
-  readonly leaseReads: boolean;
-}
-
-export interface ReadRequestOptions extends CallOptions {
-  /** Waits for a leader if none is known, instead of sending the client elsewhere. */
-  readonly forward: boolean;
-  /** The client's call, whose connection sets the pace of large answers. */
-  readonly call?: Call | undefined;
-  /** The client that asks. The leader is asked with the same rights. */
-  readonly caller?: Caller | undefined;
-}
-
 /** Answers gets and listings from the local state, after the node has confirmed that it is recent enough for their level. */
-export class Reads {
+export class KvReads {
   readonly #node: KvNode;
-  readonly #options: ReadsOptions;
+  readonly #context: ServiceContext;
+  readonly #limits: KvLimits;
   readonly #pages = new Turns(pagesPerTurn);
   #lastLong: { readonly value: string; readonly revision: LogIndex; readonly body: Body } | undefined;
 
-  constructor(node: KvNode, options: ReadsOptions) {
+  constructor(node: KvNode, context: ServiceContext, limits: KvLimits) {
     this.#node = node;
-    this.#options = options;
+    this.#context = context;
+    this.#limits = limits;
   }
 
-  get(body: Uint8Array, options: ReadRequestOptions): Promise<Body> {
+  get(body: Uint8Array, options: RouteOptions): Promise<Body> {
     const { key, level } = parseGet(body);
-    const { limits, role } = this.#options;
-    checkKeyBytes(key.length, limits);
-    if (!options.forward) role.checkHasLeader(level);
+    checkKeyBytes(key.length, this.#limits);
+    if (!options.forward) this.#context.role.checkHasLeader(level);
     return this.#read({ type: 'get', key, maxBytes: longValueBytes }, level, options).then((answer) => {
       const bytes = answer.type === 'get' ? answer.leftOutBytes : undefined;
       return bytes === undefined ? answerBody(answer) : this.#getLong(key, bytes, options, options.call);
@@ -60,7 +40,7 @@ export class Reads {
 
   /** A local read is enough: it sees at least what the first read saw. */
   async #getLong(key: Uint8Array, bytes: number, options: CallOptions, call: Call | undefined): Promise<Body> {
-    await new Promise<void>((resolve) => this.#options.answers.schedule(call, bytes, resolve));
+    await new Promise<void>((resolve) => this.#context.answers.schedule(call, bytes, resolve));
     let found: Body | undefined;
     const visit = (value: string, revision: LogIndex): void => {
       // Without a connection, the client gets these very bytes and may change them.
@@ -78,13 +58,12 @@ export class Reads {
     return this.#lastLong.body;
   }
 
-  list(body: Uint8Array, { forward, call, ...options }: ReadRequestOptions): Promise<Body> {
+  list(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
     const { prefix, after, limit, level: levelField } = decodeMessage(kvV1.ListRequest, body, 'list request');
-    const { limits, role } = this.#options;
-    checkStartKey(prefix.length, limits);
-    checkStartKey(after.length, limits);
+    checkStartKey(prefix.length, this.#limits);
+    checkStartKey(after.length, this.#limits);
     const level = readLevelFrom(levelField);
-    if (!forward) role.checkHasLeader(level);
+    if (!forward) this.#context.role.checkHasLeader(level);
     const query = { type: 'list' as const, prefix, after: after.length === 0 ? undefined : after };
     return this.#listPage(limit === 0 ? query : { ...query, limit }, level, options, call);
   }
@@ -98,15 +77,7 @@ export class Reads {
     return answerBody(await this.#read(query, 'local', options));
   }
 
-  #read(query: KvQuery, level: ReadLevel, { timeoutMs, signal }: CallOptions): Promise<KvAnswer> {
-    const { role, history, leaseReads } = this.#options;
-    if (level !== 'local') role.checkMember();
-    const granted = level === 'lease' && !leaseReads ? 'linearizable' : level;
-    const options = { timeoutMs, signal, level: granted };
-    // A follower may simply lag, and must be able to wait without a leader.
-    if (typeof level === 'object' && 'atLeast' in level && role.isLeader && !history.has(level.atLeast)) {
-      return history.checkReached(level.atLeast, options).then(() => this.#node.read(query, options));
-    }
-    return this.#node.read(query, options);
+  #read(query: KvQuery, level: ReadLevel, options: CallOptions): Promise<KvAnswer> {
+    return this.#context.read(level, options, (granted) => this.#node.read(query, granted));
   }
 }

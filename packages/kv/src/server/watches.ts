@@ -1,11 +1,10 @@
 import { type Call, type CallOptions, type LogIndex, NotLeaderError, onAbort, OverloadedError } from '@raft/core';
+import { AnswerTurns, nextTurn } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
 import { changeOf } from '../state-machine/history.js';
-import { nextTurn } from '../turn.js';
 import type { KvAnswer, KvChanges, KvSelection } from '../types.js';
 import { ChangeScan, type PendingWatch } from './change-scan.js';
 import type { KvNode } from './node.js';
-import { AnswerTurns } from './turns.js';
 
 export interface WatchRequest {
   readonly select: KvSelection | undefined;
@@ -30,7 +29,7 @@ const endsPerTurn = 512;
 const maxAnswerChanges = 1000;
 const maxFoundChanges = 1_000_000;
 
-export interface WatchOptions extends CallOptions {
+interface WatchOptions extends CallOptions {
   /** The client's call, whose connection sets the pace of answers. */
   readonly call?: Call | undefined;
 }

@@ -1,6 +1,6 @@
 import type { Codec } from '@raft/core';
 import { DecodeError } from '@raft/proto';
-import { detached } from '../bytes.js';
+import { detached } from '@raft/service/internal';
 import { decodeResponse, encodeResult } from '../wire/response.js';
 import type { KvResult } from '../types.js';
 

@@ -1,6 +1,6 @@
 import { crc32, type LogIndex, StorageError } from '@raft/core';
 import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
-import { nextTurn } from '../turn.js';
+import { nextTurn } from '@raft/service/internal';
 import type { Tree } from '../types.js';
 
 // A snapshot is a sequence of blocks, whatever chunks they travel in. Integers are little-endian.

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
-import { bytesFieldBytes, WireReader, writeVarint } from '@raft/proto/wire';
-import { allocate, type Bytes, toBytes } from '../bytes.js';
+import { allocatePooled, bytesFieldBytes, WireReader, writeVarint } from '@raft/proto/wire';
+import { type Bytes, toBytes } from '../bytes.js';
 
 /** The condition of a compare-and-set. A string is taken as UTF-8. */
 export type Expected =
@@ -10,24 +10,14 @@ export type Expected =
   /** Log index of the key's last write. */
   | { readonly revision: number };
 
-/** The tag (field number and wire type) of each body in kv.proto; Command and Request have the same. */
+/** The tag (field number and wire type) of each key-value request in kv.proto; Command and Request have the same. */
 export const BodyTag = {
   get: 0x12,
   set: 0x1a,
   delete: 0x22,
   compareAndSet: 0x2a,
   list: 0x32,
-  status: 0x3a,
   watch: 0x42,
-  openSession: 0x4a,
-  keepSession: 0x52,
-  closeSession: 0x5a,
-  members: 0x62,
-  previewMembers: 0x6a,
-  changeMembers: 0x72,
-  transferLeadership: 0x82,
-  snapshot: 0x8a,
-  configure: 0x9a,
 } as const;
 
 const Tag = {
@@ -79,7 +69,7 @@ export function encodeKeyValue(
   const bodyBytes = keyBytes + valueBytes;
   const length = before + bytesFieldBytes(bodyBytes);
   // A request is sent at once; a command alone is its caller's, who may keep it.
-  const out = before === 0 ? new Uint8Array(length) : allocate(length);
+  const out = before === 0 ? new Uint8Array(length) : allocatePooled(length);
   out[before] = tag;
   let at = writeVarint(out, before + 1, bodyBytes);
   if (keyBytes > 0) at = writeBytesField(out, at, Tag.key, key);

@@ -1,19 +1,25 @@
-import { decodeMessage, DecodeError, kvV1 } from '@raft/proto';
-import { bytesFieldBytes, varintFieldBytes, WireReader, writeVarint, writeVarintField } from '@raft/proto/wire';
+import { InvalidArgumentError, type LogIndex, type RaftError } from '@raft/core';
+import { decodeMessage, kvV1 } from '@raft/proto';
 import {
-  InvalidArgumentError,
-  type LogIndex,
-  type Membership,
-  type MembershipPreview,
-  type NodeSettings,
-  type RaftError,
-  type SnapshotInfo,
-} from '@raft/core';
-import { allocate, writeBinary } from '../bytes.js';
+  allocatePooled,
+  bytesFieldBytes,
+  varintFieldBytes,
+  WireReader,
+  writeVarint,
+  writeVarintField,
+} from '@raft/proto/wire';
+import {
+  type ClusterAnswer,
+  clusterResponseFrom,
+  encodeError as encodeClusterError,
+  encodeResponse,
+  type ErrorResponse,
+  numberIn,
+  type ResponseBody,
+} from '@raft/service/internal';
+import { writeBinary } from '../bytes.js';
+import { HistoryGoneError } from '../errors.js';
 import { BodyTag } from './command.js';
-import { errorFrom, errorToProto } from './errors.js';
-import { membershipFrom, membershipToProto, previewFrom } from './membership.js';
-import { settingsFromProto } from './settings.js';
 import type {
   CompareAndSetResult,
   KvAnswer,
@@ -22,12 +28,11 @@ import type {
   KvItem,
   KvPage,
   KvResult,
-  KvStatus,
   KvValue,
 } from '../types.js';
 
-/** A Response before it is encoded. The unary methods answer with its only field. */
-export type Body = kvV1.Response.$Properties & {
+/** A Response before it is encoded. */
+export type Body = ResponseBody & {
   /** The Response, if it is encoded already. */
   readonly encoded?: Uint8Array;
 };
@@ -35,19 +40,13 @@ export type Body = kvV1.Response.$Properties & {
 /** The result of a valid command. */
 export type AppliedResult = Exclude<KvResult, { type: 'malformed' }>;
 
-/** A decoded Response, as the client uses it. */
-export type KvResponse =
-  | { readonly type: 'error'; readonly error: RaftError; readonly maybeDone: boolean }
-  | { readonly type: 'status'; readonly status: KvStatus }
+/** A decoded response to a key-value request. */
+export type KeyValueAnswer =
   | AppliedResult
   | Extract<KvAnswer, { type: 'get' | 'list' }>
-  | ({ readonly type: 'watch' } & KvChanges)
-  | { readonly type: 'openSession'; readonly id: LogIndex }
-  | { readonly type: 'keepSession' | 'closeSession' | 'transferLeadership' }
-  | { readonly type: 'members' | 'changeMembers'; readonly membership: Membership }
-  | { readonly type: 'previewMembers'; readonly preview: MembershipPreview }
-  | ({ readonly type: 'snapshot' } & SnapshotInfo)
-  | { readonly type: 'configure'; readonly settings: NodeSettings };
+  | ({ readonly type: 'watch' } & KvChanges);
+
+export type KvResponse = KeyValueAnswer | ClusterAnswer | ErrorResponse;
 
 /** Bytes of an answer, or of an item in it, beside keys and values; approximate. */
 const smallBytes = 16;
@@ -94,28 +93,17 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
   return change.type === 'delete' ? { key, revision, deleted: true } : { key, revision, value: change.value };
 }
 
-export function statusBody(status: KvStatus): Body {
-  const membership = membershipToProto(status.membership);
-  const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [] } = status;
-  const lists = { peers: [...peers], terms: [...terms], sent: [...sent] };
-  return { status: { ...status, ...lists, leaderId, votedFor, membership, memoryLimitBytes } };
-}
-
+/** Throws {@link InvalidArgumentError} if the entry was not a command: a server of another version let it into the log. */
 export function encodeResult(result: KvResult): Uint8Array {
   if (result.type === 'set') return encodeSetResult(result.revision);
-  if (result.type === 'malformed') return encodeError(malformedCommand());
-  return kvV1.Response.encode(resultBody(result)).finish();
-}
-
-/** An entry of the log is not a command: a server of another version has let it in. */
-export function malformedCommand(): RaftError {
-  return new InvalidArgumentError('the command is malformed: nothing was changed');
+  if (result.type === 'malformed') throw new InvalidArgumentError('the command is malformed: nothing was changed');
+  return encodeResponse(resultBody(result));
 }
 
 export function encodeBody(body: Body): Uint8Array {
   const { get, encoded } = body;
   if (get) return encoded ?? encodeFound(get.found === true, get.value ?? nothing, get.revision ?? 0);
-  return kvV1.Response.encode(body).finish();
+  return encodeResponse(body);
 }
 
 /** The approximate size of an answer in bytes. */
@@ -129,7 +117,8 @@ export function bodyBytes({ get, list, watch, compareAndSet }: Body): number {
 }
 
 export function encodeError(error: RaftError): Uint8Array {
-  return kvV1.Response.encode({ error: errorToProto(error) }).finish();
+  if (!(error instanceof HistoryGoneError)) return encodeClusterError(error);
+  return encodeResponse({ error: { code: error.code, message: error.message, oldestRevision: error.oldest } });
 }
 
 const revisionTag = 0x08;
@@ -140,7 +129,7 @@ const nothing = new Uint8Array(0);
 function encodeFound(found: boolean, value: Uint8Array | string, revision: LogIndex): Uint8Array {
   const bodyBytes =
     (found ? 2 : 0) + (value.length === 0 ? 0 : bytesFieldBytes(value.length)) + varintFieldBytes(revision);
-  const out = allocate(bytesFieldBytes(bodyBytes));
+  const out = allocatePooled(bytesFieldBytes(bodyBytes));
   out[0] = BodyTag.get;
   let at = writeVarintField(out, writeVarint(out, 1, bodyBytes), GetTag.found, found ? 1 : 0);
   if (value.length > 0) {
@@ -184,35 +173,22 @@ export function decodeResponse(bytes: Uint8Array): KvResponse {
   if (bytes[0] === BodyTag.set) return decodeSetResult(bytes);
   if (bytes[0] === BodyTag.get) return decodeFound(bytes);
   const response = decodeMessage(kvV1.Response, bytes, 'response');
-  if (response.error) return { type: 'error', ...errorFrom(response.error) };
+  if (response.error?.code === 'RAFT_HISTORY_GONE') {
+    const { message, oldestRevision } = response.error;
+    return {
+      type: 'error',
+      error: new HistoryGoneError(numberIn(message ?? ''), oldestRevision ?? 0),
+      maybeDone: false,
+    };
+  }
   if (response.set) return { type: 'set', revision: response.set.revision ?? 0 };
   if (response.delete) {
     return { type: 'delete', existed: response.delete.existed ?? false, revision: response.delete.revision ?? 0 };
   }
   if (response.compareAndSet) return { type: 'compareAndSet', ...compareAndSetFrom(response.compareAndSet) };
   if (response.list) return { type: 'list', ...pageFrom(response.list) };
-  return decodeOther(response);
-}
-
-/** Decodes the rarer answers. */
-function decodeOther(response: Body): KvResponse {
-  if (response.status) return { type: 'status', status: statusFrom(response.status) };
   if (response.watch) return { type: 'watch', ...changesFrom(response.watch) };
-  if (response.openSession) return { type: 'openSession', id: response.openSession.id ?? 0 };
-  if (response.snapshot) {
-    return { type: 'snapshot', index: response.snapshot.index ?? 0, term: response.snapshot.term ?? 0 };
-  }
-  if (response.configure) {
-    return { type: 'configure', settings: settingsFromProto(response.configure.settings) as NodeSettings };
-  }
-  if (response.previewMembers) return { type: 'previewMembers', preview: previewFrom(response.previewMembers) };
-  for (const type of ['members', 'changeMembers'] as const) {
-    const found = response[type];
-    if (found) return { type, membership: membershipFrom(found.membership) };
-  }
-  for (const type of ['keepSession', 'closeSession', 'transferLeadership'] as const)
-    if (response[type]) return { type };
-  throw new DecodeError('malformed response: it answers nothing that is known here');
+  return clusterResponseFrom(response);
 }
 
 function decodeSetResult(bytes: Uint8Array): KvResponse {
@@ -252,40 +228,4 @@ function changeFrom(properties: kvV1.Change.$Properties): KvChange {
 
 function itemFrom({ key, value, revision }: kvV1.KeyValue.$Properties): KvItem {
   return { key: key ?? new Uint8Array(0), value: value ?? new Uint8Array(0), revision: revision ?? 0 };
-}
-
-function statusFrom(properties: kvV1.StatusResponse.$Properties): KvStatus {
-  // The generated class fills missing fields with 0 or empty values.
-  const status = new kvV1.StatusResponse(properties);
-  const terms = status.terms.map(({ index, term }) => ({ index: index ?? 0, term: term ?? 0 }));
-  const sent = status.sent.map(({ to, kind, count }) => ({ to: to ?? '', kind: kind ?? '', count: count ?? 0 }));
-  return {
-    id: status.id,
-    clusterId: status.clusterId,
-    storeId: status.storeId,
-    role: status.role as KvStatus['role'],
-    term: status.term,
-    leaderId: status.leaderId === '' ? undefined : status.leaderId,
-    commitIndex: status.commitIndex,
-    appliedIndex: status.appliedIndex,
-    firstIndex: status.firstIndex,
-    lastIndex: status.lastIndex,
-    snapshotIndex: status.snapshotIndex,
-    membership: membershipFrom(status.membership),
-    peers: status.peers.map((peer) => peerFrom(new kvV1.PeerStatus(peer))),
-    version: status.version,
-    diskFull: status.diskFull,
-    healthy: status.healthy,
-    writeMs: status.writeMs,
-    writeP99Ms: status.writeP99Ms,
-    removed: status.removed,
-    ...(status.votedFor === '' ? {} : { votedFor: status.votedFor }),
-    ...(terms.length === 0 ? {} : { terms }),
-    ...(sent.length === 0 ? {} : { sent }),
-    ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
-  };
-}
-
-function peerFrom({ id, matchIndex, nextIndex, state }: kvV1.PeerStatus): KvStatus['peers'][number] {
-  return { id, matchIndex, nextIndex, state: state as KvStatus['peers'][number]['state'] };
 }

@@ -8,7 +8,7 @@ import {
 } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { Pauses } from '../../src/client/pauses.js';
+import { Pauses } from '../../../service/src/client/pauses.js';
 import { type Outcome, watch } from '../support/outcome.js';
 import { type Asked, leads, type Script, silent } from '../support/servers.js';
 import { world, type World } from '../support/world.js';

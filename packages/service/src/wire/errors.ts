@@ -1,4 +1,5 @@
 import {
+  CommandRejectedError,
   InvalidArgumentError,
   MembershipError,
   NodeStoppedError,
@@ -11,7 +12,7 @@ import {
   UnknownOutcomeError,
 } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
-import { HistoryChangedError, HistoryGoneError } from '../errors.js';
+import { HistoryChangedError } from '../errors.js';
 
 /**
  * Whether the request that failed with this error may have taken effect. An expired session rejects this attempt for
@@ -23,7 +24,6 @@ function mayBeDone(error: RaftError): boolean {
 
 export function errorToProto(error: RaftError): kvV1.Error.$Properties {
   const { code, message } = error;
-  if (error instanceof HistoryGoneError) return { code, message, oldestRevision: error.oldest };
   if (error instanceof HistoryChangedError) return { code, message, historyId: error.historyId };
   if (!(error instanceof NotLeaderError)) return { code, message, maybeDone: mayBeDone(error) };
   return { code, message, leaderId: error.leaderId ?? '', leaderAddress: error.leaderAddress ?? '' };
@@ -58,8 +58,8 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
     case 'RAFT_LEARNER_BEHIND':
     case 'RAFT_MEMBER_UNREACHABLE':
       return new MembershipError(proto.code, message);
-    case 'RAFT_HISTORY_GONE':
-      return new HistoryGoneError(numberIn(message), proto.oldestRevision ?? 0);
+    case 'RAFT_COMMAND_REJECTED':
+      return new CommandRejectedError(message);
     case 'RAFT_HISTORY_CHANGED':
       return new HistoryChangedError(proto.historyId ?? 0);
     case 'RAFT_UNKNOWN_OUTCOME':
@@ -70,7 +70,7 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
 }
 
 /** These errors put their number first in the message. */
-function numberIn(message: string): number {
+export function numberIn(message: string): number {
   return Number(/\d+/.exec(message)?.[0] ?? 0);
 }
 

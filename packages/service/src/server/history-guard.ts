@@ -1,7 +1,6 @@
 import { type CallOptions, type LogIndex, NotLeaderError, SessionExpiredError } from '@raft/core';
 import { HistoryChangedError } from '../errors.js';
-import type { KvAnswer } from '../types.js';
-import type { KvNode } from './node.js';
+import type { ClusterNode } from './node.js';
 
 /** History ids are below this number. Session ids that include a history id are at or above it, and log indexes below. */
 const idRange = 2 ** 52;
@@ -15,13 +14,13 @@ const maxIssued = 100_000;
  * Nothing here is replicated state, so servers of different versions still apply the log identically.
  */
 export class HistoryGuard {
-  readonly #node: KvNode;
+  readonly #node: ClusterNode;
   #id: number | undefined;
   /** An index that is known to be committed, so that most requests need no `status()`. */
   #reached: LogIndex = 0;
   readonly #issued = new Set<LogIndex>();
 
-  constructor(node: KvNode) {
+  constructor(node: ClusterNode) {
     this.#node = node;
   }
 
@@ -74,17 +73,11 @@ export class HistoryGuard {
   }
 
   /**
-   * Catches up with the leader. If the log still does not reach `index`, this history cannot have handed it out: then
-   * this resolves with the next revision, otherwise with undefined. Rejects like the node's `read`.
+   * Throws {@link HistoryChangedError} if the log does not reach `index`. Call it after a linearizable barrier: only then
+   * is it certain that this history cannot have handed out that index.
    */
-  async nextIfUnreached(index: LogIndex, { timeoutMs, signal }: CallOptions): Promise<LogIndex | undefined> {
-    const answer = await this.#node.read({ type: 'changes', from: 0 }, { timeoutMs, signal, level: 'linearizable' });
-    return this.has(index) ? undefined : (answer as KvAnswer & { type: 'changes' }).next;
-  }
-
-  /** Throws {@link HistoryChangedError} if the log does not reach `index`. Rejects like the node's `read`. */
-  async checkReached(index: LogIndex, options: CallOptions): Promise<void> {
-    if ((await this.nextIfUnreached(index, options)) !== undefined) throw new HistoryChangedError(this.#currentId());
+  checkReached(index: LogIndex): void {
+    if (!this.has(index)) throw new HistoryChangedError(this.#currentId());
   }
 
   /** Returns 0 until this node knows the cluster's UUID. */

@@ -1,15 +1,15 @@
 import { NotLeaderError, type ReadLevel } from '@raft/core';
-import type { KvNode } from './node.js';
+import type { ClusterNode } from './node.js';
 
 /** Follows whether the node leads, has a leader and is a member. Each request needs that, and `node.status()` takes longer than a write. */
 export class NodeRole {
-  readonly #node: KvNode;
+  readonly #node: ClusterNode;
   /** Undefined until the first request: a server makes the service before its node. */
   #isLeader: boolean | undefined;
   #hasLeader = false;
   #isRemoved = false;
 
-  constructor(node: KvNode) {
+  constructor(node: ClusterNode) {
     this.#node = node;
   }
 

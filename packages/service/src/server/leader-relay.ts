@@ -2,12 +2,13 @@ import { type CallOptions, ChannelError, type Connector, NotLeaderError, Unknown
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { errorFrom } from '../wire/errors.js';
 import { serializedRequest } from '../wire/request.js';
-import type { Body } from '../wire/response.js';
-import type { LeaderRequest } from './leader-operations.js';
-import type { KvNode } from './node.js';
+import type { ResponseBody } from '../wire/response.js';
+import type { ClusterNode } from './node.js';
 
 interface SerializedRequest {
-  readonly type: LeaderRequest;
+  readonly tag: number;
+  /** The request is not safe to retry. */
+  readonly isChange: boolean;
   readonly body: Uint8Array;
   /** The token of the client that asks. */
   readonly token: string | undefined;
@@ -22,12 +23,12 @@ const retryMs = 50;
  * {@link UnknownOutcomeError} for a change whose answer was lost.
  */
 export async function performAtLeader(
-  node: KvNode,
+  node: ClusterNode,
   connector: Connector,
   request: SerializedRequest,
   { timeoutMs = 5000, signal }: CallOptions,
-  perform: (options: CallOptions) => Promise<Body>,
-): Promise<Body> {
+  perform: (options: CallOptions) => Promise<ResponseBody>,
+): Promise<ResponseBody> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     const options = { timeoutMs: Math.max(1, deadline - performance.now()), signal };
@@ -48,18 +49,17 @@ export async function performAtLeader(
 async function forward(
   connector: Connector,
   address: string,
-  { type, body, token }: SerializedRequest,
+  { tag, isChange, body, token }: SerializedRequest,
   { timeoutMs = 5000, signal }: CallOptions,
-): Promise<Body> {
+): Promise<ResponseBody> {
   // These requests are rare, so a connection for each costs less than one that stays open.
   const channel = connector.connect(address, { token });
   try {
-    const answer = await channel.request(serializedRequest(type, body, timeoutMs), { timeoutMs, signal });
+    const answer = await channel.request(serializedRequest(tag, body, timeoutMs), { timeoutMs, signal });
     const response = decodeMessage(kvV1.Response, answer, 'response');
     if (response.error) throw errorFrom(response.error).error;
     return response;
   } catch (error) {
-    const isChange = type === 'changeMembers' || type === 'transferLeadership';
     const isLost = error instanceof DecodeError || (error instanceof ChannelError && error.delivered === 'maybe');
     if (!isChange || !isLost) throw error;
     throw new UnknownOutcomeError(`the leader at ${address} was asked, and its answer is lost`);

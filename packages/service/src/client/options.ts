@@ -1,9 +1,9 @@
 import { type Clock, type Connector, InvalidArgumentError, type Random, systemClock } from '@raft/core';
 import { isToken } from '@raft/proto';
-import { checkTimeout, type KvLimitOptions, type KvLimits, resolveLimits } from '../limits.js';
+import { checkTimeout } from '../check-timeout.js';
 import type { Peers } from './servers.js';
 
-export interface KvClientOptions extends KvLimitOptions {
+export interface ClientOptions {
   /** Servers to start with: their addresses, or their addresses by node id. The client learns the others from them. */
   readonly peers: Peers;
   /** Opens channels to the servers. The package of each network transport provides one. */
@@ -57,11 +57,10 @@ export interface ResolvedClientOptions {
   readonly refreshMs: number;
   readonly random: Random;
   readonly clock: Clock;
-  readonly limits: KvLimits;
 }
 
 /** Throws {@link InvalidArgumentError}. */
-export function resolveClientOptions(options: KvClientOptions): ResolvedClientOptions {
+export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
   const { timeoutMs = 5000, maxInFlight = 10_000, backoffMs = { min: 20, max: 200 } } = options;
   checkTimeout(timeoutMs);
   if (!Number.isSafeInteger(maxInFlight) || maxInFlight < 1) {
@@ -81,5 +80,5 @@ export function resolveClientOptions(options: KvClientOptions): ResolvedClientOp
   if (refreshMs !== 0) checkTimeout(refreshMs, 'refreshMs');
   const { random = Math.random, clock = systemClock() } = options;
   const times = { timeoutMs, movingTimeoutMs: options.timeoutMs ?? 60_000, backoffMs, keepAliveMs, refreshMs };
-  return { ...times, maxInFlight, sessions, random, clock, limits: resolveLimits(options) };
+  return { ...times, maxInFlight, sessions, random, clock };
 }

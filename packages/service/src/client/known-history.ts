@@ -1,6 +1,4 @@
-import type { LogIndex } from '@raft/core';
-import { toBinary } from '../bytes.js';
-import type { Answer, PreparedRequest } from './request.js';
+import type { LogIndex, ReadLevel } from '@raft/core';
 
 /** The most numbers that are remembered. A forgotten one is rejected until it is read again. */
 const maxConfirmed = 100_000;
@@ -11,7 +9,7 @@ const earlierEpoch = -1;
 /**
  * Tracks which history the cluster is in (see `server/history-guard.ts`), and which history a number belongs to.
  *
- * Applications hold revisions as plain numbers, and may pass one in long after some other call has noticed the change of
+ * Applications hold log indexes, such as revisions, as plain numbers, and may pass one in long after some other call has noticed the change of
  * history. So a number that an earlier history may have handed to this client is accepted only after the current history
  * has returned it too. Until the history changes, this costs one comparison per response.
  */
@@ -24,7 +22,7 @@ export class KnownHistory {
   #highest: LogIndex = 0;
   /** The highest number that a response from an earlier history has contained. */
   #ambiguousThrough: LogIndex = 0;
-  /** Ambiguous numbers that the current history has returned: alone, and as `revision:key`. The oldest come first. */
+  /** Ambiguous numbers that the current history has returned: alone, and as `index:scope`. The oldest come first. */
   readonly #confirmed = new Set<LogIndex | string>();
 
   /** A server has rejected a request with the id `sent`, and named its own. Returns whether the history has changed. */
@@ -39,56 +37,32 @@ export class KnownHistory {
     return true;
   }
 
-  /** The epoch of a log index. With `key`, the index is meant as the revision of that key. */
-  epochOf(index: LogIndex, key?: Uint8Array): number {
+  /** The epoch of a log index that the application has passed in, or undefined if it has passed none. With `scope`, the index refers to that part of the state, like the revision of a key. */
+  epochOf(index: LogIndex | undefined, scope?: Uint8Array): number | undefined {
+    if (index === undefined || index === 0) return undefined;
     if (index > this.#ambiguousThrough) return this.epoch;
-    return this.#confirmed.has(key === undefined ? index : nameOf(index, key)) ? this.epoch : earlierEpoch;
+    return this.#confirmed.has(scope === undefined ? index : nameOf(index, scope)) ? this.epoch : earlierEpoch;
   }
 
-  /** The epoch of the first revision of a watch, which is a revision that the application has seen, or the next one. */
+  epochOfLevel(level: ReadLevel | undefined): number | undefined {
+    return typeof level === 'object' && 'atLeast' in level ? this.epochOf(level.atLeast) : undefined;
+  }
+
+  /** The epoch of the first index of a range, which is an index that the application has seen, or the next one. */
   epochOfStart(from: LogIndex): number {
     const isCurrent =
       from === 1 || from > this.#ambiguousThrough + 1 || this.#confirmed.has(from) || this.#confirmed.has(from - 1);
     return isCurrent || this.epoch === 0 ? this.epoch : earlierEpoch;
   }
 
-  /** Records the numbers in the response to a request that was sent in `epoch`. */
-  observe(answer: Answer, { key }: PreparedRequest, epoch: number): void {
-    switch (answer.type) {
-      case 'set':
-      case 'delete':
-        return this.#note(epoch, answer.revision, key);
-      case 'get':
-        return this.#note(epoch, answer.found?.revision ?? 0, key);
-      case 'compareAndSet':
-        return this.#note(epoch, answer.swapped ? answer.revision : (answer.current?.revision ?? 0), key);
-      case 'list':
-        for (const item of answer.items) this.#note(epoch, item.revision, item.key);
-        return;
-      case 'watch':
-        for (const change of answer.changes) this.#note(epoch, change.revision, change.key);
-        return this.#note(epoch, answer.next - 1);
-      case 'members':
-      case 'changeMembers':
-        return this.#note(epoch, answer.membership.index);
-      case 'status':
-        return this.#note(epoch, answer.status.membership.index);
-      default:
-    }
-  }
-
-  /** Records a revision that an error has named as a valid start of a watch. */
-  observeStart(from: LogIndex): void {
-    this.#note(this.epoch, from - 1);
-  }
-
-  #note(epoch: number, index: LogIndex, key?: Uint8Array): void {
+  /** Records an index in the response to a request that was sent in `epoch`. */
+  note(epoch: number, index: LogIndex, scope?: Uint8Array): void {
     if (index > this.#highest) this.#highest = index;
     if (this.epoch === 0) return;
     if (epoch !== this.epoch) this.#ambiguousThrough = Math.max(this.#ambiguousThrough, index);
     else if (index <= this.#ambiguousThrough + 1) {
       this.#confirm(index);
-      if (key !== undefined) this.#confirm(nameOf(index, key));
+      if (scope !== undefined) this.#confirm(nameOf(index, scope));
     }
   }
 
@@ -102,6 +76,9 @@ export class KnownHistory {
   }
 }
 
-function nameOf(revision: LogIndex, key: Uint8Array): string {
-  return `${revision}:${toBinary(key)}`;
+/** Decodes each byte to a different character. */
+const singleBytes = new TextDecoder('latin1');
+
+function nameOf(index: LogIndex, scope: Uint8Array): string {
+  return `${index}:${singleBytes.decode(scope)}`;
 }

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@raft/core';
-import type { KvStatus } from '../types.js';
+import type { ServerStatus } from '../status.js';
 import type { ResolvedClientOptions } from './options.js';
 import type { Servers } from './servers.js';
 
@@ -11,7 +11,7 @@ const seekLeaderMs = 1000;
 export const reachTimeoutMs = 1000;
 
 /** Fetches a server's status, once. */
-type FetchStatus = (address: string, options: CallOptions) => Promise<{ readonly status: KvStatus }>;
+type FetchStatus = (address: string, options: CallOptions) => Promise<{ readonly status: ServerStatus }>;
 
 /** Keeps the list of servers up to date, beside the calls and without delaying them. */
 export class Discovery {
@@ -55,7 +55,7 @@ export class Discovery {
   }
 
   /** Goes from the follower that forwards the requests to its leader, once that answers here. */
-  #seekLeader(relay: string, { id, leaderId, membership }: KvStatus): void {
+  #seekLeader(relay: string, { id, leaderId, membership }: ServerStatus): void {
     const address = leaderId === id ? relay : membership.addresses[leaderId ?? ''];
     if (address === undefined || this.#isClosed) return;
     this.#fetchStatus(address, { timeoutMs: reachTimeoutMs }).then(

@@ -1,67 +1,52 @@
 import { type Caller, RaftError } from '@raft/core';
-import type { RequestType } from '../wire/request.js';
 
 /** The rights of a client. Each role includes those before it. */
-export type KvRole = 'read' | 'write' | 'admin';
+export type ClientRole = 'read' | 'write' | 'admin';
 
-const roles: readonly KvRole[] = ['read', 'write', 'admin'];
+const roles: readonly ClientRole[] = ['read', 'write', 'admin'];
 
 /** The rights of a token. Connections keep the object, so `role` is that of this moment. */
-export interface KvGrant {
+export interface Grant {
   /** The name of the token, for logs and errors. */
   readonly name: string;
   /** Undefined once the token is revoked. */
-  readonly role: KvRole | undefined;
+  readonly role: ClientRole | undefined;
 }
 
 /** Returns what a token allows, or undefined for an unknown one. */
-export type KvTokens = (token: string) => KvGrant | undefined;
+export type Tokens = (token: string) => Grant | undefined;
 
-/** The role that each request needs. Administration is whatever changes the cluster or costs a server much. */
-const neededRoles: Readonly<Record<RequestType, KvRole>> = {
-  get: 'read',
-  list: 'read',
-  watch: 'read',
-  status: 'read',
-  members: 'read',
-  previewMembers: 'read',
-  set: 'write',
-  delete: 'write',
-  compareAndSet: 'write',
-  openSession: 'write',
-  keepSession: 'write',
-  closeSession: 'write',
-  changeMembers: 'admin',
-  transferLeadership: 'admin',
-  snapshot: 'admin',
-  configure: 'admin',
-};
+/** Who may send one type of request. */
+export interface Permission {
+  /** Requests that change the cluster or are expensive for a server need `admin`. */
+  readonly role: ClientRole;
+  /** Other nodes of the cluster may send it without a token. */
+  readonly isOpenToMembers?: boolean;
+}
 
 /** Decides what each client may do. Every request passes here before it is performed, whichever transport brings it. */
 export class Access {
-  readonly #tokens: KvTokens | undefined;
+  readonly #tokens: Tokens | undefined;
   /** The grants of connected clients, so that their tokens are looked up once. */
-  readonly #grants = new WeakMap<Caller, KvGrant>();
+  readonly #grants = new WeakMap<Caller, Grant>();
 
   /** Without `tokens` everybody may do everything. */
-  constructor(tokens: KvTokens | undefined) {
+  constructor(tokens: Tokens | undefined) {
     this.#tokens = tokens;
   }
 
   /** Throws {@link RaftError} `RAFT_UNAUTHENTICATED` or `RAFT_PERMISSION_DENIED`. */
-  check(type: RequestType, caller: Caller | undefined): void {
+  check({ role: needed, isOpenToMembers }: Permission, caller: Caller | undefined): void {
     if (this.#tokens === undefined) return;
-    const needed = neededRoles[type];
     const grant = this.#grantOf(caller, this.#tokens);
     if (grant?.role !== undefined && roles.indexOf(grant.role) >= roles.indexOf(needed)) return;
-    // Members ask each other for their status, for example to learn how much memory the others have.
-    if (type === 'status' && caller?.nodeId !== undefined) return;
+    if (isOpenToMembers === true && caller?.nodeId !== undefined) return;
     const error = rejection(needed, caller, grant);
     caller?.logRejection(error.message);
     throw error;
   }
 
-  #grantOf(caller: Caller | undefined, tokens: KvTokens): KvGrant | undefined {
+  #grantOf(caller: Caller | undefined, tokens: Tokens): Grant | undefined {
     if (caller?.token === undefined) return undefined;
     const known = this.#grants.get(caller);
     if (known?.role !== undefined) return known;
@@ -72,13 +57,13 @@ export class Access {
 }
 
 /** The purpose of each role, for people who may not know that a first write opens a session. */
-const purposes: Readonly<Record<KvRole, string>> = {
+const purposes: Readonly<Record<ClientRole, string>> = {
   read: 'reading',
-  write: 'changing the map',
+  write: 'writing',
   admin: 'administering the cluster',
 };
 
-function rejection(needed: KvRole, caller: Caller | undefined, grant: KvGrant | undefined): RaftError {
+function rejection(needed: ClientRole, caller: Caller | undefined, grant: Grant | undefined): RaftError {
   const need = `${purposes[needed]} needs`;
   if (caller?.token === undefined) {
     const advice = 'raft-client takes it from --token-file or RAFT_TOKEN';
@@ -90,7 +75,7 @@ function rejection(needed: KvRole, caller: Caller | undefined, grant: KvGrant | 
   if (grant?.role === undefined) {
     return new RaftError(
       'RAFT_UNAUTHENTICATED',
-      'the token is unknown here: use one that the server has in --auth-tokens',
+      'the token is unknown here: use one that the server has (--auth-tokens of raft-server)',
     );
   }
   const what = `the token ${JSON.stringify(grant.name)} has the role ${grant.role}, and ${need} ${needed}`;

@@ -1,10 +1,10 @@
 import type { RaftError } from '@raft/core';
-import { type Answer, decodeAnswer, type PreparedRequest } from './request.js';
+import { type Answer, isError, type PreparedRequest } from './request.js';
 import { unknownOutcome } from './retry.js';
 import type { CommandSlot } from './sessions.js';
 
 /** A call, and what its attempts have shown so far. */
-export class Call {
+export class ClientCall {
   readonly request: PreparedRequest;
   readonly timeoutMs: number;
   readonly deadline: number;
@@ -24,8 +24,8 @@ export class Call {
   /** An attempt of a change may have done it. */
   isUncertain = false;
   /** An answer to an attempt that has timed out counts like any other, as the cluster does a command of a session once. */
-  lateAnswer: Promise<Uint8Array> | undefined;
-  #giveLateAnswer: ((answer: Uint8Array) => void) | undefined;
+  lateAnswer: Promise<Answer> | undefined;
+  #giveLateAnswer: ((answer: Answer) => void) | undefined;
 
   constructor(
     request: PreparedRequest,
@@ -51,12 +51,11 @@ export class Call {
     return this.isUncertain ? unknownOutcome(error) : error;
   }
 
-  async expectLateAnswer(address: string): Promise<Answer> {
-    this.lateAnswer ??= new Promise((resolve) => (this.#giveLateAnswer = resolve));
-    return decodeAnswer(await this.lateAnswer, address, this.request) as Answer;
+  expectLateAnswer(): Promise<Answer> {
+    return (this.lateAnswer ??= new Promise((resolve) => (this.#giveLateAnswer = resolve)));
   }
 
-  answeredLate(answer: Uint8Array, address: string): void {
-    if (decodeAnswer(answer, address, this.request).type !== 'error') this.#giveLateAnswer?.(answer);
+  answeredLate(response: Answer): void {
+    if (!isError(response)) this.#giveLateAnswer?.(response);
   }
 }

@@ -1,0 +1,127 @@
+import { InvalidArgumentError } from '@raft/core';
+import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import {
+  clusterRoutes,
+  detached,
+  type Route,
+  type RouteOptions,
+  type Routes,
+  ServiceContext,
+} from '@raft/service/internal';
+import { HistoryGoneError } from '../errors.js';
+import { checkKeyBytes, checkStartKey, checkValueBytes, type KvLimits, resolveLimits } from '../limits.js';
+import type { KvAnswer, KvResult, KvSelection } from '../types.js';
+import { BodyTag, type CommandSpans, parseCommand } from '../wire/command.js';
+import { type Body, bodyBytes, changesBody, encodeBody, encodeResult, resultBody } from '../wire/response.js';
+import type { KvNode } from './node.js';
+import type { KvServiceOptions } from './options.js';
+import { KvReads } from './reads.js';
+import { Watches } from './watches.js';
+
+/** The cheapest query. Its answer has no changes, only the next revision. */
+const nextRevision = { type: 'changes', from: 0 } as const;
+
+/** The routes of a key-value server, and their context. Throws {@link InvalidArgumentError} for invalid options. */
+export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: ServiceContext; routes: Routes } {
+  const { memory, maxWatches = 10_000 } = options;
+  const limits = resolveLimits(options);
+  const context = new ServiceContext(node, options, {
+    barrier: (readOptions) => node.read(nextRevision, readOptions),
+    memoryLimitBytes: () => memory?.limitBytes,
+  });
+  const reads = new KvReads(node, context, limits);
+  const watches = new Watches(node, maxWatches);
+
+  function write(command: Uint8Array, request: RouteOptions): Promise<KvResult> {
+    const { type } = checkCommand(command, limits);
+    if (type === 'delete' || memory === undefined) return propose(command, request);
+    const release = memory.admit(command.length);
+    let proposing: Promise<KvResult>;
+    try {
+      proposing = propose(command, request);
+    } catch (error) {
+      // A follower rejects the command before there is a promise.
+      release();
+      throw error;
+    }
+    // With `finally` the result would pass through two more promises.
+    proposing.then(release, release);
+    return proposing;
+  }
+
+  function propose(command: Uint8Array, request: RouteOptions): Promise<KvResult> {
+    // The entry of a command in a session has a copy anyway.
+    const own = request.session === undefined ? detached(command) : command;
+    return context.propose(request, (proposeOptions) => node.propose(own, proposeOptions));
+  }
+
+  async function watch(body: Uint8Array, { timeoutMs, signal, call, caller }: RouteOptions): Promise<Body> {
+    const request = decodeMessage(kvV1.WatchRequest, body, 'watch request');
+    const select = selectionOf(request);
+    if (select !== undefined && 'key' in select) checkKeyBytes(select.key.length, limits);
+    else if (select !== undefined) checkStartKey(select.prefix.length, limits);
+    const { fromRevision: from, waitMs } = request;
+    if (!context.history.has(from - 1)) {
+      // Waiting for the log to get there would silently skip every change on the way.
+      context.role.checkHasLeader('linearizable');
+      context.role.checkMember();
+      const answer = await node.read(nextRevision, { timeoutMs, signal, level: 'linearizable' });
+      const { next } = answer as KvAnswer & { type: 'changes' };
+      if (!context.history.has(from - 1)) throw new HistoryGoneError(from, next);
+    }
+    const changes = await watches.next({ select, from, waitMs }, { timeoutMs, signal, call });
+    // The watch may have waited for a minute, and its token may have been revoked since.
+    context.access.check({ role: 'read' }, caller);
+    return changesBody(changes);
+  }
+
+  const writeRoute = (tag: number): Route<KvResult> => ({
+    tag,
+    // The body with its tag is a serialized Command.
+    includesTag: true,
+    role: 'write',
+    kind: 'command',
+    perform: write,
+    encode: encodeResult,
+    // The response to a compare-and-set may contain the current value.
+    bytesOf: (result) => (result.type === 'compareAndSet' ? bodyBytes(resultBody(result)) : 0),
+  });
+  const readRoute = (tag: number, perform: Route<Body>['perform']): Route<Body> => ({
+    tag,
+    role: 'read',
+    kind: 'read',
+    perform,
+    encode: encodeBody,
+  });
+  // Gets and watches need no `bytesOf`: they wait for room in the connection before they copy their values.
+  const routes: Routes = {
+    ...clusterRoutes(context),
+    set: writeRoute(BodyTag.set),
+    delete: writeRoute(BodyTag.delete),
+    compareAndSet: writeRoute(BodyTag.compareAndSet),
+    get: readRoute(BodyTag.get, (body, request) => reads.get(body, request)),
+    list: { ...readRoute(BodyTag.list, (body, request) => reads.list(body, request)), bytesOf: bodyBytes },
+    watch: { ...readRoute(BodyTag.watch, watch), abort: (controller) => watches.cancel(controller) },
+  };
+  return { context, routes };
+}
+
+function selectionOf({ key, prefix }: kvV1.WatchRequest.$Properties): KvSelection | undefined {
+  if (key) return { key };
+  return prefix ? { prefix } : undefined;
+}
+
+/** Throws {@link InvalidArgumentError} for a command that must not be appended to the log. */
+function checkCommand(bytes: Uint8Array, limits: KvLimits): CommandSpans {
+  let command: CommandSpans;
+  try {
+    command = parseCommand(bytes);
+  } catch (error) {
+    throw error instanceof DecodeError ? new InvalidArgumentError(error.message) : error;
+  }
+  checkKeyBytes(command.keyEnd - command.keyStart, limits);
+  checkValueBytes(command.valueEnd - command.valueStart, limits);
+  const { expected } = command;
+  if (expected?.type === 'value') checkValueBytes(expected.end - expected.start, limits);
+  return command;
+}

@@ -1,0 +1,172 @@
+import {
+  type CallOptions,
+  type LogIndex,
+  type Membership,
+  type MembershipChange,
+  type MembershipOptions,
+  type MembershipPreview,
+  type NodeId,
+  type NodeSettings,
+  RaftError,
+  type SnapshotInfo,
+} from '@raft/core';
+import type { ServerStatus } from '../status.js';
+import { changeToProto } from '../wire/membership.js';
+import { type EncodeRequest, protoRequest } from '../wire/request.js';
+import type { ClusterAnswer } from '../wire/response.js';
+import { settingsToProto } from '../wire/settings.js';
+import type { Dispatcher } from './dispatcher.js';
+import { statusRequest } from './request.js';
+
+const endSessionTimeoutMs = 1000;
+
+/**
+ * The methods that all clients have, whatever the state machine. A client finds the leader and follows it. Any number of
+ * calls may be in flight, over one connection.
+ *
+ * Commands are sent in a session, which opens with the first one. A command whose outcome is unknown is retried until the
+ * deadline, and is applied once. Close the client after use.
+ *
+ * Every call ends by its deadline, with its result or with an error:
+ * - `RAFT_UNKNOWN_OUTCOME`: a change may or may not be applied, because of the deadline, an abort, or a session that the
+ *   cluster has dropped. Reads never fail with it.
+ * - These codes mean that the change was certainly not applied: `RAFT_TIMEOUT` (no leader responded in time; the message
+ *   has the last reason), `RAFT_INVALID_ARGUMENT`, `RAFT_OVERLOADED` (too many calls in flight here), `RAFT_ABORTED` (the
+ *   signal, or the client was closed), and codes of the server, such as `RAFT_STORAGE_FULL`.
+ *
+ * After the cluster was restored from a backup or restarted empty, the client opens a new session. A call with a log index
+ * from before rejects with `RAFT_HISTORY_CHANGED`: read the current state again.
+ */
+export class ClusterClient {
+  readonly #dispatcher: Dispatcher<never>;
+
+  /** @internal Applications create a client with `connect` or `new KvClient`. */
+  protected constructor(dispatcher: object) {
+    this.#dispatcher = dispatcher as Dispatcher<never>;
+  }
+
+  /**
+   * Fetches the status of one server, leader or not, which is given by its node id or its address. The request is sent
+   * once, so it rejects also with `RAFT_CHANNEL_LOST` and `RAFT_CHANNEL_REFUSED`.
+   */
+  async status(server: NodeId, options: CallOptions = {}): Promise<ServerStatus> {
+    const { status } = await this.#dispatcher.callServer(
+      this.#dispatcher.servers.resolve(server),
+      statusRequest,
+      options,
+    );
+    this.#dispatcher.servers.learn(status.membership);
+    return status;
+  }
+
+  /**
+   * Takes a snapshot on one server, which is given as for {@link status}; it rejects like that too. A snapshot may take
+   * longer than the default timeout.
+   */
+  async snapshot(server: NodeId, options: CallOptions = {}): Promise<SnapshotInfo> {
+    const request = { type: 'snapshot', encode: protoRequest({ snapshot: {} }), kind: 'read' } as const;
+    const { index, term } = await this.#dispatcher.callServer(
+      this.#dispatcher.servers.resolve(server),
+      request,
+      options,
+    );
+    return { index, term };
+  }
+
+  /**
+   * Changes settings of one server until it stops, and resolves with all that hold now; without changes it only asks for them. The server is given
+   * as for {@link status}; it rejects like that too, and with `RAFT_INVALID_ARGUMENT` for settings with which it could not start.
+   */
+  async configure(
+    server: NodeId,
+    changes: Partial<NodeSettings> = {},
+    options: CallOptions = {},
+  ): Promise<NodeSettings> {
+    const encode = protoRequest({ configure: { changes: settingsToProto(changes) } });
+    const request = { type: 'configure', encode, kind: 'read' } as const;
+    return (await this.#dispatcher.callServer(this.#dispatcher.servers.resolve(server), request, options)).settings;
+  }
+
+  /** Fetches the current members from the leader. */
+  async members(options: CallOptions = {}): Promise<Membership> {
+    const { membership } = await this.#call('read', 'members', protoRequest({ members: {} }), options);
+    this.#dispatcher.servers.learn(membership);
+    return membership;
+  }
+
+  /** Describes what a change of members would do, or rejects with the error of that change. */
+  async previewMembers(
+    change: MembershipChange,
+    options: CallOptions & Pick<MembershipOptions, 'expected'> = {},
+  ): Promise<MembershipPreview> {
+    const body = { change: changeToProto(change), expectedIndex: options.expected ?? null };
+    const epoch = this.#dispatcher.history.epochOf(options.expected);
+    return (await this.#call('read', 'previewMembers', protoRequest({ previewMembers: body }), options, epoch)).preview;
+  }
+
+  /**
+   * Changes the members in one joint change. New voters catch up first, which may take longer than the default timeout.
+   * With `expected`, the index of the membership that the change starts from, it can be repeated safely. Rejects also
+   * with `RAFT_CHANGE_IN_PROGRESS`, `RAFT_CONFIGURATION_CONFLICT`, `RAFT_LEARNER_BEHIND`, `RAFT_MEMBER_UNREACHABLE`.
+   */
+  async changeMembers(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
+    const body = {
+      change: changeToProto(change),
+      expectedIndex: options.expected ?? null,
+      failIfBehind: options.failIfBehind ?? false,
+      allowUnreachable: options.allowUnreachable ?? false,
+    };
+    const epoch = this.#dispatcher.history.epochOf(options.expected);
+    const { membership } = await this.#call(
+      'change',
+      'changeMembers',
+      protoRequest({ changeMembers: body }),
+      options,
+      epoch,
+    );
+    this.#dispatcher.servers.learn(membership);
+    return membership;
+  }
+
+  /**
+   * Transfers leadership to `target`, or to the voter with the longest log. Rejects also with `RAFT_TRANSFER_FAILED`.
+   */
+  async transferLeadership(target?: NodeId, options: CallOptions = {}): Promise<void> {
+    const transferLeadership = { target: target ?? '' };
+    await this.#call('change', 'transferLeadership', protoRequest({ transferLeadership }), options);
+  }
+
+  /**
+   * Opaque id of the session in which changes are made; undefined before the first change and with `sessions: false`.
+   */
+  get sessionId(): LogIndex | undefined {
+    return this.#dispatcher.sessionId;
+  }
+
+  /** Ends the calls in flight: with `RAFT_UNKNOWN_OUTCOME` if a change may be done, otherwise with `RAFT_ABORTED`. */
+  close(): void {
+    this.#dispatcher.close();
+  }
+
+  /** Lets the cluster drop the session, for at most a second, and then closes the client. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    try {
+      await this.#dispatcher.endSession(endSessionTimeoutMs);
+    } catch (error) {
+      // Without this the session expires in time.
+      if (!(error instanceof RaftError)) throw error;
+    } finally {
+      this.close();
+    }
+  }
+
+  #call<Type extends ClusterAnswer['type']>(
+    kind: 'read' | 'change',
+    type: Type,
+    encode: EncodeRequest,
+    options: CallOptions,
+    epoch?: number,
+  ) {
+    return this.#dispatcher.call<Type>({ type, encode, kind, epoch }, options);
+  }
+}

@@ -1,0 +1,70 @@
+import { RaftError } from '@raft/core';
+import { DecodeError } from '@raft/proto';
+import { type EncodeRequest, protoRequest } from '../wire/request.js';
+import type { ClusterAnswer, ErrorResponse } from '../wire/response.js';
+import type { KnownHistory } from './known-history.js';
+
+/** A request that can be sent any number of times. */
+export interface PreparedRequest<Type extends string = string> {
+  readonly encode: EncodeRequest;
+  /** The type of the request and of its response. */
+  readonly type: Type;
+  /**
+   * - `read`: is idempotent, and is retried until the deadline.
+   * - `command`: changes the state machine. In a session it is retried like a read.
+   * - `change`: is retried only if it was certainly not applied.
+   */
+  readonly kind: 'read' | 'command' | 'change';
+  /** The part of the state, such as a key, that the log indexes in the response refer to. */
+  readonly scope?: Uint8Array | undefined;
+  /** Set if the request contains a number from an earlier response: it is valid only in this `KnownHistory.epoch`. */
+  readonly epoch?: number | undefined;
+}
+
+/** A decoded response that is not an error. */
+export interface Answer {
+  readonly type: string;
+}
+
+export type AnswerOf<Own extends Answer, Type> = Type extends ClusterAnswer['type']
+  ? ClusterAnswer & { readonly type: Type }
+  : Own & { readonly type: Type };
+
+/** Handles the responses of one kind of service. `Own` are those that it has in addition to the common ones. */
+export interface Protocol<Own extends Answer> {
+  /** Throws {@link DecodeError}. */
+  decode(bytes: Uint8Array): Own | ClusterAnswer | ErrorResponse;
+  /** Reports the log indexes in a response to {@link KnownHistory.note}. */
+  observe(answer: Own | ClusterAnswer, history: KnownHistory, epoch: number, scope: Uint8Array | undefined): void;
+}
+
+export const statusRequest: PreparedRequest<'status'> = {
+  type: 'status',
+  encode: protoRequest({ status: {} }),
+  kind: 'read',
+};
+
+export function isError(response: Answer): response is ErrorResponse {
+  return response.type === 'error';
+}
+
+/** Returns an {@link ErrorResponse} both for the server's own error and for a response that cannot be decoded. */
+export function decodeAnswer(
+  protocol: Protocol<Answer>,
+  bytes: Uint8Array,
+  address: string,
+  request: PreparedRequest,
+): Answer {
+  try {
+    const response = protocol.decode(bytes);
+    if (response.type === request.type || response.type === 'error') return response;
+    throw new DecodeError(`expected a ${request.type} response, got ${response.type}`);
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    const message = `invalid response from ${address}: ${error.message}`;
+    // The server may have applied a change whose response cannot be decoded.
+    const unreadable = new RaftError('RAFT_CHANNEL_REFUSED', message, { maybeDone: true });
+    const response: ErrorResponse = { type: 'error', error: unreadable, maybeDone: request.kind !== 'read' };
+    return response;
+  }
+}

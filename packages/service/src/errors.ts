@@ -1,0 +1,18 @@
+import { RaftError } from '@raft/core';
+
+/**
+ * A log index in the request, such as a revision or membership index, belongs to another history: the cluster was restored from a backup, or
+ * restarted with empty storage. The request was not applied.
+ */
+export class HistoryChangedError extends RaftError {
+  /** Identifies the cluster's current history. */
+  readonly historyId: number;
+
+  constructor(historyId: number) {
+    super(
+      'RAFT_HISTORY_CHANGED',
+      'the request refers to another history of the cluster, which was restored or restarted empty; earlier writes may be lost, so read the current state again',
+    );
+    this.historyId = historyId;
+  }
+}

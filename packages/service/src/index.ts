@@ -1,0 +1,13 @@
+// A request goes from client/dispatcher.ts through wire/, which encodes it, to server/call-handler.ts, which passes it to
+// the route for its type.
+
+// For servers.
+export type { ClientRole, Grant, Tokens } from './server/access.js';
+export type { ClusterNode } from './server/node.js';
+export type { ServiceOptions } from './server/options.js';
+
+// For clients.
+export { ClusterClient } from './client/cluster-client.js';
+export type { ClientOptions } from './client/options.js';
+export type { Peers } from './client/servers.js';
+export type { ServerStatus } from './status.js';

@@ -1,0 +1,18 @@
+/** @internal The parts from which @raft/kv builds its service and client. They are outside the compatibility promise. */
+export { checkTimeout } from './check-timeout.js';
+export { Dispatcher } from './client/dispatcher.js';
+export type { PreparedRequest, Protocol } from './client/request.js';
+export { detached } from './detached.js';
+export { HistoryChangedError } from './errors.js';
+export { callHandler } from './server/call-handler.js';
+export { clusterRoutes } from './server/cluster-routes.js';
+export { ServiceContext } from './server/context.js';
+export type { Route, RouteOptions, Routes } from './server/route.js';
+export { AnswerTurns, Turns, whenRoom } from './server/turns.js';
+export { nextTurn } from './turn.js';
+export { numberIn } from './wire/errors.js';
+export { parseReadLevel, readLevelFrom, readLevelToProto } from './wire/read-level.js';
+export { headerBytes, protoRequest, sessionWithin, writeHeader } from './wire/request.js';
+export type { EncodeRequest } from './wire/request.js';
+export { clusterResponseFrom, encodeError, encodeResponse } from './wire/response.js';
+export type { ClusterAnswer, ErrorResponse, ResponseBody } from './wire/response.js';

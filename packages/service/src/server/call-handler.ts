@@ -1,0 +1,102 @@
+import { type Call, type CallHandler, InvalidArgumentError, OverloadedError, RaftError } from '@raft/core';
+import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import { type ParsedRequest, parseRequest } from '../wire/request.js';
+import { encodeError } from '../wire/response.js';
+import { inTurns } from './call-queue.js';
+import type { ServiceContext } from './context.js';
+import type { Route, Routes } from './route.js';
+
+/** Responses up to this size are encoded immediately. Longer ones wait for room in the connection. */
+const shortResponseBytes = 1024;
+
+/**
+ * Serves kv.proto's Request and Response with the given routes. A {@link RaftError} is sent as a response. Only a
+ * malformed request or an internal error fails the call, which clients take to mean that nothing was changed.
+ */
+export function callHandler(
+  context: ServiceContext,
+  routes: Routes,
+  encodeFailure: (error: RaftError) => Uint8Array = encodeError,
+): CallHandler {
+  const routesByTag = new Map(Object.values(routes).map((route) => [route.tag, route]));
+  // This response is sent very often under overload, so it is encoded once.
+  const overloaded = encodeError(
+    new OverloadedError('more requests wait than can be answered in time: try again later'),
+  );
+  const reject = (call: Call): void => call.respond(overloaded);
+
+  function start(call: Call, waitedMs: number): void {
+    try {
+      const request = parseRequest(call.payload, routesByTag);
+      if (request === undefined) throw unsupported(call.payload, routes);
+      // Shed requests whose clients are unlikely to see the response in time: serving them would delay the next ones too.
+      if (2 * waitedMs > context.timeout(request.timeoutMs)) reject(call);
+      else serve(call, request);
+    } catch (error) {
+      respondError(call, error);
+    }
+  }
+
+  function serve(call: Call, request: ParsedRequest<Route>): void {
+    const { type: route, body, session, forward, historyId } = request;
+    const { caller } = call;
+    context.access.check(route, caller);
+    if (historyId !== undefined) context.history.check(historyId);
+    const controller = route.abort && new AbortController();
+    const timeoutMs = context.timeout(request.timeoutMs);
+    const performing = route.perform(body, { timeoutMs, signal: controller?.signal, session, forward, call, caller });
+    if (!(performing instanceof Promise)) return call.respond(route.encode(performing));
+
+    let isCanceled = false;
+    if (route.kind !== 'command') {
+      // V8 puts a function that is written into a property in the old generation, where it would keep each call alive.
+      const oncancel = (): void => {
+        isCanceled = true;
+        if (controller !== undefined) route.abort?.(controller);
+      };
+      call.oncancel = oncancel;
+    }
+    const fail = (error: unknown): void => {
+      const mayHaveStarted = route.kind === 'command' || (route.kind === 'change' && !(error instanceof DecodeError));
+      respondError(call, mayHaveStarted ? context.changeError(error) : error);
+    };
+    const respond = (reply: unknown, hasRoom = false): void => {
+      if (isCanceled) return;
+      try {
+        const bytes = hasRoom ? 0 : (route.bytesOf?.(reply) ?? 0);
+        if (bytes <= shortResponseBytes) call.respond(route.encode(reply));
+        else context.answers.schedule(call, bytes, () => respond(reply, true));
+      } catch (error) {
+        fail(error);
+      }
+    };
+    performing.then(respond, fail);
+  }
+
+  function respondError(call: Call, error: unknown): void {
+    if (error instanceof RaftError) {
+      call.respond(encodeFailure(error));
+    } else if (error instanceof DecodeError) {
+      call.fail(error.message);
+    } else {
+      context.logger('error', 'internal error in a request', { error });
+      call.fail('internal server error; see the server log');
+    }
+  }
+
+  return inTurns(start, reject);
+}
+
+/**
+ * The error for a request without a route. A request that belongs to another service gets a final error. An unknown one
+ * fails the call, so that the client tries other servers, which may be newer.
+ */
+function unsupported(payload: Uint8Array, routes: Routes): Error {
+  const { body: name } = decodeMessage(kvV1.Request, payload, 'request');
+  if (name === undefined) return new DecodeError('malformed request: unknown request type');
+  const reason =
+    'propose' in routes
+      ? 'it runs a custom state machine, not the key-value store; use connect() from @raft/service'
+      : 'it runs the key-value store; use KvClient from @raft/kv';
+  return new InvalidArgumentError(`this server does not support ${name} requests: ${reason}`);
+}

@@ -1,0 +1,153 @@
+import {
+  type CallOptions,
+  type Logger,
+  type ProposeOptions,
+  RaftError,
+  type ReadLevel,
+  type ReadOptions,
+  silent,
+  UnknownOutcomeError,
+} from '@raft/core';
+import { checkTimeout } from '../check-timeout.js';
+import type { ServerStatus } from '../status.js';
+import { Access } from './access.js';
+import { HistoryGuard } from './history-guard.js';
+import type { ClusterNode } from './node.js';
+import { NodeRole } from './node-role.js';
+import type { ServiceOptions } from './options.js';
+import type { RouteOptions } from './route.js';
+import { AnswerTurns } from './turns.js';
+
+/** The longest timeout that a client can ask for, in milliseconds. */
+const maxTimeoutMs = 600_000;
+
+/** Bytes of responses that are encoded in one event-loop iteration, for all clients together. */
+const answerBytesPerTurn = 256 * 1024;
+
+/** Before a follower forwards a command, the leader must have responded within this many milliseconds. */
+const leaderContactMs = 100;
+
+/** What differs between the services that are built on a {@link ServiceContext}. */
+export interface Application {
+  /** Works like `RaftNode.barrier`. */
+  barrier(options: ReadOptions): Promise<unknown>;
+  memoryLimitBytes?(): number | undefined;
+}
+
+/** The state and the rules that all routes of one service share. */
+export class ServiceContext {
+  readonly node: ClusterNode;
+  readonly options: ServiceOptions;
+  readonly logger: Logger;
+  readonly access: Access;
+  readonly history: HistoryGuard;
+  readonly role: NodeRole;
+  readonly answers: AnswerTurns = new AnswerTurns(answerBytesPerTurn);
+  readonly #application: Application;
+  readonly #defaultTimeoutMs: number;
+
+  /** Throws {@link InvalidArgumentError} for invalid options. */
+  constructor(node: ClusterNode, options: ServiceOptions, application: Application) {
+    this.node = node;
+    this.options = options;
+    this.logger = options.logger ?? silent;
+    this.access = new Access(options.tokens);
+    this.history = new HistoryGuard(node);
+    this.role = new NodeRole(node);
+    this.#application = application;
+    this.#defaultTimeoutMs = options.defaultTimeoutMs ?? 5000;
+    checkTimeout(this.#defaultTimeoutMs, 'defaultTimeoutMs');
+  }
+
+  /** The timeout of a request in milliseconds; 0 stands for the default. */
+  timeout(timeoutMs: number): number {
+    return timeoutMs === 0 ? this.#defaultTimeoutMs : Math.min(timeoutMs, maxTimeoutMs);
+  }
+
+  /** Waits until the local state is recent enough for `level`. Rejects like the node's `read`. */
+  barrier(level: ReadLevel, { timeoutMs, signal }: CallOptions): Promise<unknown> {
+    return this.#application.barrier({ timeoutMs, signal, level });
+  }
+
+  /** Calls `propose` with the log index of the client's session in place of its id. Throws like {@link throughLeader}. */
+  propose<Result>(options: RouteOptions, propose: (options: ProposeOptions) => Promise<Result>): Promise<Result> {
+    const { session, forward } = options;
+    const indexed = session && { ...options, session: { ...session, id: this.history.sessionIndex(session.id) } };
+    return this.throughLeader(forward, indexed ?? options, propose);
+  }
+
+  /**
+   * Performs an operation that appends to the log. A follower's node forwards it to the leader. If that leader has just
+   * died, the outcome would be unknown, so the follower first waits until a leader responds. Throws {@link NotLeaderError}
+   * on a follower unless `forward` is set.
+   */
+  throughLeader<Options extends CallOptions, T>(
+    forward: boolean,
+    options: Options,
+    perform: (options: Options) => Promise<T>,
+  ): Promise<T> {
+    if (this.role.isLeader) return perform(options);
+    if (!forward) throw this.role.notLeader();
+    const { timeoutMs = this.#defaultTimeoutMs, signal } = options;
+    const startedAt = performance.now();
+    return this.barrier({ boundedStalenessMs: leaderContactMs }, { timeoutMs: timeoutMs / 2, signal }).then(() =>
+      perform({ ...options, timeoutMs: Math.max(1, timeoutMs - (performance.now() - startedAt)) }),
+    );
+  }
+
+  /** Calls `read` at the level that this service grants. Throws {@link NotLeaderError} and {@link HistoryChangedError}. */
+  read<Answer>(
+    level: ReadLevel,
+    { timeoutMs, signal }: CallOptions,
+    read: (options: ReadOptions) => Promise<Answer>,
+  ): Promise<Answer> {
+    if (level !== 'local') this.role.checkMember();
+    const granted = level === 'lease' && this.options.leaseReads !== true ? 'linearizable' : level;
+    const options = { timeoutMs, signal, level: granted };
+    // Only the leader checks the index: a follower may simply lag, and must be able to wait without a leader.
+    if (typeof level === 'object' && 'atLeast' in level && this.role.isLeader && !this.history.has(level.atLeast)) {
+      return this.barrier('linearizable', options).then(() => {
+        this.history.checkReached(level.atLeast);
+        return read(options);
+      });
+    }
+    return read(options);
+  }
+
+  /** The error for a change that has started. After an internal error, its outcome is unknown. */
+  changeError(error: unknown): RaftError {
+    if (error instanceof RaftError) return error;
+    this.logger('error', 'internal error in a proposal', { error });
+    return new UnknownOutcomeError('internal server error (see the server log)');
+  }
+
+  status(): ServerStatus {
+    const { id, clusterId, storeId, role, term, leaderId, membership, peers, ...rest } = this.node.status();
+    const { commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed } = rest;
+    return {
+      id,
+      clusterId,
+      storeId,
+      role,
+      term,
+      leaderId,
+      membership,
+      peers,
+      version: this.options.version ?? '',
+      commitIndex,
+      appliedIndex,
+      firstIndex,
+      lastIndex,
+      snapshotIndex,
+      diskFull,
+      healthy,
+      removed,
+      memoryLimitBytes: this.#application.memoryLimitBytes?.(),
+      writeMs: rest.writeMs ?? 0,
+      writeP99Ms: this.options.writeP99Ms?.() ?? 0,
+      votedFor: rest.votedFor,
+      terms: rest.terms,
+      sent: this.options.sent?.(),
+    };
+  }
+}

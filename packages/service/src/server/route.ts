@@ -1,0 +1,37 @@
+import type { Call, Caller, CallOptions, SessionPosition } from '@raft/core';
+import type { Permission } from './access.js';
+
+/** What a route knows about a request in addition to its body. */
+export interface RouteOptions extends CallOptions {
+  readonly session?: SessionPosition | undefined;
+  /** A follower forwards the request or waits for a leader, instead of redirecting the client. */
+  readonly forward: boolean;
+  /** The client's call, whose connection sets the pace of large responses. */
+  readonly call?: Call | undefined;
+  readonly caller?: Caller | undefined;
+}
+
+/** How a service performs one type of request, whichever transport carries it. */
+export interface Route<Reply = unknown> extends Permission {
+  /** The tag (field number and wire type) of the request's body in kv.proto's Request. */
+  readonly tag: number;
+  /** The body is passed with its tag and length, so that it can go into the log without a copy. */
+  readonly includesTag?: boolean;
+  /**
+   * - `read`: safe to retry.
+   * - `change`: not safe to retry, so an internal error is reported as an unknown outcome.
+   * - `command`: a change that goes into the log, and that the client cannot cancel.
+   */
+  readonly kind: 'read' | 'change' | 'command';
+  /** Throws, or rejects with a {@link DecodeError}, only before it has changed anything. */
+  perform(body: Uint8Array, options: RouteOptions): Reply | Promise<Reply>;
+  /** Returns the serialized Response. */
+  encode(reply: Reply): Uint8Array;
+  /** The approximate size of the response. A long one is encoded only when the connection has room for it. */
+  bytesOf?(reply: Reply): number;
+  /** Called when the client cancels. Only routes with this method get a `signal`, which is too costly for the hot path. */
+  abort?(controller: AbortController): void;
+}
+
+/** Routes by the name of their field in kv.proto's Request. */
+export type Routes = Readonly<Record<string, Route>>;

@@ -1,0 +1,55 @@
+import type { LogIndex, Membership, MembershipPreview, NodeSettings, RaftError, SnapshotInfo } from '@raft/core';
+import { DecodeError, kvV1 } from '@raft/proto';
+import type { ServerStatus } from '../status.js';
+import { errorFrom, errorToProto } from './errors.js';
+import { membershipFrom, previewFrom } from './membership.js';
+import { settingsFromProto } from './settings.js';
+import { statusFrom } from './status.js';
+
+/** A Response before it is encoded. */
+export type ResponseBody = kvV1.Response.$Properties;
+
+/** A decoded response to one of the requests that every service supports. */
+export type ClusterAnswer =
+  | { readonly type: 'status'; readonly status: ServerStatus }
+  | { readonly type: 'openSession'; readonly id: LogIndex }
+  | { readonly type: 'keepSession' | 'closeSession' | 'transferLeadership' }
+  | { readonly type: 'members' | 'changeMembers'; readonly membership: Membership }
+  | { readonly type: 'previewMembers'; readonly preview: MembershipPreview }
+  | ({ readonly type: 'snapshot' } & SnapshotInfo)
+  | { readonly type: 'configure'; readonly settings: NodeSettings };
+
+export interface ErrorResponse {
+  readonly type: 'error';
+  readonly error: RaftError;
+  readonly maybeDone: boolean;
+}
+
+export function encodeResponse(body: ResponseBody): Uint8Array {
+  return kvV1.Response.encode(body).finish();
+}
+
+export function encodeError(error: RaftError): Uint8Array {
+  return encodeResponse({ error: errorToProto(error) });
+}
+
+/** Throws {@link DecodeError} for a response of any other type. */
+export function clusterResponseFrom(response: ResponseBody): ClusterAnswer | ErrorResponse {
+  if (response.error) return { type: 'error', ...errorFrom(response.error) };
+  if (response.status) return { type: 'status', status: statusFrom(response.status) };
+  if (response.openSession) return { type: 'openSession', id: response.openSession.id ?? 0 };
+  if (response.snapshot) {
+    return { type: 'snapshot', index: response.snapshot.index ?? 0, term: response.snapshot.term ?? 0 };
+  }
+  if (response.configure) {
+    return { type: 'configure', settings: settingsFromProto(response.configure.settings) as NodeSettings };
+  }
+  if (response.previewMembers) return { type: 'previewMembers', preview: previewFrom(response.previewMembers) };
+  for (const type of ['members', 'changeMembers'] as const) {
+    const found = response[type];
+    if (found) return { type, membership: membershipFrom(found.membership) };
+  }
+  for (const type of ['keepSession', 'closeSession', 'transferLeadership'] as const)
+    if (response[type]) return { type };
+  throw new DecodeError('malformed response: unknown response type');
+}

@@ -1,0 +1,46 @@
+import { kvV1 } from '@raft/proto';
+import type { ServerStatus } from '../status.js';
+import { membershipFrom, membershipToProto } from './membership.js';
+
+export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Properties {
+  const membership = membershipToProto(status.membership);
+  const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [] } = status;
+  const lists = { peers: [...peers], terms: [...terms], sent: [...sent] };
+  return { ...status, ...lists, leaderId, votedFor, membership, memoryLimitBytes };
+}
+
+export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerStatus {
+  // The generated class fills missing fields with 0 or empty values.
+  const status = new kvV1.StatusResponse(properties);
+  const terms = status.terms.map(({ index, term }) => ({ index: index ?? 0, term: term ?? 0 }));
+  const sent = status.sent.map(({ to, kind, count }) => ({ to: to ?? '', kind: kind ?? '', count: count ?? 0 }));
+  return {
+    id: status.id,
+    clusterId: status.clusterId,
+    storeId: status.storeId,
+    role: status.role as ServerStatus['role'],
+    term: status.term,
+    leaderId: status.leaderId === '' ? undefined : status.leaderId,
+    commitIndex: status.commitIndex,
+    appliedIndex: status.appliedIndex,
+    firstIndex: status.firstIndex,
+    lastIndex: status.lastIndex,
+    snapshotIndex: status.snapshotIndex,
+    membership: membershipFrom(status.membership),
+    peers: status.peers.map((peer) => peerFrom(new kvV1.PeerStatus(peer))),
+    version: status.version,
+    diskFull: status.diskFull,
+    healthy: status.healthy,
+    writeMs: status.writeMs,
+    writeP99Ms: status.writeP99Ms,
+    removed: status.removed,
+    ...(status.votedFor === '' ? {} : { votedFor: status.votedFor }),
+    ...(terms.length === 0 ? {} : { terms }),
+    ...(sent.length === 0 ? {} : { sent }),
+    ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
+  };
+}
+
+function peerFrom({ id, matchIndex, nextIndex, state }: kvV1.PeerStatus): ServerStatus['peers'][number] {
+  return { id, matchIndex, nextIndex, state: state as ServerStatus['peers'][number]['state'] };
+}
