@@ -16,3 +16,9 @@ export class HistoryChangedError extends RaftError {
     this.historyId = historyId;
   }
 }
+
+/** The error for a command that was applied, but whose result cannot be encoded or decoded. */
+export function resultLost(cause: RaftError): RaftError {
+  const message = `the command was applied, but its result is lost: ${cause.message}`;
+  return new RaftError('RAFT_RESULT_FORGOTTEN', message, { cause, maybeDone: true });
+}

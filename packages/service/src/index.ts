@@ -2,11 +2,15 @@
 // the route for its type.
 
 // For servers.
+export { nodeService } from './server/node-service.js';
+export type { ServedNode } from './server/node-service.js';
 export type { ClientRole, Grant, Tokens } from './server/access.js';
 export type { ClusterNode } from './server/node.js';
 export type { ServiceOptions } from './server/options.js';
 
 // For clients.
+export { connect } from './client/connect.js';
+export type { Client, FunctionsClient, StateMachineClientOptions } from './client/connect.js';
 export { ClusterClient } from './client/cluster-client.js';
 export type { ClientOptions } from './client/options.js';
 export type { Peers } from './client/servers.js';

@@ -46,6 +46,8 @@ const canForward: ReadonlySet<string> = new Set([
   'transferLeadership',
 ]);
 
+const appliedCodes: ReadonlySet<string> = new Set(['RAFT_COMMAND_REJECTED', 'RAFT_RESULT_FORGOTTEN']);
+
 /** Sends calls to the leader, and retries them at other servers until their deadlines. */
 export class Dispatcher<Own extends Answer> {
   readonly history: KnownHistory = new KnownHistory();
@@ -290,6 +292,8 @@ export class Dispatcher<Own extends Answer> {
     { error, maybeDone }: ErrorResponse,
   ): Promise<Answer | undefined> | undefined {
     const { request, signal, slot } = call;
+    // These are outcomes of a command that was applied, so they also settle what earlier attempts left open.
+    if (request.type === 'propose' && appliedCodes.has(error.code)) throw error;
     if (request.kind !== 'read') call.isUncertain ||= isMaybeDone(error, maybeDone);
     if (error.code === 'RAFT_SESSION_EXPIRED' && slot !== undefined) {
       slot.expireSession();

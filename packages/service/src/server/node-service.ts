@@ -1,0 +1,83 @@
+import { type CallHandler, InvalidArgumentError, type LogIndex, RaftError, type RaftNode } from '@raft/core';
+import { decodeMessage, kvV1 } from '@raft/proto';
+import { resultLost } from '../errors.js';
+import { readLevelFrom } from '../wire/read-level.js';
+import { encodeResponse, type ResponseBody } from '../wire/response.js';
+import { invalid, type ValueFormat, valueFormats } from '../wire/values.js';
+import { callHandler } from './call-handler.js';
+import { clusterRoutes } from './cluster-routes.js';
+import { ServiceContext } from './context.js';
+import type { ClusterNode } from './node.js';
+import type { ServiceOptions } from './options.js';
+import type { Route, RouteOptions } from './route.js';
+
+/** The part of a node that {@link nodeService} uses. Every node has it, whatever its state machine. */
+export type ServedNode = ClusterNode &
+  Pick<RaftNode<never, unknown, never, unknown>, 'propose' | 'read' | 'barrier' | 'codecs'>;
+
+/**
+ * Serves a node's state machine, sessions and administration to remote clients. Pass it as `service` to `startNode`, or
+ * its result as `onCall` to a transport. Throws {@link InvalidArgumentError} for invalid options.
+ */
+export function nodeService(node: ServedNode, options: ServiceOptions = {}): CallHandler {
+  const context = new ServiceContext(node, options, { barrier: (readOptions) => node.barrier(readOptions) });
+  const formats = valueFormats(node.codecs);
+
+  function propose(body: Uint8Array, request: RouteOptions): Promise<ResponseBody> {
+    const command = validCommand(decodeMessage(kvV1.ProposeRequest, body, 'propose request').command, formats.command);
+    let index: LogIndex = 0;
+    const onAppended = (at: LogIndex): void => void (index = at);
+    return context
+      .propose(request, (proposeOptions) => node.propose(command as never, { ...proposeOptions, onAppended }))
+      .then((result) => ({ propose: { result: encodeResult(result, formats.result), index } }));
+  }
+
+  function read(body: Uint8Array, request: RouteOptions): Promise<ResponseBody> {
+    const decoded = decodeMessage(kvV1.ReadRequest, body, 'read request');
+    const query = formats.query.decode(decoded.query);
+    const level = readLevelFrom(decoded.level);
+    if (!request.forward) context.role.checkHasLeader(level);
+    return context
+      .read(level, request, (readOptions) => node.read(query as never, readOptions))
+      .then(
+        (answer) => ({ read: { answer: formats.answer.encode(answer) } }),
+        (error: unknown) => {
+          // The node's own errors are RaftErrors, so the query threw this one, and would do so on every other server.
+          throw error instanceof RaftError ? error : invalid('the query failed', error);
+        },
+      );
+  }
+
+  const encoding: Pick<Route<ResponseBody>, 'encode' | 'bytesOf'> = {
+    encode: encodeResponse,
+    bytesOf: (body) => (body.propose?.result ?? body.read?.answer)?.length ?? 0,
+  };
+  return callHandler(context, {
+    ...clusterRoutes(context),
+    propose: { ...encoding, tag: 0xaa, role: 'write', kind: 'command', perform: propose },
+    read: { ...encoding, tag: 0xb2, role: 'read', kind: 'read', perform: read },
+  });
+}
+
+/**
+ * Decodes a client's command, or throws {@link InvalidArgumentError}. A log entry that cannot be decoded or that names an
+ * unknown command would stop every node, again after each restart. So the command must pass the codec's `encode`, which is
+ * where state machines validate, and the bytes that will go into the log must decode.
+ */
+function validCommand(bytes: Uint8Array | null | undefined, format: ValueFormat): unknown {
+  if (!bytes) throw new InvalidArgumentError('the propose request has no command');
+  const command = format.decode(bytes);
+  const logged = format.encode(command);
+  // The bytes differ only if the client encodes differently from this node.
+  if (logged?.length !== bytes.length || logged.some((byte, at) => byte !== bytes[at])) format.decode(logged);
+  return command;
+}
+
+/** The command has been applied by now, so a failure must not be reported as one that changed nothing. */
+function encodeResult(result: unknown, format: ValueFormat): Uint8Array | null {
+  try {
+    return format.encode(result);
+  } catch (error) {
+    throw resultLost(error as RaftError);
+  }
+}

@@ -1,0 +1,64 @@
+import { type Codec, CommandRejectedError, InvalidArgumentError, type StateMachineCodecs } from '@raft/core';
+import { detached } from '../detached.js';
+
+/** The contents of an optional bytes field. */
+type WireValue = Uint8Array | null | undefined;
+
+/** One kind of value that a state machine exchanges with remote clients. Without a codec, values are bytes or undefined. */
+export class ValueFormat {
+  readonly #codec: Codec<unknown> | undefined;
+  readonly #what: string;
+  readonly #codecName: string;
+
+  constructor(codecs: StateMachineCodecs, codecName: keyof StateMachineCodecs, what: string) {
+    this.#codec = codecs[codecName];
+    this.#codecName = codecName;
+    this.#what = what;
+  }
+
+  /** Throws {@link InvalidArgumentError}. */
+  encode(value: unknown): Uint8Array | null {
+    if (this.#codec === undefined && value === undefined) return null;
+    let bytes = value;
+    try {
+      if (this.#codec !== undefined) bytes = this.#codec.encode(value);
+    } catch (error) {
+      throw invalid(`invalid ${this.#what}`, error);
+    }
+    // A codec may reuse its buffer, and the state machine may change its bytes, before they are sent.
+    if (bytes instanceof Uint8Array) return new Uint8Array(bytes);
+    throw new InvalidArgumentError(
+      `cannot encode the ${this.#what}: the state machine needs a ${this.#codecName} that returns a Uint8Array`,
+    );
+  }
+
+  /** Throws {@link InvalidArgumentError}. */
+  decode(bytes: WireValue): unknown {
+    if (this.#codec === undefined) return bytes ? detached(bytes) : undefined;
+    if (!bytes)
+      throw new InvalidArgumentError(`cannot decode the ${this.#what}: the other side has no ${this.#codecName}`);
+    try {
+      return this.#codec.decode(detached(bytes));
+    } catch (error) {
+      throw invalid(`cannot decode the ${this.#what}`, error);
+    }
+  }
+}
+
+export function valueFormats(
+  codecs: StateMachineCodecs,
+): Record<'command' | 'result' | 'query' | 'answer', ValueFormat> {
+  return {
+    command: new ValueFormat(codecs, 'codec', 'command'),
+    result: new ValueFormat(codecs, 'resultCodec', 'result'),
+    query: new ValueFormat(codecs, 'queryCodec', 'query'),
+    answer: new ValueFormat(codecs, 'answerCodec', 'answer'),
+  };
+}
+
+/** Reports an error of application code. `cause` can be any value. */
+export function invalid(what: string, cause: unknown): InvalidArgumentError {
+  // This error class can describe any thrown value without throwing itself.
+  const { message } = new CommandRejectedError(cause);
+  return Object.assign(new InvalidArgumentError(`${what}: ${message}`), { cause });
+}
