@@ -7,7 +7,7 @@ import { DecodeError, kvV1 } from '@raft/proto';
 import type { Dice } from '../../../packages/testkit/src/simulator/shared/dice.js';
 import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js';
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
-import { parseRequest } from '../../../packages/kv/src/wire/request.js';
+import { parseRequest } from '../../../packages/kv/test/support/wire.js';
 import { decodeResponse } from '../../../packages/kv/src/wire/response.js';
 import { joined } from '../bytes.js';
 import type { Parser } from '../parser.js';
