@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { root } from '../repo/files.js';
 
 const page = `
-import { startNode } from '@raft/core';
+import { defineStateMachine, startNode } from '@raft/core';
 import { encodeSet, KvStateMachine } from '@raft/kv';
+import { connect, nodeService } from '@raft/service';
 import { memoryStorage } from '@raft/storage-memory';
 import { runScenario, simulate } from '@raft/testkit';
 import { memoryNetwork } from '@raft/transport-memory';
@@ -24,6 +25,18 @@ export async function replicate() {
   const answers = await Promise.all(nodes.map((node) => node.read({ type: 'get', key })));
   for (const node of nodes) await node.stop();
   return answers.map(({ found }) => new TextDecoder().decode(found.value));
+}
+
+export async function serve() {
+  const { transport, connector } = memoryNetwork();
+  const counter = defineStateMachine({ initial: { n: 0 }, commands: { add: (state, n) => (state.n += n) }, queries: {} });
+  const parts = { transport, storage: memoryStorage(), stateMachine: counter(), service: nodeService };
+  const node = await startNode({ id: '1', bootstrap: { 1: '1' }, ...parts });
+  const client = connect({ peers: ['1'], connector: connector(), stateMachine: counter });
+  const result = await client.propose(['add', 7]);
+  client.close();
+  await node.stop();
+  return result;
 }
 
 export async function play() {
@@ -66,5 +79,6 @@ test('three nodes replicate a map in a page, where the simulator and the scenari
   const context = createContext({ ...web });
   runInContext(output[0].code, context);
   expect(await runInContext('page.replicate()', context)).toEqual(['välue', 'välue', 'välue']);
+  expect(await runInContext('page.serve()', context)).toBe(7);
   expect(await runInContext('page.play()', context)).toBeGreaterThan(0);
 });

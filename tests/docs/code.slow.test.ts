@@ -31,6 +31,8 @@ const tables = [
   ['packages/storage-level/README.md', '## Options', '@raft/storage-level', 'keyof LevelStorageOptions'],
   ['packages/transport-tcp/README.md', '## Options', '@raft/transport-tcp', 'keyof TcpTransportOptions'],
   ['packages/transport-grpc/README.md', '## Options', '@raft/transport-grpc', 'keyof GrpcTransportOptions'],
+  ['packages/service/README.md', '## Client options', '@raft/service', 'keyof StateMachineClientOptions<1>'],
+  ['packages/service/README.md', '## Server options', '@raft/service', 'keyof ServiceOptions'],
   ['packages/kv/README.md', '## The client', '@raft/kv', 'keyof KvClientOptions'],
   ['packages/kv/README.md', '## The server', '@raft/kv', 'keyof KvServiceOptions'],
   ['packages/kv/README.md', '## Watches', '@raft/kv', 'keyof WatchOptions'],
