@@ -72,18 +72,14 @@ const killers = [
   {
     name: 'simulator of the consensus',
     runsBuild: true,
-    ask({ file }) {
-      if (packageOf(file) !== 'packages/core') return undefined;
-      const { status, stdout } = run('node', ['test/sim/simulate.mjs', '--seeds', '900'], join(copy, 'packages/core'));
-      return status === 0 ? undefined : (/seed \d+ failed: .*/.exec(stdout)?.[0] ?? 'does not come to an end');
-    },
+    ask: ({ file }) => (packageOf(file) === 'packages/core' ? storms('core', '900') : undefined),
   },
   { name: 'slow test', runsBuild: true, ask: (mutant) => failing(mutant, 'slow') },
 ].filter(({ name }) => name.startsWith(values.by));
 
-function storms() {
+function storms(level = 'node', seeds = values.seeds) {
   const { status, stdout } = run('node', [
-    ...['packages/testkit/dist/simulator/main.js', '--seeds', values.seeds, '--brief'],
+    ...['packages/testkit/dist/simulator/main.js', '--level', level, '--seeds', seeds, '--brief'],
   ]);
   return status === 0 ? undefined : (/seed \d+.*/.exec(stdout)?.[0] ?? 'does not come to an end');
 }

@@ -159,11 +159,9 @@ describe('layering', () => {
     expect(problems).toContain(`packages/core/src/consensus/raft.ts: the consensus may not use ${what}`);
   });
 
-  it('only the page may import a test of another package, and only the simulator of the consensus', () => {
-    const text = `import '../../../packages/core/test/sim/simulation.js';`;
-    expect(checkLayering(workspace({ 'apps/dashboard/src/a.ts': text }))).toEqual([]);
-    expect(checkLayering(workspace({ 'apps/server/src/a.ts': text }))).toHaveLength(1);
-    expect(checkLayering(workspace({ 'apps/dashboard/src/a.ts': text.replace('/sim/', '/node/') }))).toHaveLength(1);
+  it('not even the page may import a test of another package', () => {
+    const text = `import '../../../packages/core/test/consensus/support/cluster.js';`;
+    expect(checkLayering(workspace({ 'apps/dashboard/src/a.ts': text }))).toHaveLength(1);
   });
 
   it('the consensus reaches nothing impure through an import', () => {

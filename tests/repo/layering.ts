@@ -77,8 +77,6 @@ function checkImport(
   if (specifier === '(computed)') return 'imports a name that is made at run time';
   if (specifier.startsWith('.')) {
     const target = posix.join(posix.dirname(path), specifier);
-    // The page, which nobody installs, shows what the simulator of the consensus plays in tests.
-    if (folder === 'apps/dashboard' && target.startsWith('packages/core/test/sim/')) return undefined;
     return target.startsWith(`${folder}/src/`) ? undefined : `${specifier} leads out of the package's sources`;
   }
   if (folder === 'packages/core') return `core imports nothing from outside, not even the types of ${specifier}`;

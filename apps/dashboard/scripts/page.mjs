@@ -17,7 +17,7 @@ export async function makeScript(source, { plugins = [], keepNames = false }) {
     plugins,
     cwd: here,
     platform: 'browser',
-    // All from the sources: the simulator of the consensus has no build, and there must be one consensus.
+    // Bundle from the sources, so that a plugin can change them.
     resolve: {
       conditionNames: ['@raft/source', 'browser', 'import', 'default'],
       extensionAlias: { '.js': ['.ts', '.tsx', '.js'] },

@@ -1,5 +1,6 @@
+import { simulateCore } from '@raft/testkit/internal';
 import { describe, expect, it } from 'vitest';
-import { failureReport, simulateMany } from '../../../packages/core/test/sim/simulate.js';
+import { pageLink } from '../../../packages/testkit/src/simulator/batch/report.js';
 import { readLink, writeLink } from '../src/playground/link.js';
 import { next, open, previous } from '../src/playground/show.js';
 import type { Show } from '../src/playground/show.js';
@@ -14,8 +15,7 @@ function visit(seed: number, nodes?: number, frame?: number): Show {
 
 describe('a seed of the simulator', () => {
   it('has the journal of the command line, and words for every event', () => {
-    const printed: string[] = [];
-    simulateMany({ from: 8123, seeds: 1, nodes: 3, journal: true }, (line) => printed.push(line));
+    const printed = simulateCore({ seed: 8123, nodes: 3, log: true }).log;
     const { frames, error } = visit(8123, 3).track;
     expect(error).toBeUndefined();
     const lines = frames.flatMap(({ text }) => (text === '' ? [] : text.split('\n')));
@@ -42,8 +42,9 @@ describe('a seed of the simulator', () => {
       expect(await readLink(await writeLink(place))).toEqual(place);
     }
     // What the command line prints when a seed fails says no moment: the page looks for that of the failure.
-    const [, printed = ''] = /pnpm playground '(.+)'/.exec(failureReport(8123, 5, new Error('a check'), 1)) ?? [];
-    expect(await readLink(printed)).toMatchObject({ source: { seed: 8123, nodes: 5 }, frame: undefined });
+    const printed = pageLink({ level: 'core', seed: 8123, nodes: 5 }, [0, 3]);
+    const source = { seed: 8123, nodes: 5, faults: [0, 3] };
+    expect(await readLink(printed)).toMatchObject({ source, frame: undefined });
     expect(await readLink('#seed=x')).toBeUndefined();
   });
 

@@ -53,14 +53,14 @@ async function readSource(fields: URLSearchParams): Promise<Place['source'] | un
   const [lesson, scenario, script] = ['lesson', 's', 'p'].map((name) => fields.get(name) ?? '');
   if (lesson) return { type: 'lesson', name: lesson };
   if (scenario) return { type: 'scenario', name: scenario };
-  const seed = wholeNumber(fields.get('seed'));
-  if (seed !== undefined) return { type: 'seed', seed, nodes: nodesIn(fields.get('nodes')) };
-  const whole = wholeNumber(fields.get('simulate'));
-  if (whole !== undefined) {
+  const coreSeed = wholeNumber(fields.get('seed'));
+  const seed = coreSeed ?? wholeNumber(fields.get('simulate'));
+  if (seed !== undefined) {
     const list = fields.get('faults');
     if (list !== null && !/^(none|\d+(,\d+)*)$/.test(list)) return undefined;
     const faults = list === 'none' ? [] : list?.split(',').map(Number);
-    return { type: 'seed', seed: whole, nodes: nodesIn(fields.get('nodes')), isWhole: true, faults };
+    const source = { type: 'seed', seed, nodes: nodesIn(fields.get('nodes')), faults } as const;
+    return coreSeed === undefined ? { ...source, isWhole: true } : source;
   }
   if (!script) return undefined;
   const text = await decompress(script).catch(() => undefined);

@@ -1,11 +1,7 @@
 import { kindOf } from '@raft/testkit';
 import type { ClusterView, NodeView } from '@raft/testkit';
-import type { Turn } from '../../../../packages/core/test/sim/host.js';
-import { Journal } from '../../../../packages/core/test/sim/journal.js';
-import type { Member, Spectator } from '../../../../packages/core/test/sim/member.js';
-import type { Flight } from '../../../../packages/core/test/sim/network.js';
-import { simulate } from '../../../../packages/core/test/sim/simulation.js';
-import { viewMember } from './seed-view.js';
+import { simulateCore, viewNode } from '@raft/testkit/internal';
+import type { Flight, Member, Spectator, Turn } from '@raft/testkit/internal';
 import type { Envelope, FaultEvent, Player, Step, TurnEvent } from './step.js';
 
 /** The numbers that begin a run of the simulator. */
@@ -13,9 +9,9 @@ export interface Seed {
   readonly seed: number;
   /** Undefined: as many as the seed says. */
   readonly nodes: number | undefined;
-  /** Whether the seed is one of `pnpm simulate`, which runs whole nodes, and not of the simulator of the consensus. */
+  /** Whether the seed runs whole nodes instead of bare Raft cores. */
   readonly isWhole?: boolean;
-  /** With whole nodes: the numbers of the faults to inject. Undefined: all. */
+  /** The numbers of the faults to inject. Undefined: all. */
   readonly faults?: readonly number[] | undefined;
 }
 
@@ -27,13 +23,14 @@ export interface Recording {
 }
 
 /** Records what the simulator of the consensus does with a seed. */
-export function recordConsensus({ seed, nodes }: Seed): Recording {
+export function recordConsensus({ seed, nodes, faults }: Seed): Recording {
   const recorder = new Recorder();
   let failure: Error | undefined;
   try {
-    simulate({ seed, nodes, journal: recorder, spectator: recorder });
+    ({ failure } = simulateCore({ seed, nodes, onlyFaults: faults, log: recorder.log, spectator: recorder }));
   } catch (error) {
-    failure = error instanceof Error ? error : new Error(String(error));
+    // The link names a seed or a fault that does not exist.
+    failure = error as Error;
   }
   recorder.end();
   return { steps: recorder.steps, failure, electionMs: recorder.electionMs };
@@ -68,7 +65,7 @@ export class SeedPlayer implements Player {
 }
 
 /** Keeps a view of the cluster after each event that changes it, with the lines of the journal that belong to it. */
-class Recorder extends Journal implements Spectator {
+class Recorder implements Spectator {
   readonly steps: Step[] = [];
   electionMs = 0;
   #cluster: Parameters<Spectator['started']>[0] | undefined;
@@ -76,31 +73,34 @@ class Recorder extends Journal implements Spectator {
   /** What a node's view depends on beside its turns. */
   readonly #known = new Map<string, readonly unknown[]>();
   #sent = 0;
-  /** How many lines of the journal the steps so far have. */
-  #reported = 0;
+  readonly #flights = new Set<Flight>();
+  /** The lines of the log since the last step. */
+  readonly #lines: string[] = [];
 
   started(cluster: Parameters<Spectator['started']>[0]): void {
     this.#cluster = cluster;
+    cluster.network.flights = this.#flights;
     this.electionMs = cluster.profile.raft.electionTimeoutMs.max;
     this.#keep({ type: 'start' });
   }
 
-  override note(now: number, text: string): void {
-    super.note(now, text);
-    if (text.startsWith('** ')) this.#keep({ type: 'fault', text: text.slice(3) });
-  }
+  readonly log = (line: string): void => {
+    this.#lines.push(line);
+    const text = / {2}\*\* (?:fault \d+: )?(.*)/.exec(line)?.[1];
+    if (text !== undefined) this.#keep({ type: 'fault', text });
+  };
 
   turned({ id }: Member, { received, proposed, effects }: Turn): void {
     const envelopes = [...this.#envelopes.values()];
     const arrived = received.map(
-      (message) => envelopes.find((one) => one.message === message) ?? this.#envelopeOf({ message }),
+      (message) => envelopes.find((one) => one.message === message) ?? this.#envelopeOf({ messages: [message] }),
     );
     this.#keep({ type: 'turn', node: id, arrived, sent: effects.messages, commands: proposed.length });
   }
 
   /** What happened before a failure that came in the middle of a turn. */
   end(): void {
-    if (this.#reported < this.lines.length) this.#keep({ type: 'fault', text: '' });
+    if (this.#lines.length > 0) this.#keep({ type: 'fault', text: '' });
   }
 
   #keep(event: { readonly type: 'start' } | TurnEvent | FaultEvent): void {
@@ -108,19 +108,17 @@ class Recorder extends Journal implements Spectator {
     const before = this.steps.at(-1)?.view;
     const view = this.#view(before, event);
     if (before !== undefined && event.type !== 'start' && !isNews(before, view, event)) return;
-    const text = this.lines.slice(this.#reported).join('\n');
-    this.#reported = this.lines.length;
-    this.steps.push({ line: undefined, event, view, text });
+    this.steps.push({ line: undefined, event, view, text: this.#lines.splice(0).join('\n') });
   }
 
   #view(before: ClusterView | undefined, event: Step['event']): ClusterView {
     const { agenda, network, members } = this.#cluster as Parameters<Spectator['started']>[0];
-    const messages = [...network.inFlight].map((flight) => this.#envelopeOf(flight));
+    const messages = [...this.#flights].map((flight) => this.#envelopeOf(flight));
     const isHere = new Set(members.flatMap(({ host }) => host.inbox));
     const handled = event.type === 'turn' ? new Set(event.arrived) : new Set<Envelope>();
     const lost: Envelope[] = [];
     for (const [flight, envelope] of this.#envelopes) {
-      if (network.inFlight.has(flight) || isHere.has(envelope.message)) continue;
+      if (this.#flights.has(flight) || isHere.has(envelope.message)) continue;
       this.#envelopes.delete(flight);
       if (!handled.has(envelope)) lost.push(envelope);
     }
@@ -135,8 +133,7 @@ class Recorder extends Journal implements Spectator {
       parked: [],
       reads: [],
       refusal: undefined,
-      // A cluster of one has links that lead nowhere.
-      cuts: network.cutLinks.flatMap((link) => (link.endsWith('undefined') ? [] : link.replace('>', '->'))),
+      cuts: network.cuts,
     };
   }
 
@@ -147,13 +144,14 @@ class Recorder extends Journal implements Spectator {
     const known = this.#known.get(id);
     this.#known.set(id, key);
     const isSame = known?.every((value, place) => value === key[place]) === true;
-    return before !== undefined && isSame && !('node' in event && event.node === id)
-      ? before
-      : viewMember(member, before);
+    if (before !== undefined && isSame && !('node' in event && event.node === id)) return before;
+    const deadline = member.deadlineAt;
+    return viewNode({ id, disk, host: isUp ? host : undefined, isPaused, isStalled: hasStalledDisk, deadline }, before);
   }
 
   #envelopeOf(flight: Flight): Envelope {
-    const { message } = flight;
+    // At the core level, each message travels alone.
+    const message = flight.messages[0] as Envelope['message'];
     const envelope = this.#envelopes.get(flight) ?? { id: ++this.#sent, message, kind: kindOf(message) };
     this.#envelopes.set(flight, envelope);
     return envelope;
@@ -161,7 +159,7 @@ class Recorder extends Journal implements Spectator {
 }
 
 /** Faults that leave no trace in a view, and the end of them all. */
-const MARKED = /^(calm|bounce|wipe|$)/;
+const MARKED = /^(all faults have ended|bounce|wipe|$)/;
 
 /** Most turns only look after a timer or learn that a write is on the disk, and some faults act later. */
 function isNews(before: ClusterView, after: ClusterView, event: TurnEvent | FaultEvent): boolean {

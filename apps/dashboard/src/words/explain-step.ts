@@ -52,7 +52,7 @@ const unique = (facts: readonly Fact[]): Fact[] => [...new Map(facts.map((one) =
 /** What is over before anyone could see it, and the end of the storm. */
 function suddenFault(text: string): Fact[] {
   const [name, node = ''] = text.split(' ');
-  if (name === 'calm') return [fact((say) => say.calm())];
+  if (text === 'all faults have ended') return [fact((say) => say.calm())];
   if (name === 'bounce') return [fact((say) => say.restartsAtOnce(node))];
   return name === 'wipe' ? [fact((say) => say.wipe(node))] : [];
 }

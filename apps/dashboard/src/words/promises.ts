@@ -40,7 +40,7 @@ const promises: readonly (readonly [says: RegExp, texts: Readonly<Record<Languag
     },
   ],
   [
-    /on its disk|no quorum has on its disks|its disk knows/,
+    /on its disk|no quorum has on its disks|its disk has|its disk does not have/,
     { en: 'Nobody promises what is not on its disk.', zh: '没有写入磁盘的内容，谁也不能承诺。' },
   ],
   [

@@ -1,8 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { emptyConfiguration } from '../../src/consensus/configuration.js';
 import type { AppendEntriesResponse } from '../../src/messages.js';
-import { Disk } from '../sim/disk.js';
-import { Cluster, HEARTBEAT_MS } from './support/cluster.js';
+import { Cluster, diskOf, HEARTBEAT_MS } from './support/cluster.js';
 
 describe('A follower that comes back without its log under the same leader', () => {
   let cluster: Cluster;
@@ -18,9 +17,7 @@ describe('A follower that comes back without its log under the same leader', () 
   function wipe(id: string): void {
     cluster.crash(id);
     const configuration = { ...emptyConfiguration, voters: ['1', '2', '3'] };
-    const hardState = { term: 0, votedFor: undefined, commitIndex: 0 };
-    const disk = new Disk({ base: { index: 0, term: 0 }, configuration, hardState, entries: [] });
-    cluster.disks.set(id, disk);
+    cluster.disks.set(id, diskOf(id, configuration, {}));
     cluster.restart(id);
   }
 

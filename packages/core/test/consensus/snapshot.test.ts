@@ -72,7 +72,7 @@ describe('log compaction (paper, section 7)', () => {
     cluster.mend();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.raft('3').commitIndex).toBe(11);
-    expect(cluster.disks.get('3')?.snapshot?.index).toBe(0);
+    expect(cluster.disks.get('3')?.snapshot?.meta.index).toBe(0);
   });
 
   it('an older snapshot than the present one is ignored', () => {
@@ -122,7 +122,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.raft('4').configuration).toEqual(cluster.raft('1').configuration);
     expect(cluster.raft('4').configurationIndex).toBe(3);
-    expect(cluster.disks.get('4')?.snapshot?.configuration.addresses).toEqual({ 4: 'four:1' });
+    expect(cluster.disks.get('4')?.snapshot?.meta.configuration.addresses).toEqual({ 4: 'four:1' });
   });
 
   it('a log that conflicts with it is dropped whole, and what was being written to it does not count', () => {
@@ -184,7 +184,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
 
   it('an older one than the state is not installed, but answered as installed', () => {
     const cluster = behind();
-    const snapshot = cluster.disks.get('1')!.snapshot!;
+    const snapshot = cluster.disks.get('1')!.snapshot!.meta;
     const message: InstallSnapshot = {
       type: 'installSnapshot',
       from: '1',
@@ -221,7 +221,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     cluster.isolate('1');
     cluster.elect('2');
     cluster.mend();
-    const snapshot = cluster.disks.get('1')!.snapshot!;
+    const snapshot = cluster.disks.get('1')!.snapshot!.meta;
     cluster.hand({ type: 'installSnapshot', from: '1', to: '2', term: 1, round: 1, ...chunk(snapshot) });
     cluster.deliver('2', '1');
     expect(cluster.view('1')).toMatchObject({ role: 'follower', term: 2 });
@@ -267,7 +267,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     cluster.elect('2');
     cluster.mend();
     cluster.beat('2', HEARTBEAT_MS);
-    const snapshot = cluster.disks.get('1')!.snapshot!;
+    const snapshot = cluster.disks.get('1')!.snapshot!.meta;
     expect(cluster.raft('1').snapshotChunk('3', 1, chunk(snapshot, 1))).toBeUndefined();
     cluster.resend('1');
     expect(cluster.wire('installSnapshot')).toEqual([]);
@@ -289,7 +289,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
       priority: 1,
     });
     expect(cluster.raft('1').progress.get('3')?.state).not.toBe('snapshot');
-    const snapshot = cluster.disks.get('1')!.snapshot!;
+    const snapshot = cluster.disks.get('1')!.snapshot!.meta;
     expect(cluster.raft('1').snapshotChunk('3', 1, chunk(snapshot, 1))).toBeUndefined();
   });
 });
@@ -307,7 +307,7 @@ describe('installing ends', () => {
     cluster.settle();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.view('3').commitIndex).toBe(16);
-    expect(cluster.disks.get('3')?.snapshot?.index).toBe(11);
+    expect(cluster.disks.get('3')?.snapshot?.meta.index).toBe(11);
     // Once it has caught up, nothing is retained for it.
     expect(cluster.raft('1').firstIndex).toBe(17);
   });
@@ -356,6 +356,6 @@ describe('installing ends', () => {
     cluster.settle();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.raft('3').commitIndex).toBe(11);
-    expect(cluster.disks.get('3')?.snapshot?.index).toBe(11);
+    expect(cluster.disks.get('3')?.snapshot?.meta.index).toBe(11);
   });
 });

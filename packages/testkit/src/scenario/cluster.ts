@@ -2,9 +2,11 @@ import { EntryType } from '@raft/core';
 import type { Configuration, Entry, HardState, LogIndex, NodeId, Random, Term } from '@raft/core';
 import { encodeConfiguration } from '@raft/core/consensus';
 import type { Effects, RaftOptions } from '@raft/core/consensus';
+import { noMembers } from '../simulator/shared/content.js';
+import { Disk } from '../simulator/core/disk.js';
 import { ScriptedNetwork } from './network.js';
 import type { Envelope, Route } from './network.js';
-import { ScriptedDisk, ScriptedNode } from './node.js';
+import { ScriptedNode } from './node.js';
 
 export const HEARTBEAT_MS = 10;
 export const ELECTION_MS: { readonly min: number; readonly max: number } = { min: 50, max: 100 };
@@ -58,9 +60,11 @@ export type ClusterEvents = Generator<ClusterEvent, void>;
 export class ScriptedCluster {
   now: number = 1000;
   readonly #setup: ClusterSetup;
-  readonly #disks = new Map<NodeId, ScriptedDisk>();
+  readonly #disks = new Map<NodeId, Disk>();
   readonly #nodes = new Map<NodeId, ScriptedNode>();
   readonly #paused = new Set<NodeId>();
+  /** Nodes whose disks complete a write only when the script says so. */
+  readonly frozen: Set<NodeId> = new Set();
   readonly network: ScriptedNetwork = new ScriptedNetwork();
   /** The outcome of each read by its name: an index, or undefined if the read was rejected. */
   readonly reads: Map<string, LogIndex | undefined> = new Map();
@@ -75,16 +79,20 @@ export class ScriptedCluster {
   constructor(setup: ClusterSetup) {
     this.#setup = setup;
     for (const id of [...setup.voters, ...setup.learners, ...setup.spares]) {
-      const disk = new ScriptedDisk(`store of ${id}`);
+      const disk = this.#newDisk(`store of ${id}`);
       if (!setup.spares.includes(id)) this.#fill(id, disk);
       this.#disks.set(id, disk);
       this.restart(id);
     }
   }
 
-  #fill(id: NodeId, disk: ScriptedDisk): void {
+  #newDisk(storeId: string): Disk {
+    return new Disk(this.#setup.hasIdentities ? storeId : '');
+  }
+
+  #fill(id: NodeId, disk: Disk): void {
     const { voters, learners, logs, hardStates } = this.#setup;
-    const configuration: Configuration = { voters, learners, outgoing: [], addresses: {}, stores: {}, returning: [] };
+    const configuration: Configuration = { ...noMembers, voters, learners };
     const terms = logs.get(id) ?? [];
     const entries: Entry[] = [
       { index: 1, term: 1, type: EntryType.configuration, data: encodeConfiguration(configuration) },
@@ -96,7 +104,7 @@ export class ScriptedCluster {
       })),
     ];
     const hardState = { term: terms.at(-1) ?? 1, votedFor: undefined, commitIndex: 0, ...hardStates.get(id) };
-    disk.durable.append({ hardState, entries });
+    disk.append({ hardState, entries });
   }
 
   node(id: NodeId): ScriptedNode {
@@ -105,7 +113,7 @@ export class ScriptedCluster {
     return node;
   }
 
-  disk(id: NodeId): ScriptedDisk {
+  disk(id: NodeId): Disk {
     const disk = this.#disks.get(id);
     if (disk === undefined) throw new Error(`there is no node ${id}`);
     return disk;
@@ -127,7 +135,7 @@ export class ScriptedCluster {
       ...defaultOptions,
       id,
       electionTimeoutMs: ELECTION_MS,
-      storeId: this.#setup.hasIdentities ? this.disk(id).storeId : '',
+      storeId: this.disk(id).storeId,
       random: this.#setup.random,
       ...this.#setup.options,
     };
@@ -143,10 +151,11 @@ export class ScriptedCluster {
 
   wipe(id: NodeId): void {
     this.#nodes.delete(id);
-    const disk = new ScriptedDisk(`another store of ${id}`);
+    this.frozen.delete(id);
+    const disk = this.#newDisk(`another store of ${id}`);
     this.#fill(id, disk);
-    disk.durable.entries.length = 1;
-    disk.durable.hardState = { term: 1, votedFor: undefined, commitIndex: 0 };
+    disk.entries.length = 1;
+    disk.hardState = { term: 1, votedFor: undefined, commitIndex: 0 };
     this.#disks.set(id, disk);
   }
 
@@ -165,11 +174,11 @@ export class ScriptedCluster {
     const node = this.node(id);
     for (let steps = 0; ; steps++) {
       if (steps > MAX_STEPS) throw new Error(`${id} has more effects after each turn`);
-      const effects = node.turn(this.now);
+      const effects = node.step(this.now);
       this.#carryOut(node, effects);
       this.#check(node);
       const isAnswered = effects.loads.length > 0 || effects.chunks.length > 0;
-      const isWritten = !node.disk.isFrozen && node.sync(this.now);
+      const isWritten = !this.frozen.has(id) && node.sync();
       if (!isAnswered && !isWritten) break;
     }
   }

@@ -161,14 +161,14 @@ const actions: Readonly<Record<string, Command>> = {
   wipe: takes(['node'], ({ cluster }, [id = '']) => cluster.wipe(id)),
   pause: takes(['node'], ({ cluster }, [id = '']) => cluster.pause(id)),
   wake: takes(['node'], ({ cluster }, [id = '']) => cluster.wake(id)),
-  freeze: takes(['node'], ({ cluster }, [id = '']) => void (cluster.disk(id).isFrozen = true)),
+  freeze: takes(['node'], ({ cluster }, [id = '']) => void cluster.frozen.add(id)),
   thaw: takes(['node'], ({ cluster }, [id = '']) => {
-    cluster.disk(id).isFrozen = false;
+    cluster.frozen.delete(id);
     cluster.turn(id);
   }),
   /** Completes the oldest write of a frozen disk. */
   sync: takes(['node'], ({ cluster }, [id = '']) => {
-    if (!cluster.node(id).sync(cluster.now)) throw new Error(`the disk of ${id} has nothing to write`);
+    if (!cluster.node(id).sync()) throw new Error(`the disk of ${id} has nothing to write`);
     cluster.turn(id);
   }),
   fill: takes(['node'], ({ cluster }, [id = '']) => void (cluster.disk(id).isFull = true)),
@@ -198,7 +198,7 @@ const actions: Readonly<Record<string, Command>> = {
     begin(cluster, id, cluster.node(id).raft.changeMembership({ add, remove, learners }, cluster.now).refusal);
   }),
   snapshot: takes(['node'], ({ cluster }, [id = '']) => {
-    cluster.node(id).snapshot(cluster.now);
+    cluster.node(id).snapshot();
     cluster.turn(id);
   }),
   expect: takes(['text+'], ({ cluster, nodes }, words, line) => expectation(cluster, nodes, words, line)),

@@ -22,7 +22,7 @@ const properties: Readonly<Record<string, (cluster: ScriptedCluster, id: NodeId)
   voters: (cluster, id) => cluster.node(id).raft.configuration.voters.join(' '),
   outgoing: (cluster, id) => cluster.node(id).raft.configuration.outgoing.join(' '),
   learners: (cluster, id) => cluster.node(id).raft.configuration.learners.join(' '),
-  snapshot: (cluster, id) => String(cluster.disk(id).durable.snapshot?.meta.index ?? 0),
+  snapshot: (cluster, id) => String(cluster.disk(id).snapshot?.meta.index ?? 0),
   unsynced: (cluster, id) => String(cluster.disk(id).unsynced.length),
 };
 

@@ -1,6 +1,8 @@
 import { EntryType } from '@raft/core';
 import type { Configuration, Entry, LogIndex, NodeId, Term } from '@raft/core';
 import type { Raft } from '@raft/core/consensus';
+import type { Disk } from '../simulator/core/disk.js';
+import type { Host } from '../simulator/core/host.js';
 import type { ScriptedCluster } from './cluster.js';
 import type { Envelope } from './network.js';
 
@@ -61,7 +63,11 @@ export function viewCluster(cluster: ScriptedCluster): ClusterView {
   const { now, network } = cluster;
   return {
     now,
-    nodes: cluster.allIds.map((id) => viewNode(cluster, id)),
+    nodes: cluster.allIds.map((id) => {
+      const host = cluster.ids.includes(id) ? cluster.node(id) : undefined;
+      const [isPaused, isStalled] = [cluster.isPaused(id), cluster.frozen.has(id)];
+      return viewNode({ id, disk: cluster.disk(id), host, isPaused, isStalled, deadline: host?.raft.deadline });
+    }),
     messages: [...network.inFlight],
     parked: [...network.parked],
     lost: [...network.lost],
@@ -76,52 +82,51 @@ function viewRead({ reads }: ScriptedCluster, name: string): ReadView['state'] {
   return reads.get(name) === undefined ? 'refused' : 'answered';
 }
 
-function viewNode(cluster: ScriptedCluster, id: NodeId): NodeView {
-  const { durable, isFrozen, isFull } = cluster.disk(id);
-  const disk = isFull ? 'full' : isFrozen ? 'stalled' : 'works';
-  if (!cluster.ids.includes(id)) {
-    const { hardState, base, entries } = durable;
-    return {
-      id,
-      state: 'down',
-      disk,
-      role: 'follower',
-      leaderId: undefined,
-      deadline: undefined,
-      appliedIndex: 0,
-      term: hardState.term,
-      votedFor: hardState.votedFor,
-      commitIndex: hardState.commitIndex,
+/** A node of a scenario, or of the simulator's core level. */
+interface ViewedNode {
+  readonly id: NodeId;
+  readonly disk: Disk;
+  /** Undefined while the node is down. */
+  readonly host: Host | undefined;
+  readonly isPaused: boolean;
+  readonly isStalled: boolean;
+  readonly deadline: number | undefined;
+}
 
-      compactedTo: base.index,
-      log: entries.map(viewEntry),
-      configuration: durable.configuration(),
-      followers: [],
-    };
-  }
-  const { raft, appliedIndex } = cluster.node(id);
-  const { role, term, votedFor, leaderId, commitIndex, configuration } = raft;
-  const log: EntryView[] = [];
-  for (let index = raft.firstIndex; index <= raft.lastIndex; index++) {
-    const entry = raft.cachedEntries(index, index, 1)?.[0] ?? durable.entry(index);
-    if (entry !== undefined) log.push(viewEntry(entry));
-  }
+/** The view shares with `before` what has not changed, because a simulated run has thousands of views. */
+export function viewNode({ id, disk, host, isPaused, isStalled, deadline }: ViewedNode, before?: NodeView): NodeView {
+  const raft = host?.raft;
+  const { term, votedFor, commitIndex } = raft ?? disk.hardState;
   return {
     id,
-    state: cluster.isPaused(id) ? 'paused' : 'up',
-    disk,
-    role,
+    state: host === undefined ? 'down' : isPaused ? 'paused' : 'up',
+    disk: disk.isFull ? 'full' : isStalled ? 'stalled' : 'works',
+    role: raft?.role ?? 'follower',
     term,
     votedFor,
-    leaderId,
-    compactedTo: raft.firstIndex - 1,
-    log,
+    leaderId: raft?.leaderId,
+    compactedTo: raft === undefined ? disk.base.index : raft.firstIndex - 1,
+    log: host === undefined ? disk.entries.map(viewEntry) : viewLog(host, before?.log ?? []),
     commitIndex,
-    appliedIndex,
-    configuration,
-    followers: role === 'leader' ? [...raft.progress].map(([peer, { matchIndex }]) => ({ id: peer, matchIndex })) : [],
-    deadline: raft.deadline === Number.POSITIVE_INFINITY ? undefined : raft.deadline,
+    appliedIndex: host?.appliedIndex ?? 0,
+    configuration: raft?.configuration ?? disk.configuration(),
+    followers:
+      raft?.role === 'leader' ? [...raft.progress].map(([peer, { matchIndex }]) => ({ id: peer, matchIndex })) : [],
+    deadline: raft === undefined || deadline === Number.POSITIVE_INFINITY ? undefined : deadline,
   };
+}
+
+function viewLog({ raft, disk }: Host, before: readonly EntryView[]): readonly EntryView[] {
+  const { firstIndex, lastIndex } = raft;
+  const isKept = ({ index, term }: EntryView): boolean => index >= firstIndex && raft.termAt(index) === term;
+  const keptTo = before.findLastIndex(isKept) + 1;
+  if (before[0]?.index === firstIndex && before.length === keptTo && before.at(-1)?.index === lastIndex) return before;
+  const log = before.slice(0, keptTo).filter(({ index }) => index >= firstIndex);
+  for (let index = (log.at(-1)?.index ?? firstIndex - 1) + 1; index <= lastIndex; index++) {
+    const entry = raft.cachedEntries(index, index, 1)?.[0] ?? disk.entry(index);
+    if (entry !== undefined) log.push(viewEntry(entry));
+  }
+  return log;
 }
 
 const types: Readonly<Record<EntryType, EntryView['type']>> = {

@@ -1,16 +1,18 @@
 import { parseArgs } from 'node:util';
 import { simulateMany } from './batch/batch.js';
-import { checkWhole, MAX_SEED } from './node/options.js';
+import { checkWhole, MAX_SEED } from './shared/options.js';
 
-const usage = `pnpm simulate [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes] [--brief]
-              [--seed-timeout MS]
-Runs clusters of real nodes under simulated faults, a seed each, and stops at the first that fails.`;
+const usage = `pnpm simulate [--level node|core] [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none]
+              [--demand-coverage] [--hashes] [--log] [--brief] [--seed-timeout MS]
+Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
+or with --level core of bare Raft cores.`;
 
 function parse() {
   return parseArgs({
     // pnpm also passes the "--" that separates its own flags.
     args: process.argv.slice(2).filter((argument) => argument !== '--'),
     options: {
+      level: { type: 'string', default: 'node' },
       seeds: { type: 'string', default: '1000' },
       from: { type: 'string', default: '1' },
       nodes: { type: 'string' },
@@ -18,6 +20,7 @@ function parse() {
       faults: { type: 'string' },
       'demand-coverage': { type: 'boolean', default: false },
       hashes: { type: 'boolean', default: false },
+      log: { type: 'boolean', default: false },
       brief: { type: 'boolean', default: false },
       'seed-timeout': { type: 'string', default: '300000' },
       help: { type: 'boolean', default: false },
@@ -40,6 +43,7 @@ async function main(): Promise<number> {
     }
     const { nodes, workers, faults } = values;
     const batch = {
+      level: values.level as 'node' | 'core',
       seeds: whole('seeds', values.seeds, 1, MAX_SEED + 1),
       from: whole('from', values.from, 0, MAX_SEED),
       nodes: nodes === undefined ? undefined : whole('nodes', nodes, 1, 9),
@@ -52,6 +56,7 @@ async function main(): Promise<number> {
             : faults.split(',').map((number) => whole('faults', number, 0, MAX_SEED)),
       demandCoverage: values['demand-coverage'],
       hashes: values.hashes,
+      printLog: values.log,
       brief: values.brief,
       seedTimeoutMs: whole('seed-timeout', values['seed-timeout'], 1, MAX_SEED),
       command: 'pnpm simulate',

@@ -6,11 +6,11 @@ import type { RaftOptions, ReadLevel } from '../../../src/consensus/options.js';
 import type { Message, RequestVote } from '../../../src/messages.js';
 import { EntryType } from '../../../src/types.js';
 import type { Configuration, Entry, HardState, LogIndex, NodeId, Term } from '../../../src/types.js';
-import { Checker } from '../../sim/checker.js';
-import { Disk } from '../../sim/disk.js';
-import { Host } from '../../sim/host.js';
-import type { Turn, TurnOptions } from '../../sim/host.js';
-import { Streams } from '../../sim/streams.js';
+import { Checker } from '../../../../testkit/src/simulator/core/checker.js';
+import { Disk } from '../../../../testkit/src/simulator/core/disk.js';
+import { Host } from '../../../../testkit/src/simulator/core/host.js';
+import type { Turn, TurnOptions } from '../../../../testkit/src/simulator/core/host.js';
+import { Streams } from '../../../../testkit/src/simulator/core/streams.js';
 
 export const HEARTBEAT_MS = 10;
 export const ELECTION_MS = { min: 50, max: 100 };
@@ -67,13 +67,14 @@ export class Cluster {
   readonly #cuts = new Set<string>();
   #wire: Message[] = [];
   #nextId = 1;
+  #nextStreamId = 1;
 
   constructor(options: ClusterOptions = {}) {
     this.#options = options;
     const configuration = configurationOf(options);
     const ids = [...new Set([...configuration.voters, ...configuration.outgoing, ...configuration.learners])].sort();
     this.disks = new Map(ids.map((id) => [id, diskOf(id, configuration, options)]));
-    for (const id of options.strangers ?? []) this.disks.set(id, emptyDisk(options.stores?.[id]));
+    for (const id of options.strangers ?? []) this.disks.set(id, new Disk(options.stores?.[id]));
     const limits = { maxInflightMessages: 1000, maxInflightBytes: 1_000_000, maxMessageBytes: 1_000_000, ...options };
     this.#checker = options.checked === false ? undefined : new Checker({ index: 0, term: 0 }, this.disks, limits);
     for (const id of this.ids) this.restart(id);
@@ -173,7 +174,7 @@ export class Cluster {
   /** The node comes back with an empty storage. */
   wipe(id: NodeId, storeId: string): void {
     this.crash(id);
-    this.disks.set(id, emptyDisk(storeId, this.disks.get(id)));
+    this.disks.set(id, new Disk(storeId, this.disks.get(id)));
     this.restart(id);
   }
 
@@ -233,7 +234,14 @@ export class Cluster {
       id,
     };
     const host = new Host(options, this.disks.get(id) as Disk, this.now);
-    this.#streams.set(id, new Streams(host, (message) => this.#wire.push(message)));
+    this.#streams.set(
+      id,
+      new Streams(
+        host,
+        (message) => this.#wire.push(message),
+        () => this.#nextStreamId++,
+      ),
+    );
     this.#hosts.set(id, host);
     this.reasons.set(id, []);
     this.#checker?.started(host);
@@ -283,12 +291,12 @@ export class Cluster {
 
   /** Announces a read that the test starts itself. */
   expectRead(read: number): void {
-    this.#checker?.readBegan(read);
+    this.#checker?.reads.began(read);
   }
 
   read(id: NodeId, level: ReadLevel = 'linearizable'): number {
     const read = this.#nextId++;
-    this.#checker?.readBegan(read, level);
+    this.#checker?.reads.began(read, level);
     this.host(id).reads.push({ id: read, level });
     this.turn(id);
     return read;
@@ -375,11 +383,6 @@ export class Cluster {
   }
 }
 
-function emptyDisk(storeId: string = '', before?: Disk): Disk {
-  const hardState = { term: 0, votedFor: undefined, commitIndex: 0 };
-  return new Disk({ storeId, base: { index: 0, term: 0 }, configuration: undefined, hardState, entries: [] }, before);
-}
-
 function configurationOf({ nodes = 3, configuration }: ClusterOptions): Configuration {
   const voters = Array.from({ length: nodes }, (_, place) => String(place + 1));
   return { ...emptyConfiguration, voters, ...configuration };
@@ -397,12 +400,15 @@ function entryOf(index: LogIndex, term: Term, configuration: Configuration | und
   return entry;
 }
 
-function diskOf(id: NodeId, configuration: Configuration, options: ClusterOptions): Disk {
+/** A disk whose first configuration is in a snapshot at index 0. */
+export function diskOf(id: NodeId, configuration: Configuration, options: ClusterOptions): Disk {
   const terms = options.logs?.[id] ?? [];
   const hardState = { term: terms.at(-1) ?? 0, votedFor: undefined, commitIndex: 0, ...options.hardStates?.[id] };
   const log = terms.map((term, place) => entryOf(place + 1, term, options.configurations?.[place + 1]));
-  const storeId = options.stores?.[id] ?? '';
-  return new Disk({ storeId, base: { index: 0, term: 0 }, configuration, hardState, entries: log });
+  const disk = new Disk(options.stores?.[id]);
+  disk.append({ hardState, entries: log });
+  disk.snapshot = { meta: { index: 0, term: 0, configuration, configurationIndex: 0 }, chunks: [] };
+  return disk;
 }
 
 /** A RequestVote, from node 3 to node 2 unless `parts` says otherwise. */

@@ -2,18 +2,20 @@ import { mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { Coverage } from '../node/coverage.js';
-import { faultNames } from '../node/faults/faults.js';
-import { failureReport, replay, summary } from './report.js';
-import { checkOptions, checkWhole, MAX_SEED } from '../node/options.js';
-import { simulate } from '../node/simulation.js';
-import type { SimulationOptions, SimulationResult } from '../node/options.js';
+import type { SimulationOptions } from '../node/options.js';
+import { checkOptions, checkWhole, MAX_SEED } from '../shared/options.js';
+import type { RunResult } from '../shared/options.js';
 import { messageOf } from '../shared/violation.js';
+import { execute, levels } from './levels.js';
+import type { Run } from './levels.js';
+import { failureReport, replay, summary } from './report.js';
 import type { Task } from './worker.js';
 
 export interface BatchOptions {
   readonly from: number;
   readonly seeds: number;
+  /** What to simulate: whole nodes, or only their Raft cores, which is faster. Default: `node`. */
+  readonly level?: 'node' | 'core' | undefined;
   /** Number of nodes. Default: each seed determines its own, from 1 to 9. */
   readonly nodes?: number | undefined;
   /** Number of threads. Default: one per processor. With 1, all runs share the calling thread, and no timeout ends a run that hangs. */
@@ -26,6 +28,8 @@ export interface BatchOptions {
   readonly demandCoverage?: boolean | undefined;
   /** Whether to print the hash of each seed. Default: false. */
   readonly hashes?: boolean | undefined;
+  /** Whether to print every event of each run. Default: false. */
+  readonly printLog?: boolean | undefined;
   /** Whether to report only the seed and message of a failure, without shrinking it or writing its log. Default: false. */
   readonly brief?: boolean | undefined;
   /** Folder for the log of a failed run. Default: `reports`. */
@@ -38,7 +42,7 @@ export interface BatchOptions {
 
 /** A run that ended without a result, by a timeout or a crash of its thread. */
 interface Unfinished {
-  readonly unfinished: SimulationOptions;
+  readonly unfinished: Run;
   readonly why: string;
 }
 
@@ -47,23 +51,28 @@ interface Unfinished {
  * options.
  */
 export async function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
+  const { level = 'node', stateMachine, storage } = options;
+  if (!Object.hasOwn(levels, level)) throw new RangeError(`invalid level "${level}": must be node or core`);
+  if (level === 'core' && (stateMachine ?? storage) !== undefined)
+    throw new RangeError('the core level takes no stateMachine or storage');
   checkWhole('from', options.from, 0, MAX_SEED);
   checkWhole('seeds', options.seeds, 1, MAX_SEED + 1 - options.from);
   if (options.nodes !== undefined) checkWhole('nodes', options.nodes, 1, 9);
   if (options.workers !== undefined) checkWhole('workers', options.workers, 1, 64);
   if (options.onlyFaults !== undefined) {
     if (options.seeds > 1) throw new RangeError('seeds must be 1 with faults, as each seed has others');
-    checkOptions(optionsOf(options, options.from));
+    checkOptions(optionsOf(options, options.from), levels[level].drawProfile);
   }
   const start = performance.now();
-  const coverage = new Coverage(faultNames, { isMap: options.stateMachine === undefined });
+  const coverage = levels[level].coverage(stateMachine === undefined);
   const totals = { seeds: 0, steps: 0, virtualMs: 0, operations: 0 };
   const failed = await runAll(options, (result) => {
-    coverage.add(result.counts, result.strikes);
+    coverage.add(result);
     totals.seeds++;
     totals.steps += result.steps;
     totals.virtualMs += result.virtualMs;
-    totals.operations += result.operations;
+    totals.operations += result.operations ?? 0;
+    for (const line of result.log) print(line);
     if (options.hashes === true) print(`${result.seed} ${result.hash}`);
   });
   if (failed !== undefined) {
@@ -77,11 +86,12 @@ export async function simulateMany(options: BatchOptions, print: (line: string) 
 /** Prints the seed first: shrinking the failure may take long, and may itself fail if the run hangs. */
 async function report(
   options: BatchOptions,
-  failed: SimulationResult | Unfinished,
+  failed: RunResult | Unfinished,
   print: (line: string) => void,
 ): Promise<void> {
   const { logFolder = 'reports', command, onlyFaults } = options;
   const isUnfinished = 'unfinished' in failed;
+  if (!isUnfinished) for (const line of failed.log) print(line);
   const run = isUnfinished ? failed.unfinished : optionsOf(options, failed.seed);
   print(`seed ${run.seed} failed: ${isUnfinished ? failed.why : failed.failure?.message}`);
   if (options.brief === true) return;
@@ -104,27 +114,23 @@ async function report(
   for (const line of lines as string[]) print(line);
 }
 
-function optionsOf({ nodes, onlyFaults, stateMachine, storage }: BatchOptions, seed: number): SimulationOptions {
-  return {
-    seed,
-    nodes,
-    onlyFaults,
-    // These options are absent unless set, as they cannot be sent to a thread.
-    ...(stateMachine === undefined ? {} : { stateMachine }),
-    ...(storage === undefined ? {} : { storage }),
-  };
+function optionsOf(
+  { level = 'node', nodes, onlyFaults, printLog, stateMachine, storage }: BatchOptions,
+  seed: number,
+): Run {
+  return { level, seed, nodes, onlyFaults, log: printLog, stateMachine, storage };
 }
 
 /** Returns the first failure, if any. */
 async function runAll(
   options: BatchOptions,
-  passed: (result: SimulationResult) => void,
-): Promise<SimulationResult | Unfinished | undefined> {
+  passed: (result: RunResult) => void,
+): Promise<RunResult | Unfinished | undefined> {
   const workers = Math.min(options.workers ?? availableParallelism(), options.seeds);
   let next = options.from;
-  let failed: SimulationResult | Unfinished | undefined;
+  let failed: RunResult | Unfinished | undefined;
   /** Runs seeds one after the other until none is left or one has failed. Each thread has one lane. */
-  const lane = async (run: Run): Promise<void> => {
+  const lane = async (run: (options: Run) => Promise<RunResult | Unfinished>): Promise<void> => {
     while (next < options.from + options.seeds && failed === undefined) {
       const result = await run(optionsOf(options, next++));
       if (!('unfinished' in result) && result.failure === undefined) passed(result);
@@ -134,10 +140,10 @@ async function runAll(
   const inItsThread = (): Promise<void> =>
     inThread(options, (ask) =>
       lane((run) =>
-        (ask({ run }) as Promise<SimulationResult>).catch(({ message }: Error) => ({ unfinished: run, why: message })),
+        (ask({ run }) as Promise<RunResult>).catch(({ message }: Error) => ({ unfinished: run, why: message })),
       ),
     );
-  if (isInThisThread(options)) await lane(simulate);
+  if (isInThisThread(options)) await lane(execute);
   else await Promise.all(Array.from({ length: workers }, inItsThread));
   return failed;
 }
@@ -145,8 +151,6 @@ async function runAll(
 /** A state machine or storage under test consists of functions, which cannot be sent to another thread. */
 const isInThisThread = ({ workers, stateMachine, storage }: BatchOptions): boolean =>
   workers === 1 || stateMachine !== undefined || storage !== undefined;
-
-type Run = (options: SimulationOptions) => Promise<SimulationResult | Unfinished>;
 
 const timeoutOf = ({ seedTimeoutMs = 300_000 }: Pick<BatchOptions, 'seedTimeoutMs'>): number => seedTimeoutMs;
 

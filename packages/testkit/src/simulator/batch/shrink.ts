@@ -1,5 +1,6 @@
-import { simulate } from '../node/simulation.js';
-import type { SimulationOptions, SimulationResult } from '../node/options.js';
+import type { RunResult } from '../shared/options.js';
+import { execute } from './levels.js';
+import type { Run } from './levels.js';
 
 /** Maximum number of runs for shrinking one failure. */
 const MAX_RUNS = 100;
@@ -9,15 +10,15 @@ const MAX_RUNS = 100;
  * show elsewhere with fewer faults. Returns the failing run with the fewest faults.
  */
 export async function shrink(
-  options: SimulationOptions,
-  first: SimulationResult,
-): Promise<{ readonly faults: readonly number[]; readonly result: SimulationResult }> {
+  options: Run,
+  first: RunResult,
+): Promise<{ readonly faults: readonly number[]; readonly result: RunResult }> {
   let faults = options.onlyFaults ?? Array.from({ length: first.plannedFaults }, (_, number) => number);
   let result = first;
   let runs = 0;
   const fails = async (onlyFaults: readonly number[]): Promise<boolean> => {
     runs++;
-    const run = await simulate({ ...options, log: false, onlyFaults });
+    const run = await execute({ ...options, log: false, onlyFaults });
     if (run.failure === undefined) return false;
     [faults, result] = [onlyFaults, run];
     return true;

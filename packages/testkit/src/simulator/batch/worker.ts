@@ -1,30 +1,31 @@
 import { openSync, writeSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
+import type { RunResult } from '../shared/options.js';
+import { execute } from './levels.js';
+import type { Run } from './levels.js';
 import { failureReport } from './report.js';
-import { simulate } from '../node/simulation.js';
-import type { SimulationOptions, SimulationResult } from '../node/options.js';
 
 /** A task for a thread of a batch. */
 export type Task =
-  | { readonly run: SimulationOptions }
+  | { readonly run: Run }
   /** Shrinks a failed run and returns the lines of its report. */
   | {
-      readonly report: SimulationResult;
-      readonly run: SimulationOptions;
+      readonly report: RunResult;
+      readonly run: Run;
       readonly logFolder: string;
       readonly command: string | undefined;
     }
   /** Repeats a run that hangs, and writes each event to a file at once. */
-  | { readonly record: SimulationOptions; readonly path: string };
+  | { readonly record: Run; readonly path: string };
 
 async function answer(task: Task): Promise<unknown> {
   if ('report' in task) return failureReport(task.run, task.report, task.logFolder, task.command);
   if ('record' in task) {
     const file = openSync(task.path, 'w');
-    await simulate({ ...task.record, log: (line) => writeSync(file, `${line}\n`) });
+    await execute({ ...task.record, log: (line) => writeSync(file, `${line}\n`) });
     return undefined;
   }
-  const result = await simulate(task.run);
+  const result = await execute(task.run);
   // Only a failed run needs its history, which is large to send.
   return result.failure === undefined ? { ...result, history: [] } : result;
 }

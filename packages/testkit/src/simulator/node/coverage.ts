@@ -1,20 +1,13 @@
+import { SituationCounter } from '../shared/coverage.js';
+import type { SharedSituation } from '../shared/coverage.js';
 import { featureNames, mayMeet } from './features.js';
 import type { Features } from './features.js';
 
-/** The situations that a batch of simulations must cover, each at least once: a bug in one that never occurs would stay hidden. */
-export const situations = [
+/** The situations that only the node level counts. */
+const situations = [
   // Consensus.
-  'leaders',
   'leaderChanges',
   'leadersDoubted',
-  'splitVotes',
-  'votesRefused',
-  'preVotesRefused',
-  'appendsRefused',
-  'truncations',
-  'truncationsUnderWrite',
-  'oldTermsCommitted',
-  'rests',
   'leadersLostAtRest',
   // Load.
   'writesAcknowledged',
@@ -27,7 +20,6 @@ export const situations = [
   'deletions',
   'forwarded',
   // Reads of every level.
-  'leaseReads',
   'localReads',
   'atLeastReads',
   'staleReads',
@@ -40,52 +32,24 @@ export const situations = [
   'commandsRepeated',
   'repetitionsApplied',
   // Snapshots.
-  'snapshotsTaken',
-  'snapshotsInstalled',
   'snapshotPieces',
   'snapshotsCut',
-  'compactions',
   'startsFromSnapshot',
-  'logsReset',
   // Membership and leadership.
-  'changesBegun',
   'changesDone',
   'jointPhases',
   'jointLeadersLost',
-  'leadersRemoved',
   'nodesAdded',
   'nodesReadmitted',
   'moves',
-  'transfersDone',
-  'transfersFailed',
   // Network.
-  'messagesLost',
-  'messagesDuplicated',
-  'messagesReordered',
-  'messagesLate',
-  'messagesCut',
   'connectionsBroken',
   'peersLost',
-  'partitions',
-  'leadersInMinority',
-  'leadersInMajority',
-  'oneWayCuts',
-  'rings',
-  'flaps',
   // Processes.
-  'crashes',
-  'leadersCrashed',
-  'crashesOfAll',
-  'pauses',
-  'leadersPaused',
   'suspensions',
   'clockJumps',
   'stops',
   // Disks.
-  'writesLost',
-  'writesTorn',
-  'unreportedWritesSurvived',
-  'diskStalls',
   'slowDisks',
   'errorsAtOpen',
   'errorsAtAppend',
@@ -97,35 +61,33 @@ export const situations = [
   'errorsAtOpenSnapshot',
   'errorsAtRead',
   'errorsAtClose',
-  'disksWiped',
   'backupsRestored',
   'strangers',
   'snapshotsRotted',
   'rotRead',
-  'disksFull',
   'writesRefusedByFullDisk',
   'snapshotsRefusedByFullDisk',
   'convergences',
 ] as const;
 
-export type Situation = (typeof situations)[number];
+export type Situation = SharedSituation | (typeof situations)[number];
 
 /** Situations that only the key-value map can produce. */
-const mapOnly: ReadonlySet<Situation> = new Set(['swaps', 'swapsRefused', 'deletions']);
+const mapOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions']);
 
 export type Counts = Record<Situation, number>;
 
 /** How often each fault was injected while each feature was in use: by fault, then by feature. */
 export type Strikes = Record<string, Record<string, number>>;
 
-export class Coverage {
-  readonly counts: Counts = Object.fromEntries(situations.map((name) => [name, 0])) as Counts;
+export class Coverage extends SituationCounter<Situation> {
   readonly strikes: Strikes;
 
   readonly #isMap: boolean;
 
   /** `isMap`: whether the cluster replicates the key-value map. */
   constructor(faults: readonly string[], { isMap = true }: { readonly isMap?: boolean } = {}) {
+    super(situations);
     this.#isMap = isMap;
     this.strikes = Object.fromEntries(
       faults.map((fault) => [fault, Object.fromEntries(featureNames.map((feature) => [feature, 0]))]),
@@ -136,21 +98,31 @@ export class Coverage {
     for (const feature of featureNames) if (features[feature]) this.#strike(fault, feature, 1);
   }
 
-  add(counts: Counts, strikes: Strikes): void {
-    for (const name of situations) this.counts[name] += counts[name];
-    for (const [fault, row] of Object.entries(strikes))
+  override add(run: { readonly counts: Counts; readonly strikes?: Strikes }): void {
+    super.add(run);
+    for (const [fault, row] of Object.entries(run.strikes ?? {}))
       for (const [feature, count] of Object.entries(row)) this.#strike(fault, feature, count);
   }
 
   /** The situations, and the combinations of a fault and a feature, that never occurred. */
-  get missing(): string[] {
+  override get missing(): string[] {
     const pairs = Object.entries(this.strikes).flatMap(([fault, row]) =>
       Object.entries(row)
         .filter(([feature, count]) => count === 0 && mayMeet(fault, feature))
         .map(([feature]) => `${fault} with ${feature}`),
     );
-    const possible = situations.filter((name) => this.#isMap || !mapOnly.has(name));
-    return [...possible.filter((name) => this.counts[name] === 0), ...pairs];
+    return [...super.missing.filter((name) => this.#isMap || !mapOnly.has(name)), ...pairs];
+  }
+
+  /** Begins with how often each fault was injected (rows) while each feature was in use (columns). */
+  override table(): string[] {
+    const row = (name: string, cells: readonly (string | number)[]): string =>
+      name.padEnd(24) + cells.map((cell) => String(cell).padStart(11)).join('');
+    const rows = Object.entries(this.strikes).map(([fault, counts]) => {
+      const cells = featureNames.map((feature) => (mayMeet(fault, feature) ? (counts[feature] ?? 0) : '-'));
+      return row(fault, cells);
+    });
+    return [row('faults while in use:', featureNames), ...rows, ...super.table()];
   }
 
   #strike(fault: string, feature: string, count: number): void {

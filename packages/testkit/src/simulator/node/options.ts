@@ -1,10 +1,8 @@
 import type { Operation } from '../../checker/history.js';
 import type { ClusterView } from '../../scenario/view.js';
 import type { Counts, Strikes } from './coverage.js';
-import { Dice } from '../shared/dice.js';
 import type { OwnStorage } from './cluster/mirror.js';
 import type { OwnMachine } from './clients/own-machine.js';
-import { drawProfile } from './profile.js';
 
 export interface SimulationOptions {
   /** An integer from 0 to 2^32 − 1, which determines the whole run. */
@@ -52,26 +50,4 @@ export interface SimulationResult {
   readonly plannedFaults: number;
   /** The log of all events; empty unless the option `log` is true. */
   readonly log: readonly string[];
-}
-
-/** Throws a RangeError for invalid options. */
-export function checkOptions({ seed, nodes, onlyFaults = [] }: SimulationOptions): void {
-  checkWhole('seed', seed, 0, MAX_SEED);
-  if (nodes !== undefined) checkWhole('nodes', nodes, 1, 9);
-  if (onlyFaults.length === 0) return;
-  const { faults } = drawProfile(new Dice(seed), nodes);
-  const unknown = onlyFaults.find((number) => !(number in faults));
-  if (unknown !== undefined)
-    throw new RangeError(
-      `seed ${seed} has no fault ${unknown}: ${faults.length === 0 ? 'it plans none' : `they are 0 to ${faults.length - 1}`}`,
-    );
-}
-
-/** The random generator has a seed of 32 bits. */
-export const MAX_SEED: number = 2 ** 32 - 1;
-
-/** Throws a RangeError unless the value is an integer from `min` to `max`. */
-export function checkWhole(name: string, value: unknown, min: number, max: number): void {
-  if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return;
-  throw new RangeError(`${name} must be a whole number from ${min} to ${max}, not ${String(value)}`);
 }

@@ -1,5 +1,9 @@
 import type { NodeId } from '@raft/core';
 import type { Dice, Range } from '../shared/dice.js';
+import { drawFaults } from '../shared/fault-schedule.js';
+import type { PlannedFault } from '../shared/fault-schedule.js';
+import { drawLimits, drawLinks, drawTiming, nodeIds } from '../shared/profile.js';
+import type { Limits, Timing } from '../shared/profile.js';
 import type { DiskProfile } from './cluster/disk.js';
 import { faultNames } from './faults/faults.js';
 import { quietTimeouts } from './faults/sick-member.js';
@@ -8,17 +12,12 @@ import type { Features } from './features.js';
 import type { NetworkProfile } from './cluster/network.js';
 
 /** The options of each node. */
-export interface NodeProfile {
+export interface NodeProfile extends Limits {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: Range;
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
   readonly quiesce: boolean;
-  readonly maxMessageBytes: number;
-  readonly maxInflightMessages: number;
-  readonly maxInflightBytes: number;
-  readonly maxUncommittedBytes: number;
-  readonly cacheBytes: number;
   readonly snapshotThresholdEntries: number;
   readonly snapshotThresholdBytes: number;
   readonly retainedEntries: number;
@@ -62,29 +61,18 @@ export interface Profile {
   readonly stormMs: number;
 }
 
-/** A planned fault. It has a random seed of its own, so that it stays the same when other faults are left out. */
-export interface PlannedFault {
-  readonly name: string;
-  readonly atMs: number;
-  readonly lastsMs: number;
-  readonly seed: number;
-}
-
 /** Draws the parameters of a simulation. Without `nodes`, it has from 1 to 9 initial voters. */
 export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
   const count = nodes ?? dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, 8, 9]);
-  const ids = Array.from({ length: count }, (_, place) => String(place + 1));
-  const heartbeatIntervalMs = dice.between(10, 20);
-  const min = heartbeatIntervalMs * dice.between(3, 8);
-  const electionTimeoutMs = { min, max: min * dice.between(1.5, 2.5) };
-  const stormMs = electionTimeoutMs.max * dice.between(10, 25);
+  const timing = drawTiming(dice);
+  const { heartbeatIntervalMs, electionTimeoutMs, stormMs } = timing;
   const features = drawFeatures(dice);
   const clockDrift = dice.pick([0, 0.01, 0.1]);
   const spares = features.membership ? dice.whole(0, Math.min(3, 9 - count)) : 0;
-  const all = [...ids, ...Array.from({ length: spares }, (_, place) => String(count + place + 1))];
+  const all = nodeIds(count + spares);
   return {
     ids: all,
-    voters: ids,
+    voters: nodeIds(count),
     features,
     priorities: dice.chance(0.2) ? Object.fromEntries(all.map((id) => [id, dice.whole(0, 3)])) : {},
     node: {
@@ -94,12 +82,7 @@ export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
       preVote: features.membership || features.lease || dice.chance(0.9),
       checkQuorum: features.membership || features.lease || dice.chance(0.9),
       quiesce: features.quiescence,
-      // Some limits are tiny, so that the simulation reaches rare code paths.
-      maxMessageBytes: dice.pick([1, 150, 500, 2000, 1_000_000]),
-      maxInflightMessages: dice.pick([1, 2, 4, 64]),
-      maxInflightBytes: dice.pick([1, 300, 2000, 1_000_000]),
-      maxUncommittedBytes: dice.pick([200, 1000, 10_000, 1_000_000]),
-      cacheBytes: dice.pick([1, 300, 3000, 1_000_000]),
+      ...drawLimits(dice, 200),
       snapshotThresholdEntries: features.snapshots ? dice.pick([0, 5, 20, 100]) : 0,
       snapshotThresholdBytes: features.snapshots ? dice.pick([0, 500, 5000]) : 0,
       retainedEntries: dice.pick([0, 3, 20, 1000]),
@@ -111,7 +94,12 @@ export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
       maxSessions: dice.pick([1, 3, 100]),
       sessionTimeoutMs: electionTimeoutMs.max * dice.pick([8, 20, 1000]),
     },
-    network: drawNetwork(dice, electionTimeoutMs),
+    network: {
+      ...drawLinks(dice, electionTimeoutMs),
+      alone: dice.chance(0.3),
+      bytesPerMs: dice.pick([1e9, 1e6, 10_000]),
+      silenceMs: electionTimeoutMs.max * dice.between(0.3, 2),
+    },
     disk: {
       syncMs: { min: 0.1, max: dice.pick([0.2, 2, 10, heartbeatIntervalMs * 2]) },
       readMs: { min: 0.1, max: dice.pick([0.2, 1, 10]) },
@@ -127,40 +115,17 @@ export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
       workMs: heartbeatIntervalMs * 10,
       restMs: features.quiescence ? heartbeatIntervalMs * 30 : 0,
     },
-    faults: drawFaults(dice, electionTimeoutMs, stormMs, features),
+    faults: drawNodeFaults(dice, timing, features),
     stormMs,
   };
 }
 
-function drawNetwork(dice: Dice, { min, max }: Range): NetworkProfile {
-  const slowest = dice.pick([1, 3, 10, min / 4]);
-  return {
-    delayMs: { min: slowest / dice.pick([1.1, 10]), max: slowest },
-    ordered: dice.chance(0.4),
-    lossRate: dice.pick([0, 0, 0.01, 0.1]),
-    duplicateRate: dice.pick([0, 0, 0.01, 0.1]),
-    lateRate: dice.pick([0, 0.01, 0.05]),
-    lateMs: max * dice.between(0.2, 4),
-    alone: dice.chance(0.3),
-    bytesPerMs: dice.pick([1e9, 1e6, 10_000]),
-    silenceMs: max * dice.between(0.3, 2),
-  };
-}
-
-/** Plans the faults. Many runs mix most kinds; some have only a few kinds, whose effects then show in isolation. */
-function drawFaults(dice: Dice, { min, max }: Range, stormMs: number, features: Features): PlannedFault[] {
+function drawNodeFaults(dice: Dice, timing: Timing, features: Features): PlannedFault[] {
   const possible = faultNames.filter((name) => featuresIn(features).every((feature) => mayMeet(name, feature)));
-  const some = dice.some(possible, dice.pick([0.2, 0.5, 0.9]));
-  const names = some.length > 0 ? some : [dice.pick(possible)];
-  const gapMs = dice.spread(min / 2, max * 4);
-  const planned: PlannedFault[] = [];
-  for (let at = dice.between(0, 2 * gapMs); at < stormMs; at += dice.between(0, 2 * gapMs)) {
-    const name = dice.pick(names);
+  const { max } = timing.electionTimeoutMs;
+  return drawFaults(dice, possible, timing, (name) => {
     const quietMs = features.snapshots ? max * (quietTimeouts[name] ?? 0) : 0;
     // A series of leaders needs time for several elections.
-    const leastMs = name === 'shortTerms' ? 4 * max : quietMs;
-    planned.push({ name, atMs: at, lastsMs: leastMs + dice.spread(min / 10, max * 5), seed: dice.seed() });
-    at += quietMs;
-  }
-  return planned;
+    return { extraMs: name === 'shortTerms' ? 4 * max : quietMs, quietMs };
+  });
 }

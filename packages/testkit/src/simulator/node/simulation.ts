@@ -12,9 +12,9 @@ import { Coverage } from './coverage.js';
 import { Dice } from '../shared/dice.js';
 import { Disk } from './cluster/disk.js';
 import { DiskLosses } from './faults/disk-losses.js';
-import { FaultSchedule } from './faults/fault-schedule.js';
-import { faultNames } from './faults/faults.js';
-import type { FaultScene, Victim } from './faults/scene.js';
+import { FaultSchedule } from '../shared/fault-schedule.js';
+import { faultNames, faultTable } from './faults/faults.js';
+import type { NodeScene, NodeVictim } from './faults/scene.js';
 import { Backup } from './faults/restore.js';
 import { Invariants } from './checks/invariants.js';
 import { kvApplication } from './clients/kv.js';
@@ -23,7 +23,7 @@ import type { World } from './cluster/member.js';
 import { Network } from './cluster/network.js';
 import { Mirror } from './cluster/mirror.js';
 import { OwnApplication } from './clients/own-machine.js';
-import { checkOptions } from './options.js';
+import { checkOptions } from '../shared/options.js';
 import type { SimulationOptions, SimulationResult } from './options.js';
 import { drawProfile } from './profile.js';
 import type { Profile } from './profile.js';
@@ -38,7 +38,7 @@ import { messageOf, must, Violation } from '../shared/violation.js';
  * requests and still hold every acknowledged write. Throws a RangeError for invalid options.
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
-  checkOptions(options);
+  checkOptions(options, drawProfile);
   return new Simulation(options).run();
 }
 
@@ -49,7 +49,7 @@ const turn = (): Promise<void> => new Promise((resolve) => systemClock().defer(r
 
 const roles = ['follower', 'learner', 'preCandidate', 'candidate', 'leader'];
 
-class Simulation implements World, FaultScene, LoadScene {
+class Simulation implements World, NodeScene, LoadScene {
   readonly application: Application;
   readonly agenda: Agenda = new Agenda();
   readonly coverage: Coverage = new Coverage(faultNames);
@@ -82,7 +82,9 @@ class Simulation implements World, FaultScene, LoadScene {
   readonly #strangers: Strangers = new Strangers(this);
   readonly #traffic: Traffic = new Traffic(this, (id) => this.#strangers.has(id));
   readonly #diskLosses: DiskLosses = new DiskLosses(this, () => this.#strangers.size > 0);
-  readonly #faults: FaultSchedule = new FaultSchedule(this);
+  readonly #faults = new FaultSchedule<NodeScene>(this, faultTable, (name) =>
+    this.coverage.struck(name, this.profile.features),
+  );
 
   constructor(options: SimulationOptions) {
     this.#options = options;
@@ -96,11 +98,7 @@ class Simulation implements World, FaultScene, LoadScene {
     this.electionTimeoutMs = this.profile.node.electionTimeoutMs;
     this.#dice = dice.fork();
     this.note(() => `profile ${JSON.stringify({ ...this.profile, faults: this.profile.faults.length })}`);
-    this.network = new Network(this.profile.network, {
-      agenda: this.agenda,
-      dice: dice.fork(),
-      watcher: this.#traffic,
-    });
+    this.network = new Network(this.profile.network, this.agenda, dice.fork(), this.coverage.counts, this.#traffic);
     const disks = new Map(
       this.profile.ids.map((id) => [id, new Disk(this.profile.disk, this.agenda, dice.fork())] as const),
     );
@@ -153,7 +151,7 @@ class Simulation implements World, FaultScene, LoadScene {
       ),
     ];
     for (const caller of callers) this.#track(caller.run(() => !this.#isStorm));
-    this.#faults.plan(this.#options.onlyFaults);
+    this.#faults.plan(this.profile.faults, this.#options.onlyFaults);
     await this.#runUntil(this.profile.stormMs);
     this.#calm();
     await this.#converge('after the storm');
@@ -338,21 +336,21 @@ class Simulation implements World, FaultScene, LoadScene {
     return best;
   }
 
-  canLoseDisk(victim: Victim): boolean {
+  canLoseDisk(victim: NodeVictim): boolean {
     return this.#diskLosses.canLoseDisk(victim);
   }
 
-  backUp({ disk }: Victim, dice: Dice): void {
+  backUp({ disk }: NodeVictim, dice: Dice): void {
     this.#backup = new Backup(this, disk, dice);
   }
 
-  writeThrough({ id }: Victim, dice: Dice): void {
+  writeThrough({ id }: NodeVictim, dice: Dice): void {
     const client = this.application.createClient(`writer ${++this.#writers}`, dice.fork(), this);
     client.patient = true;
     this.#track(client.lastWrite(this.members.find((member) => member.id === id) as Member));
   }
 
-  canLoseSnapshot(victim: Victim): boolean {
+  canLoseSnapshot(victim: NodeVictim): boolean {
     return this.#diskLosses.canLoseSnapshot(victim);
   }
 
@@ -360,7 +358,7 @@ class Simulation implements World, FaultScene, LoadScene {
     return this.#diskLosses.awaitsReadmission(id);
   }
 
-  replaceByStranger(victim: Victim, dice: Dice): (() => void) | undefined {
+  replaceByStranger(victim: NodeVictim, dice: Dice): (() => void) | undefined {
     return this.#strangers.replace(this.members, victim, dice);
   }
 
@@ -368,8 +366,7 @@ class Simulation implements World, FaultScene, LoadScene {
   #calm(): void {
     this.#isStorm = false;
     this.#faults.endAll();
-    this.network.mendAll();
-    this.network.profile = { ...this.network.profile, lossRate: 0, duplicateRate: 0, lateRate: 0 };
+    this.network.heal();
     this.note(() => '** all faults have ended');
     for (const member of this.members) {
       member.disk.failing = undefined;

@@ -3,7 +3,8 @@ import { kindOf } from '../../scenario/node.js';
 import { viewEntry } from '../../scenario/view.js';
 import type { ClusterView, EntryView, NodeView } from '../../scenario/view.js';
 import type { Member } from './cluster/member.js';
-import type { Flight, Network } from './cluster/network.js';
+import type { Flight } from '../shared/links.js';
+import type { Network } from './cluster/network.js';
 
 /** Reports a view of a simulated cluster whenever it has changed. A run has thousands, so they share what stays the same. */
 export class Views {

@@ -1,3 +1,8 @@
+import { must } from './violation.js';
+
+/** A run has fewer than 200 events at one instant. Many more reveal a timer that is always set to the past. */
+const MAX_SIMULTANEOUS = 10_000;
+
 /** A scheduled event. */
 export interface Appointment {
   readonly at: number;
@@ -8,6 +13,10 @@ interface Planned extends Appointment {
   /** Events at the same time run in the order in which they were scheduled. */
   readonly order: number;
   task: (() => void) | undefined;
+}
+
+function cancel(this: Planned): void {
+  this.task = undefined;
 }
 
 /** The event queue of the simulation (a binary heap) and its virtual clock, in milliseconds. */
@@ -23,14 +32,7 @@ export class Agenda {
   }
 
   at(time: number, task: () => void): Appointment {
-    const planned: Planned = {
-      at: Math.max(time, this.now),
-      order: this.#order++,
-      task,
-      cancel() {
-        planned.task = undefined;
-      },
-    };
+    const planned: Planned = { at: Math.max(time, this.now), order: this.#order++, task, cancel };
     let place = this.#heap.push(planned) - 1;
     while (place > 0) {
       const parent = (place - 1) >> 1;
@@ -55,6 +57,17 @@ export class Agenda {
     this.now = first.at;
     this.steps++;
     first.task?.();
+  }
+
+  /** Runs all events up to `time`, including those that they schedule. The events must be synchronous. */
+  runUntil(time: number): void {
+    for (let simultaneous = 0; this.isDue(time);) {
+      const before = this.now;
+      this.keepNext();
+      simultaneous = this.now > before ? 0 : simultaneous + 1;
+      must(simultaneous < MAX_SIMULTANEOUS, () => `the clock is stuck at ${this.now} ms: a node wakes up endlessly`);
+    }
+    this.now = time;
   }
 
   #removeFirst(): void {

@@ -16,7 +16,14 @@ export interface Rot {
   readonly isSeen: boolean;
 }
 
-const noMembers: Configuration = { voters: [], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
+export const noMembers: Configuration = {
+  voters: [],
+  outgoing: [],
+  learners: [],
+  addresses: {},
+  stores: {},
+  returning: [],
+};
 
 /** The log, hard state and snapshot on a disk after some prefix of its writes. */
 export class Content {

@@ -1,5 +1,5 @@
 import { EntryType } from '@raft/core';
-import type { Entry, LogIndex, NodeId, NodeStatus, Term, TermRun } from '@raft/core';
+import type { Configuration, Entry, HardState, LogIndex, NodeId, Term, TermRun } from '@raft/core';
 import type { Content } from './content.js';
 import { must } from './violation.js';
 
@@ -16,7 +16,15 @@ interface Leadership {
   lastIndex: LogIndex;
 }
 
-export type Membership = NodeStatus['membership'];
+export type Membership = Pick<Configuration, 'voters' | 'outgoing'>;
+
+/** A membership, with the storage that each member was admitted with. */
+type Electorate = Membership & Pick<Configuration, 'stores'>;
+
+/** All nodes that receive the log. */
+export function membersOf({ voters, outgoing, learners }: Configuration): Set<NodeId> {
+  return new Set([...voters, ...outgoing, ...learners]);
+}
 
 /** Whether a majority of the voters has something; in a joint configuration, also a majority of the outgoing voters. */
 export function isQuorum({ voters, outgoing }: Membership, has: (id: NodeId) => boolean): boolean {
@@ -25,6 +33,9 @@ export function isQuorum({ voters, outgoing }: Membership, has: (id: NodeId) => 
 
 /** The global history of votes, leaders and committed entries, against which the safety properties are checked (paper, figure 3). */
 export class Ledger {
+  /** The entry after which all logs began. It counts as committed. */
+  readonly base: TermRun;
+  readonly #isSameData: typeof isSame;
   readonly #entries = new Map<number, { readonly entry: Entry; readonly previousTerm: Term | undefined }>();
   /** Votes by term, then by voter and storage: a voter with a replaced storage has lost its votes and may vote again. */
   readonly #votes = new Map<Term, Map<string, NodeId>>();
@@ -33,9 +44,17 @@ export class Ledger {
   readonly #configurations: Entry[] = [];
   /** Number of entries from earlier terms that were committed together with an entry of the leader's own term. */
   oldTermsCommitted = 0;
+  /** The highest term with an elected leader. */
+  lastTerm: Term = 0;
+
+  /** `isSameData` compares the data of two entries; by default, byte by byte. */
+  constructor(base: TermRun = { index: 0, term: 0 }, isSameData: typeof isSame = isSame) {
+    this.base = base;
+    this.#isSameData = isSameData;
+  }
 
   get committedIndex(): LogIndex {
-    return this.#committed.length;
+    return this.base.index + this.#committed.length;
   }
 
   /** Number of terms with votes, but without a leader. */
@@ -44,7 +63,12 @@ export class Ledger {
   }
 
   committed(index: LogIndex): { readonly entry: Entry; readonly byTerm: Term } | undefined {
-    return this.#committed[index - 1];
+    return this.#committed[index - this.base.index - 1];
+  }
+
+  /** The committed entries from the base up to an index. */
+  committedUpTo(index: LogIndex): Entry[] {
+    return this.#committed.slice(0, Math.max(0, index - this.base.index)).map(({ entry }) => entry);
   }
 
   /** The last committed configuration entry up to an index. */
@@ -60,7 +84,7 @@ export class Ledger {
       this.#entries.set(key, { entry, previousTerm });
       return;
     }
-    const same = known.entry.type === entry.type && isSame(known.entry.data, entry.data);
+    const same = known.entry.type === entry.type && this.#isSameData(known.entry.data, entry.data);
     must(same, () => `Log Matching: ${id} holds another entry ${entry.index} of term ${entry.term}`);
     must(
       known.previousTerm === previousTerm || known.previousTerm === undefined || previousTerm === undefined,
@@ -81,9 +105,18 @@ export class Ledger {
     votes.set(key, candidate);
   }
 
+  /** A new leader must have stored its term and its vote for itself. */
+  voteForSelf(term: Term, id: NodeId, storeId: string, durable: Vote): void {
+    must(
+      durable.term === term && durable.votedFor === id,
+      () => `${id} leads in term ${term}: its disk does not have that term`,
+    );
+    this.vote(term, id, storeId, id);
+  }
+
   /** Checks Election Safety and Leader Completeness for a new leader. */
-  elect(term: Term, id: NodeId, membership: Membership, log: Content, isLogUnknown: boolean): void {
-    const { stores } = log.configuration();
+  elect(term: Term, id: NodeId, membership: Electorate, log: Content, isLogUnknown: boolean = false): void {
+    const { stores } = membership;
     const other = this.#leaderships.get(term)?.id;
     must(other === undefined, () => `Election Safety: ${other} and ${id} lead in term ${term}`);
     const votes = [...(this.#votes.get(term) ?? [])].filter(([, candidate]) => candidate === id).map(([key]) => key);
@@ -100,6 +133,7 @@ export class Ledger {
           `Leader Completeness: ${id} leads in term ${term} without the committed entry ${entry.index}:${entry.term}`,
       );
     }
+    this.lastTerm = Math.max(this.lastTerm, term);
     const electedTerms = log.terms().filter((run) => run.term < term);
     const ownFrom = log.terms().find((run) => run.term >= term)?.index;
     this.#leaderships.set(term, {
@@ -149,16 +183,40 @@ export class Ledger {
     }
   }
 
+  /** A node that has reached the term in which an entry was committed must never drop that entry. */
+  checkDropped(id: NodeId, term: Term, entry: Entry): void {
+    const committed = this.committed(entry.index);
+    const kept = committed === undefined || committed.entry.term !== entry.term || term < committed.byTerm;
+    must(kept, () => `${id} drops the committed entry ${entry.index}:${entry.term} in term ${term}`);
+  }
+
   /** State Machine Safety: no node may hold another entry at a committed index. */
   checkCommitted(id: NodeId, index: LogIndex, entry: Entry | undefined): void {
     const known = this.committed(index)?.entry;
     must(known !== undefined, () => `${id} takes entry ${index} for committed, which no leader has committed`);
     if (entry === undefined) return;
     must(
-      known.term === entry.term && isSame(known.data, entry.data),
+      known.term === entry.term && this.#isSameData(known.data, entry.data),
       () => `State Machine Safety: ${id} has ${index}:${entry.term} where ${index}:${known.term} is committed`,
     );
   }
+}
+
+export type Vote = Pick<HardState, 'term' | 'votedFor'>;
+
+/** A node's term never decreases, and its vote never changes within a term. */
+export function checkTermAndVote(id: NodeId, before: Vote, after: Vote): void {
+  must(after.term >= before.term, () => `the term of ${id} goes back from ${before.term} to ${after.term}`);
+  must(
+    after.term > before.term || before.votedFor === undefined || after.votedFor === before.votedFor,
+    () => `${id} changes its vote from ${before.votedFor} to ${after.votedFor} in term ${after.term}`,
+  );
+}
+
+/** The commit index never decreases, and never passes the end of the log. */
+export function checkCommitIndex(id: NodeId, before: LogIndex, commitIndex: LogIndex, lastIndex: LogIndex): void {
+  must(commitIndex >= before, () => `the commit index of ${id} goes back to ${commitIndex}`);
+  must(commitIndex <= lastIndex, () => `the commit index of ${id} is past the end of its log`);
 }
 
 export function isSame(a: Uint8Array, b: Uint8Array): boolean {

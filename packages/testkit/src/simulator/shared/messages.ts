@@ -1,30 +1,32 @@
 import { encodeConfiguration } from '@raft/core';
 import type { LogIndex, Message, NodeId, NodeStatus, SnapshotMeta, Term } from '@raft/core';
 import type { Content } from './content.js';
-import type { Disk } from '../node/cluster/disk.js';
 import { isSame } from './ledger.js';
 import type { Ledger } from './ledger.js';
 import { must } from './violation.js';
 
-interface Voter {
+/** The sender of a message, and the durable content of its disk. */
+interface Sender {
   readonly id: NodeId;
   readonly durable: Content;
   readonly storeId: string;
 }
 
 /** Everything that a message promises must be durable before the message leaves. */
-export function checkMessage(ledger: Ledger, id: NodeId, status: NodeStatus, disk: Disk, message: Message): void {
-  const { durable, storeId } = disk;
-  const { term } = durable.hardState;
-  const voter = { id, durable, storeId };
+export function checkMessage(
+  ledger: Ledger,
+  sender: Sender,
+  status: Pick<NodeStatus, 'term' | 'commitIndex'>,
+  message: Message,
+): void {
+  const { id, durable } = sender;
   must(message.from === id && message.to !== id, () => `${id} sends a message from ${message.from} to ${message.to}`);
   switch (message.type) {
     case 'requestVote':
-      if (!message.preVote) checkVote(ledger, message.term, id, voter);
+      if (!message.preVote) checkVote(ledger, message.term, id, sender);
       break;
     case 'requestVoteResponse':
-      if (message.granted && !message.preVote) checkVote(ledger, message.term, message.to, voter);
-      if (!message.preVote || !message.granted) checkTerm(id, message, term);
+      if (message.granted && !message.preVote) checkVote(ledger, message.term, message.to, sender);
       break;
     case 'appendEntries':
       must(
@@ -36,11 +38,9 @@ export function checkMessage(ledger: Ledger, id: NodeId, status: NodeStatus, dis
         ledger.leaderGrew(message.term, message.prevLogIndex + message.entries.length);
       for (const entry of message.entries)
         ledger.recordEntry(id, entry, entry.index === message.prevLogIndex + 1 ? message.prevLogTerm : undefined);
-      checkTerm(id, message, term);
       break;
     case 'appendEntriesResponse':
       checkMatch(ledger, id, durable, message.term, message.matchIndex);
-      checkTerm(id, message, term);
       break;
     case 'installSnapshot':
       must(
@@ -48,7 +48,6 @@ export function checkMessage(ledger: Ledger, id: NodeId, status: NodeStatus, dis
         () => `${id} sends a snapshot in term ${message.term} and does not lead`,
       );
       checkSnapshot(ledger, id, message.snapshot);
-      checkTerm(id, message, term);
       break;
     case 'installSnapshotResponse':
       must(
@@ -57,10 +56,10 @@ export function checkMessage(ledger: Ledger, id: NodeId, status: NodeStatus, dis
           message.index <= status.commitIndex,
         () => `${id} says that it has installed snapshot ${message.index}, which its disk has not`,
       );
-      checkTerm(id, message, term);
       break;
     default:
   }
+  checkTerm(id, message, durable.hardState.term);
 }
 
 /** A snapshot must end at a committed entry and contain the configuration that is active there. */
@@ -83,13 +82,16 @@ export function checkSnapshot(
 }
 
 function checkTerm(id: NodeId, message: Message, durableTerm: Term): void {
+  // A pre-vote is requested and granted for a term that has not begun.
+  if (message.type === 'requestVote' && message.preVote) return;
+  if (message.type === 'requestVoteResponse' && message.preVote && message.granted) return;
   must(
     message.term <= durableTerm,
     () => `${id} sends term ${message.term} (${message.type}), but its disk has ${durableTerm}`,
   );
 }
 
-function checkVote(ledger: Ledger, term: Term, candidate: NodeId, { durable, id: voter, storeId }: Voter): void {
+function checkVote(ledger: Ledger, term: Term, candidate: NodeId, { durable, id: voter, storeId }: Sender): void {
   const { term: durableTerm, votedFor: durableVote } = durable.hardState;
   must(
     durableTerm > term || (durableTerm === term && durableVote === candidate),

@@ -1,4 +1,4 @@
-import type { Message, NodeId } from '@raft/core';
+import type { LogBatch, Message, NodeId } from '@raft/core';
 
 /** Records a run: always as a hash, which is equal for equal runs, and on request as a readable log. */
 export class Trace {
@@ -55,4 +55,18 @@ export function describeMessage(message: Message, to: NodeId): string {
     return entries.map(({ index, term: of }) => `${index}:${of}`).join(' ');
   });
   return `${from} -> ${to}  term ${term} ${type} ${body}`;
+}
+
+/** Describes a write to the log in one line. Each part begins with a space. */
+export function describeBatch({ hardState, resetTo, truncateFrom, entries }: LogBatch): string {
+  const first = entries[0];
+  const last = entries.at(-1);
+  return [
+    hardState === undefined
+      ? ''
+      : ` term ${hardState.term}, vote ${hardState.votedFor ?? '-'}, commit ${hardState.commitIndex}`,
+    resetTo === undefined ? '' : ` reset to ${resetTo.index}:${resetTo.term}`,
+    truncateFrom === undefined ? '' : ` truncate from ${truncateFrom}`,
+    first === undefined || last === undefined ? '' : ` +${first.index}:${first.term}..${last.index}:${last.term}`,
+  ].join('');
 }

@@ -3,7 +3,7 @@ import type { Applied, Entry, LogBatch, LogIndex, Message, NodeId, NodeStatus, T
 import type { Content } from '../../shared/content.js';
 import type { Disk } from '../cluster/disk.js';
 import { Denials } from './denials.js';
-import { isQuorum, isSame, Ledger } from '../../shared/ledger.js';
+import { checkCommitIndex, checkTermAndVote, isQuorum, isSame, Ledger } from '../../shared/ledger.js';
 import type { Membership } from '../../shared/ledger.js';
 import { checkMessage, checkSnapshot } from '../../shared/messages.js';
 import { digest } from '../../shared/trace.js';
@@ -89,18 +89,12 @@ export class Invariants {
   appending(id: NodeId, { hardState, resetTo, truncateFrom, entries }: LogBatch): void {
     const { written } = this.#disk(id);
     const before = written.hardState;
-    if (hardState !== undefined) {
-      must(hardState.term >= before.term, () => `the term of ${id} goes back from ${before.term} to ${hardState.term}`);
-      must(
-        hardState.term > before.term || before.votedFor === undefined || hardState.votedFor === before.votedFor,
-        () => `${id} changes its vote from ${before.votedFor} to ${hardState.votedFor} in term ${hardState.term}`,
-      );
-    }
+    if (hardState !== undefined) checkTermAndVote(id, before, hardState);
     const term = (hardState ?? before).term;
     const cutFrom = resetTo === undefined ? truncateFrom : resetTo.index + 1;
     if (cutFrom !== undefined) {
       const cutBack = written.entries.slice(Math.max(0, cutFrom - written.base.index - 1));
-      for (const entry of cutBack) this.#checkCutBack(id, term, entry);
+      for (const entry of cutBack) this.ledger.checkDropped(id, term, entry);
       this.#node(id).cutBack = cutBack;
     }
     // A full disk may have rejected the entries before these, and the node may not know yet. The storage then rejects these too.
@@ -173,7 +167,8 @@ export class Invariants {
     this.#checkCommit(id, seen, status, ledIn, disk);
     this.#checkApplied(id, seen, status, disk);
     this.denials.check(id);
-    for (const message of seen.sent) checkMessage(this.ledger, id, status, disk, message);
+    for (const message of seen.sent)
+      checkMessage(this.ledger, { id, durable: disk.durable, storeId: disk.storeId }, status, message);
     seen.sent = [];
     seen.cutBack = [];
     seen.term = status.term;
@@ -198,26 +193,16 @@ export class Invariants {
     return index - 1 === resetIndex ? resetTerm : log.termAt(index - 1);
   }
 
-  /** A node that has reached the term in which an entry was committed must never drop that entry. */
-  #checkCutBack(id: NodeId, term: Term, entry: Entry): void {
-    const committed = this.ledger.committed(entry.index);
-    const kept = committed === undefined || committed.entry.term !== entry.term || term < committed.byTerm;
-    must(kept, () => `${id} drops the committed entry ${entry.index}:${entry.term} in term ${term}`);
-  }
-
   #checkLeader(
     id: NodeId,
     { term, membership, lastIndex }: NodeStatus,
     led: boolean,
-    { written, durable }: Disk,
+    { written, durable, storeId }: Disk,
   ): void {
     if (!led) {
-      must(
-        durable.hardState.term === term && durable.hardState.votedFor === id,
-        () => `${id} leads in term ${term}: its disk does not have that term`,
-      );
-      this.ledger.vote(term, id, this.#disk(id).storeId, id);
-      this.ledger.elect(term, id, membership, written, this.#node(id).isLagging);
+      this.ledger.voteForSelf(term, id, storeId, durable.hardState);
+      const { stores } = written.configuration();
+      this.ledger.elect(term, id, { ...membership, stores }, written, this.#node(id).isLagging);
     }
     // A leader sends entries while it writes them, and its own disk may still reject them: so its log in memory counts.
     this.ledger.leaderGrew(term, lastIndex);
@@ -225,8 +210,7 @@ export class Invariants {
 
   #checkCommit(id: NodeId, seen: ObservedNode, status: NodeStatus, ledIn: Term | undefined, { written }: Disk): void {
     const { commitIndex } = status;
-    must(commitIndex >= seen.commitIndex, () => `the commit index of ${id} goes back to ${commitIndex}`);
-    must(commitIndex <= status.lastIndex, () => `the commit index of ${id} is past the end of its log`);
+    checkCommitIndex(id, seen.commitIndex, commitIndex, status.lastIndex);
     seen.commitIndex = commitIndex;
     if (ledIn !== undefined && commitIndex > this.ledger.committedIndex) {
       const news: Entry[] = [];

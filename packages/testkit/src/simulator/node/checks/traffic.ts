@@ -1,6 +1,7 @@
 import type { AppendEntries, Message, NodeId, Term } from '@raft/core';
 import type { World } from '../cluster/member.js';
-import type { Fate, NetworkWatcher } from '../cluster/network.js';
+import type { NetworkWatcher } from '../cluster/network.js';
+import { countRejection } from '../../shared/coverage.js';
 import { describeMessage } from '../../shared/trace.js';
 
 /** Number of missing heartbeats after which a leader counts as quiescent. */
@@ -23,23 +24,10 @@ export class Traffic implements NetworkWatcher {
     invariants.sending(from, messages);
     const { counts } = coverage;
     for (const message of messages) {
-      if (message.type === 'requestVoteResponse' && !message.granted)
-        counts[message.preVote ? 'preVotesRefused' : 'votesRefused']++;
+      countRejection(counts, message);
       if (message.type === 'installSnapshot') counts.snapshotPieces++;
       if (message.type === 'appendEntries') this.#heartbeat(from, message);
-      if (message.type === 'appendEntriesResponse' && message.rejection !== undefined) counts.appendsRefused++;
     }
-  }
-
-  fate(what: Fate, messages: readonly Message[]): void {
-    const { counts } = this.#world.coverage;
-    if (what === 'lost') counts.messagesLost += messages.length;
-    if (what === 'duplicated') counts.messagesDuplicated += messages.length;
-    if (what === 'reordered') counts.messagesReordered += messages.length;
-    if (what === 'late') counts.messagesLate += messages.length;
-    if (what !== 'cut') return;
-    counts.messagesCut += messages.length;
-    if (messages.some(({ type }) => type === 'installSnapshot')) counts.snapshotsCut++;
   }
 
   delivering(to: NodeId, messages: readonly Message[], bytes: number): void {

@@ -1,10 +1,10 @@
 import { createNode } from '@raft/core';
-import type { Address, LogBatch, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
+import type { Address, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
 import type { Agenda } from '../../shared/agenda.js';
 import type { Coverage } from '../coverage.js';
 import type { Dice } from '../../shared/dice.js';
 import type { Disk, DiskOperation } from './disk.js';
-import type { Victim } from '../faults/scene.js';
+import type { NodeVictim } from '../faults/scene.js';
 import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
 import { watchMachine } from './machine.js';
@@ -16,6 +16,7 @@ import type { Profile } from '../profile.js';
 import { StateDisk } from './state-disk.js';
 import { SimulatedStorage } from './storage.js';
 import type { Trace } from '../../shared/trace.js';
+import { describeBatch } from '../../shared/trace.js';
 import { messageOf, must, Violation } from '../../shared/violation.js';
 
 export type SimulatedNode = RaftNode<Uint8Array, unknown, unknown, unknown>;
@@ -55,7 +56,7 @@ export class LostCallError extends Error {
 const addressOf = (id: NodeId, port: number): Address => `node-${id}:${port}`;
 
 /** One node of the simulated cluster: a sequence of processes, and the disk that survives them. */
-export class Member implements Victim {
+export class Member implements NodeVictim {
   readonly id: NodeId;
   readonly disk: Disk;
   readonly #world: World;
@@ -201,6 +202,11 @@ export class Member implements Victim {
       const end = (): void => void this.#calls.delete(lost);
       this.#process.run('arrival', () => void make(node).then(resolve, reject).finally(end));
     });
+  }
+
+  stallDisk(): () => void {
+    this.disk.stall();
+    return () => this.disk.free();
   }
 
   crash(): void {
@@ -369,16 +375,3 @@ export class Member implements Victim {
 
 const errorsAt = (operation: DiskOperation): `errorsAt${Capitalize<DiskOperation>}` =>
   `errorsAt${operation[0]?.toUpperCase()}${operation.slice(1)}` as `errorsAt${Capitalize<DiskOperation>}`;
-
-function describeBatch({ hardState, resetTo, truncateFrom, entries }: LogBatch): string {
-  const first = entries[0];
-  const last = entries.at(-1);
-  return [
-    hardState === undefined
-      ? ''
-      : ` term ${hardState.term}, vote ${hardState.votedFor ?? '-'}, commit ${hardState.commitIndex}`,
-    resetTo === undefined ? '' : ` reset to ${resetTo.index}:${resetTo.term}`,
-    truncateFrom === undefined ? '' : ` truncate from ${truncateFrom}`,
-    first === undefined || last === undefined ? '' : ` +${first.index}:${first.term}..${last.index}:${last.term}`,
-  ].join('');
-}

@@ -4,7 +4,7 @@ import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
 import type { Content } from '../../shared/content.js';
 import type { Dice } from '../../shared/dice.js';
 import { Disk } from './disk.js';
-import type { Victim } from '../faults/scene.js';
+import type { NodeVictim } from '../faults/scene.js';
 import type { Member, World } from './member.js';
 import { Process } from './process.js';
 import { SimulatedStorage } from './storage.js';
@@ -90,7 +90,7 @@ export class Strangers {
   }
 
   /** Replaces a node and returns a function that ends this. Returns undefined if it is not possible at the moment. */
-  replace(members: readonly Member[], victim: Victim, dice: Dice): (() => void) | undefined {
+  replace(members: readonly Member[], victim: NodeVictim, dice: Dice): (() => void) | undefined {
     const member = members.find((one) => one === victim);
     const others = members.filter((one) => one !== victim);
     if (member === undefined || this.size > 0 || !others.every(({ disk }) => knowsItsCluster(disk.durable)))

@@ -1,6 +1,6 @@
 import type { Configuration, NodeId } from '@raft/core';
 import type { LoadScene } from '../clients/caller.js';
-import type { Victim } from './scene.js';
+import type { NodeVictim } from './scene.js';
 import type { Member } from '../cluster/member.js';
 
 /** Decides which disks may fail without breaking the guarantees of Raft, and tracks those that were replaced. */
@@ -19,7 +19,7 @@ export class DiskLosses {
    * Permits the replacement of one disk at a time, and only if every voter has recorded the identities of all storages. Before that, a voter
    * with a new disk and one that was isolated from the start look like two nodes that bootstrap a new cluster.
    */
-  canLoseDisk(victim: Victim): boolean {
+  canLoseDisk(victim: NodeVictim): boolean {
     const { members, leader } = this.#scene;
     const configuration = leader?.disk.written.configuration();
     if (configuration === undefined || configuration.outgoing.length > 0 || configuration.learners.length > 0)
@@ -40,7 +40,7 @@ export class DiskLosses {
    * Permits damage to one snapshot at a time, and only while no disk is lost and the membership is fixed: a node that becomes the only
    * voter could not get an intact snapshot from a peer.
    */
-  canLoseSnapshot(victim: Victim): boolean {
+  canLoseSnapshot(victim: NodeVictim): boolean {
     const { members, profile } = this.#scene;
     if (profile.features.membership || this.#replaced.size > 0 || profile.voters.length < 3) return false;
     return profile.voters.includes(victim.id) && !members.some(({ disk }) => disk.isRotten);

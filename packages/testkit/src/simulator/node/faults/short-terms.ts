@@ -1,5 +1,6 @@
 import type { Dice } from '../../shared/dice.js';
-import type { Fault, FaultScene } from './scene.js';
+import type { Fault } from '../../shared/faults.js';
+import type { NodeScene } from './scene.js';
 
 /**
  * Produces a series of leaders that append entries but cannot replicate them, so that several logs have different
@@ -10,7 +11,7 @@ import type { Fault, FaultScene } from './scene.js';
  * isolated after a short while, until another one is elected. The regular clients soon all wait for a result, so new ones
  * keep writing through one node.
  */
-export function shortTerms(scene: FaultScene, dice: Dice): Fault | undefined {
+export function shortTerms(scene: NodeScene, dice: Dice): Fault | undefined {
   const { network, members, electionTimeoutMs } = scene;
   if (members.length < 3) return undefined;
   const gateway = dice.pick(members);

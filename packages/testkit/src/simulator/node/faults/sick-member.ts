@@ -1,5 +1,6 @@
 import type { Dice } from '../../shared/dice.js';
-import type { Fault, FaultScene, Victim } from './scene.js';
+import type { Fault } from '../../shared/faults.js';
+import type { NodeScene, NodeVictim } from './scene.js';
 
 // Faults after which a member still answers heartbeats, but does no useful work.
 
@@ -9,12 +10,12 @@ import type { Fault, FaultScene, Victim } from './scene.js';
  */
 export const quietTimeouts: Readonly<Record<string, number>> = { fullAfterSnapshot: 12 };
 
-export function hangMachine(member: Victim): Fault {
+export function hangMachine(member: NodeVictim): Fault {
   return { description: `hang the state machine of ${member.id}`, undo: member.hangMachine() };
 }
 
 /** Keeps a follower down until it may need a snapshot, and fills its disk as soon as it has stored a new one. */
-export function fullAfterSnapshot(scene: FaultScene, dice: Dice): Fault | undefined {
+export function fullAfterSnapshot(scene: NodeScene, dice: Dice): Fault | undefined {
   const followers = scene.members.filter((member) => member !== scene.leader);
   if (followers.length < 2) return undefined;
   const member = dice.pick(followers);

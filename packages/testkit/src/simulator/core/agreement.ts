@@ -1,15 +1,15 @@
-import { isVoter, membersOf } from '../../src/consensus/configuration.js';
-import type { Raft } from '../../src/consensus/raft.js';
-import type { NodeId } from '../../src/types.js';
+import type { NodeId } from '@raft/core';
+import type { Raft } from '@raft/core/consensus';
+import { membersOf } from '../shared/ledger.js';
 import type { Member } from './member.js';
 
-/** Why the healthy members do not agree yet; undefined if they do. `broken` are those that stay broken for ever. */
+/** Returns why the healthy members have not converged, or undefined if they have. `broken` members never recover. */
 export function disagreement(
   members: readonly Member[],
   leader: Member | undefined,
   broken: ReadonlySet<NodeId>,
 ): string | undefined {
-  if (leader === undefined) return 'nobody leads';
+  if (leader === undefined) return 'there is no leader';
   const { raft } = leader.host;
   if (broken.has(leader.id)) return `${leader.id} leads, which is broken`;
   const { configuration, commitIndex, configurationIndex } = raft;
@@ -18,7 +18,7 @@ export function disagreement(
   for (const id of raft.wipedMembers) if (!broken.has(id)) return `${id} is not admitted again`;
   const refusal = raft.validateProposal(1);
   if (refusal !== undefined) return `${leader.id} takes no commands: ${refusal}`;
-  if (!isVoter(raft.configuration, leader.id)) return `${leader.id} leads and has no vote`;
+  if (!configuration.voters.includes(leader.id)) return `${leader.id} leads and has no vote`;
   const named = membersOf(raft.configuration);
   for (const { id, host, reading, disk } of members) {
     if (broken.has(id) || !named.has(id) || isTakenForForeign(id, host.raft, raft)) continue;

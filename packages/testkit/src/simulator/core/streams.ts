@@ -1,10 +1,9 @@
-import type { SnapshotRequest } from '../../src/consensus/effects.js';
-import type { InstallSnapshotResponse, Message } from '../../src/messages.js';
-import type { NodeId, SnapshotMeta, Term } from '../../src/types.js';
+import type { InstallSnapshotResponse, Message, NodeId, SnapshotMeta, Term } from '@raft/core';
+import type { Effects } from '@raft/core/consensus';
+import { must } from '../shared/violation.js';
 import type { Host } from './host.js';
-import { must } from './violation.js';
 
-const PIECES = 3;
+const CHUNKS = 3;
 
 interface Stream {
   readonly id: number;
@@ -14,15 +13,16 @@ interface Stream {
   tries: number;
 }
 
-let nextId = 1;
-
 /** Sends snapshots as a host does, in three chunks of a byte each. */
 export class Streams {
   readonly #host: Host;
   readonly #send: (message: Message) => void;
+  readonly #nextId: () => number;
   readonly #streams = new Map<NodeId, Stream>();
 
-  constructor(host: Host, send: (message: Message) => void) {
+  /** `nextId` must not repeat a stream id after a restart. */
+  constructor(host: Host, send: (message: Message) => void, nextId: () => number) {
+    this.#nextId = nextId;
     this.#host = host;
     this.#send = send;
   }
@@ -31,10 +31,10 @@ export class Streams {
     return [...this.#streams.keys()];
   }
 
-  begin({ peer, term }: SnapshotRequest): void {
-    const meta = this.#host.disk.snapshot;
-    must(meta !== undefined, () => `${this.#host.id} is to send a snapshot that it does not have`);
-    this.#streams.set(peer, { id: nextId++, term, meta, offset: 0, tries: 0 });
+  begin({ peer, term }: Effects['snapshotsToSend'][number]): void {
+    const meta = this.#host.disk.snapshot?.meta;
+    must(meta !== undefined, () => `${this.#host.id} cannot send a snapshot: it has none`);
+    this.#streams.set(peer, { id: this.#nextId(), term, meta, offset: 0, tries: 0 });
     this.sendChunk(peer);
   }
 
@@ -50,14 +50,14 @@ export class Streams {
     }
   }
 
-  /** Also when an answer is overdue: from where it was last acknowledged on. */
+  /** Sends the first unacknowledged chunk. Also call it when a response is overdue. */
   sendChunk(peer: NodeId): void {
     const stream = this.#streams.get(peer);
     if (stream === undefined) return;
     if (stream.tries++ >= 5) return this.#fail(peer);
     const { id, term, meta, offset } = stream;
     const data = new Uint8Array(1);
-    const piece = { snapshot: meta, streamId: id, offset, data, checksum: 0, done: offset + 1 >= PIECES };
+    const piece = { snapshot: meta, streamId: id, offset, data, checksum: 0, done: offset + 1 >= CHUNKS };
     const message = this.#host.raft.snapshotChunk(peer, term, piece);
     if (message === undefined) this.#streams.delete(peer);
     else this.#send(message);

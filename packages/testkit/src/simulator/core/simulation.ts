@@ -1,103 +1,113 @@
-import { encodeConfiguration, membersOf } from '../../src/consensus/configuration.js';
-import type { Message } from '../../src/messages.js';
-import { EntryType } from '../../src/types.js';
-import type { NodeId } from '../../src/types.js';
-import { Agenda } from './agenda.js';
+import { encodeConfiguration, EntryType } from '@raft/core';
+import type { Message, NodeId } from '@raft/core';
+import { Agenda } from '../shared/agenda.js';
+import { noMembers } from '../shared/content.js';
+import { Dice } from '../shared/dice.js';
+import type { Range } from '../shared/dice.js';
+import { FaultSchedule } from '../shared/fault-schedule.js';
+import { cutLinks, isolate, linksInto, linksOutOf } from '../shared/faults.js';
+import { isQuorum, membersOf } from '../shared/ledger.js';
+import { Links } from '../shared/links.js';
+import { checkOptions } from '../shared/options.js';
+import type { RunOptions, RunResult } from '../shared/options.js';
+import { Trace } from '../shared/trace.js';
+import { must } from '../shared/violation.js';
 import { disagreement } from './agreement.js';
 import { Checker } from './checker.js';
-import { Coverage } from './coverage.js';
-import { Dice } from './dice.js';
+import { CoreCoverage } from './coverage.js';
 import { Disk } from './disk.js';
-import type { DiskContent } from './disk.js';
-import { cutLinks, linksInto, linksOutOf, strike } from './faults.js';
-import type { Fault, FaultScene } from './faults.js';
+import { faultTable } from './faults.js';
+import type { CoreScene } from './faults.js';
 import type { Turn } from './host.js';
-import type { Journal } from './journal.js';
-import { isQuorum } from './ledger.js';
 import { planLoad } from './load.js';
 import type { LoadScene } from './load.js';
 import { Member } from './member.js';
 import type { Spectator, World } from './member.js';
-import { Network } from './network.js';
 import { drawProfile } from './profile.js';
 import type { Profile } from './profile.js';
-import { must } from './violation.js';
 
-export interface SimulationOptions {
-  readonly seed: number;
-  /** Default: any number from 1 to 7. */
-  readonly nodes?: number | undefined;
-  /** Keeps a journal; slow. */
-  readonly journal?: Journal | undefined;
+interface CoreOptions extends RunOptions {
   readonly spectator?: Spectator | undefined;
 }
 
-export interface SimulationResult {
-  /** Covers all events: equal for equal seeds. */
-  readonly hash: number;
-  readonly coverage: Coverage;
-  readonly virtualMs: number;
-  readonly steps: number;
-}
-
-/** Runs one seed: a storm, then calm, in which the cluster must agree. Throws at the first violation. */
-export function simulate(options: SimulationOptions): SimulationResult {
+/**
+ * Simulates a cluster of bare Raft cores from a seed. It runs under faults first. Then the faults end, and the cluster must converge.
+ * Throws a RangeError for invalid options.
+ */
+export function simulateCore(options: CoreOptions): RunResult {
+  checkOptions(options, drawProfile);
   return new Simulation(options).run();
 }
 
-class Simulation implements World, FaultScene, LoadScene {
+class Simulation implements World, CoreScene, LoadScene {
   readonly agenda = new Agenda();
-  readonly coverage = new Coverage();
-  readonly journal: Journal | undefined;
+  readonly coverage = new CoreCoverage();
+  readonly #options: CoreOptions;
+  readonly #trace: Trace;
+  readonly electionTimeoutMs: Range;
   readonly spectator: Spectator | undefined;
   readonly profile: Profile;
   readonly dice: Dice;
   readonly checker: Checker;
-  readonly network: Network;
+  readonly network: Links;
   readonly members: readonly Member[];
   readonly #broken = new Set<NodeId>();
   readonly #disks: Map<NodeId, Disk>;
   /** Members whose new storage is not recorded yet. */
   readonly #wiped = new Set<NodeId>();
-  #faults: Fault[] = [];
+  readonly #faults = new FaultSchedule<CoreScene>(this, faultTable);
   isStorm = true;
   #nextId = 1;
   #silences = 0;
   /** Why the last rejected command was rejected. */
   #lastRefusal: string | undefined;
-  #hash = 0;
   /** Pairs of members of which the first has a report that the second is disconnected. */
   readonly #lost = new Set<string>();
 
-  constructor({ seed, nodes, journal, spectator }: SimulationOptions) {
-    const dice = new Dice(seed);
-    this.profile = drawProfile(dice, nodes);
-    this.journal = journal;
-    this.spectator = spectator;
-    this.journal?.note(0, JSON.stringify(this.profile));
+  constructor(options: CoreOptions) {
+    const dice = new Dice(options.seed);
+    this.#options = options;
+    this.#trace = new Trace({ log: options.log ?? false });
+    this.spectator = options.spectator;
+    this.profile = drawProfile(dice, options.nodes);
+    this.electionTimeoutMs = this.profile.raft.electionTimeoutMs;
+    this.note(() => `profile ${JSON.stringify({ ...this.profile, faults: this.profile.faults.length })}`);
     this.dice = dice.fork();
-    this.network = new Network(this.profile.network, {
-      agenda: this.agenda,
-      dice: dice.fork(),
-      coverage: this.coverage,
-      deliver: (message) => this.#memberOf(message.to).receive(message),
-    });
-    const content = contentOf(this.profile);
-    const founders = membersOf(this.profile.configuration);
-    this.#disks = new Map(this.profile.ids.map((id) => [id, this.#newDisk(id, founders.has(id) ? content : nothing)]));
-    if (founders.size < this.profile.ids.length) this.coverage.counts.strangers++;
-    this.checker = new Checker(content.base, this.#disks, this.profile.raft);
+    this.network = new Links(this.profile.network, this.agenda, dice.fork(), this.coverage.counts);
+    this.#disks = initialDisks(this.profile);
+    this.checker = new Checker(this.profile.base, this.#disks, this.profile.raft);
     this.members = [...this.#disks].map(([id, disk]) => new Member(id, disk, dice.fork(), this));
-    spectator?.started(this);
+    this.spectator?.started(this);
   }
 
-  run(): SimulationResult {
+  run(): RunResult {
+    let failure: Error | undefined;
+    try {
+      this.#play();
+    } catch (error) {
+      failure = error instanceof Error ? error : new Error(String(error));
+      this.note(() => `FAILED: ${failure?.message}`);
+    }
+    return {
+      seed: this.#options.seed,
+      hash: this.#trace.hash,
+      failure,
+      counts: this.coverage.counts,
+      virtualMs: this.agenda.now,
+      steps: this.agenda.steps,
+      plannedFaults: this.profile.faults.length,
+      log: this.#trace.lines ?? [],
+    };
+  }
+
+  #play(): void {
     const { configuration, stormMs } = this.profile;
+    if (membersOf(configuration).size < this.members.length) this.coverage.counts.strangers++;
     if (configuration.outgoing.length > 0) this.coverage.counts.jointConfigurations++;
     if (configuration.learners.length > 0) this.coverage.counts.learners++;
     if (configuration.outgoing.length === 0 && configuration.voters.length === 1) this.coverage.counts.singleVoters++;
     planLoad(this);
-    this.#planFault();
+    this.#faults.plan(this.profile.faults, this.#options.onlyFaults);
     if (this.profile.raft.quiesce) this.#reportConnections();
     this.agenda.runUntil(stormMs);
     this.#calm();
@@ -106,10 +116,9 @@ class Simulation implements World, FaultScene, LoadScene {
     this.#restartUnseen();
     const { committedIndex } = this.checker.ledger;
     this.#askOnceMore();
-    // Its leader has just transferred the leadership: the next one takes the command.
+    // The leader was transferring leadership, so retry on its successor.
     if (this.#lastRefusal === 'transferring') this.#askOnceMore();
-    must(this.checker.ackedIndex > committedIndex, () => 'the last command was not acknowledged');
-    return { hash: this.#hash, coverage: this.coverage, virtualMs: this.agenda.now, steps: this.agenda.steps };
+    must(this.checker.reads.ackedIndex > committedIndex, () => 'the last command was not acknowledged');
   }
 
   #askOnceMore(): void {
@@ -120,7 +129,6 @@ class Simulation implements World, FaultScene, LoadScene {
     this.#converge('after one more command and one more read');
   }
 
-  /** The latest, where several think they lead. */
   get leader(): Member | undefined {
     return this.members
       .filter((member) => member.isRunning && member.host.raft.role === 'leader')
@@ -128,7 +136,22 @@ class Simulation implements World, FaultScene, LoadScene {
   }
 
   send(message: Message): void {
-    this.network.send(message);
+    const { from, to } = message;
+    this.network.send({
+      from,
+      to,
+      messages: [message],
+      transmitMs: 0,
+      deliver: () => this.#memberOf(to).receive(message),
+    });
+  }
+
+  note(text: () => string): void {
+    this.#trace.note(this.agenda.now, text);
+  }
+
+  after(delayMs: number, task: () => void): void {
+    this.agenda.after(delayMs, task);
   }
 
   replaced({ id, disk }: Member): void {
@@ -136,18 +159,14 @@ class Simulation implements World, FaultScene, LoadScene {
     this.#wiped.add(id);
   }
 
-  #newDisk(id: NodeId, content: DiskContent): Disk {
-    return new Disk({ ...content, storeId: this.profile.hasStores ? `${id}.1` : '' });
-  }
-
   /** One at a time, and only if all possible leaders have its storage on record: they would count its votes otherwise. */
   mayWipe({ id, disk }: Member): boolean {
     this.forgetRecordedWipes();
     if (this.#wiped.size > 0 || !this.profile.hasStores || !this.#isEnough((other) => other !== id)) return false;
     // Also after a crash, which loses unsynced writes.
-    return this.members.every(({ disk: { configuration }, host: { raft } }) => {
-      const known = [configuration, raft.configurationIndex === 0 ? undefined : raft.configuration];
-      return known.every((one) => one === undefined || one.stores[id] === disk.storeId);
+    return this.members.every(({ disk: other, host: { raft } }) => {
+      const known = [other.configuration(), raft.configurationIndex === 0 ? noMembers : raft.configuration];
+      return known.every((one) => one === noMembers || one.stores[id] === disk.storeId);
     });
   }
 
@@ -178,18 +197,9 @@ class Simulation implements World, FaultScene, LoadScene {
     return isBack;
   }
 
-  soon(task: () => void): void {
-    this.agenda.after(this.dice.spread(1, this.profile.raft.electionTimeoutMs.min), task);
-  }
-
   silence(): () => void {
     this.#silences++;
     return () => this.#silences--;
-  }
-
-  later(task: () => void): void {
-    const { max } = this.profile.raft.electionTimeoutMs;
-    this.agenda.after(this.dice.between(0, 2 * max), task);
   }
 
   turned(member: Member, { effects, refused }: Turn): void {
@@ -197,18 +207,11 @@ class Simulation implements World, FaultScene, LoadScene {
     const { raft } = host;
     if (effects.roleChange?.role === 'leader') this.#askOthersWhoLead(member);
     this.#lastRefusal = refused.at(-1)?.why ?? this.#lastRefusal;
-    const facts = [
-      this.agenda.now * 1000,
-      Number(id),
-      raft.term,
-      raft.lastIndex,
-      raft.commitIndex,
-      effects.messages.length,
-    ];
-    for (const fact of facts) this.#hash = (Math.imul(this.#hash ^ fact, 0x01000193) + 1) | 0;
+    const { term, lastIndex, commitIndex } = raft;
+    this.#trace.fact(this.agenda.now * 1000, Number(id), term, lastIndex, commitIndex, effects.messages.length);
   }
 
-  /** Whether a node relies on a lease that has ended. */
+  /** Reads from deposed leaders, which must not rely on an expired lease. */
   #askOthersWhoLead(leader: Member): void {
     for (const other of this.members)
       if (other !== leader && other.isRunning && other.host.raft.role === 'leader') other.read(this.takeId(), 'lease');
@@ -229,8 +232,7 @@ class Simulation implements World, FaultScene, LoadScene {
 
   #reportConnection(peer: Member, member: Member): void {
     const pair = `${member.id}:${peer.id}`;
-    const isOpen = this.network.isOpen(peer.id, member.id) && this.network.isOpen(member.id, peer.id);
-    if (!peer.isRunning || !isOpen) {
+    if (!peer.isRunning || !this.network.isOpen(peer.id, member.id)) {
       this.#lost.add(pair);
       member.call((raft, now) => raft.peerDown(peer.id, now));
     } else if (this.#lost.delete(pair)) member.call((raft, now) => raft.peerUp(peer.id, now));
@@ -238,41 +240,12 @@ class Simulation implements World, FaultScene, LoadScene {
 
   // Faults
 
-  #planFault(): void {
-    const { faults, faultGapMs, raft } = this.profile;
-    this.agenda.after(this.dice.between(0, 2 * faultGapMs), () => {
-      if (!this.isStorm) return;
-      const fault = this.members.length > 1 || this.dice.chance(0.5) ? this.#strike(this.dice.pick(faults)) : undefined;
-      if (fault !== undefined) {
-        const { min, max } = raft.electionTimeoutMs;
-        this.agenda.after(this.dice.spread(min / 10, max * 5), () => this.#undo(fault));
-      }
-      this.#planFault();
-    });
-  }
-
-  #strike(name: Profile['faults'][number]): Fault | undefined {
-    const fault = strike(name, this);
-    if (fault === undefined) return undefined;
-    this.journal?.note(this.agenda.now, `** ${fault.description}`);
-    this.#faults.push(fault);
-    return fault;
-  }
-
-  #undo(fault: Fault): void {
-    if (!this.#faults.includes(fault)) return;
-    this.#faults = this.#faults.filter((other) => other !== fault);
-    this.journal?.note(this.agenda.now, `** no more: ${fault.description}`);
-    fault.undo();
-  }
-
-  /** All faults end; in some runs a minority stays broken for ever, which must not keep the others from agreeing. */
+  /** Ends all faults. In some runs a minority then stays broken, which must not keep the others from converging. */
   #calm(): void {
     this.isStorm = false;
-    for (const fault of this.#faults) this.#undo(fault);
-    this.network.mendAll();
-    this.network.profile = { ...this.network.profile, lossRate: 0, duplicateRate: 0, lateRate: 0 };
-    this.journal?.note(this.agenda.now, '** calm');
+    this.#faults.endAll();
+    this.network.heal();
+    this.note(() => '** all faults have ended');
     const { preVote, checkQuorum } = this.profile.raft;
     if (preVote && checkQuorum && this.dice.chance(0.5)) this.#breakMinority();
     for (const member of this.members) {
@@ -280,7 +253,7 @@ class Simulation implements World, FaultScene, LoadScene {
       member.restart();
       member.resume();
       member.freeDisk();
-      member.fillDisk(false);
+      member.disk.isFull = false;
     }
   }
 
@@ -291,7 +264,7 @@ class Simulation implements World, FaultScene, LoadScene {
       this.#broken.add(member.id);
       this.coverage.counts.minoritiesLeftBroken++;
       const harm = this.dice.pick(['crash', 'pause', 'deaf', 'mute', 'isolated']);
-      this.journal?.note(this.agenda.now, `** for ever: ${harm} ${member.id}`);
+      this.note(() => `** permanently: ${harm} ${member.id}`);
       if (harm === 'crash') member.crash();
       if (harm === 'pause') member.pause();
       if (harm === 'deaf' || harm === 'isolated') cutLinks(this, linksInto(this, member.id));
@@ -324,11 +297,8 @@ class Simulation implements World, FaultScene, LoadScene {
     if (lost === undefined || !checkQuorum || !isQuorumLeft || prefers) return;
     this.coverage.counts.returnsOfTheLost++;
     const { term } = leader.host.raft;
-    const fault = cutLinks(
-      this,
-      preVote ? [...linksInto(this, lost), ...linksOutOf(this, lost)] : linksInto(this, lost),
-    );
-    this.journal?.note(this.agenda.now, `** ${fault?.description}`);
+    const fault = preVote ? isolate(this, lost) : cutLinks(this, linksInto(this, lost));
+    this.note(() => `** ${fault?.description}`);
     if (this.dice.chance(0.5)) leader.propose(this.takeId(), new Uint8Array(1));
     this.agenda.runUntil(this.agenda.now + electionTimeoutMs.max * this.dice.between(1, 8));
     const back = (): void => {
@@ -359,7 +329,7 @@ class Simulation implements World, FaultScene, LoadScene {
     this.#converge('after a restart that nobody noticed');
   }
 
-  // The calm
+  // Convergence
 
   /** Within a bounded time there is one leader, and all healthy nodes have applied the same log. */
   #converge(when: string): void {
@@ -378,17 +348,16 @@ class Simulation implements World, FaultScene, LoadScene {
   }
 }
 
-const nothing: DiskContent = {
-  base: { index: 0, term: 0 },
-  configuration: undefined,
-  hardState: { term: 0, votedFor: undefined, commitIndex: 0 },
-  entries: [],
-};
-
-/** The initial content of all disks. */
-function contentOf({ base, configuration }: Profile): DiskContent {
+/** The founding members begin with the configuration, in a snapshot or as their first entry. Other nodes begin empty. */
+function initialDisks({ ids, base, configuration, hasStores }: Profile): Map<NodeId, Disk> {
+  const disks = new Map(ids.map((id) => [id, new Disk(hasStores ? `${id}.1` : '')]));
   const hardState = { term: Math.max(1, base.term), votedFor: undefined, commitIndex: base.index };
-  if (base.index > 0) return { base, configuration, hardState, entries: [] };
   const first = { index: 1, term: 1, type: EntryType.configuration, data: encodeConfiguration(configuration) };
-  return { base, configuration: undefined, hardState, entries: [first] };
+  for (const id of membersOf(configuration)) {
+    const disk = disks.get(id) as Disk;
+    disk.append({ hardState, resetTo: base, entries: base.index === 0 ? [first] : [] });
+    if (base.index > 0)
+      disk.snapshot = { meta: { ...base, configuration, configurationIndex: base.index }, chunks: [] };
+  }
+  return disks;
 }

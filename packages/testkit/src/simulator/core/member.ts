@@ -1,28 +1,24 @@
-import type { Effects } from '../../src/consensus/effects.js';
-import type { Raft } from '../../src/consensus/raft.js';
-import type { RaftOptions, ReadLevel } from '../../src/consensus/options.js';
-import type { Message } from '../../src/messages.js';
-import { EntryType } from '../../src/types.js';
-import type { Entry, NodeId } from '../../src/types.js';
-import type { Agenda } from './agenda.js';
+import { EntryType } from '@raft/core';
+import type { Entry, Message, NodeId } from '@raft/core';
+import type { Effects, Raft, RaftOptions, ReadLevel } from '@raft/core/consensus';
+import type { Agenda } from '../shared/agenda.js';
+import type { Dice } from '../shared/dice.js';
+import type { Links } from '../shared/links.js';
+import { describeBatch, describeMessage } from '../shared/trace.js';
 import type { Checker } from './checker.js';
-import type { Coverage } from './coverage.js';
-import type { Dice } from './dice.js';
+import type { CoreCoverage } from './coverage.js';
 import { Disk } from './disk.js';
 import { Host } from './host.js';
 import type { Turn } from './host.js';
-import { describeConfiguration, describeMessage, describeWrite } from './journal.js';
-import type { Journal } from './journal.js';
 import { observeTurn } from './observer.js';
-import type { Network } from './network.js';
 import type { Profile } from './profile.js';
 import { Streams } from './streams.js';
 
-/** Follows a run from turn to turn, to show it. */
+/** Follows a run turn by turn, to display it. */
 export interface Spectator {
-  /** Before the first event. The cluster stays the same. */
-  started(cluster: Pick<World, 'agenda' | 'profile'> & { network: Network; members: readonly Member[] }): void;
-  /** Its messages have left, and the turn is not checked yet. */
+  /** Called before the first event. */
+  started(cluster: Pick<World, 'agenda' | 'profile'> & { network: Links; members: readonly Member[] }): void;
+  /** Called after the messages of a turn are sent, and before the turn is checked. */
   turned(member: Member, turn: Turn): void;
 }
 
@@ -31,17 +27,18 @@ export interface World {
   readonly spectator: Spectator | undefined;
   readonly agenda: Agenda;
   readonly checker: Checker;
-  readonly coverage: Coverage;
-  readonly journal: Journal | undefined;
+  readonly coverage: CoreCoverage;
   readonly profile: Profile;
   send(message: Message): void;
+  note(text: () => string): void;
+  takeId(): number;
   /** The member has another disk. */
   replaced(member: Member): void;
   /** After each turn of each member. */
   turned(member: Member, turn: Turn): void;
 }
 
-/** One node of the simulated cluster: its process, which may die or sleep, its disk, which does not, and its clock. */
+/** One node of the simulated cluster: its process, its clock, and its disk, which survives crashes. */
 export class Member {
   readonly id: NodeId;
   disk: Disk;
@@ -54,17 +51,16 @@ export class Member {
   isUp = true;
   isPaused = false;
   /** Commands in the log whose callers have no result yet, by index. */
-  readonly waiting = new Map<number, { readonly id: number; readonly term: number }>();
+  readonly #waiting = new Map<number, { readonly id: number; readonly term: number }>();
   /** Reads without an answer. */
-  readonly reading = new Map<number, ReadLevel>();
+  readonly reading: Map<number, ReadLevel> = new Map();
   /** Distinguishes a restarted process from the one before, whose pending work is dropped. */
   #life = 0;
   #turnPlanned = false;
   #timerAt = Number.POSITIVE_INFINITY;
   #syncing = false;
   #stalls = 0;
-  #full = false;
-  /** Commands that were handed on, by the number of the question. */
+  /** Forwarded commands, by request id. */
   readonly #forwarded = new Map<number, number>();
   #streams!: Streams;
   #resending = false;
@@ -92,14 +88,14 @@ export class Member {
     return this.#stalls > 0;
   }
 
-  /** When the node acts by itself, in the time of the simulation. */
+  /** The node's next deadline, in virtual time. */
   get deadlineAt(): number {
     return (this.host.raft.deadline - this.#clock.offset) / this.#clock.rate;
   }
 
   receive(message: Message): void {
     if (!this.isUp) return;
-    this.#world.journal?.note(this.#world.agenda.now, describeMessage(message));
+    this.#world.note(() => describeMessage(message, this.id));
     this.host.inbox.push(message);
     this.#planTurn();
   }
@@ -111,16 +107,16 @@ export class Member {
     this.#planTurn();
   }
 
-  /** Hands the command on to the leader. */
+  /** Forwards the command to the leader. */
   #forward(id: number, data: Uint8Array): void {
     this.call((raft, now) => {
-      const question = raft.forward([{ type: EntryType.command, data }], now);
-      if (question !== undefined) this.#forwarded.set(question, id);
+      const request = raft.forward([{ type: EntryType.command, data }], now);
+      if (request !== undefined) this.#forwarded.set(request, id);
     });
   }
 
   read(id: number, level: ReadLevel = this.#dice.chance(0.3) ? 'lease' : 'linearizable'): void {
-    this.#world.checker.readBegan(id, level);
+    this.#world.checker.reads.began(id, level);
     this.reading.set(id, level);
     this.host.reads.push({ id, level });
     this.#planTurn();
@@ -141,21 +137,12 @@ export class Member {
     this.#planTurn();
   }
 
-  fillDisk(isFull: boolean): void {
-    this.#full = isFull;
-    this.disk.isFull = isFull;
-  }
-
-  /** Comes back with an empty disk. */
+  /** Restarts the node with an empty disk. */
   wipe(): void {
     this.crash();
-    const hardState = { term: 0, votedFor: undefined, commitIndex: 0 };
-    const storeId = `${this.disk.storeId}'`;
-    this.disk = new Disk(
-      { storeId, base: { index: 0, term: 0 }, configuration: undefined, hardState, entries: [] },
-      this.disk,
-    );
-    this.disk.isFull = this.#full;
+    const before = this.disk;
+    this.disk = new Disk(`${before.storeId}'`, before);
+    this.disk.isFull = before.isFull;
     this.#world.replaced(this);
     this.restart();
   }
@@ -171,10 +158,10 @@ export class Member {
     if (survivors > 0) counts.unreportedWritesSurvived++;
     if (survivors > 0 && survivors < unsynced) counts.writesTorn++;
     this.disk.crash(survivors);
-    this.#note(`crashes; ${survivors} of ${unsynced} unsynced writes survive`);
+    this.#note(() => `crashes; ${survivors} of ${unsynced} unsynced writes survive`);
     this.isUp = false;
     this.isPaused = false;
-    this.waiting.clear();
+    this.#waiting.clear();
     this.#forwarded.clear();
     this.reading.clear();
   }
@@ -183,7 +170,7 @@ export class Member {
     if (this.isUp) return;
     this.isUp = true;
     this.host = this.#start();
-    this.#note(`restarts in term ${this.host.raft.term}, commit ${this.host.raft.commitIndex}`);
+    this.#note(() => `restarts in term ${this.host.raft.term}, commit ${this.host.raft.commitIndex}`);
   }
 
   /** The process does not run; events are queued. */
@@ -199,9 +186,9 @@ export class Member {
     this.#planTurn();
   }
 
-  stallDisk(): void {
-    this.#world.coverage.counts.diskStalls++;
+  stallDisk(): () => void {
     this.#stalls++;
+    return () => this.freeDisk();
   }
 
   freeDisk(): void {
@@ -216,7 +203,11 @@ export class Member {
     this.#syncing = false;
     const host = new Host(this.#options, this.disk, this.#now());
     this.#resending = false;
-    this.#streams = new Streams(host, (message) => this.#world.send(message));
+    this.#streams = new Streams(
+      host,
+      (message) => this.#world.send(message),
+      () => this.#world.takeId(),
+    );
     this.#world.checker.started(host);
     this.#planTurn();
     return host;
@@ -226,8 +217,8 @@ export class Member {
     return this.#clock.offset + this.#world.agenda.now * this.#clock.rate;
   }
 
-  #note(text: string): void {
-    this.#world.journal?.note(this.#world.agenda.now, `${this.id}  ${text}`);
+  #note(text: () => string): void {
+    this.#world.note(() => `${this.id}  ${text()}`);
   }
 
   /** Runs `task` later unless this process has died by then. */
@@ -238,14 +229,10 @@ export class Member {
     });
   }
 
-  #delay({ min, max }: { readonly min: number; readonly max: number }): number {
-    return this.#dice.between(min, max);
-  }
-
   #planTurn(): void {
     if (this.#turnPlanned) return;
     this.#turnPlanned = true;
-    this.#later(this.#delay(this.#world.profile.turnDelayMs), () => {
+    this.#later(this.#dice.within(this.#world.profile.turnDelayMs), () => {
       this.#turnPlanned = false;
       if (!this.isPaused) this.#turn();
     });
@@ -257,16 +244,15 @@ export class Member {
     const before = { role, commitIndex, configuration };
     const turn = host.turn(this.#now(), { dice: this.#world.profile.shuffled ? this.#dice : undefined });
     const { effects } = turn;
-    if (effects.write !== undefined) this.#note(describeWriteOf(effects.write, this.#world.journal));
-    if (effects.roleChange !== undefined) {
-      const { role, term, reason } = effects.roleChange;
-      this.#note(`is ${role} in term ${term}: ${reason}`);
-    }
-    if (host.raft.configuration !== before.configuration) this.#note(describeConfiguration(host.raft));
+    const { write, roleChange: change } = effects;
+    if (write !== undefined) this.#note(() => `write ${write.sequence}:${describeBatch(write.batch)}`);
+    if (change !== undefined) this.#note(() => `is ${change.role} in term ${change.term}: ${change.reason}`);
+    if (host.raft.configuration !== configuration)
+      this.#note(() => `configuration ${host.raft.configurationIndex}: ${JSON.stringify(host.raft.configuration)}`);
     for (const message of effects.messages) this.#world.send(message);
     this.#world.spectator?.turned(this, turn);
     this.#world.checker.turned(host, turn);
-    observeTurn(this, turn, before, this.#world.coverage);
+    observeTurn(host, turn, before, this.#world.coverage);
     for (const request of effects.loads) this.#load(request);
     this.#carryOut(effects);
     for (const { id, index } of effects.reads) {
@@ -274,7 +260,7 @@ export class Member {
       if (isAtOnce) this.#world.coverage.counts.leaseReads++;
       this.reading.delete(id);
     }
-    for (const { id, index, term } of turn.proposed) this.waiting.set(index, { id, term });
+    for (const { id, index, term } of turn.proposed) this.#waiting.set(index, { id, term });
     this.#acknowledge(turn.applied);
     this.#sync();
     this.#armTimer();
@@ -289,10 +275,9 @@ export class Member {
       const command = this.#forwarded.get(id);
       this.#forwarded.delete(id);
       if (command !== undefined && accepted > 0 && index > this.host.appliedIndex)
-        this.waiting.set(index, { id: command, term });
+        this.#waiting.set(index, { id: command, term });
     }
     if (this.#world.profile.hasStores && this.host.raft.role === 'leader' && this.#dice.chance(0.1)) this.#readmit();
-    // Somewhat later than they could.
     if (this.host.calls.length > 0) this.#planTurn();
   }
 
@@ -316,11 +301,12 @@ export class Member {
   /** Only the caller's own entry counts as success. */
   #acknowledge(applied: readonly Entry[]): void {
     for (const { index, term } of applied) {
-      if (this.waiting.get(index)?.term === term) {
-        this.#world.checker.acknowledged(index);
+      if (this.#waiting.get(index)?.term === term) {
+        const { reads } = this.#world.checker;
+        reads.ackedIndex = Math.max(reads.ackedIndex, index);
         this.#world.coverage.counts.proposalsAcknowledged++;
       }
-      this.waiting.delete(index);
+      this.#waiting.delete(index);
     }
   }
 
@@ -329,7 +315,7 @@ export class Member {
     const count = this.disk.unsynced.length;
     if (this.#syncing || this.#stalls > 0 || count === 0 || !this.isUp) return;
     this.#syncing = true;
-    this.#later(this.#delay(this.#world.profile.syncMs), () => {
+    this.#later(this.#dice.within(this.#world.profile.syncMs), () => {
       let sequence = 0;
       let refused: number | undefined;
       for (let left = count; left > 0 && refused === undefined; left--) {
@@ -355,7 +341,7 @@ export class Member {
   }
 
   #load(request: Effects['loads'][number]): void {
-    this.#later(this.#delay(this.#world.profile.loadMs), () => {
+    this.#later(this.#dice.within(this.#world.profile.loadMs), () => {
       const { counts } = this.#world.coverage;
       counts.loads++;
       if (this.host.raft.role !== 'leader') counts.lateLoads++;
@@ -374,8 +360,4 @@ export class Member {
       this.#planTurn();
     });
   }
-}
-
-function describeWriteOf(write: NonNullable<Effects['write']>, journal: Journal | undefined): string {
-  return journal === undefined ? '' : describeWrite(write);
 }

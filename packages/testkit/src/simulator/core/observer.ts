@@ -1,20 +1,12 @@
-import type { ActiveRole } from '../../src/consensus/effects.js';
-import type { Raft } from '../../src/consensus/raft.js';
-import type { Message } from '../../src/messages.js';
-import type { Configuration, LogIndex } from '../../src/types.js';
-import type { Coverage, Situation } from './coverage.js';
-import type { Turn } from './host.js';
-import type { Member } from './member.js';
+import type { Raft } from '@raft/core/consensus';
+import { countRejection } from '../shared/coverage.js';
+import type { CoreCoverage } from './coverage.js';
+import type { Host, Turn } from './host.js';
 
-interface Before {
-  readonly role: ActiveRole;
-  readonly commitIndex: LogIndex;
-  readonly configuration: Configuration;
-}
+type Before = Pick<Raft, 'role' | 'commitIndex' | 'configuration'>;
 
-/** Counts what a turn went through. */
-export function observeTurn({ host, disk }: Member, turn: Turn, before: Before, { counts }: Coverage): void {
-  const { raft } = host;
+/** Counts the situations that occurred in a turn. */
+export function observeTurn({ raft, disk }: Host, turn: Turn, before: Before, { counts }: CoreCoverage): void {
   const { write, messages, reads, roleChange } = turn.effects;
   const isNewLeader = raft.role === 'leader' && before.role !== 'leader';
   if (isNewLeader) counts.leaders++;
@@ -35,11 +27,8 @@ export function observeTurn({ host, disk }: Member, turn: Turn, before: Before, 
     const earlier = disk.unsynced.filter(({ sequence }) => sequence !== write?.sequence);
     if (earlier.some(({ batch }) => (batch.entries.at(-1)?.index ?? 0) >= truncateFrom)) counts.truncationsUnderWrite++;
   }
-  for (const message of messages) {
-    const situation = situationOf(message);
-    if (situation !== undefined) counts[situation]++;
-  }
-  observeSeldom(turn, before, raft, counts);
+  for (const message of messages) countRejection(counts, message);
+  observeRare(turn, before, raft, counts);
   if (reads.some(({ index }) => index !== undefined) && raft.role === 'follower') counts.followerReads++;
   for (const { index } of reads) counts[index === undefined ? 'readsFailed' : 'readsConfirmed']++;
   for (const { why } of turn.refused) counts[why === 'notLeader' ? 'proposalsNotLeader' : 'proposalsOverloaded']++;
@@ -47,7 +36,7 @@ export function observeTurn({ host, disk }: Member, turn: Turn, before: Before, 
     if (state === 'replicate' && !hasRoom && nextIndex <= raft.lastIndex) counts.windowsFull++;
 }
 
-function observeSeldom({ effects, installed }: Turn, before: Before, raft: Raft, counts: Coverage['counts']): void {
+function observeRare({ effects, installed }: Turn, before: Before, raft: Raft, counts: CoreCoverage['counts']): void {
   if (effects.transfer !== undefined)
     counts[effects.transfer.leaderId === undefined ? 'transfersFailed' : 'transfersDone']++;
   if (before.configuration.outgoing.length > 0 && raft.configuration.outgoing.length === 0) counts.jointPhasesLeft++;
@@ -61,10 +50,4 @@ function observeSeldom({ effects, installed }: Turn, before: Before, raft: Raft,
     counts.rests++;
   const isBehind = [...raft.progress.values()].some(({ matchIndex }) => matchIndex < raft.lastIndex);
   if (raft.role === 'leader' && raft.isQuiescent && isBehind) counts.quiescentWithoutSome++;
-}
-
-function situationOf(message: Message): Situation | undefined {
-  if (message.type === 'requestVoteResponse' && !message.granted)
-    return message.preVote ? 'preVotesRefused' : 'votesRefused';
-  return message.type === 'appendEntriesResponse' && message.rejection !== undefined ? 'appendsRefused' : undefined;
 }

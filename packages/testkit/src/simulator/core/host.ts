@@ -1,11 +1,9 @@
-import { Raft } from '../../src/consensus/raft.js';
-import type { Effects, LoadRequest } from '../../src/consensus/effects.js';
-import type { RaftOptions, ReadLevel } from '../../src/consensus/options.js';
-import type { InstallSnapshot, Message } from '../../src/messages.js';
-import type { Entry, LogIndex, NodeId, Term } from '../../src/types.js';
-import type { Dice } from './dice.js';
+import type { Entry, InstallSnapshot, LogIndex, Message, NodeId, Term } from '@raft/core';
+import { Raft } from '@raft/core/consensus';
+import type { Effects, LoadRequest, RaftOptions, ReadLevel } from '@raft/core/consensus';
+import type { Dice } from '../shared/dice.js';
+import { must } from '../shared/violation.js';
 import type { Disk } from './disk.js';
-import { must } from './violation.js';
 
 export interface Proposed {
   readonly id: number;
@@ -25,7 +23,7 @@ export interface Turn {
   readonly applied: readonly Entry[];
   /** Reads that started in this turn. */
   readonly reads: ReadonlySet<number>;
-  /** A snapshot of the leader that has taken the machine this far. */
+  /** Last index of a snapshot that was installed in this turn. */
   readonly installed: LogIndex | undefined;
 }
 
@@ -36,8 +34,8 @@ export interface TurnOptions {
 }
 
 /**
- * Drives a {@link Raft} as `node/node.ts` does: it collects events, and at each turn passes them on, flushes once and applies. The owner
- * decides when a turn comes, and what happens to its effects.
+ * Drives a {@link Raft} as `RaftNode` does: it queues events, and in each turn passes them on, flushes once and applies. Its owner (the
+ * simulator, a scenario or a unit test) decides when a turn runs and what happens to its effects.
  */
 export class Host {
   readonly id: NodeId;
@@ -49,22 +47,22 @@ export class Host {
   readonly loaded: { readonly request: LoadRequest; readonly entries: readonly Entry[] }[] = [];
   readonly proposals: { readonly id: number; readonly data: Uint8Array }[] = [];
   readonly reads: { readonly id: number; readonly level: ReadLevel }[] = [];
-  /** Other calls, each to be made once. */
+  /** Other calls to make in the next turn. */
   readonly calls: ((raft: Raft, now: number) => void)[] = [];
   /** The last write that the disk has reported as durable. */
   persisted = 0;
   #persistedSeen = 0;
   /** The first write that the disk has refused since the last turn. */
   refused: number | undefined;
-  /** The stream that is being received, and the byte that it wants next. */
-  #stream: { readonly id: number; readonly from: NodeId; readonly term: Term; offset: number } | undefined;
+  /** The snapshot that is being received, with the offset of the next byte. */
+  #stream: { readonly key: string; readonly chunks: Uint8Array[]; offset: number } | undefined;
   #installed: LogIndex | undefined;
 
   constructor(options: RaftOptions, disk: Disk, now: number) {
     this.id = options.id;
     this.disk = disk;
     const initial = disk.restore();
-    this.appliedIndex = disk.snapshot?.index ?? 0;
+    this.appliedIndex = disk.snapshot?.meta.index ?? 0;
     this.raft = new Raft({ ...options, storeId: disk.storeId }, initial, now);
   }
 
@@ -89,7 +87,7 @@ export class Host {
     if (!onTime) this.raft.wake(now);
     for (const step of dice?.shuffled(steps) ?? steps) step();
     const effects = this.raft.flush(now);
-    if (effects.write !== undefined) this.disk.append(effects.write.sequence, effects.write.batch);
+    if (effects.write !== undefined) this.disk.write(effects.write);
     if (effects.compactTo !== undefined) this.disk.compact(effects.compactTo);
     const installed = this.#installed;
     this.#installed = undefined;
@@ -118,33 +116,36 @@ export class Host {
   }
 
   /** Takes a snapshot of the applied state. It is durable at once, and reported in the next turn. */
-  takeSnapshot(): void {
+  takeSnapshot(chunks: readonly Uint8Array[] = []): void {
     const index = this.appliedIndex;
     const term = this.raft.termAt(index);
-    if (term === undefined || index <= (this.disk.snapshot?.index ?? 0)) return;
+    if (term === undefined || index <= (this.disk.snapshot?.meta.index ?? 0)) return;
     const { configuration, index: configurationIndex } = this.raft.configurationAt(index);
     const meta = { index, term, configuration, configurationIndex };
-    this.disk.snapshot = meta;
+    this.disk.snapshot = { meta, chunks };
     this.calls.push((raft, now) => raft.snapshotTaken(meta, now));
   }
 
   /** Writes a chunk of the leader's snapshot. The last one makes the snapshot visible, and restores the machine. */
   #take({ from, term, streamId, offset, data, done, snapshot }: InstallSnapshot): void {
-    const stream = this.#stream;
-    const isCurrent = stream?.id === streamId && stream.from === from && stream.term === term;
-    if (!isCurrent) this.#stream = { id: streamId, from, term, offset: 0 };
-    const current = this.#stream as { offset: number };
+    const key = `${from}/${term}/${streamId}`;
+    if (this.#stream?.key !== key) this.#stream = { key, chunks: [], offset: 0 };
+    const current = this.#stream;
     const answer = { to: from, term, streamId, index: snapshot.index };
-    if (offset === current.offset) current.offset += data.length;
+    if (offset === current.offset) {
+      current.chunks.push(data);
+      current.offset += data.length;
+    }
     if (!done || offset + data.length !== current.offset) {
       this.calls.push((raft, now) =>
         raft.chunkReceived({ ...answer, offset: current.offset, outcome: 'continue' }, now),
       );
       return;
     }
-    if (snapshot.index > (this.disk.snapshot?.index ?? 0)) this.disk.snapshot = snapshot;
+    if (snapshot.index > (this.disk.snapshot?.meta.index ?? 0))
+      this.disk.snapshot = { meta: snapshot, chunks: current.chunks };
     this.calls.push((raft, now) => {
-      // The machine may have come further by itself meanwhile.
+      // The state machine may have applied later entries meanwhile.
       if (snapshot.index > this.appliedIndex) this.#installed = this.appliedIndex = snapshot.index;
       raft.snapshotInstalled(snapshot, now);
       raft.chunkReceived({ ...answer, offset: current.offset, outcome: 'installed' }, now);
@@ -178,10 +179,7 @@ export class Host {
       const from = this.appliedIndex + 1;
       const cached = this.raft.cachedEntries(from, to, Number.POSITIVE_INFINITY);
       const entries = cached ?? this.disk.read(from, to, Number.POSITIVE_INFINITY);
-      must(
-        entries.length > 0,
-        () => `${this.id} is to apply entry ${from}, which is neither in memory nor on its disk`,
-      );
+      must(entries.length > 0, () => `${this.id} cannot apply entry ${from}: it is neither in memory nor on its disk`);
       applied.push(...entries);
       this.appliedIndex += entries.length;
     }

@@ -1,15 +1,12 @@
-import { emptyConfiguration } from '../../src/consensus/configuration.js';
-import type { RaftOptions } from '../../src/consensus/options.js';
-import type { Configuration, NodeId, TermRun } from '../../src/types.js';
-import type { Dice } from './dice.js';
-import { faultNames } from './faults.js';
-import type { FaultName } from './faults.js';
-import type { NetworkProfile } from './network.js';
-
-export interface Range {
-  readonly min: number;
-  readonly max: number;
-}
+import type { Configuration, NodeId, TermRun } from '@raft/core';
+import type { RaftOptions } from '@raft/core/consensus';
+import { noMembers } from '../shared/content.js';
+import type { Dice, Range } from '../shared/dice.js';
+import { drawFaults } from '../shared/fault-schedule.js';
+import type { PlannedFault } from '../shared/fault-schedule.js';
+import type { LinkProfile } from '../shared/links.js';
+import { drawLimits, drawLinks, drawTiming, nodeIds } from '../shared/profile.js';
+import { faultTable } from './faults.js';
 
 /** The cluster, network, disks, load and faults of one seed. */
 export interface Profile {
@@ -25,7 +22,7 @@ export interface Profile {
   /** All logs begin after it, as after a snapshot. With index 0 they are empty, and the configuration is the first entry. */
   readonly base: TermRun;
   readonly raft: Omit<RaftOptions, 'id' | 'random'>;
-  readonly network: NetworkProfile;
+  readonly network: LinkProfile;
   readonly syncMs: Range;
   readonly loadMs: Range;
   /** From an event to the turn that handles it. */
@@ -37,17 +34,16 @@ export interface Profile {
   readonly proposalBurst: number;
   readonly maxDataBytes: number;
   readonly readGapMs: number;
-  readonly faults: readonly FaultName[];
-  readonly faultGapMs: number;
+  readonly faults: readonly PlannedFault[];
   readonly stormMs: number;
 }
 
-/** `nodes`: undefined for any number from 1 to 7. */
+/** Draws the parameters of a run. Without `nodes`, it has from 1 to 7 nodes. */
 export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
-  const ids = namesOf(nodes ?? dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7]));
-  const heartbeatIntervalMs = dice.between(10, 20);
-  const min = heartbeatIntervalMs * dice.between(3, 8);
-  const electionTimeoutMs = { min, max: min * dice.between(1.5, 2.5) };
+  const ids = nodeIds(nodes ?? dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7]));
+  const timing = drawTiming(dice);
+  const { heartbeatIntervalMs, electionTimeoutMs, stormMs } = timing;
+  const { min } = electionTimeoutMs;
   const clockDrift = dice.pick([0, 0.01, 0.1]);
   return {
     ids,
@@ -66,15 +62,15 @@ export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
       commitNoticeDelayMs: dice.pick([0, 1, 5]),
       retainedEntries: dice.pick([0, 2, 20, 10_000]),
       retainedBytes: 1_000_000,
-      // The fastest against the slowest.
+      // This option bounds the drift between two clocks, each of which may deviate by `clockDrift`.
       maxClockDrift: (2 * clockDrift) / (1 + clockDrift),
       priority: 1,
       quiesce: dice.chance(0.2),
       diskRetryMs: dice.between(heartbeatIntervalMs, min),
       storeId: '',
-      ...drawLimits(dice),
+      ...drawLimits(dice, 1),
     },
-    network: drawNetwork(dice, electionTimeoutMs),
+    network: drawLinks(dice, electionTimeoutMs),
     syncMs: { min: 0.1, max: dice.pick([0.2, 2, 10, heartbeatIntervalMs * 2]) },
     loadMs: { min: 0.1, max: dice.pick([1, 10, 10, min]) },
     turnDelayMs: { min: 0, max: dice.pick([0, 0.5, 5]) },
@@ -84,57 +80,25 @@ export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
     proposalBurst: dice.pick([1, 3, 20]),
     maxDataBytes: dice.pick([0, 10, 200]),
     readGapMs: dice.spread(5, 60),
-    faults: drawFaults(dice),
-    faultGapMs: dice.spread(electionTimeoutMs.min / 2, electionTimeoutMs.max * 4),
-    stormMs: electionTimeoutMs.max * dice.between(10, 25),
+    faults: drawFaults(dice, Object.keys(faultTable), timing),
+    stormMs,
   };
 }
-
-const namesOf = (count: number): NodeId[] => Array.from({ length: count }, (_, place) => String(place + 1));
 
 function drawConfiguration(dice: Dice, ids: readonly NodeId[]): Configuration {
   if (ids.length >= 2 && dice.chance(0.3)) {
     const voters = drawVoters(dice, ids);
-    if (voters.length < ids.length) return { ...emptyConfiguration, voters };
+    if (voters.length < ids.length) return { ...noMembers, voters };
   }
   if (ids.length >= 3 && dice.chance(0.15)) {
     const [voters, outgoing] = [drawVoters(dice, ids), drawVoters(dice, ids)];
     const learners = ids.filter((id) => !voters.includes(id) && !outgoing.includes(id));
-    return { ...emptyConfiguration, voters, outgoing, learners };
+    return { ...noMembers, voters, outgoing, learners };
   }
   const learners = ids.length >= 2 && dice.chance(0.15) ? ids.slice(-1) : [];
-  return { ...emptyConfiguration, voters: ids.filter((id) => !learners.includes(id)), learners };
+  return { ...noMembers, voters: ids.filter((id) => !learners.includes(id)), learners };
 }
 
 function drawVoters(dice: Dice, ids: readonly NodeId[]): NodeId[] {
   return dice.shuffled(ids).slice(0, dice.whole(1, ids.length)).sort();
-}
-
-/** Tiny limits among them, so that every road is taken. */
-function drawLimits(dice: Dice) {
-  return {
-    maxMessageBytes: dice.pick([1, 150, 500, 2000, 1_000_000]),
-    maxInflightMessages: dice.pick([1, 2, 4, 64]),
-    maxInflightBytes: dice.pick([1, 300, 2000, 1_000_000]),
-    maxUncommittedBytes: dice.pick([1, 1000, 10_000, 1_000_000]),
-    cacheBytes: dice.pick([1, 300, 3000, 1_000_000]),
-  };
-}
-
-function drawNetwork(dice: Dice, { min, max }: Range): NetworkProfile {
-  const slowest = dice.pick([1, 3, 10, min / 4]);
-  return {
-    delayMs: { min: slowest / dice.pick([1.1, 10]), max: slowest },
-    ordered: dice.chance(0.4),
-    lossRate: dice.pick([0, 0, 0.01, 0.1]),
-    duplicateRate: dice.pick([0, 0, 0.01, 0.1]),
-    lateRate: dice.pick([0, 0.01, 0.05]),
-    lateMs: max * dice.between(0.2, 4),
-  };
-}
-
-/** Most runs have most kinds of faults. Some runs have few, to test each kind alone. */
-function drawFaults(dice: Dice): FaultName[] {
-  const some = dice.some(faultNames, dice.pick([0.2, 0.5, 0.9]));
-  return some.length > 0 ? some : [dice.pick(faultNames)];
 }

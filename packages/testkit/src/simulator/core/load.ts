@@ -1,15 +1,15 @@
-import { membersOf } from '../../src/consensus/configuration.js';
-import type { NodeId } from '../../src/types.js';
-import type { Agenda } from './agenda.js';
-import type { Coverage } from './coverage.js';
-import type { Dice } from './dice.js';
+import type { NodeId } from '@raft/core';
+import type { Agenda } from '../shared/agenda.js';
+import type { Dice } from '../shared/dice.js';
+import { membersOf } from '../shared/ledger.js';
+import type { CoreCoverage } from './coverage.js';
 import type { Member } from './member.js';
 import type { Profile } from './profile.js';
 
 /** The parts of a simulation that its load needs. */
 export interface LoadScene {
   readonly agenda: Agenda;
-  readonly coverage: Coverage;
+  readonly coverage: CoreCoverage;
   readonly dice: Dice;
   readonly profile: Profile;
   readonly members: readonly Member[];
@@ -64,8 +64,8 @@ function change(scene: LoadScene): void {
   for (const id of scene.profile.ids)
     if (scene.dice.chance(likely)) scene.dice.pick([add, add, remove, learners]).push(id);
   someMember(scene).call((raft, now) => {
-    // While a member is wiped, a removal of others could leave no quorum with a memory. After the storm some members stay down for
-    // ever, chosen by the configurations of that time (seed 2123: a paused leader got here later).
+    // While a member is wiped, removing others could leave no quorum that has the log. After the storm, some members stay down
+    // for good, chosen by the configurations of that time, and a leader that was paused may only get here then.
     if (scene.hasUnrecordedWipe || !scene.isStorm) return;
     const members = membersOf(raft.configuration);
     const change = { add, remove: remove.filter((id) => members.has(id)), learners };

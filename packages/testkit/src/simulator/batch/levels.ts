@@ -1,0 +1,29 @@
+import { CoreCoverage } from '../core/coverage.js';
+import { drawProfile as drawCoreProfile } from '../core/profile.js';
+import { simulateCore } from '../core/simulation.js';
+import { Coverage } from '../node/coverage.js';
+import { faultNames } from '../node/faults/faults.js';
+import type { SimulationOptions } from '../node/options.js';
+import { drawProfile } from '../node/profile.js';
+import { simulate } from '../node/simulation.js';
+import type { SituationCounter } from '../shared/coverage.js';
+import type { DrawProfile, RunResult } from '../shared/options.js';
+
+/** One run of a batch. */
+export interface Run extends SimulationOptions {
+  readonly level: 'node' | 'core';
+}
+
+interface Level {
+  readonly simulate: (options: SimulationOptions) => RunResult | Promise<RunResult>;
+  readonly drawProfile: DrawProfile;
+  /** `isMap`: whether the cluster replicates the key-value store. */
+  readonly coverage: (isMap: boolean) => SituationCounter;
+}
+
+export const levels: Readonly<Record<Run['level'], Level>> = {
+  node: { simulate, drawProfile, coverage: (isMap) => new Coverage(faultNames, { isMap }) },
+  core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
+};
+
+export const execute = async (run: Run): Promise<RunResult> => levels[run.level].simulate(run);

@@ -1,0 +1,311 @@
+import type { AppendEntries, Configuration, LogBatch, LogIndex, Message, NodeId, Term, TermRun } from '@raft/core';
+import type { Progress, Raft } from '@raft/core/consensus';
+import { Content } from '../shared/content.js';
+import { checkCommitIndex, checkTermAndVote, isQuorum, Ledger } from '../shared/ledger.js';
+import { checkMessage } from '../shared/messages.js';
+import type { Limits } from '../shared/profile.js';
+import { must } from '../shared/violation.js';
+import type { Disk } from './disk.js';
+import type { Host, Turn } from './host.js';
+import { ReadChecker } from './reads.js';
+
+/** What the Raft core adds to the data of an entry when it counts bytes against a limit. */
+const ENTRY_OVERHEAD_BYTES = 64;
+
+/** The state of a node as observed after its last turn. */
+interface Seen {
+  /** The log in memory, including the entries that the node has compacted. */
+  readonly log: Content;
+  term: Term;
+  votedFor: NodeId | undefined;
+  role: Raft['role'];
+  configuration: Configuration;
+  commitIndex: LogIndex;
+  appliedIndex: LogIndex;
+  /** The highest index that the node has acknowledged to the leader of a term. */
+  acknowledged: { readonly term: Term; readonly matchIndex: LogIndex };
+  /** On a leader, the match index of each follower. A follower that was removed and added again starts over. */
+  matches: ReadonlyMap<Readonly<Progress>, LogIndex>;
+}
+
+type FlowLimits = Pick<Limits, 'maxInflightMessages' | 'maxInflightBytes' | 'maxMessageBytes'>;
+
+/** Checks every turn of every node against Raft's invariants (paper, figure 3; thesis, sections 3.8, 6.4, 10.2.1). */
+export class Checker {
+  readonly ledger: Ledger;
+  readonly reads: ReadChecker = new ReadChecker();
+  readonly #disks: ReadonlyMap<NodeId, Disk>;
+  readonly #limits: FlowLimits;
+  readonly #seen = new Map<NodeId, Seen>();
+  #largestMessageBytes = 1;
+
+  constructor(base: TermRun, disks: ReadonlyMap<NodeId, Disk>, limits: FlowLimits) {
+    // Entries are never serialized at this level, so identity also tells commands with equal bytes apart.
+    this.ledger = new Ledger(base, Object.is);
+    this.#disks = disks;
+    this.#limits = limits;
+  }
+
+  /** A node was started from its disk. */
+  started({ id, raft, disk, appliedIndex }: Host): void {
+    const { term, votedFor, commitIndex } = disk.hardState;
+    must(raft.term === term && raft.votedFor === votedFor, () => `${id} restarts with another term or vote`);
+    must(raft.role === 'follower', () => `${id} starts as ${raft.role}`);
+    must(
+      raft.commitIndex === Math.max(commitIndex, disk.base.index, disk.snapshot?.meta.index ?? 0) &&
+        raft.lastIndex === disk.lastIndex,
+      () => `${id} restarts with another commit index or log than its disk has`,
+    );
+    const log = new Content();
+    log.base = disk.base.index < this.ledger.base.index ? disk.base : this.ledger.base;
+    log.entries = [...this.ledger.committedUpTo(disk.base.index), ...disk.entries];
+    for (const entry of log.entries) this.ledger.recordEntry(id, entry, log.termAt(entry.index - 1));
+    this.#seen.set(id, {
+      log,
+      acknowledged: { term: 0, matchIndex: 0 },
+      matches: new Map(),
+      term,
+      votedFor,
+      role: 'follower',
+      configuration: raft.configuration,
+      commitIndex: raft.commitIndex,
+      appliedIndex,
+    });
+  }
+
+  turned(host: Host, turn: Turn): void {
+    this.reads.step++;
+    const seen = this.#seen.get(host.id) as Seen;
+    const led = seen.role === 'leader' && host.raft.role === 'leader' && seen.term === host.raft.term;
+    // A leader that is deposed in this turn may have committed just before.
+    const ledIn = host.raft.role === 'leader' ? host.raft.term : seen.role === 'leader' ? seen.term : undefined;
+    this.#followLog(host, seen, led);
+    if (turn.effects.write !== undefined) this.#checkWrite(host.id, seen, turn.effects.write.batch);
+    this.#checkTerm(host, seen);
+    if (host.raft.role === 'leader') this.#checkLeader(host, seen, led);
+    else if (seen.role === 'leader' && host.raft.term === ledIn) this.ledger.leaderGrew(ledIn, host.raft.lastIndex);
+    this.#checkKept(host, seen, led);
+    this.#checkCommit(host, seen, ledIn);
+    if (led) this.#checkChange(host, seen);
+    this.#checkApplied(host, seen, turn);
+    // A removed leader sends the commit index and a TimeoutNow as it steps down.
+    const isLeaving = turn.effects.messages.some(({ type, term }) => type === 'timeoutNow' && term === seen.term);
+    for (const message of turn.effects.messages) this.#checkMessage(host, seen, message, isLeaving);
+    this.#checkWindows(host);
+    for (const { id, index } of turn.effects.reads) {
+      if (index !== undefined && turn.reads.has(id)) this.#checkLease(host);
+      // If the configuration changed in this turn, a quorum of the old one may have confirmed the read.
+      const configurations = [host.raft.configuration, seen.configuration];
+      this.reads.ended(id, index, ledIn === undefined ? undefined : { id: host.id, term: ledIn, configurations });
+    }
+    seen.role = host.raft.role;
+    seen.configuration = host.raft.configuration;
+  }
+
+  /** Mirrors the entries that the node has dropped and appended since its last turn. */
+  #followLog({ id, raft }: Host, { log }: Seen, led: boolean): void {
+    this.#followReset(id, raft, log, led);
+    const { entries } = log;
+    for (
+      let last = entries.at(-1);
+      last !== undefined && raft.termAt(last.index) !== last.term;
+      last = entries.at(-1)
+    ) {
+      if (last.index < raft.firstIndex) break;
+      must(!led, () => `Leader Append-Only: ${id} drops entry ${last?.index} while it leads`);
+      this.ledger.checkDropped(id, raft.term, last);
+      entries.pop();
+    }
+    for (const entry of raft.cachedEntries(log.lastIndex + 1, raft.lastIndex, Number.POSITIVE_INFINITY) ?? []) {
+      must(entry.index === log.lastIndex + 1, () => `${id} appends entry ${entry.index} after a gap`);
+      this.ledger.recordEntry(id, entry, log.termAt(log.lastIndex));
+      entries.push(entry);
+    }
+    const lastTerm = log.termAt(log.lastIndex);
+    must(
+      raft.lastIndex === log.lastIndex && raft.termAt(raft.lastIndex) === lastTerm,
+      () => `${id} says its log ends at ${raft.lastIndex}, but it was seen to end at ${log.lastIndex}:${lastTerm}`,
+    );
+  }
+
+  /** An installed snapshot replaces a log that lacks the snapshot's last entry. */
+  #followReset(id: NodeId, raft: Raft, log: Content, led: boolean): void {
+    const index = raft.firstIndex - 1;
+    const term = raft.termAt(index) as Term;
+    if (index < this.ledger.base.index || log.termAt(index) === term) return;
+    must(!led, () => `Leader Append-Only: ${id} drops its log while it leads`);
+    must(
+      index <= this.ledger.committedIndex &&
+        (this.ledger.committed(index)?.entry.term ?? this.ledger.base.term) === term,
+      () => `${id} takes a snapshot that ends with ${index}:${term}, which is not committed`,
+    );
+    log.base = this.ledger.base;
+    log.entries = this.ledger.committedUpTo(index);
+  }
+
+  /** The write equals the log in memory. */
+  #checkWrite(id: NodeId, { log }: Seen, { entries, resetTo, truncateFrom }: LogBatch): void {
+    must(
+      entries.every((entry) => entry === log.entry(entry.index)),
+      () => `${id} writes other entries than it has`,
+    );
+    must(resetTo === undefined || truncateFrom === undefined, () => `${id} resets its log and truncates it`);
+  }
+
+  #checkTerm({ id, raft }: Host, seen: Seen): void {
+    checkTermAndVote(id, seen, raft);
+    const asked = raft.votedFor === undefined ? undefined : this.#disks.get(raft.votedFor);
+    must(
+      asked === undefined || asked.before !== undefined || asked.hardState.term >= raft.term || raft.votedFor === id,
+      () => `${id} votes for ${raft.votedFor} in term ${raft.term}, who has not asked for votes in that term`,
+    );
+    seen.term = raft.term;
+    seen.votedFor = raft.votedFor;
+  }
+
+  #checkLeader({ id, raft, disk }: Host, seen: Seen, led: boolean): void {
+    if (!led) {
+      this.ledger.voteForSelf(raft.term, id, disk.storeId, disk.hardState);
+      this.ledger.elect(raft.term, id, raft.configuration, seen.log);
+    }
+    this.ledger.leaderGrew(raft.term, raft.lastIndex);
+  }
+
+  /** A follower keeps the entries that it has acknowledged, and the leader remembers that. */
+  #checkKept({ id, raft }: Host, seen: Seen, led: boolean): void {
+    const { acknowledged } = seen;
+    must(
+      raft.term !== acknowledged.term || raft.lastIndex >= acknowledged.matchIndex,
+      () => `${id} drops entries that it has acknowledged in the same term, up to ${acknowledged.matchIndex}`,
+    );
+    for (const [peer, progress] of raft.progress) {
+      const before = led ? (seen.matches.get(progress) ?? 0) : 0;
+      must(
+        progress.matchIndex >= before || this.#disks.get(peer)?.before !== undefined,
+        () => `${id} forgets that ${peer} has acknowledged ${before}`,
+      );
+    }
+    seen.matches = new Map([...raft.progress.values()].map((progress) => [progress, progress.matchIndex]));
+  }
+
+  /** A leader knows what is committed before it changes the membership (the correction of single-server changes). */
+  #checkChange({ id, raft }: Host, seen: Seen): void {
+    if (raft.configuration === seen.configuration || raft.termAt(raft.configurationIndex) !== raft.term) return;
+    must(
+      (this.ledger.committed(this.ledger.committedIndex)?.entry.term ?? 0) >= raft.term,
+      () => `${id} changes the membership before it has committed an entry of its term ${raft.term}`,
+    );
+  }
+
+  #checkCommit({ id, raft }: Host, seen: Seen, ledIn: Term | undefined): void {
+    checkCommitIndex(id, seen.commitIndex, raft.commitIndex, raft.lastIndex);
+    const { base, entries } = seen.log;
+    const news = entries.slice(Math.max(0, seen.commitIndex - base.index), raft.commitIndex - base.index);
+    const own = raft.role === 'leader' ? news.at(-1) : news.findLast((entry) => entry.term === ledIn);
+    if (ledIn !== undefined && own !== undefined && own.index > this.ledger.committedIndex) {
+      // Only the disk that a voter was admitted with counts.
+      const holds = (disk: Disk | undefined, store: string): boolean =>
+        disk !== undefined &&
+        ((disk.termAt(own.index) === own.term && (store === '' || store === disk.storeId)) ||
+          holds(disk.before, store));
+      // If a configuration was entered after the commit, the older one may have counted.
+      const durable = [raft.configuration, raft.configurationAt(own.index).configuration].some((configuration) =>
+        isQuorum(configuration, (voter) => holds(this.#disks.get(voter), configuration.stores[voter] ?? '')),
+      );
+      const committed = entries.slice(this.ledger.committedIndex - base.index, own.index - base.index);
+      this.ledger.commit(ledIn, committed, () => durable);
+    }
+    for (const entry of news) this.ledger.checkCommitted(id, entry.index, entry);
+    seen.commitIndex = raft.commitIndex;
+  }
+
+  #checkApplied({ id, disk, appliedIndex }: Host, seen: Seen, { applied, installed }: Turn): void {
+    if (installed !== undefined) {
+      must(installed > seen.appliedIndex, () => `${id} installs ${installed} over ${seen.appliedIndex}`);
+      seen.appliedIndex = installed;
+    }
+    for (const entry of applied) {
+      must(entry.index === ++seen.appliedIndex, () => `${id} applies ${entry.index} instead of ${seen.appliedIndex}`);
+      this.ledger.checkCommitted(id, entry.index, entry);
+      must(disk.holds(entry.index, entry.term), () => `${id} applies ${entry.index}, which is not on its disk`);
+    }
+    must(appliedIndex === seen.appliedIndex, () => `${id} miscounts what it has applied`);
+  }
+
+  #checkWindows({ id, raft }: Host): void {
+    const { maxInflightMessages, maxInflightBytes } = this.#limits;
+    for (const [peer, { inflightMessages, inflightBytes, matchIndex, nextIndex }] of raft.progress) {
+      // The message that reaches the limit may pass it.
+      must(
+        inflightMessages <= maxInflightMessages && inflightBytes < maxInflightBytes + this.#largestMessageBytes,
+        () => `${id} has ${inflightMessages} messages, ${inflightBytes} bytes in flight to ${peer}`,
+      );
+      must(
+        matchIndex < nextIndex && nextIndex <= raft.lastIndex + 1,
+        () => `${id} takes ${peer} to match up to ${matchIndex} and sends ${nextIndex} next`,
+      );
+    }
+  }
+
+  /** No other leader may be elected while a leader serves reads under its lease (thesis, section 6.4.1). */
+  #checkLease({ id, raft }: Host): void {
+    must(
+      this.ledger.lastTerm <= raft.term,
+      () =>
+        `${id} answers a read by its lease in term ${raft.term}, but another node leads in term ${this.ledger.lastTerm}`,
+    );
+  }
+
+  /** Adds to the checks of both levels those that need the log in memory or the heartbeat rounds. */
+  #checkMessage({ id, raft, disk }: Host, seen: Seen, message: Message, isLeaving: boolean): void {
+    checkMessage(this.ledger, { id, durable: disk, storeId: disk.storeId }, raft, message);
+    if (message.type === 'appendEntries') {
+      must(raft.role === 'leader' || isLeaving, () => `${id} sends entries and does not lead`);
+      this.#checkEntries(id, seen, message);
+      this.reads.roundSent(message.term, message.round);
+    } else if (message.type === 'appendEntriesResponse') {
+      this.reads.responded(id, message.term, message.round);
+      this.#acknowledges(seen, message.term, message.matchIndex);
+    } else if (message.type === 'installSnapshotResponse' && message.outcome === 'installed') {
+      must(
+        message.index <= Math.max(disk.lastIndex, disk.snapshot?.meta.index ?? 0),
+        () => `${id} says that it has installed ${message.index}, which is not on its disk`,
+      );
+      this.#acknowledges(seen, message.term, message.index);
+    }
+  }
+
+  #acknowledges(seen: Seen, term: Term, index: LogIndex): void {
+    const before = seen.acknowledged.term === term ? seen.acknowledged.matchIndex : 0;
+    seen.acknowledged = { term, matchIndex: Math.max(before, index) };
+  }
+
+  #checkEntries(id: NodeId, { log }: Seen, { prevLogIndex, prevLogTerm, entries }: AppendEntries): void {
+    const isHeartbeatOnly = prevLogIndex === 0 && entries.length === 0;
+    must(
+      isHeartbeatOnly ||
+        (log.termAt(prevLogIndex) === prevLogTerm &&
+          entries.every((entry, offset) => entry === log.entry(prevLogIndex + 1 + offset))),
+      () => `${id} sends entries after ${prevLogIndex} that are not those of its log`,
+    );
+    const bytes = entries.reduce((sum, entry) => sum + entry.data.length + ENTRY_OVERHEAD_BYTES, 0);
+    must(
+      entries.length <= 1 || bytes <= this.#limits.maxMessageBytes,
+      () => `${id} sends ${entries.length} entries of ${bytes} bytes in a message`,
+    );
+    this.#largestMessageBytes = Math.max(this.#largestMessageBytes, bytes);
+  }
+
+  /** Compares all logs with all entries that were ever seen; too slow for each turn. */
+  checkWholeLog({ id, raft }: Host): void {
+    const { log } = this.#seen.get(id) as Seen;
+    for (const entry of log.entries)
+      if (entry.index >= raft.firstIndex - 1)
+        must(raft.termAt(entry.index) === entry.term, () => `${id} forgets the term of entry ${entry.index}`);
+    for (let from = raft.lastIndex; from >= raft.firstIndex; from--) {
+      const cached = raft.cachedEntries(from, from, 1);
+      if (cached === undefined) break;
+      must(cached[0] === log.entry(from), () => `${id} has another entry ${from} in memory`);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+import {
+  crashFaults,
+  cutLinks,
+  isolate,
+  networkFaults,
+  oftenLeader,
+  pauseFaults,
+  stallFaults,
+} from '../shared/faults.js';
+import type { FaultScene, FaultTable, Victim } from '../shared/faults.js';
+import type { Disk } from './disk.js';
+
+interface CoreVictim extends Victim {
+  readonly disk: Disk;
+  readonly isUp: boolean;
+  wipe(): void;
+}
+
+export interface CoreScene extends FaultScene<CoreVictim> {
+  /** Whether the cluster survives the loss of this member's disk. */
+  mayWipe(member: CoreVictim): boolean;
+  /** Stops proposals until the returned function is called. */
+  silence(): () => void;
+}
+
+/** The faults of the core level. */
+export const faultTable: FaultTable<CoreScene> = {
+  ...crashFaults,
+  ...pauseFaults,
+  ...stallFaults,
+  ...networkFaults,
+  fullDisk(scene, dice) {
+    const member = oftenLeader(scene, dice, 0.5);
+    scene.coverage.counts.disksFull++;
+    member.disk.isFull = true;
+    return { description: `fill the disk of ${member.id}`, undo: () => void (member.disk.isFull = false) };
+  },
+  wipe(scene, dice) {
+    const member = dice.pick(scene.members);
+    if (!scene.mayWipe(member)) return undefined;
+    scene.coverage.counts.disksWiped++;
+    member.wipe();
+    return { description: `wipe ${member.id}`, undo: () => {} };
+  },
+  /**
+   * Cuts one follower off from the leader before the others. It must get no votes until their leases expire, even if they
+   * restart. Proposals stop meanwhile, so that its log stays up to date and it could win.
+   */
+  leaderLostOneByOne(scene, dice) {
+    const { leader } = scene;
+    const [first, ...others] = dice.shuffled(scene.members.filter((member) => member !== leader));
+    if (leader === undefined || first === undefined || others.length === 0) return undefined;
+    const resumeProposals = scene.silence();
+    const cuts = [cutLinks(scene, [[first.id, leader.id]]), cutLinks(scene, [[leader.id, first.id]])];
+    const isBounced = dice.chance(0.5);
+    scene.after(dice.between(0, 2 * scene.electionTimeoutMs.max), () => {
+      if (cuts.length === 0) return;
+      cuts.push(isolate(scene, leader.id));
+      for (const member of others.filter(({ isUp }) => isBounced && isUp)) {
+        member.crash();
+        member.restart();
+      }
+    });
+    return {
+      description: `cut leader ${leader.id} from ${first.id}, then from all others${isBounced ? ', which restart' : ''}`,
+      undo() {
+        resumeProposals();
+        for (const cut of cuts.splice(0)) cut?.undo();
+      },
+    };
+  },
+};

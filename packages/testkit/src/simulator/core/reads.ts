@@ -1,0 +1,57 @@
+import type { Configuration, LogIndex, NodeId, Term } from '@raft/core';
+import type { ReadLevel } from '@raft/core/consensus';
+import { isQuorum } from '../shared/ledger.js';
+import { must } from '../shared/violation.js';
+
+/** The leader that confirms a read, and the configurations whose quorum it may have counted. */
+interface Confirmer {
+  readonly id: NodeId;
+  readonly term: Term;
+  readonly configurations: readonly Configuration[];
+}
+
+/** Checks that reads miss no acknowledged write, and that a quorum has confirmed the leader since they began (thesis, section 6.4). */
+export class ReadChecker {
+  /** The highest index that was acknowledged to a client. */
+  ackedIndex: LogIndex = 0;
+  /** Number of steps of all nodes so far. It orders reads and heartbeat responses. */
+  step = 0;
+  readonly #pending = new Map<number, { ackedIndex: LogIndex; step: number; level: ReadLevel }>();
+  /** For each term, its leader's latest heartbeat round, and the step in which each follower last responded. */
+  readonly #rounds = new Map<Term, { latest: number; readonly responses: Map<NodeId, number> }>();
+
+  began(read: number, level: ReadLevel = 'linearizable'): void {
+    this.#pending.set(read, { ackedIndex: this.ackedIndex, step: this.step, level });
+  }
+
+  roundSent(term: Term, round: number): void {
+    const rounds = this.#rounds.get(term);
+    if (rounds === undefined) this.#rounds.set(term, { latest: round, responses: new Map() });
+    else rounds.latest = Math.max(rounds.latest, round);
+  }
+
+  /** A response to a round that the leader has not begun would let reads pass without a confirmation. */
+  responded(id: NodeId, term: Term, round: number): void {
+    const rounds = this.#rounds.get(term);
+    const latest = rounds?.latest ?? 0;
+    must(round <= latest, () => `${id} answers round ${round} in term ${term}, whose leader has begun ${latest}`);
+    rounds?.responses.set(id, this.step);
+  }
+
+  /** `index` is undefined if the read failed, and `leader` if a follower served it. */
+  ended(read: number, index: LogIndex | undefined, leader: Confirmer | undefined): void {
+    const began = this.#pending.get(read);
+    must(began !== undefined, () => `read ${read} is answered twice, or was never requested`);
+    this.#pending.delete(read);
+    if (index === undefined) return;
+    must(
+      index >= began.ackedIndex,
+      () => `read ${read} may be answered at ${index}, but ${began.ackedIndex} was acknowledged before it began`,
+    );
+    if (leader === undefined || began.level === 'lease') return;
+    const responses = this.#rounds.get(leader.term)?.responses;
+    const hasResponded = (voter: NodeId): boolean => voter === leader.id || (responses?.get(voter) ?? -1) > began.step;
+    const isConfirmed = leader.configurations.some((one) => isQuorum(one, hasResponded));
+    must(isConfirmed, () => `read ${read} may be answered, but no quorum was asked`);
+  }
+}

@@ -1,0 +1,77 @@
+import { Dice } from './dice.js';
+import type { Fault, FaultScene, FaultTable } from './faults.js';
+import type { Timing } from './profile.js';
+
+/** A planned fault. It has a random seed of its own, so that it stays the same when other faults are left out. */
+export interface PlannedFault {
+  readonly name: string;
+  readonly atMs: number;
+  readonly lastsMs: number;
+  readonly seed: number;
+}
+
+/** Extra time for a kind of fault: `extraMs` extends it, and no other fault begins for `quietMs`. */
+type Allowance = (name: string) => { readonly extraMs: number; readonly quietMs: number };
+
+/** Plans the faults of a run. Many runs mix most kinds; some have only a few kinds, whose effects then show in isolation. */
+export function drawFaults(
+  dice: Dice,
+  possible: readonly string[],
+  { electionTimeoutMs: { min, max }, stormMs }: Timing,
+  allowance: Allowance = () => ({ extraMs: 0, quietMs: 0 }),
+): PlannedFault[] {
+  const some = dice.some(possible, dice.pick([0.2, 0.5, 0.9]));
+  const names = some.length > 0 ? some : [dice.pick(possible)];
+  const gapMs = dice.spread(min / 2, max * 4);
+  const planned: PlannedFault[] = [];
+  for (let at = dice.between(0, 2 * gapMs); at < stormMs; at += dice.between(0, 2 * gapMs)) {
+    const name = dice.pick(names);
+    const { extraMs, quietMs } = allowance(name);
+    planned.push({ name, atMs: at, lastsMs: extraMs + dice.spread(min / 10, max * 5), seed: dice.seed() });
+    at += quietMs;
+  }
+  return planned;
+}
+
+/** Injects planned faults at their time, and undoes them. */
+export class FaultSchedule<Scene extends FaultScene> {
+  readonly #scene: Scene;
+  readonly #table: FaultTable<Scene>;
+  readonly #onInjected: ((name: string) => void) | undefined;
+  /** The active faults by their numbers. */
+  readonly #active = new Map<number, Fault>();
+
+  constructor(scene: Scene, table: FaultTable<Scene>, onInjected?: (name: string) => void) {
+    this.#scene = scene;
+    this.#table = table;
+    this.#onInjected = onInjected;
+  }
+
+  /** Schedules the faults whose numbers are in `only`; undefined: all. Call it at time 0. */
+  plan(faults: readonly PlannedFault[], only: readonly number[] | undefined): void {
+    faults.forEach((planned, number) => {
+      if (only?.includes(number) ?? true) this.#scene.after(planned.atMs, () => this.#inject(planned, number));
+    });
+  }
+
+  endAll(): void {
+    for (const number of this.#active.keys()) this.#end(number);
+  }
+
+  #inject({ name, lastsMs, seed }: PlannedFault, number: number): void {
+    const fault = this.#table[name]?.(this.#scene, new Dice(seed));
+    if (fault === undefined) return;
+    this.#scene.note(() => `** fault ${number}: ${fault.description}`);
+    this.#onInjected?.(name);
+    this.#active.set(number, fault);
+    this.#scene.after(lastsMs, () => this.#end(number));
+  }
+
+  #end(number: number): void {
+    const fault = this.#active.get(number);
+    if (fault === undefined) return;
+    this.#active.delete(number);
+    this.#scene.note(() => `** no more fault ${number}: ${fault.description}`);
+    fault.undo();
+  }
+}

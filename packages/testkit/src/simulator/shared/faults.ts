@@ -1,0 +1,199 @@
+import type { NodeId } from '@raft/core';
+import type { SharedCounts } from './coverage.js';
+import type { Dice, Range } from './dice.js';
+import type { Links } from './links.js';
+
+/** A node, as far as the faults of both levels can affect it. */
+export interface Victim {
+  readonly id: NodeId;
+  crash(): void;
+  restart(): void;
+  pause(): void;
+  resume(): void;
+  /** Stalls the disk until the returned function is called. */
+  stallDisk(): () => void;
+}
+
+/** A cluster, as far as the faults of both levels can affect it. */
+export interface FaultScene<Member extends Victim = Victim> {
+  readonly network: Pick<Links, 'cut' | 'mend'>;
+  readonly coverage: { readonly counts: SharedCounts };
+  readonly members: readonly Member[];
+  /** The leader of the highest term: deposed leaders may not know it yet. */
+  readonly leader: Member | undefined;
+  readonly electionTimeoutMs: Range;
+  after(delayMs: number, task: () => void): void;
+  /** Adds a line to the log of the run. */
+  note(text: () => string): void;
+}
+
+export interface Fault {
+  readonly description: string;
+  undo(): void;
+}
+
+/** Faults by name. Each one injects the fault and returns how to undo it, or undefined if it does not apply at the moment. */
+export type FaultTable<Scene = FaultScene> = Readonly<Record<string, (scene: Scene, dice: Dice) => Fault | undefined>>;
+
+export const crashFaults: FaultTable = {
+  crash: (scene, dice) => crash(dice.pick(scene.members)),
+  crashLeader: (scene) => scene.leader && crash(scene.leader),
+  crashAll(scene) {
+    scene.coverage.counts.crashesOfAll++;
+    for (const member of scene.members) member.crash();
+    return { description: 'crash all', undo: () => scene.members.forEach((member) => member.restart()) };
+  },
+  /** Restarts a node at once: it loses only the writes that were not synced. */
+  bounce(scene, dice) {
+    const member = dice.pick(scene.members);
+    member.crash();
+    member.restart();
+    return { description: `bounce ${member.id}`, undo: () => {} };
+  },
+};
+
+export const pauseFaults: FaultTable = {
+  pause: (scene, dice) => pause(dice.pick(scene.members)),
+  pauseLeader(scene) {
+    if (scene.leader !== undefined) scene.coverage.counts.leadersPaused++;
+    return scene.leader && pause(scene.leader);
+  },
+};
+
+export const stallFaults: FaultTable = {
+  stallDisk: (scene, dice) => stall(scene, dice.pick(scene.members)),
+  stallLeaderDisk: (scene) => scene.leader && stall(scene, scene.leader),
+};
+
+export const networkFaults: FaultTable = {
+  partition(scene, dice) {
+    const ids = dice.shuffled(idsOf(scene));
+    return split(scene, ids.slice(0, dice.whole(1, Math.max(1, ids.length - 1))));
+  },
+  leaderInMinority: (scene, dice) => splitLeader(scene, dice, (count) => Math.floor((count - 1) / 2)),
+  /** Isolates the leader and stalls its disk: its writes are still in flight when the new leader makes it truncate its log. */
+  stalledLeaderInMinority(scene, dice) {
+    const { leader } = scene;
+    const cut = splitLeader(scene, dice, (count) => Math.floor((count - 1) / 2));
+    if (leader === undefined || cut === undefined) return undefined;
+    const stalled = stall(scene, leader);
+    return {
+      description: `${cut.description}, ${stalled.description}`,
+      undo() {
+        cut.undo();
+        scene.after(dice.between(0, 2 * scene.electionTimeoutMs.max), stalled.undo);
+      },
+    };
+  },
+  leaderInMajority: (scene, dice) => splitLeader(scene, dice, (count) => Math.floor(count / 2) + 1),
+  cutOneWay(scene, dice) {
+    const [from, to] = dice.shuffled(idsOf(scene)) as [NodeId, NodeId | undefined];
+    return to === undefined ? undefined : cutLinks(scene, [[from, to]]);
+  },
+  deafLeader: (scene) => scene.leader && cutLinks(scene, linksInto(scene, scene.leader.id)),
+  muteLeader: (scene) => scene.leader && cutLinks(scene, linksOutOf(scene, scene.leader.id)),
+  deafNode: (scene, dice) => cutLinks(scene, linksInto(scene, dice.pick(idsOf(scene)))),
+  muteNode: (scene, dice) => cutLinks(scene, linksOutOf(scene, dice.pick(idsOf(scene)))),
+  isolate: (scene, dice) => isolate(scene, dice.pick(idsOf(scene))),
+  /** Arranges the nodes in a ring: each one reaches only its two neighbors. */
+  ring(scene, dice) {
+    const ids = dice.shuffled(idsOf(scene));
+    if (ids.length < 4) return undefined;
+    scene.coverage.counts.rings++;
+    const isNext = (a: NodeId, b: NodeId): boolean => ids[(ids.indexOf(a) + 1) % ids.length] === b;
+    return cutLinks(
+      scene,
+      allLinks(scene).filter(([a, b]) => !isNext(a, b) && !isNext(b, a)),
+    );
+  },
+  flap,
+};
+
+/** Picks the leader with the given probability, and any member otherwise. */
+export function oftenLeader<Member extends Victim>(scene: FaultScene<Member>, dice: Dice, probability: number): Member {
+  return (dice.chance(probability) ? scene.leader : undefined) ?? dice.pick(scene.members);
+}
+
+type Link = readonly [from: NodeId, to: NodeId];
+
+const idsOf = (scene: FaultScene): NodeId[] => scene.members.map((member) => member.id);
+
+export const allLinks = (scene: FaultScene): Link[] =>
+  idsOf(scene).flatMap((from) =>
+    idsOf(scene)
+      .filter((to) => to !== from)
+      .map((to): Link => [from, to]),
+  );
+
+export const linksInto = (scene: FaultScene, id: NodeId): Link[] => allLinks(scene).filter(([, to]) => to === id);
+
+export const linksOutOf = (scene: FaultScene, id: NodeId): Link[] => allLinks(scene).filter(([from]) => from === id);
+
+function crash(member: Victim): Fault {
+  member.crash();
+  return { description: `crash ${member.id}`, undo: () => member.restart() };
+}
+
+function pause(member: Victim): Fault {
+  member.pause();
+  return { description: `pause ${member.id}`, undo: () => member.resume() };
+}
+
+function stall({ coverage }: FaultScene, member: Victim): Fault {
+  coverage.counts.diskStalls++;
+  return { description: `stall the disk of ${member.id}`, undo: member.stallDisk() };
+}
+
+export function cutLinks(scene: FaultScene, links: readonly Link[]): Fault | undefined {
+  if (links.length === 0) return undefined;
+  scene.coverage.counts.oneWayCuts++;
+  for (const [from, to] of links) scene.network.cut(from, to);
+  return {
+    description: `cut ${links.map((link) => link.join('->')).join(' ')}`,
+    undo: () => links.forEach(([from, to]) => scene.network.mend(from, to)),
+  };
+}
+
+export function isolate(scene: FaultScene, id: NodeId): Fault | undefined {
+  return cutLinks(scene, [...linksInto(scene, id), ...linksOutOf(scene, id)]);
+}
+
+function split(scene: FaultScene, side: readonly NodeId[]): Fault | undefined {
+  scene.coverage.counts.partitions++;
+  return cutLinks(
+    scene,
+    allLinks(scene).filter(([from, to]) => side.includes(from) !== side.includes(to)),
+  );
+}
+
+function splitLeader(scene: FaultScene, dice: Dice, sizeOfSide: (count: number) => number): Fault | undefined {
+  const { leader } = scene;
+  if (leader === undefined || scene.members.length < 2) return undefined;
+  const others = dice.shuffled(idsOf(scene).filter((id) => id !== leader.id));
+  const size = Math.max(1, sizeOfSide(scene.members.length));
+  scene.coverage.counts[size <= scene.members.length / 2 ? 'leadersInMinority' : 'leadersInMajority']++;
+  return split(scene, [leader.id, ...others.slice(0, size - 1)]);
+}
+
+/** Cuts and restores a link so often that no election or connection settles. */
+function flap(scene: FaultScene, dice: Dice): Fault | undefined {
+  const [from, to] = dice.shuffled(idsOf(scene)) as [NodeId, NodeId | undefined];
+  if (to === undefined) return undefined;
+  scene.coverage.counts.flaps++;
+  let over = false;
+  let cut = false;
+  const turn = (): void => {
+    if (cut) scene.network.mend(from, to);
+    else if (!over) scene.network.cut(from, to);
+    cut = !cut && !over;
+    if (!over) scene.after(dice.spread(1, scene.electionTimeoutMs.min), turn);
+  };
+  turn();
+  return {
+    description: `flap ${from}->${to}`,
+    undo() {
+      over = true;
+      if (cut) turn();
+    },
+  };
+}

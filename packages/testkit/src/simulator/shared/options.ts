@@ -1,0 +1,38 @@
+import type { Operation } from '../../checker/history.js';
+import type { SimulationOptions, SimulationResult } from '../node/options.js';
+import { Dice } from './dice.js';
+import type { PlannedFault } from './fault-schedule.js';
+
+/** The options that a run takes at both levels. */
+export type RunOptions = Pick<SimulationOptions, 'seed' | 'nodes' | 'log' | 'onlyFaults'>;
+
+/** What a run reports at both levels. Only whole nodes have clients, and so a history. */
+export interface RunResult extends Omit<SimulationResult, 'counts' | 'strikes' | 'operations' | 'history'> {
+  readonly counts: Readonly<Record<string, number>>;
+  readonly history?: readonly Operation[];
+  readonly operations?: number;
+}
+
+export type DrawProfile = (dice: Dice, nodes: number | undefined) => { readonly faults: readonly PlannedFault[] };
+
+/** Throws a RangeError for invalid options. */
+export function checkOptions({ seed, nodes, onlyFaults = [] }: RunOptions, drawProfile: DrawProfile): void {
+  checkWhole('seed', seed, 0, MAX_SEED);
+  if (nodes !== undefined) checkWhole('nodes', nodes, 1, 9);
+  if (onlyFaults.length === 0) return;
+  const { faults } = drawProfile(new Dice(seed), nodes);
+  const unknown = onlyFaults.find((number) => !(number in faults));
+  if (unknown !== undefined)
+    throw new RangeError(
+      `seed ${seed} has no fault ${unknown}: ${faults.length === 0 ? 'it plans none' : `they are 0 to ${faults.length - 1}`}`,
+    );
+}
+
+/** The random generator has a seed of 32 bits. */
+export const MAX_SEED: number = 2 ** 32 - 1;
+
+/** Throws a RangeError unless the value is an integer from `min` to `max`. */
+export function checkWhole(name: string, value: unknown, min: number, max: number): void {
+  if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return;
+  throw new RangeError(`${name} must be a whole number from ${min} to ${max}, not ${String(value)}`);
+}

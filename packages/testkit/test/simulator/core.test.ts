@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { simulateMany } from '../../src/index.js';
+import { CoreCoverage } from '../../src/simulator/core/coverage.js';
+import { simulateCore } from '../../src/simulator/core/simulation.js';
+import { bank } from './bank.js';
+
+const BATCHES = 8;
+const SEEDS_PER_BATCH = 30;
+
+/** Runs seeds `from` to `from + seeds - 1`, and adds their situations to `coverage`. */
+function run(from: number, seeds: number, coverage: CoreCoverage, nodes?: number): void {
+  for (let seed = from; seed < from + seeds; seed++) {
+    const result = simulateCore({ seed, nodes });
+    const replay = `pnpm simulate --level core --from ${seed} --seeds 1${nodes === undefined ? '' : ` --nodes ${nodes}`}`;
+    if (result.failure) throw new Error(`seed ${seed} failed; to see it again: ${replay}`, { cause: result.failure });
+    coverage.add(result);
+  }
+}
+
+describe('a simulated cluster', () => {
+  const coverage = new CoreCoverage();
+
+  it.each(Array.from({ length: BATCHES }, (_, batch) => 1 + batch * SEEDS_PER_BATCH))(
+    `keeps its promises through storms and agrees after them (${SEEDS_PER_BATCH} seeds from %i)`,
+    (from) => run(from, SEEDS_PER_BATCH, coverage),
+    // A second each when the machine is free.
+    120_000,
+  );
+
+  it('has met every situation that can go wrong', () => {
+    expect(coverage.missing).toEqual([]);
+  });
+
+  it.each([1, 2, 3, 4, 5, 6, 7])(
+    'works with %i nodes',
+    (nodes) => {
+      run(1000, 5, new CoreCoverage(), nodes);
+    },
+    120_000,
+  );
+
+  it('wipes no disk whose owner another node knows in memory only, and forgets in a crash (seed 7003106)', () => {
+    expect(simulateCore({ seed: 7_003_106 }).hash).toBeTypeOf('number');
+  });
+
+  it('injects only the requested faults', () => {
+    const faults = (onlyFaults?: number[]): string[] =>
+      simulateCore({ seed: 7, nodes: 5, onlyFaults, log: true }).log.flatMap(
+        (line) => /\*\* fault (\d+):/.exec(line)?.[1] ?? [],
+      );
+    const all = faults();
+    expect(all.length).toBeGreaterThan(1);
+    expect(faults([Number(all[0])])).toEqual([all[0]]);
+    expect(() => faults([999])).toThrow('seed 7 has no fault 999');
+  });
+
+  it('runs in a batch, which prints the log on request', async () => {
+    const lines: string[] = [];
+    const batch = { level: 'core', from: 7, seeds: 1, workers: 1, printLog: true } as const;
+    expect(await simulateMany(batch, (line) => lines.push(line))).toBe(0);
+    const { log } = simulateCore({ seed: 7, log: true });
+    expect(lines.slice(0, log.length)).toEqual(log);
+    expect(lines.at(-1)).toMatch(/^1 seeds passed in /);
+    await expect(simulateMany({ ...batch, stateMachine: bank }, () => {})).rejects.toThrow('takes no stateMachine');
+    await expect(simulateMany({ ...batch, level: 'cores' as 'core' }, () => {})).rejects.toThrow('invalid level');
+  });
+
+  it('does the same for the same seed, and something else for another', () => {
+    const hashes = [7, 8, 7, 8].map((seed) => simulateCore({ seed, nodes: 5 }).hash);
+    expect(hashes[2]).toBe(hashes[0]);
+    expect(hashes[3]).toBe(hashes[1]);
+    expect(hashes[1]).not.toBe(hashes[0]);
+  });
+});
