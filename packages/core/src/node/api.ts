@@ -27,6 +27,11 @@ export interface ProposeOptions extends CallOptions {
    * events `commit` and `applied` it shows where a command spends its time.
    */
   readonly onAppended?: ((index: LogIndex) => void) | undefined;
+  /**
+   * Milliseconds that the command has already spent in the caller's own queue. The node adds them to its own delay when it
+   * decides whether to reject the command with `RAFT_OVERLOADED`. They do not shorten `timeoutMs`. Default 0.
+   */
+  readonly waitedMs?: number | undefined;
 }
 
 /**

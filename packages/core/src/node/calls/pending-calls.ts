@@ -30,7 +30,7 @@ export type Expiry = 'deadline' | 'abort';
  * All calls of a node that have no outcome yet. Each has a deadline; one timer, set for the earliest, serves them all.
  */
 export class PendingCalls {
-  readonly #clock: Clock;
+  readonly clock: Clock;
   readonly #byDeadline = new PriorityQueue<Pending>(({ deadline }) => deadline);
   #size = 0;
   #timer: Timer | undefined;
@@ -39,7 +39,7 @@ export class PendingCalls {
   #stopError: (() => RaftError) | undefined;
 
   constructor(clock: Clock) {
-    this.#clock = clock;
+    this.clock = clock;
   }
 
   get size(): number {
@@ -55,7 +55,7 @@ export class PendingCalls {
     { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions,
     expired: (why: Expiry) => RaftError,
   ): TimedCall<T> {
-    const call = new Pending(this.#clock.now() + timeoutMs, caller, expired, this.#ended);
+    const call = new Pending(this.clock.now() + timeoutMs, caller, expired, this.#ended);
     if (signal !== undefined) call.unwatch = onAbort(signal, () => call.expire('abort'));
     this.#size++;
     this.#byDeadline.add(call);
@@ -87,12 +87,12 @@ export class PendingCalls {
   #setTimer(at: number): void {
     this.#timer?.cancel();
     this.#timerAt = at;
-    this.#timer = this.#clock.setTimer(at, () => this.#expire());
+    this.#timer = this.clock.setTimer(at, () => this.#expire());
   }
 
   #expire(): void {
     this.#timerAt = Number.POSITIVE_INFINITY;
-    const now = this.#clock.now();
+    const now = this.clock.now();
     for (let expired = 0; expired < MAX_EXPIRED; expired++) {
       const call = this.#takeUpTo(now);
       if (call === undefined) break;

@@ -13,9 +13,9 @@ import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCall, PendingCalls } from '../calls/pending-calls.js';
-import { Backlog } from './backlog.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardingOptions } from './forwarding.js';
+import { LoadShedder } from './load-shedder.js';
 import { LoggedProposals } from './logged-proposals.js';
 import { Proposal } from './proposal.js';
 
@@ -37,7 +37,7 @@ export class Proposals {
   readonly #options: ProposalsOptions;
   readonly #forwarding: Forwarding;
   readonly #logged = new LoggedProposals();
-  readonly #backlog = new Backlog();
+  readonly #shedder: LoadShedder;
   #queue = new Set<Proposal>();
   #queuedBytes = 0;
 
@@ -45,6 +45,7 @@ export class Proposals {
     this.#calls = calls;
     this.#options = options;
     this.#forwarding = new Forwarding(options);
+    this.#shedder = new LoadShedder(calls.clock);
   }
 
   /** Time of the next attempt for commands that the leader rejected, in milliseconds; Infinity when there is none. */
@@ -53,6 +54,8 @@ export class Proposals {
   }
 
   add(type: EntryType, data: Uint8Array, options: ProposeOptions, caller: PendingCall<unknown>): void {
+    const shed = this.#shedder.check(options);
+    if (shed !== undefined) return caller.reject(shed);
     const { maxUncommittedBytes } = this.#options;
     if (this.#queuedBytes > 0 && this.#queuedBytes + data.length > maxUncommittedBytes) {
       return caller.reject(overloaded(`${this.#queuedBytes} bytes wait to be proposed`, maxUncommittedBytes));
@@ -68,6 +71,7 @@ export class Proposals {
    * transferred.
    */
   propose(raft: Raft, now: number): void {
+    this.#shedder.step();
     this.#forwarding.failEarlierTerms(raft.term);
     if (this.#queue.size === 0) return;
     if (raft.role === 'leader') this.#append(raft, now);
@@ -77,22 +81,13 @@ export class Proposals {
 
   #append(raft: Raft, now: number): void {
     if (raft.validateProposal(0) === 'transferring') return;
-    const waitMs = this.#backlog.waitMs(raft.lastIndex, now);
-    let tooLate: OverloadedError | undefined;
     for (const proposal of this.#takeQueue()) {
-      // It has waited on its way here too, so it would hardly be done in time. Without this, everyone's commands would be late.
-      if (waitMs > 0 && proposal.call.deadline - now < 2 * waitMs) {
-        // One for all, as its stack trace costs more than the rest of a rejection.
-        tooLate ??= new OverloadedError(`commands wait for ${Math.ceil(waitMs)} ms: try again later`);
-        proposal.call.reject(tooLate);
-        continue;
-      }
       const rejection = raft.validateProposal(proposal.data.length);
       if (rejection === undefined) {
         proposal.isOwn = true;
         const index = raft.propose(proposal.data, now, proposal.type);
         this.#logged.add(proposal, index, raft.term);
-        this.#backlog.appended(index, now);
+        this.#shedder.appended(index, now);
       } else {
         this.#rejected(proposal, rejection);
       }
@@ -185,16 +180,16 @@ export class Proposals {
     const last = entries.at(-1);
     if (last === undefined) return;
     this.#logged.appliedTerm(last);
-    this.#backlog.applied(last.index, now);
+    this.#shedder.applied(last.index, now);
   }
 
   skippedTo(appliedIndex: LogIndex, now: number): void {
-    this.#backlog.applied(appliedIndex, now);
+    this.#shedder.applied(appliedIndex, now);
     this.#logged.skippedTo(appliedIndex);
   }
 
   failDeposed(raft: Raft): void {
-    this.#backlog.deposed();
+    this.#shedder.deposed();
     this.#logged.failDeposed(raft);
   }
 

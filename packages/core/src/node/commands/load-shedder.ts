@@ -1,0 +1,81 @@
+import type { Clock } from '../../clock.js';
+import { InvalidArgumentError, OverloadedError } from '../../errors.js';
+import type { RaftError } from '../../errors.js';
+import type { LogIndex } from '../../types.js';
+import type { ProposeOptions } from '../api.js';
+import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
+
+/** A shorter backlog is not overload, however long it takes: the cause is a slow disk or link, which shedding cannot fix. */
+const minBacklogEntries = 1000;
+
+/** The share of its timeout that a command may spend in queues. The rest is for delays that cannot be measured here. */
+const maxQueuedShare = 0.5;
+
+/**
+ * The only place that rejects a command because it would be late. Every other limit is a fixed bound on memory.
+ *
+ * Bounds alone do not protect latency. Once a full queue takes longer to drain than callers wait, every command times out
+ * with an unknown outcome, and the cluster does all of its work for nobody. Rejecting some commands before they reach the
+ * log keeps the others on time, and tells their callers that a retry is safe.
+ *
+ * The expected delay is the time that the command has waited in front of the node, plus the time that entries currently
+ * take from the leader's log to the state machine. That time is sampled with one entry at a time.
+ */
+export class LoadShedder {
+  readonly #clock: Clock;
+  /** The last entry that this node appended for one of its callers, as the current leader. */
+  #appended: LogIndex = 0;
+  /** 0 until the first entry is applied after a start. */
+  #applied: LogIndex = 0;
+  #sample: { readonly index: LogIndex; readonly appendedAt: number } | undefined;
+  #lastSampleMs = 0;
+  /** Shared by the rejections between two steps, because a stack trace costs more than the rest of a rejection. */
+  #error: OverloadedError | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns the error for a command that is unlikely to finish before its timeout, or whose `waitedMs` is invalid. */
+  check({ timeoutMs = DEFAULT_TIMEOUT_MS, waitedMs = 0 }: ProposeOptions): RaftError | undefined {
+    if (!Number.isFinite(waitedMs) || waitedMs < 0) {
+      return new InvalidArgumentError(`waitedMs must be a non-negative number of milliseconds, not ${waitedMs}`);
+    }
+    const delayMs = waitedMs + this.#backlogMs();
+    if (delayMs > 0 && delayMs > timeoutMs * maxQueuedShare) {
+      return (this.#error ??= new OverloadedError(`commands wait for ${Math.ceil(delayMs)} ms: try again later`));
+    }
+    return undefined;
+  }
+
+  #backlogMs(): number {
+    if (this.#applied === 0 || this.#appended - this.#applied < minBacklogEntries) return 0;
+    // A sample that is still waiting counts too, so that a stall is noticed before it ends.
+    const pendingMs = this.#sample === undefined ? 0 : this.#clock.now() - this.#sample.appendedAt;
+    return Math.max(this.#lastSampleMs, pendingMs);
+  }
+
+  /** Called once per step, so that the delay in the error message stays current. */
+  step(): void {
+    this.#error = undefined;
+  }
+
+  appended(index: LogIndex, now: number): void {
+    this.#appended = index;
+    this.#sample ??= { index, appendedAt: now };
+  }
+
+  applied(index: LogIndex, now: number): void {
+    this.#applied = index;
+    if (this.#sample === undefined || index < this.#sample.index) return;
+    this.#lastSampleMs = now - this.#sample.appendedAt;
+    this.#sample = undefined;
+  }
+
+  /** Another leader may replace the entries that are being measured. */
+  deposed(): void {
+    this.#appended = 0;
+    this.#sample = undefined;
+    this.#lastSampleMs = 0;
+  }
+}
