@@ -416,68 +416,45 @@ describe('the service', () => {
     expect(keys).toEqual(Array.from({ length: 3001 }, (_, n) => n));
   });
 
-  it('rejects a request that has waited for most of its time, and serves one that has time left', async () => {
+  it('drops a request that expired in the queue, and tells the node how long the others waited', async () => {
     const node = new FakeNode();
     const handler = kvService(node);
     const start = Math.ceil(performance.now());
     const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
     try {
       for (let n = 0; n < 1024; n++) ask(handler, set);
-      const [late, patient] = [1000, 60_000].map((timeoutMs) =>
-        ask(handler, requestOf(encodeSet('k', 'v'), timeoutMs)),
-      );
+      const [expired, late] = [600, 601].map((timeoutMs) => ask(handler, requestOf(encodeSet('k', 'v'), timeoutMs)));
       clock.mockReturnValue(start + 600);
       await settled();
-      expect(late?.response?.error).toMatchObject({
-        code: 'RAFT_OVERLOADED',
-        message: 'more requests wait than can be answered in time: try again later',
-      });
-      expect(patient?.response?.error).toBeFalsy();
+      expect(expired?.response?.error).toMatchObject({ code: 'RAFT_OVERLOADED' });
+      expect(late?.response?.error).toBeFalsy();
       expect(node.proposed.length).toBe(1025);
+      expect(node.proposed[0]!.options).toMatchObject({ waitedMs: 0 });
+      expect(node.proposed[1024]!.options).toMatchObject({ timeoutMs: 601, waitedMs: 600 });
     } finally {
       clock.mockRestore();
     }
   });
 
   it.each([
-    [10, undefined],
-    [50, 'RAFT_OVERLOADED'],
-  ])('judges a long queue by its pace: with turns of %i ms a new request gets the error %s', async (turnMs, code) => {
-    const handler = kvService(new FakeNode());
-    const start = Math.ceil(performance.now());
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
-    try {
-      for (let n = 0; n < 20 * 1024; n++) ask(handler, set);
-      await settled();
-      clock.mockReturnValue(start + turnMs);
-      await settled();
-      expect(ask(handler, set).response?.error?.code).toBe(code);
-    } finally {
-      clock.mockRestore();
-    }
-  });
-
-  it('rejects new requests on arrival while earlier ones have waited for long, so that those are done in time', async () => {
+    ['requests', set, 16_384],
+    ['bytes', requestOf(encodeSet('k', new Uint8Array(512 * 1024))), 128],
+  ])('rejects requests on arrival while the queue is at its limit of %s', async (_, request, capacity) => {
     const node = new FakeNode();
     const handler = kvService(node);
-    const start = Math.ceil(performance.now());
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(start);
-    const askMany = (count: number): ReturnType<typeof ask>[] => Array.from({ length: count }, () => ask(handler, set));
-    const rejected = (calls: ReturnType<typeof ask>[]): number =>
-      calls.filter(({ response }) => response?.error?.code === 'RAFT_OVERLOADED').length;
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(Math.ceil(performance.now()));
+    const rejected = (payload: Uint8Array, count: number): number =>
+      Array.from({ length: count }, () => ask(handler, payload)).filter(
+        ({ response }) => response?.error?.code === 'RAFT_OVERLOADED',
+      ).length;
     try {
-      const early = askMany(3000);
-      clock.mockReturnValue(start + 250);
-      const inTime = askMany(1000);
-      clock.mockReturnValue(start + 251);
-      const late = askMany(1000);
-      expect([early, inTime, late].map(rejected)).toEqual([0, 0, 1000]);
+      expect([rejected(set, 1024), rejected(request, capacity), rejected(set, 10)]).toEqual([0, 0, 10]);
       await settled();
-      // A short turn leaves more time for the rejections that may follow.
-      expect(node.proposed.length).toBe(1024 + 256);
-      for (let turn = 0; turn < 3; turn++) await settled();
-      expect(node.proposed.length).toBe(4000);
-      expect(rejected(askMany(1000))).toBe(0);
+      // A short iteration leaves more time for the rejections that may follow.
+      expect(node.proposed.length).toBe(1024 + Math.min(capacity, 256));
+      for (let turn = 0; turn < 17; turn++) await settled();
+      expect(node.proposed.length).toBe(1024 + capacity);
+      expect(rejected(set, 2000)).toBe(0);
     } finally {
       clock.mockRestore();
     }

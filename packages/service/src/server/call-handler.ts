@@ -20,31 +20,30 @@ export function callHandler(
 ): CallHandler {
   const routesByTag = new Map(Object.values(routes).map((route) => [route.tag, route]));
   // This response is sent very often under overload, so it is encoded once.
-  const overloaded = encodeError(
-    new OverloadedError('more requests wait than can be answered in time: try again later'),
-  );
+  const overloaded = encodeError(new OverloadedError('too many requests are queued on the server: try again later'));
   const reject = (call: Call): void => call.respond(overloaded);
 
   function start(call: Call, waitedMs: number): void {
     try {
       const request = parseRequest(call.payload, routesByTag);
       if (request === undefined) throw unsupported(call.payload, routes);
-      // Shed requests whose clients are unlikely to see the response in time: serving them would delay the next ones too.
-      if (2 * waitedMs > context.timeout(request.timeoutMs)) reject(call);
-      else serve(call, request);
+      const timeoutMs = context.timeout(request.timeoutMs);
+      // The request expired in the queue, so its client no longer waits for the result.
+      if (waitedMs >= timeoutMs) reject(call);
+      else serve(call, request, timeoutMs, waitedMs);
     } catch (error) {
       respondError(call, error);
     }
   }
 
-  function serve(call: Call, request: ParsedRequest<Route>): void {
+  function serve(call: Call, request: ParsedRequest<Route>, timeoutMs: number, waitedMs: number): void {
     const { type: route, body, session, forward, historyId } = request;
     const { caller } = call;
     context.access.check(route, caller);
     if (historyId !== undefined) context.history.check(historyId);
     const controller = route.abort && new AbortController();
-    const timeoutMs = context.timeout(request.timeoutMs);
-    const performing = route.perform(body, { timeoutMs, signal: controller?.signal, session, forward, call, caller });
+    const options = { timeoutMs, waitedMs, signal: controller?.signal, session, forward, call, caller };
+    const performing = route.perform(body, options);
     if (!(performing instanceof Promise)) return call.respond(route.encode(performing));
 
     let isCanceled = false;

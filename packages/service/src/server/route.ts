@@ -4,6 +4,8 @@ import type { Permission } from './access.js';
 /** What a route knows about a request in addition to its body. */
 export interface RouteOptions extends CallOptions {
   readonly session?: SessionPosition | undefined;
+  /** Milliseconds that the request waited in the call queue. The node uses them to shed load. */
+  readonly waitedMs?: number | undefined;
   /** A follower forwards the request or waits for a leader, instead of redirecting the client. */
   readonly forward: boolean;
   /** The client's call, whose connection sets the pace of large responses. */
