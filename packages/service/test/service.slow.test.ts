@@ -152,6 +152,7 @@ describe('an invalid command', () => {
     ['a name that is an object', bytes('[{"toString":1}]'), /invalid command/],
     ['a value that is not a call', bytes('null'), /must be an array/],
     ['bytes that do not decode', Uint8Array.of(0xff, 0), /cannot decode the command/],
+    ['deep nesting', bytes(`["deposit","bob",${'['.repeat(500)}${']'.repeat(500)}]`), /more than 500 levels/],
     ['no bytes', new Uint8Array(0), /cannot decode the command/],
     ['no command', undefined, /has no command/],
   ])('with %s never reaches the log', async (_, command, message) => {

@@ -11,6 +11,13 @@ import type { ClusterNode } from './node.js';
 import type { ServiceOptions } from './options.js';
 import type { Route, RouteOptions } from './route.js';
 
+/**
+ * The deepest nesting of a client's command. Encoders recurse, and the depth at which they overflow the stack (a few
+ * thousand) varies from one call to the next. So a command near that depth could pass validation and then stop a node that
+ * encodes it again as a result.
+ */
+const maxDepth = 500;
+
 /** The part of a node that {@link nodeService} uses. Every node has it, whatever its state machine. */
 export type ServedNode = ClusterNode &
   Pick<RaftNode<never, unknown, never, unknown>, 'propose' | 'read' | 'barrier' | 'codecs'>;
@@ -67,10 +74,20 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
 function validCommand(bytes: Uint8Array | null | undefined, format: ValueFormat): unknown {
   if (!bytes) throw new InvalidArgumentError('the propose request has no command');
   const command = format.decode(bytes);
+  // A short command cannot be nested deeply.
+  if (bytes.length > maxDepth) checkDepth(command, 0, new Set());
   const logged = format.encode(command);
   // The bytes differ only if the client encodes differently from this node.
   if (logged?.length !== bytes.length || logged.some((byte, at) => byte !== bytes[at])) format.decode(logged);
   return command;
+}
+
+function checkDepth(value: unknown, depth: number, seen: Set<object>): void {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || seen.has(value)) return;
+  if (depth === maxDepth) throw new InvalidArgumentError(`the command is nested more than ${maxDepth} levels deep`);
+  seen.add(value);
+  const children: Iterable<unknown> = value instanceof Map || value instanceof Set ? value : Object.values(value);
+  for (const child of children) checkDepth(child, depth + 1, seen);
 }
 
 /** The command has been applied by now, so a failure must not be reported as one that changed nothing. */
