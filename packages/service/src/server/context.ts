@@ -27,7 +27,7 @@ const answerBytesPerTurn = 256 * 1024;
 /** Before a follower forwards a command, the leader must have responded within this many milliseconds. */
 const leaderContactMs = 100;
 
-/** What differs between the services that are built on a {@link ServiceContext}. */
+/** The parts of a service that depend on its state machine. */
 export interface Application {
   /** Works like `RaftNode.barrier`. */
   barrier(options: ReadOptions): Promise<unknown>;
