@@ -1,5 +1,6 @@
 import { StorageError } from '@raft/core';
 import type { Entry, HardState, SnapshotMeta, TermRun } from '@raft/core';
+import { SUPERBLOCK_BYTES } from '../../../packages/storage-common/src/superblock.js';
 import { batchBytesBound, WriteEncoder } from '../../../packages/storage-file/src/append/write-encoder.js';
 import type { File, FileSystem } from '../../../packages/storage-file/src/disk/file-system.js';
 import { decodeChangeFile, encodeChangeFile } from '../../../packages/storage-file/src/format/change.js';
@@ -20,11 +21,7 @@ import {
 } from '../../../packages/storage-file/src/format/preamble.js';
 import { encodeControl, encodeSnapshot } from '../../../packages/storage-file/src/format/records.js';
 import type { Superblock } from '../../../packages/storage-file/src/format/records.js';
-import {
-  decodeSuperblockFile,
-  encodeSlot,
-  SUPERBLOCK_BYTES,
-} from '../../../packages/storage-file/src/format/superblock.js';
+import { decodeSuperblockFile, encodeSlot } from '../../../packages/storage-file/src/format/superblock.js';
 import { LogReader } from '../../../packages/storage-file/src/log/log-reader.js';
 import { openSnapshotFile } from '../../../packages/storage-file/src/snapshot/snapshot-reader.js';
 import { examineLog } from '../../../packages/storage-file/src/start/log-examination.js';

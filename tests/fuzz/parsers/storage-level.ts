@@ -1,5 +1,6 @@
 import { StorageError } from '@raft/core';
 import type { Entry } from '@raft/core';
+import { SUPERBLOCK_BYTES } from '../../../packages/storage-common/src/superblock.js';
 import { GroupKeys, groupOf, ownerOf } from '../../../packages/storage-level/src/format/keys.js';
 import {
   decodeEntry,
@@ -8,11 +9,7 @@ import {
   encodeRecord,
 } from '../../../packages/storage-level/src/format/records.js';
 import type { GroupRecord } from '../../../packages/storage-level/src/format/records.js';
-import {
-  decodeSuperblock,
-  encodeSlot,
-  SUPERBLOCK_BYTES,
-} from '../../../packages/storage-level/src/format/superblock.js';
+import { decodeSuperblock, encodeSlot } from '../../../packages/storage-level/src/format/superblock.js';
 import type { Superblock } from '../../../packages/storage-level/src/format/superblock.js';
 import { crc32c } from '../../../packages/storage-level/src/leveldb/crc32c.js';
 import { recordsOf, scanLog } from '../../../packages/storage-level/src/leveldb/log-file.js';
