@@ -1,15 +1,19 @@
 // Builds what an earlier commit had, to run it beside the present.
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 
 const root = resolve(import.meta.dirname, '..');
 
+/** @param {string[]} args */
 const git = (...args) =>
   execFileSync('git', ['-C', root, ...args], { maxBuffer: 256 * 1024 * 1024, stdio: ['ignore', 'pipe', 'ignore'] });
 
-/** Whether this checkout knows the commit: a shallow clone may not. */
+/**
+ * Whether this checkout knows the commit: a shallow clone may not.
+ * @param {string} commit
+ */
 export function knowsCommit(commit) {
   try {
     git('rev-parse', '--verify', `${commit}^{commit}`);
@@ -22,16 +26,22 @@ export function knowsCommit(commit) {
 /**
  * Builds the server of an earlier commit in `directory`, which must not be there yet. Other people's packages are those that are
  * installed here: the earlier lockfile may ask for others only where they work alike.
+ * @param {string} commit
+ * @param {string} directory
  */
 export function buildEarlier(commit, directory) {
   mkdirSync(directory);
   execFileSync('tar', ['-x', '-C', directory], { input: git('archive', commit) });
-  mkdirSync(join(directory, 'node_modules'));
-  for (const name of readdirSync(join(root, 'node_modules')))
+  mkdirSync(join(directory, 'node_modules/@raft'), { recursive: true });
+  for (const name of readdirSync(join(root, 'node_modules')).filter((name) => name !== '@raft'))
     symlinkSync(join(root, 'node_modules', name), join(directory, 'node_modules', name));
   // Links between our packages are relative, so that the copies lead to the earlier ones.
   const files = git('ls-tree', '-r', '--name-only', commit, '--', 'proto', 'packages', 'apps').toString().split('\n');
   for (const manifest of files.filter((path) => /^[^/]+(\/[^/]+)?\/package\.json$/.test(path))) {
+    // A dependency between packages that has since been removed must not resolve to the present package.
+    const { name } = JSON.parse(readFileSync(join(directory, manifest), 'utf8'));
+    if (name.startsWith('@raft/'))
+      symlinkSync(join(directory, dirname(manifest)), join(directory, 'node_modules', name));
     const links = join(dirname(manifest), 'node_modules');
     if (existsSync(join(root, links)))
       cpSync(join(root, links), join(directory, links), { recursive: true, verbatimSymlinks: true });
@@ -44,10 +54,12 @@ export function buildEarlier(commit, directory) {
   if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
 }
 
+/** @type {(commit: string, cwd: string, ...command: string[]) => void} */
 function run(commit, cwd, ...command) {
   try {
     execFileSync(process.execPath, command, { cwd, encoding: 'utf8', stdio: 'pipe' });
   } catch (error) {
-    throw new Error(`${commit} cannot be built: ${error.stdout}${error.stderr}`, { cause: error });
+    const { stdout, stderr } = /** @type {{ stdout: string, stderr: string }} */ (error);
+    throw new Error(`${commit} cannot be built: ${stdout}${stderr}`, { cause: error });
   }
 }

@@ -1,4 +1,4 @@
-// Gives the parsers of this repository malformed input: pnpm fuzz [--inputs 200000] [--seed S] [--only NAME]
+// Gives the parsers of this repository malformed input: node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME]
 // They are read from their sources, which rolldown makes one program of: a build is not needed.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// pnpm release:rehearse     Publishes everything to a registry that runs on this machine, bumps the version by a changeset, publishes again, and uses
+// pnpm exec node scripts/rehearse-release.mjs
+// Publishes everything to a registry that runs on this machine, bumps the version by a changeset, publishes again, and uses
 // the packages from empty folders: three nodes each time, with a state machine of their own or the programs. Then the same from a Git address.
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,8 +17,10 @@ const port = await freeBasePort();
 const registry = `http://127.0.0.1:${port}/`;
 
 const start = performance.now();
+/** @param {string} text */
 const say = (text) => console.log(`${((performance.now() - start) / 1000).toFixed(0).padStart(4)} s  ${text}`);
 
+/** @type {import('node:child_process').ChildProcess | undefined} */
 let server;
 try {
   server = startRegistry();
@@ -45,6 +48,7 @@ try {
   rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
 }
 
+/** @type {(cwd: string, command: string, ...args: string[]) => string} */
 function run(cwd, command, ...args) {
   return execFileSync(command, args, {
     cwd,
@@ -81,7 +85,7 @@ function startRegistry() {
 
 async function registryIsUp() {
   for (let tries = 0; tries < 600; tries++) {
-    if (server.exitCode !== null) throw new Error('the registry did not start; its messages are above');
+    if (server?.exitCode !== null) throw new Error('the registry did not start; its messages are above');
     const answer = await fetch(`${registry}-/ping`).catch(() => undefined);
     if (answer?.ok) return;
     await sleep(200);
@@ -95,11 +99,15 @@ function publishAll() {
   run(clone, 'pnpm', 'pack:all', packed);
   const tarballs = readdirSync(packed);
   for (const name of tarballs) publish(join(packed, name), registry);
-  const [, version] = /-(\d+\.\d+\.\d+)\.tgz$/.exec(tarballs[0]);
+  const [, version] = /-(\d+\.\d+\.\d+)\.tgz$/.exec(tarballs[0]) ?? [];
   say(`published ${tarballs.length} packages of version ${version}`);
   return version;
 }
 
+/**
+ * @param {string} name
+ * @param {string[]} packages
+ */
 function emptyFolder(name, packages) {
   const place = join(folder, name);
   mkdirSync(place);
@@ -110,21 +118,34 @@ function emptyFolder(name, packages) {
   return place;
 }
 
+/**
+ * @param {string} name
+ * @param {string} storage
+ * @param {string} transport
+ */
 async function useLibrary(name, storage, transport) {
   const place = emptyFolder(name, ['@raft/core', `@raft/${storage}`, `@raft/${transport}`]);
   writeFileSync(join(place, 'counter.js'), counterProgram(storage, transport, await freeBasePort()));
   expectOutput(`@raft/core, ${storage}, ${transport}`, run(place, 'node', 'counter.js'), '3 3 3');
 }
 
-/** The new core under the storage and the transport of the version before, which must not bring a core of their own. */
+/**
+ * The new core under the storage and the transport of the version before, which must not bring a core of their own.
+ * @param {string} before
+ */
 async function upgradeCore(before) {
-  const parts = ['storage-file', 'transport-tcp'];
+  const parts = /** @type {const} */ (['storage-file', 'transport-tcp']);
   const place = emptyFolder('mixed', ['@raft/core', ...parts.map((name) => `@raft/${name}@${before}`)]);
   writeFileSync(join(place, 'counter.js'), counterProgram(...parts, await freeBasePort()));
   expectOutput(`one new @raft/core with the others of ${before}`, run(place, 'node', 'counter.js'), '3 3 3');
 }
 
-/** The repository as one package, which npm and pnpm build while they install it. */
+/**
+ * The repository as one package, which npm and pnpm build while they install it.
+ * @param {string} what
+ * @param {string} manager
+ * @param {string} address
+ */
 async function useRepository(what, manager, address) {
   const place = join(folder, what.replaceAll(' ', '-'));
   mkdirSync(place);
@@ -137,12 +158,18 @@ async function useRepository(what, manager, address) {
   await usePrograms(`the programs ${what}`, place);
 }
 
+/**
+ * @param {string} what
+ * @param {string} place
+ */
 async function usePrograms(what, place) {
   // A program that is missing must not be fetched from a registry by its name.
+  /** @param {string[]} args */
   const npx = (...args) => run(place, 'npx', '--no', '--offline', '--', ...args);
   npx('raft-cluster', '--detach', '--base-port', String(await freeBasePort()));
   try {
     // Whether it works is the question here, not how fast: the machine may be busy.
+    /** @param {string[]} args */
     const client = (...args) => npx('raft-client', ...args, '--timeout', '120000');
     client('set', 'key', 'a value');
     expectOutput(what, client('get', 'key'), 'a value');
@@ -155,6 +182,7 @@ async function usePrograms(what, place) {
 async function runByName() {
   const place = join(folder, 'bare');
   mkdirSync(place);
+  /** @param {string[]} args */
   const npx = (...args) =>
     run(place, 'npx', '--yes', `--cache=${join(folder, 'cache')}`, ...registryFlags(registry), ...args);
   npx('raft-cluster', '--detach', '--base-port', String(await freeBasePort()));
@@ -166,6 +194,11 @@ async function runByName() {
   }
 }
 
+/**
+ * @param {string} what
+ * @param {string} output
+ * @param {string} expected
+ */
 function expectOutput(what, output, expected) {
   if (output !== expected) throw new Error(`${what}: expected ${expected}, but got ${output}`);
   say(`installed ${what}: three nodes answer ${output}`);
@@ -181,6 +214,7 @@ async function freeBasePort() {
   }
 }
 
+/** @param {number} port */
 async function isFree(port) {
   const probe = createServer();
   return new Promise((resolve) => {

@@ -1,66 +1,110 @@
-// Server processes under load for as long as you like, with figures of your own. Each is a test of tests/process; it fails when an
-// acknowledged write is lost, and prints what it measured.
-//   pnpm soak            --transport tcp --writes 50000 --kills 5 --callers 64 --value-bytes 256
-//     kills and restarts the leader of three servers
-//   pnpm soak:members    --transport tcp|grpc --storage simplefile|level --writes 2000 --callers 32 --value-bytes 256
-//     three servers become five, three, and all others, with the leader killed in each step; --writes between two steps
-//   pnpm soak:wiped      --bytes 1GiB --transport tcp --storage simplefile --callers 16 --pause 5 --writes 5000
-//     a wiped node is brought back by a snapshot while writes go on; --writes before it is wiped
-//   pnpm soak:memory     --writes 1000000 --value-bytes 256 --keys 10000 --callers 64 --snapshot-threshold 100000
-//     what memory and disk do with snapshots on, and how long a restart takes
+// Runs one of the tests in tests/process for longer, and prints what it measured. Each fails if an acknowledged write is lost.
 import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 
-const usual = { transport: 'tcp', storage: 'simplefile', 'value-bytes': '256', callers: '64' };
-const kinds = {
-  failover: { ...usual, writes: '50000', kills: '5' },
-  members: { ...usual, callers: '32', writes: '2000', 'election-timeout': '1000' },
-  wiped: { ...usual, callers: '16', writes: '5000', bytes: '1GiB', pause: '5' },
-  memory: { ...usual, writes: '1000000', keys: '10000', 'snapshot-threshold': '100000' },
-};
-const [kind, ...args] = process.argv.slice(2);
-const defaults = kinds[kind];
-if (defaults === undefined) fail(`name one of ${Object.keys(kinds).join(', ')}`);
-const options = Object.fromEntries(
-  Object.entries(defaults).map(([name, text]) => [name, { type: 'string', default: text }]),
-);
-const { values } = parseArgs({ args: args.filter((arg) => arg !== '--'), options });
-const { transport, storage } = values;
-if (!['tcp', 'grpc'].includes(transport)) fail('--transport is tcp or grpc');
-if (!['simplefile', 'level'].includes(storage)) fail('--storage is simplefile or level');
+const load = { transport: 'tcp', storage: 'simplefile', 'value-bytes': '256', callers: '64' };
 
-const units = { '': 1, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 };
-function number(name) {
-  const [, digits, unit] = /^(\d+)(|KiB|MiB|GiB)$/.exec(values[name]) ?? [];
-  return digits === undefined
-    ? fail(`--${name} is a whole number, such as ${defaults[name]}`)
-    : Number(digits) * units[unit];
+/** @type {Record<string, { summary: string, defaults: Record<string, string>, start: () => number }>} */
+const soaks = {
+  failover: {
+    summary: 'kills and restarts the leader of three servers under load',
+    defaults: { ...load, writes: '50000', kills: '5' },
+    start: () =>
+      runTest('failover', 'RAFT_SOAK', { ...loadOptions(), writes: number('writes'), kills: number('kills') }),
+  },
+  members: {
+    summary: 'replaces all servers in steps, killing the leader in each; --writes is per step',
+    defaults: { ...load, callers: '32', writes: '2000', 'election-timeout': '1000' },
+    start: () => runSoakTest({ writesPerStep: number('writes'), electionTimeoutMs: number('election-timeout') }),
+  },
+  wiped: {
+    summary: 'wipes a node after --writes, and restores it from a snapshot under load',
+    defaults: { ...load, callers: '16', writes: '5000', bytes: '1GiB', pause: '5' },
+    start: () => runSoakTest({ bytes: number('bytes'), pauseMs: number('pause'), writesBefore: number('writes') }),
+  },
+  memory: {
+    summary: 'tracks memory and disk usage with snapshots enabled, and times a restart',
+    defaults: { ...load, writes: '1000000', keys: '10000', 'snapshot-threshold': '100000' },
+    start: () =>
+      runSoakTest({
+        writes: number('writes'),
+        keys: number('keys'),
+        flags: ['--snapshot-threshold', String(number('snapshot-threshold'))],
+      }),
+  },
+  sessions: {
+    summary: 'checks that increments apply exactly once while the leader is killed repeatedly',
+    defaults: { increments: '20000', sessions: '32', kills: '10' },
+    start: () =>
+      runTest('exactly-once', 'RAFT_SOAK_SESSIONS', {
+        increments: number('increments'),
+        sessions: number('sessions') || fail('--sessions must be at least 1'),
+        kills: number('kills'),
+      }),
+  },
+};
+
+const args = process.argv.slice(2).filter((argument) => argument !== '--');
+if (args.includes('--help')) {
+  console.log('pnpm soak [NAME] [flags]   NAME defaults to failover; the flags are shown with their defaults\n');
+  for (const [name, { summary, defaults }] of Object.entries(soaks)) {
+    const flags = Object.entries(defaults).map(([flag, value]) => `--${flag} ${value}`);
+    console.log(`  ${name.padEnd(10)}${summary}\n${' '.repeat(12)}${flags.join(' ')}`);
+  }
+  process.exit(0);
+}
+const [name, ...flags] = args.length === 0 || args[0].startsWith('-') ? ['failover', ...args] : args;
+if (!Object.hasOwn(soaks, name)) fail(`unknown soak test "${name}"; see pnpm soak --help`);
+const { defaults, start } = soaks[name];
+const values = { ...defaults, ...readFlags() };
+process.exitCode = start();
+
+function readFlags() {
+  /** @type {Record<string, { type: 'string' }>} */
+  const options = Object.fromEntries(Object.keys(defaults).map((flag) => [flag, { type: 'string' }]));
+  try {
+    return parseArgs({ args: flags, options }).values;
+  } catch (error) {
+    return fail(`${/** @type {Error} */ (error).message}; see pnpm soak --help`);
+  }
 }
 
-function fail(why) {
-  console.error(`soak: ${why}`);
+/** @param {string} flag */
+function number(flag) {
+  const match = /^(\d+)(|KiB|MiB|GiB)$/.exec(values[flag] ?? '');
+  if (match === null) fail(`--${flag} must be an integer, such as ${defaults[flag]}`);
+  return Number(match[1]) * 1024 ** ['', 'KiB', 'MiB', 'GiB'].indexOf(match[2]);
+}
+
+function loadOptions() {
+  const { transport = '', storage = '' } = values;
+  if (!['tcp', 'grpc'].includes(transport)) fail('--transport must be tcp or grpc');
+  if (!['simplefile', 'level'].includes(storage)) fail('--storage must be simplefile or level');
+  return { transport, storage, callers: number('callers'), valueBytes: number('value-bytes') };
+}
+
+/** @param {object} options */
+function runSoakTest(options) {
+  return runTest('soak', 'RAFT_SOAK_RUN', { [name]: { ...loadOptions(), ...options } });
+}
+
+/**
+ * Runs a test file that reads its options from an environment variable, and returns the exit code.
+ * @param {string} test
+ * @param {string} variable
+ * @param {object} options
+ */
+function runTest(test, variable, options) {
+  const command = ['run', '--project', 'process', '--reporter=default', `tests/process/${test}.test.ts`];
+  const env = { ...process.env, [variable]: JSON.stringify(options) };
+  return spawnSync('vitest', command, { stdio: 'inherit', env }).status ?? 1;
+}
+
+/**
+ * @param {string} message
+ * @returns {never}
+ */
+function fail(message) {
+  console.error(`soak: ${message}`);
   process.exit(2);
 }
-
-const load = { transport, storage, callers: number('callers'), valueBytes: number('value-bytes') };
-const runs = {
-  failover: () => ({ ...load, writes: number('writes'), kills: number('kills') }),
-  members: () => ({ ...load, writesPerStep: number('writes'), electionTimeoutMs: number('election-timeout') }),
-  wiped: () => ({ ...load, bytes: number('bytes'), pauseMs: number('pause'), writesBefore: number('writes') }),
-  memory: () => ({
-    ...load,
-    writes: number('writes'),
-    keys: number('keys'),
-    flags: ['--snapshot-threshold', values['snapshot-threshold']],
-  }),
-};
-const run = runs[kind]();
-const [file, env] =
-  kind === 'failover'
-    ? ['tests/process/failover.test.ts', { RAFT_SOAK: JSON.stringify(run) }]
-    : ['tests/process/soak.test.ts', { RAFT_SOAK_RUN: JSON.stringify({ [kind]: run }) }];
-const { status } = spawnSync('vitest', ['run', '--project', 'process', '--reporter=default', file], {
-  stdio: 'inherit',
-  env: { ...process.env, ...env },
-});
-process.exit(status ?? 1);

@@ -2,7 +2,7 @@ import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import type { Call } from '@raft/core';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { startLink } from '../../scripts/link.mjs';
+import { startLink } from '../support/link.js';
 import { freeBasePort } from '../support/ports.js';
 
 const limits = { silenceTimeoutMs: 1000, peerTimeoutMs: 1000 };

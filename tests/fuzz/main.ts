@@ -7,7 +7,7 @@ import { cpuMs, examine, Inputs, usedBytes } from './examine.js';
 import type { Parser } from './parser.js';
 import { parsers } from './parsers/index.js';
 
-// pnpm fuzz [--inputs 200000] [--seed S] [--only NAME]
+// node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME]
 //
 // What is found is kept in reports/fuzz; what was mended moves to tests/fuzz/corpus, which every test run replays.
 // Each parser gets its share of the inputs, in a thread that is ended when an input hangs or takes all memory.

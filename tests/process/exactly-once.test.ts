@@ -6,7 +6,7 @@ import { freeBasePort } from '../support/ports.js';
 import { runExactlyOnce } from './support/exactly-once.js';
 import type { ExactlyOnceOptions } from './support/exactly-once.js';
 
-// `pnpm soak:sessions` runs this file with longer figures: see scripts/soak-sessions.mjs.
+// `pnpm soak sessions` runs this file with longer figures: see scripts/soak.mjs.
 const soak = process.env['RAFT_SOAK_SESSIONS'];
 const run: Pick<ExactlyOnceOptions, 'increments' | 'sessions' | 'kills'> =
   soak === undefined ? { increments: 3000, sessions: 16, kills: 2 } : (JSON.parse(soak) as ExactlyOnceOptions);

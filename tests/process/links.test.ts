@@ -5,7 +5,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { grpcTransport } from '@raft/transport-grpc';
 import { tcpTransport } from '@raft/transport-tcp';
 import { test } from 'vitest';
-import { startLink } from '../../scripts/link.mjs';
+import { startLink } from '../support/link.js';
 import { eventually } from '../cluster/support/eventually.js';
 
 const link = { roundTripMs: 200, bitsPerSecond: 8_000_000 };
@@ -13,7 +13,6 @@ const link = { roundTripMs: 200, bitsPerSecond: 8_000_000 };
 const valueBytes = 4_000_000;
 const electionTimeoutMs = { min: 1200, max: 1800 };
 
-// The longer form is `pnpm bench:links`.
 test.concurrent.for([
   { name: 'tcp', makeTransport: tcpTransport },
   { name: 'grpc', makeTransport: grpcTransport },

@@ -10,7 +10,7 @@ import type { MemoryOptions } from './support/memory.js';
 import { runWiped } from './support/wiped.js';
 import type { WipedOptions } from './support/wiped.js';
 
-// `pnpm soak:members`, `soak:wiped` and `soak:memory` run one of these with longer figures: see scripts/soak.mjs.
+// `pnpm soak members`, `wiped` and `memory` run one of these with longer figures: see scripts/soak.mjs.
 interface Asked {
   readonly members?: MembersOptions;
   readonly wiped?: WipedOptions;

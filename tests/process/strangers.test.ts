@@ -1,28 +1,14 @@
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-
-interface Result {
-  readonly transport: string;
-  readonly errors: number;
-  readonly kibibytesPerIdleConnection: number;
-  readonly crowds: Readonly<Record<string, number>>;
-  readonly connectionsLeft: number;
-}
-
-const program = join(import.meta.dirname, '../../scripts/bench-strangers.mjs');
+import { runBenchmark } from './support/bench.js';
 
 test.concurrent.each(['tcp', 'grpc'])(
-  'a crowd of strangers over %s costs no write, little memory, and is gone afterwards',
+  'idle and stalled connections over %s fail no write, use little memory, and do not leak',
   async (transport) => {
-    const size = ['--idle', '200', '--half', '200', '--readers', '20', '--seconds', '2', '--no-times'];
-    const { stdout } = await promisify(execFile)(process.execPath, [program, '--transport', transport, ...size]);
-    const [result] = JSON.parse(stdout) as Result[];
-    expect(result).toMatchObject({ transport, errors: 0, connectionsLeft: 0 });
-    expect(result?.crowds).toEqual({ idle: 200, half: 200, reader: 20 });
-    // Measured: some 15 KiB over TCP, 50 KiB over gRPC; what the servers do besides counts too.
-    expect(result?.kibibytesPerIdleConnection).toBeLessThan(300);
+    const args = ['--transport', transport, '--idle', '200', '--half', '200', '--readers', '20', '--seconds', '2'];
+    const [result] = await runBenchmark<{ idleConnectionKiB: number }>('connections', [...args, '--no-times']);
+    expect(result).toMatchObject({ errors: 0, leakedConnections: 0, idle: 200, half: 200, readers: 20 });
+    // Typical values are 15 KiB over TCP and 50 KiB over gRPC, including whatever else the servers allocate meanwhile.
+    expect(result?.idleConnectionKiB).toBeLessThan(300);
   },
   // Only a guard against a hang: the test runs many processes, which is slow on a busy machine.
   300_000,

@@ -1,23 +1,36 @@
 import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { root } from './files.js';
+import { read, root } from './files.js';
+
+function bench(line: string) {
+  const options = { cwd: root, env: { PATH: root }, encoding: 'utf8' } as const;
+  return spawnSync(process.execPath, ['bench/main.mjs', ...line.split(' ')], options);
+}
 
 it.each([
-  ['table --rounds 0.5', '--callers and --rounds are whole numbers above 0'],
-  ['table --transport udp', '--transport is tcp or grpc'],
-  ['table --etcd', '--etcd needs etcd on the PATH (Debian package etcd-server)'],
-  ['table --quik', "Unknown option '--quik': see --help"],
-  ['also --seconds x', '--seconds is a number above 0'],
-  ['also --warm-up 0', '--warm-up is a number above 0'],
-  [
-    'profile',
-    'needs perf on the PATH (Debian package linux-perf), and kernel.perf_event_paranoid of at most 1 or root',
-  ],
-])('bench:%s ends with one line, before anything is measured', (line, message) => {
-  const [name, ...args] = line.split(' ');
-  const options = { cwd: root, env: { PATH: root }, encoding: 'utf8' } as const;
-  expect(spawnSync(process.execPath, [`scripts/bench-${name}.mjs`, ...args], options)).toMatchObject({
-    status: 2,
-    stderr: `bench:${name}: ${message}\n`,
-  });
+  ['tabel', 'unknown benchmark "tabel"; see pnpm bench --help'],
+  ['table --rounds 0.5', 'invalid --rounds "0.5": must be a positive integer'],
+  ['table --callers 1,,4', 'invalid --callers "1,,4": must be positive integers separated by commas'],
+  ['table --transport udp', 'invalid --transport "udp": must be one of tcp, grpc'],
+  ['table --etcd', '--etcd requires etcd on the PATH (Debian package etcd-server)'],
+  ['table --against nothing', 'commit nothing is not in this clone'],
+  ['table --quik', "Unknown option '--quik'; see --help"],
+  ['overload --seconds x', 'invalid --seconds "x": must be a positive number'],
+  ['cost --warm-up 0', 'invalid --warm-up "0": must be a positive number'],
+  ['cost --build docs', 'docs is not a built checkout'],
+])('pnpm bench %s fails with one line, before it measures anything', (line, message) => {
+  expect(bench(line)).toMatchObject({ status: 2, stderr: `bench: ${message}\n` });
+});
+
+it('lists every benchmark in --help and in the manual', () => {
+  const modules = readdirSync(join(root, 'bench')).filter((name) => name.endsWith('.mjs') && name !== 'main.mjs');
+  const listed = [...bench('--help').stdout.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name);
+  expect(listed.map((name) => `${name}.mjs`).toSorted()).toEqual(modules.toSorted());
+  expect(listed.filter((name) => !read('docs/measurements.md').includes(`\`pnpm bench ${name}\``))).toEqual([]);
+});
+
+it('shows the flags of a benchmark with their defaults', () => {
+  expect(bench('table --help').stdout).toMatch(/^ {2}--callers N,N +.* \(default: 1,16,64,256,1000\)$/m);
 });

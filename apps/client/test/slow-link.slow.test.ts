@@ -5,7 +5,7 @@ import { grpcTransport } from '@raft/transport-grpc';
 import { tcpTransport } from '@raft/transport-tcp';
 import { describe, it } from 'vitest';
 import type { TestContext } from 'vitest';
-import { startLink } from '../../../scripts/link.mjs';
+import { startLink } from '../../../tests/support/link.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { runClient } from '../src/cli.js';
 

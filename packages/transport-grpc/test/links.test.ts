@@ -3,8 +3,8 @@ import { connect, createServer } from 'node:http2';
 import type { Http2Session } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { startLink } from '../../../scripts/link.mjs';
-import type { Link, LinkShape } from '../../../scripts/link.mjs';
+import { startLink } from '../../../tests/support/link.js';
+import type { Link, LinkShape } from '../../../tests/support/link.js';
 import { numbered, openChannel, quick, startNode, until, withData } from './support/nodes.js';
 
 async function linkTo(target: string, shape: LinkShape): Promise<Link> {

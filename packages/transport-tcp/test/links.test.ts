@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { inbox, numbered, pattern, until, withData } from '../../testkit/src/transport-suite/world.js';
-import { startLink } from '../../../scripts/link.mjs';
-import type { Link } from '../../../scripts/link.mjs';
+import { startLink } from '../../../tests/support/link.js';
+import type { Link } from '../../../tests/support/link.js';
 import { logBook } from './support/raw.js';
 import type { LogBook } from './support/raw.js';
 import { tcpWorld } from './support/world.js';

@@ -1,0 +1,134 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { Session } from 'node:inspector/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { buildFlag, count, positive, toggle } from './harness/flags.mjs';
+import { freeAddresses, importFrom } from './harness/processes.mjs';
+import { sum } from './harness/report.mjs';
+
+export const description = `Runs three nodes and their client in one thread, with the logs on a RAM disk, and splits the CPU time
+of a request among its stages with V8's sampling profiler. Other load on the machine has little effect on the result.`;
+
+export const flags = {
+  read: toggle('measure linearizable reads instead of writes'),
+  callers: count(256, 'concurrent callers'),
+  seconds: positive(5, 'duration of the measurement'),
+  'warm-up': positive(3, 'seconds of load before it, in which V8 optimizes the code'),
+  build: buildFlag,
+};
+
+/** A sample belongs to the innermost stack frame whose file or function matches one of these. The first match wins. */
+const stages = {
+  'garbage collection': /garbage collector/,
+  client: /bench\/cost|(kv|service)\/dist\/client|(channel|requests)\.js/,
+  'service: decode, validate, respond': /served-(client|calls)\.js|(kv|service)\/dist\/server/,
+  'state machine and sessions': /applier\.js|node\/sessions\/(table|outcomes|results|indexed-list)/,
+  log: /storage-file/,
+  'peer messages: encode, send': /writer\.js|envelope-queue/,
+  'peer messages: receive, decode': /inbound\.js|network-transport|receivers\.js/,
+  'Raft core and node': /core\/dist/,
+};
+const otherStage = 'Node.js: event loop, sockets, promises';
+const keys = 10_000;
+
+/**
+ * @param {import('./harness/flags.mjs').Values<typeof flags>} values
+ * @param {string} directory
+ */
+export async function run({ read, callers, seconds, 'warm-up': warmUp, build }, directory) {
+  const { client, stop } = await startInProcess(build, process.platform === 'linux' ? '/dev/shm' : directory);
+  const value = Buffer.alloc(256, 'raft');
+  for (let first = 0; first < keys; first += 500)
+    await Promise.all(Array.from({ length: 500 }, (_, offset) => client.set(`key/${first + offset}`, value)));
+
+  let requests = 0;
+  let isRunning = true;
+  const loops = Array.from({ length: callers }, async () => {
+    while (isRunning) {
+      const key = `key/${requests++ % keys}`;
+      await (read ? client.get(key) : client.set(key, value));
+    }
+  });
+  await sleep(1000 * warmUp);
+  const profiler = new Session();
+  profiler.connect();
+  await profiler.post('Profiler.enable');
+  await profiler.post('Profiler.start');
+  const [requestsBefore, cpuBefore] = [requests, process.cpuUsage()];
+  await sleep(1000 * seconds);
+  const { user, system } = process.cpuUsage(cpuBefore);
+  const cpuUs = (user + system) / (requests - requestsBefore);
+  const { profile } = await profiler.post('Profiler.stop');
+  isRunning = false;
+  await Promise.all(loops);
+  await stop();
+
+  const times = timeByStage(profile);
+  const total = sum([...times.values()]);
+  const results = [...times, /** @type {const} */ (['total', total])].map(([stage, time]) => ({
+    stage,
+    percent: (100 * time) / total,
+    cpuUs: (cpuUs * time) / total,
+  }));
+  // A write passes through every stage, so an empty one means that its files were renamed.
+  const empty = read ? [] : Object.keys(stages).filter((stage) => times.get(stage) === 0);
+  return { results, failures: empty.map((stage) => `no samples in stage "${stage}"; check its pattern`) };
+}
+
+/**
+ * @param {string | undefined} checkout
+ * @param {string} parentDirectory
+ */
+async function startInProcess(checkout, parentDirectory) {
+  /** @type {typeof import('@raft/core')} */
+  const { startNode } = await importFrom('@raft/core', checkout);
+  /** @type {typeof import('@raft/kv')} */
+  const { KvClient, KvStateMachine, kvService } = await importFrom('@raft/kv', checkout);
+  /** @type {typeof import('@raft/transport-tcp')} */
+  const { tcpConnector, tcpTransport } = await importFrom('@raft/transport-tcp', checkout);
+  /** @type {typeof import('@raft/storage-file')} */
+  const { fileStorage } = await importFrom('@raft/storage-file', checkout);
+
+  const directory = mkdtempSync(join(parentDirectory, 'raft-bench-'));
+  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
+  const bootstrap = Object.fromEntries((await freeAddresses(3)).map((address, index) => [index + 1, address]));
+  const nodes = await Promise.all(
+    Object.keys(bootstrap).map(async (id) => {
+      // The handler is attached by hand, so that --build works with checkouts whose startNode has no `service` option.
+      const node = await startNode({
+        id,
+        bootstrap,
+        transport: (options) => tcpTransport({ ...options, onCall: (call) => handler(call) }),
+        storage: fileStorage({ directory: join(directory, id) }),
+        stateMachine: new KvStateMachine(),
+      });
+      /** @type {import('@raft/core').CallHandler} */
+      const handler = kvService(node);
+      return node;
+    }),
+  );
+  const client = new KvClient({ peers: bootstrap, connector: tcpConnector(), timeoutMs: 20_000 });
+  const stop = async () => {
+    await client[Symbol.asyncDispose]();
+    await Promise.all(nodes.map((node) => node.stop()));
+  };
+  return { client, stop };
+}
+
+/** @param {import('node:inspector').Profiler.Profile} profile */
+function timeByStage({ nodes, samples = [], timeDeltas = [] }) {
+  const nodesById = new Map(nodes.map((node) => [node.id, node]));
+  const parents = new Map(nodes.flatMap((node) => (node.children ?? []).map((child) => [child, node])));
+  const times = new Map([...Object.keys(stages), otherStage].map((stage) => [stage, 0]));
+  for (const [index, id] of samples.entries()) {
+    if (nodesById.get(id)?.callFrame.functionName === '(idle)') continue;
+    let stage;
+    for (let node = nodesById.get(id); node !== undefined && stage === undefined; node = parents.get(node.id)) {
+      const frame = `${node.callFrame.url} ${node.callFrame.functionName}`;
+      stage = Object.entries(stages).find(([, pattern]) => pattern.test(frame))?.[0];
+    }
+    stage ??= otherStage;
+    times.set(stage, (times.get(stage) ?? 0) + timeDeltas[index]);
+  }
+  return times;
+}

@@ -1,0 +1,152 @@
+// Clusters of `raft-server` or etcd processes on loopback.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { clientProgram, freeAddresses, kill, root, runNode, start, waitFor, workerProgram } from './processes.mjs';
+
+/**
+ * Closed-loop load with 256-byte values: each caller waits for its response before it sends the next request.
+ * @typedef {{ callers: number, seconds: number, warmUp: number, operation?: string }} Load
+ * @typedef {{ perSecond: number, p50Ms: number, p99Ms: number, errors: number }} LoadResult
+ */
+
+/**
+ * @typedef {object} ClusterOptions
+ * @property {string} directory Holds the data and certificates. It is removed when the cluster stops.
+ * @property {string} transport
+ * @property {string} [storage]
+ * @property {string} [checkout] The built checkout whose servers run. The client always comes from this checkout.
+ * @property {boolean} [tls] Use mutual TLS.
+ * @property {(string | number)[]} [serverFlags]
+ * @property {(string | number)[]} [clientFlags]
+ */
+
+/** @typedef {{ role: string, term: number, leaderId?: string }} Status */
+
+const size = 3;
+
+/**
+ * Starts three servers and resolves when all of them know the leader.
+ * @param {ClusterOptions} options
+ */
+export async function startCluster(options) {
+  const { directory, transport, storage = 'inmemory', checkout = root, serverFlags = [], clientFlags = [] } = options;
+  const free = await freeAddresses(2 * size);
+  const [addresses, httpAddresses] = [free.slice(0, size), free.slice(size)];
+  const peers = addresses.map((address, index) => `${index + 1}=${address}`).join(',');
+
+  const certificates = join(directory, 'certs');
+  if (options.tls) await runNode([serverProgram(root), 'certs', '--peers', peers, '--out', certificates]);
+  /** @param {string} name */
+  const tlsFlags = (name) => {
+    if (!options.tls) return [];
+    const [ca, cert, key] = ['ca.pem', `${name}.pem`, `${name}.key`].map((file) => join(certificates, file));
+    return ['--tls-ca', ca, '--tls-cert', cert, '--tls-key', key];
+  };
+
+  const processes = httpAddresses.map((http, index) => {
+    const id = String(index + 1);
+    const args = toArguments({ id, peers, http, transport, storage, 'log-level': 'error' });
+    if (storage !== 'inmemory') args.push('--data', join(directory, id));
+    args.push('--stop-on-stdin-end', ...tlsFlags(`node-${id}`));
+    return start(process.execPath, [serverProgram(checkout), ...args, ...serverFlags]);
+  });
+
+  /** @type {(http: string) => Promise<Status | undefined>} */
+  const statusAt = (http) => fetchJson(`http://${http}/status`);
+  const statuses = () => Promise.all(httpAddresses.map(statusAt));
+  const leader = () =>
+    waitFor('a leader', async () => {
+      if (processes.some(({ exitCode }) => exitCode !== null)) throw new Error('a server exited; see its log above');
+      const all = await statuses();
+      return all.every((status) => status?.leaderId) && addresses[all.findIndex((status) => status?.role === 'leader')];
+    });
+
+  /**
+   * Runs `raft-client` and returns its JSON output. The client connects to the leader, because a follower would need an
+   * extra round trip for each read.
+   * @param {(string | number)[]} args
+   */
+  async function client(args) {
+    const common = toArguments({ peers: await leader(), transport, output: 'json' });
+    return JSON.parse(await runNode([clientProgram, ...args, ...common, ...tlsFlags('client'), ...clientFlags]));
+  }
+
+  await leader();
+  return {
+    addresses,
+    processes,
+    leader,
+    client,
+    /** The highest term of any server. It grows with each election. */
+    term: async () => Math.max(...(await statuses()).map((status) => status?.term ?? 0)),
+    /** @type {(load: Load) => Promise<LoadResult>} */
+    async load({ callers, seconds, warmUp, operation }) {
+      const reads = operation === 'reads' ? 1 : 0;
+      const flags = toArguments({ clients: callers, duration: seconds, 'warm-up': warmUp, reads });
+      const report = await client(['bench', ...flags]);
+      const { perSecond, p50Ms, p99Ms } = reads ? report.reads : { ...report, perSecond: report.writesPerSecond };
+      return { perSecond, p50Ms, p99Ms, errors: report.errors };
+    },
+    async stop() {
+      await kill(processes);
+      rmSync(directory, { recursive: true, force: true });
+    },
+  };
+}
+
+/**
+ * Starts three members of the `etcd` on the PATH, with its default settings.
+ * @param {string} directory
+ */
+export async function startEtcd(directory) {
+  const urls = (await freeAddresses(2 * size)).map((address) => `http://${address}`);
+  const [clientUrls, peerUrls] = [urls.slice(0, size), urls.slice(size)];
+  const processes = peerUrls.map((peerUrl, index) => {
+    const flags = {
+      name: `node${index}`,
+      'data-dir': join(directory, String(index)),
+      'initial-cluster': peerUrls.map((url, member) => `node${member}=${url}`).join(','),
+      'listen-client-urls': clientUrls[index],
+      'advertise-client-urls': clientUrls[index],
+      'listen-peer-urls': peerUrl,
+      'initial-advertise-peer-urls': peerUrl,
+      logger: 'zap',
+      'log-level': 'error',
+    };
+    return start('etcd', toArguments(flags));
+  });
+  const leader = await waitFor('an etcd leader', async () => {
+    for (const url of clientUrls) {
+      /** @type {{ leader?: string, header: { member_id: string } } | undefined} */
+      const status = await fetchJson(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' });
+      if (status?.leader !== undefined && status.leader === status.header.member_id) return url;
+    }
+    return undefined;
+  });
+  return {
+    processes,
+    /** @type {(load: Load) => Promise<LoadResult>} */
+    load: async ({ callers, seconds, warmUp, operation = 'writes' }) =>
+      JSON.parse(await runNode([workerProgram('etcd-load'), leader, callers, seconds, warmUp, operation])),
+    async stop() {
+      await kill(processes);
+      rmSync(directory, { recursive: true, force: true });
+    },
+  };
+}
+
+/** @param {string} checkout */
+const serverProgram = (checkout) => join(checkout, 'apps/server/dist/main.js');
+
+/** @param {Record<string, string | number>} flags */
+const toArguments = (flags) => Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
+
+/**
+ * Resolves to undefined if the server does not respond, which is expected while it starts.
+ * @param {string} url
+ * @param {RequestInit} [request]
+ */
+async function fetchJson(url, request) {
+  const response = await fetch(url, { ...request, signal: AbortSignal.timeout(10_000) }).catch(() => undefined);
+  return response?.ok ? JSON.parse(await response.text()) : undefined;
+}

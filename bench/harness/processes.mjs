@@ -1,0 +1,127 @@
+// Child processes, their resource usage, and the checkouts that they run from.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { createServer } from 'node:net';
+import { join, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { UsageError } from './flags.mjs';
+
+/** @import { ChildProcess, StdioOptions } from 'node:child_process' */
+
+export const root = resolve(import.meta.dirname, '../..');
+export const clientProgram = join(root, 'apps/client/dist/main.js');
+
+/** @param {string} name */
+export const workerProgram = (name) => join(root, `bench/workers/${name}.mjs`);
+
+/**
+ * Imports a package entry point from a built checkout.
+ * @param {string} specifier
+ * @param {string} checkout
+ */
+export async function importFrom(specifier, checkout = root) {
+  if (!existsSync(resolve(checkout, 'packages/core/dist'))) throw new UsageError(`${checkout} is not a built checkout`);
+  return import(pathToFileURL(createRequire(resolve(checkout, 'package.json')).resolve(specifier)).href);
+}
+
+/** @type {Set<ChildProcess>} */
+const running = new Set();
+
+/**
+ * @param {string} program
+ * @param {(string | number)[]} args
+ * @param {StdioOptions} stdio
+ */
+export function start(program, args, stdio = ['pipe', 'ignore', 'inherit']) {
+  const child = spawn(program, args.map(String), { stdio });
+  running.add(child);
+  child.on('exit', () => running.delete(child));
+  return child;
+}
+
+/**
+ * Kills processes and waits until they have exited.
+ * @param {ChildProcess[]} children
+ */
+export async function kill(children) {
+  const alive = children.filter((child) => running.has(child));
+  for (const child of alive) child.kill('SIGKILL');
+  await Promise.all(alive.map((child) => once(child, 'exit')));
+}
+
+export function killAll() {
+  for (const child of running) child.kill('SIGKILL');
+}
+
+/**
+ * Runs a Node.js program and returns what it printed. Like `raft-client bench` after a failed request, a program may
+ * print a report and still exit with an error code, so the exit code only counts when there is no output.
+ * @param {(string | number)[]} args
+ */
+export async function runNode(args) {
+  const child = start(process.execPath, args, ['ignore', 'pipe', 'inherit']);
+  const [output, [code, signal]] = await Promise.all([child.stdout && text(child.stdout), once(child, 'close')]);
+  if (code !== 0 && !output) throw new Error(`${args[0]} exited with ${signal ?? code}`);
+  return output ?? '';
+}
+
+/**
+ * Calls `probe` until it returns a truthy value, and returns that value.
+ * @template T
+ * @param {string} what
+ * @param {() => Promise<T | undefined | false>} probe
+ */
+export async function waitFor(what, probe, timeoutMs = 60_000) {
+  const deadline = performance.now() + timeoutMs;
+  while (performance.now() < deadline) {
+    const result = await probe();
+    if (result) return result;
+    await sleep(100);
+  }
+  throw new Error(`timed out after ${timeoutMs / 1000} s waiting for ${what}`);
+}
+
+/** @param {import('node:net').Server} server */
+export const addressOf = (server) =>
+  `127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}`;
+
+/**
+ * Returns distinct loopback addresses that nothing listens on.
+ * @param {number} count
+ */
+export async function freeAddresses(count) {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const addresses = servers.map(addressOf);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return addresses;
+}
+
+/**
+ * The CPU time of a process or, for `'children'`, of the children of this process that have exited. NaN without /proc.
+ * @param {ChildProcess | 'children'} target
+ */
+export function cpuMs(target) {
+  if (process.platform !== 'linux') return Number.NaN;
+  const [pid, firstField] = target === 'children' ? ['self', 13] : [target.pid, 11];
+  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(firstField);
+  const msPerTick = 10;
+  return msPerTick * (Number(user) + Number(system));
+}
+
+/**
+ * Requires /proc.
+ * @param {ChildProcess} child
+ */
+export const residentMiB = ({ pid }) =>
+  Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+
+/**
+ * Includes sockets. Requires /proc.
+ * @param {ChildProcess} child
+ */
+export const openFiles = ({ pid }) => readdirSync(`/proc/${pid}/fd`).length;

@@ -1,0 +1,101 @@
+// The entry point of `pnpm bench`, which builds the packages first. Each benchmark is a module in this folder that
+// exports `description`, `flags` and `run`.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describeFlags, parseFlags, text, toggle, UsageError } from './harness/flags.mjs';
+import { clientProgram, killAll } from './harness/processes.mjs';
+import { describeMachine, formatReport } from './harness/report.mjs';
+
+/**
+ * @typedef {object} Benchmark
+ * @property {string} description
+ * @property {import('./harness/flags.mjs').Flags} flags
+ * @property {(values: object, directory: string) => Promise<import('./harness/report.mjs').Report>} run Gets the
+ *   parsed flags and a temporary directory.
+ */
+
+const benchmarks = {
+  table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
+  cost: 'CPU time of a write or a read, by stage',
+  overload: 'load shedding at ten times the sustainable load',
+  micro: 'the Raft core, the message codec and the log encoder in isolation',
+  storage: 'append rate and recovery time of a storage backend',
+  connections: 'write latency next to thousands of idle and stalled connections',
+  'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',
+};
+
+const commonFlags = {
+  json: toggle('print JSON instead of Markdown'),
+  output: text('PATH', 'also write the report to PATH.md and PATH.json'),
+};
+
+const help = `pnpm bench NAME [flags]   runs a benchmark on this machine; "pnpm bench NAME --help" lists its flags
+pnpm bench [flags]        measures a running cluster; "pnpm raft-client bench --help" lists the flags
+
+${Object.entries(benchmarks)
+  .map(([name, summary]) => `  ${name.padEnd(13)}${summary}`)
+  .join('\n')}`;
+
+/** @param {string | undefined} argument */
+const isHelp = (argument) => argument === '--help' || argument === '-h';
+
+const [first, ...rest] = process.argv.slice(2).filter((argument) => argument !== '--');
+if (isHelp(first)) {
+  console.log(help);
+} else if (first === undefined || first.startsWith('-')) {
+  // The client runs in this process, so that it gets the signals and sets the exit code.
+  process.argv.splice(1, 1, clientProgram, 'bench');
+  await import(pathToFileURL(clientProgram).href);
+} else {
+  try {
+    await runBenchmark(first, rest);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    console.error(`bench: ${error.message}`);
+    process.exitCode = 2;
+  }
+}
+
+/**
+ * @param {string} name
+ * @param {string[]} args
+ */
+async function runBenchmark(name, args) {
+  if (!Object.hasOwn(benchmarks, name)) throw new UsageError(`unknown benchmark "${name}"; see pnpm bench --help`);
+  /** @type {Benchmark} */
+  const benchmark = await import(`./${name}.mjs`);
+  const flags = { ...benchmark.flags, ...commonFlags };
+  if (args.some(isHelp)) {
+    console.log(`pnpm bench ${name} [flags]\n\n${benchmark.description}\n\n${describeFlags(flags)}`);
+    return;
+  }
+  const values = parseFlags(flags, args);
+  const report = await benchmark.run(values, temporaryDirectory());
+
+  const context = { command: ['pnpm bench', name, ...args].join(' '), machine: describeMachine() };
+  const { results, failures = [] } = report;
+  const markdown = `\`${context.command}\` on ${context.machine}\n\n${formatReport(report)}\n`;
+  const json = `${JSON.stringify({ ...context, results, failures }, undefined, 2)}\n`;
+  process.stdout.write(values.json ? json : markdown);
+  if (values.output !== undefined) {
+    mkdirSync(dirname(values.output), { recursive: true });
+    writeFileSync(`${values.output}.md`, markdown);
+    writeFileSync(`${values.output}.json`, json);
+  }
+  for (const failure of failures) console.error(`bench ${name} failed: ${failure}`);
+  if (failures.length > 0) process.exitCode = 1;
+}
+
+/** Creates a directory that is removed when the process exits, including after an error or a signal. */
+function temporaryDirectory() {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
+  process.on('SIGINT', () => process.exit(130));
+  process.on('SIGTERM', () => process.exit(143));
+  process.on('exit', () => {
+    killAll();
+    rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  });
+  return directory;
+}

@@ -1,1 +1,0 @@
-export function counterProgram(storage: string, transport: string, basePort: number, scope?: string): string;

@@ -1,2 +1,0 @@
-export function knowsCommit(commit: string): boolean;
-export function buildEarlier(commit: string, directory: string): void;
