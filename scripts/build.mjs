@@ -7,7 +7,10 @@ import { removeStaleChunks } from './chunks.mjs';
 
 const apps = join(import.meta.dirname, '../apps');
 
-/** @returns {boolean} whether all went well. When quiet, only what went wrong is shown. */
+/**
+ * Returns whether the build succeeded. When quiet, only errors are shown.
+ * @param {{ quiet: boolean }} options
+ */
 export function build({ quiet }) {
   const turbo = createRequire(import.meta.url).resolve('turbo/bin/turbo');
   const { status, stdout, stderr } = spawnSync(process.execPath, [turbo, 'run', 'build', '--output-logs=errors-only'], {

@@ -36,9 +36,11 @@ function checkTypes() {
   const ours = createRequire(import.meta.url);
   const ofTools = createRequire(ours.resolve('@arethetypeswrong/cli/package.json'));
   const older = createRequire(ofTools.resolve('@arethetypeswrong/core'));
+  /** @type {(compiler: string, flags: string, files?: string[]) => void} */
   const compile = (compiler, flags, files = declarations) => {
     run(`node "${compiler}" --noEmit --strict --target es2022 ${flags} ${files.join(' ')}`, folder);
   };
+  /** @type {(require: NodeJS.Require, name: string) => string} */
   const compilerOf = ({ resolve }, name) => join(dirname(resolve(`${name}/package.json`)), 'bin/tsc');
   const latest = compilerOf(ours, 'typescript');
   const forNode = `--types node --typeRoots "${join(root, 'node_modules/@types')}"`;
@@ -51,6 +53,7 @@ function checkTypes() {
   compile(latest, '--module esnext --moduleResolution bundler --lib es2022,dom,esnext.disposable --types ""', forPages);
 }
 
+/** @param {string} command */
 function run(command, cwd = root) {
   const { status, stdout, stderr } = spawnSync(command, { cwd, shell: true, encoding: 'utf8' });
   if (status === 0) return;

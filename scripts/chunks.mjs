@@ -5,7 +5,10 @@ import { join } from 'node:path';
 /** Lies beside the files of a bundle and names them, one a line. */
 export const listFile = '.bundle';
 
-/** Leaves a folder without a bundle as it is. */
+/**
+ * Leaves a folder without a bundle as it is.
+ * @param {string} folder
+ */
 export function removeStaleChunks(folder) {
   if (!existsSync(join(folder, listFile))) return;
   const current = readFileSync(join(folder, listFile), 'utf8').split('\n');

@@ -1,4 +1,5 @@
 // A program as a user writes it, for tests of installed packages: three nodes count to three, and each tells what it has.
+/** @type {Record<string, string>} */
 const make = {
   'storage-memory': '() => storage.memoryStorage()',
   'storage-file': '(id) => storage.fileStorage({ directory: `data/${id}` })',
@@ -8,7 +9,12 @@ const make = {
   'transport-grpc': 'transport.grpcTransport',
 };
 
-/** It prints `3 3 3`. Packages are imported from `scope`, and the nodes have three ports from `basePort` on. */
+/**
+ * It prints `3 3 3`. Packages are imported from `scope`, and the nodes have three ports from `basePort` on.
+ * @param {string} storage
+ * @param {string} transport
+ * @param {number} basePort
+ */
 export const counterProgram = (storage, transport, basePort, scope = '@raft') => `
 import { defineStateMachine, startNode } from '${scope}/core';
 import * as storage from '${scope}/${storage}';

@@ -1,7 +1,18 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
+/**
+ * @typedef {object} Mutant
+ * @property {string} name
+ * @property {string} why
+ * @property {string} file Relative to the root of the repository.
+ * @property {string} find
+ * @property {string} replace
+ * @property {string[]} [tests] The tests that should fail. Defaults to those of the package.
+ */
+
 const root = resolve(import.meta.dirname, '..');
+/** @type {(path: string) => Mutant[]} */
 const readJson = (path) => JSON.parse(readFileSync(join(root, path), 'utf8'));
 
 /** Those of the node, the sessions and the storages, then those of the consensus. */

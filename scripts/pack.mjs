@@ -7,6 +7,7 @@ import { packages, packAll, tarballName } from './packages.mjs';
 const folder = resolve(process.argv.slice(2).find((argument) => argument !== '--') ?? 'packed');
 
 const manifests = packages.map(({ manifest }) => pnpmfile.hooks.beforePacking(manifest));
+/** @param {import('./packages.mjs').Manifest} manifest */
 const tarballOf = (manifest) => join(folder, tarballName(manifest));
 
 mkdirSync(folder, { recursive: true });
@@ -24,11 +25,14 @@ for (const [what, use] of Object.entries({
 }))
   console.log(`# ${what}\nnpm install ${withSiblings(use).map(tarballOf).join(' ')}\n`);
 
-/** The packages of these names and all of ours that they depend on. */
+/**
+ * The packages of these names and all of ours that they depend on.
+ * @param {string[]} names
+ */
 function withSiblings(names) {
   const needed = new Set(names);
   for (const name of needed) {
-    const { dependencies, peerDependencies } = manifests.find((manifest) => manifest.name === name);
+    const { dependencies, peerDependencies } = manifests.find((manifest) => manifest.name === name) ?? {};
     for (const sibling of Object.keys({ ...dependencies, ...peerDependencies }))
       if (manifests.some((one) => one.name === sibling)) needed.add(sibling);
   }

@@ -29,7 +29,11 @@ try {
   rmSync(folder, { recursive: true });
 }
 
-/** In this order every published package can be installed, also when a release stops half-way. */
+/**
+ * In this order every published package can be installed, also when a release stops half-way.
+ * @param {(typeof packages)[number]} entry
+ * @returns {import('./packages.mjs').Manifest[]}
+ */
 function afterDependencies({ manifest }) {
   const needed = packages.filter((other) => other.manifest.name in (manifest.dependencies ?? {}));
   return [...needed.flatMap(afterDependencies), manifest];

@@ -14,7 +14,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { packages, packAll, root } from './packages.mjs';
+import { packages, packAll, root, tarballName } from './packages.mjs';
 
 const documents = ['README.md', 'README.zh-CN.md'];
 /** `| [name](its README) | what it is | packed | installed | dependencies |` */
@@ -22,47 +22,61 @@ const row = /^\| \[`([^`]+)`\]\([^)]*\) *\|[^|]*\|(.*)\|$/gm;
 /** Sizes change with every commit, and the tables need not. */
 const tolerance = 1.25;
 
-/** Bytes of the tarball, bytes on a disk with all dependencies, and the number of those, by the name of the package. */
+/**
+ * Bytes of the tarball, bytes on a disk with all dependencies, and the number of those, by the name of the package.
+ * @param {string} tarballs
+ */
 function measure(tarballs) {
-  const packed = new Map(
-    packages.map(({ manifest: { name, version } }) => {
-      const tarball = readFileSync(join(tarballs, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`));
-      return [name, { packed: tarball.length, unpacked: gunzipSync(tarball).length }];
+  const packed = Object.fromEntries(
+    packages.map(({ manifest }) => {
+      const tarball = readFileSync(join(tarballs, tarballName(manifest)));
+      return [manifest.name, { packed: tarball.length, unpacked: gunzipSync(tarball).length }];
     }),
   );
   return new Map(
     packages.map(({ folder, manifest: { name } }) => {
       const all = withDependencies(folder);
-      const sizes = [...all].map(([each, place]) => packed.get(each)?.unpacked ?? bytesIn(place));
-      return [name, [packed.get(name).packed, sizes.reduce((sum, bytes) => sum + bytes, 0), all.size - 1]];
+      const sizes = [...all].map(([each, place]) => packed[each]?.unpacked ?? bytesIn(place));
+      return [name, [packed[name].packed, sizes.reduce((sum, bytes) => sum + bytes, 0), all.size - 1]];
     }),
   );
 }
 
-/** The folder of each package, by name. */
+/**
+ * The folder of each package, by name.
+ * @param {string} folder
+ * @param {Map<string, string>} found
+ */
 function withDependencies(folder, found = new Map()) {
   const file = join(folder, 'package.json');
   const { name, dependencies = {} } = JSON.parse(readFileSync(file, 'utf8'));
   if (found.has(name)) return found;
   found.set(name, folder);
   // For the name of a module of Node, such as `buffer`, there would be none.
-  const folders = createRequire(file).resolve.paths('any');
+  const folders = createRequire(file).resolve.paths('any') ?? [];
   for (const dependency of Object.keys(dependencies)) {
-    const places = folders.map((place) => join(place, dependency));
-    withDependencies(realpathSync(places.find((place) => existsSync(place))), found);
+    const installed = folders.map((parent) => join(parent, dependency)).find((path) => existsSync(path));
+    if (installed === undefined) throw new Error(`${dependency}, a dependency of ${name}, is not installed`);
+    withDependencies(realpathSync(installed), found);
   }
   return found;
 }
 
+/** @param {string} folder */
 const bytesIn = (folder) =>
   readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
 
+/** @param {number} bytes */
 const show = (bytes) => (bytes < 1e6 ? `${Math.round(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`);
+/** @param {string} text */
 const read = (text) => Number.parseFloat(text) * (text.includes('MB') ? 1e6 : text.includes('kB') ? 1e3 : 1);
 
-/** Names the packages whose sizes are no longer near those in the tables. */
+/**
+ * Names the packages whose sizes are no longer near those in the tables.
+ * @param {string} tarballs
+ */
 export function outdated(tarballs) {
   const sizes = measure(tarballs);
   return documents.flatMap((document) => {
@@ -71,6 +85,7 @@ export function outdated(tarballs) {
     );
     return [...sizes].flatMap(([name, [packed, installed, dependencies]]) => {
       const [shownPacked = 0, shownInstalled = 0, shownDependencies] = (rows.get(name) ?? '').split('|').map(read);
+      /** @type {(shown: number, bytes: number) => boolean} */
       const isNear = (shown, bytes) => shown < bytes * tolerance && shown > bytes / tolerance;
       const isRight =
         isNear(shownPacked, packed) && isNear(shownInstalled, installed) && shownDependencies === dependencies;
@@ -81,12 +96,15 @@ export function outdated(tarballs) {
   });
 }
 
+/** @param {string} tarballs */
 function write(tarballs) {
   const sizes = measure(tarballs);
   for (const document of documents) {
     const file = join(root, document);
     const text = readFileSync(file, 'utf8').replaceAll(row, (line, name, cells) => {
-      const [packed, installed, dependencies] = sizes.get(name);
+      const size = sizes.get(name);
+      if (size === undefined) throw new Error(`${document} lists ${name}, which is not a published package`);
+      const [packed, installed, dependencies] = size;
       return `${line.slice(0, -cells.length - 1)}${show(packed)} | ${show(installed)} | ${dependencies} |`;
     });
     writeFileSync(file, text);
