@@ -171,6 +171,9 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../../packages/kv
+      '@raft/monitor':
+        specifier: workspace:^
+        version: link:../../packages/monitor
       '@raft/storage-file':
         specifier: workspace:^
         version: link:../../packages/storage-file
@@ -195,9 +198,6 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
-      prom-client:
-        specifier: 15.1.3
-        version: 15.1.3
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -233,6 +233,18 @@ importers:
       sorted-btree:
         specifier: 2.1.0
         version: 2.1.0
+
+  packages/monitor:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../service
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
 
   packages/net:
     dependencies:

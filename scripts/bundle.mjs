@@ -29,7 +29,7 @@ const { output } = await bundle.generate({
     groups: [
       {
         name: 'program',
-        test: /\/(cli\/src\/|server\/src\/(flags\/(?!config-text)|node\/http-(answers|connections)))/,
+        test: /\/(cli\/src\/|server\/src\/(flags\/(?!config-text)|node\/http-connections))/,
       },
     ],
   },

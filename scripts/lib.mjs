@@ -43,9 +43,11 @@ function compile() {
   run(root, join(root, 'proto/scripts/copy-generated.mjs'));
   run(root, compiler, '-b', root);
   for (const { folder, manifest } of compiled) if (manifest.bin) run(folder, join(root, 'scripts/bundle.mjs'));
-  // What `raft-server` serves.
-  for (const script of ['dashboard/scripts/build.mjs', 'server/scripts/page.mjs'])
-    run(root, join(root, 'apps', script));
+  // The live page, which @raft/monitor serves, and so does `raft-server`, which bundles it.
+  run(root, join(root, 'apps/dashboard/scripts/build.mjs'));
+  for (const folder of ['packages/monitor', 'apps/server']) {
+    run(join(root, folder), join(root, 'packages/monitor/scripts/page.mjs'));
+  }
 }
 
 function run(cwd, ...command) {

@@ -124,3 +124,14 @@ it('shows messages only for a second after their count has risen', () => {
   expect(follow(flows, sent(6), sent(6), 900)).toMatchObject([{ from: '1', to: '2', kind: 'heartbeat' }]);
   expect(follow(flows, sent(6), sent(6), 1000)).toEqual([]);
 });
+
+it('names members whose status is unavailable, without claiming that the leader or the quorum is lost', () => {
+  const membership = { index: 1, voters: ['1', '2', '3'], learners: [], outgoing: [], addresses: {} };
+  const status = { role: 'follower', term: 2, leaderId: '2', healthy: true, peers: [], membership };
+  const others = ['2', '3'].map((id) => ({ id, isSilent: false, unavailable: 'no service' }));
+  const nodes = [{ id: '1', isSilent: false, status }, ...others] as unknown as LiveNode[];
+  expect(complaints({ clusterId: 'c', nodes }).map((say) => say(en))).toEqual([
+    'The status of 2 is not available: no service.',
+    'The status of 3 is not available: no service.',
+  ]);
+});

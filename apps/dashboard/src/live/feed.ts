@@ -23,7 +23,8 @@ export function useFeed(onReport: (report: LiveReport) => void): Feed {
       while (!left.signal.aborted) {
         const needsToken = await read(token, left.signal, (next) => {
           // The server has just begun to ask the others.
-          if (next.nodes.some(({ status, isSilent }) => status === undefined && !isSilent)) return;
+          if (next.nodes.some((node) => node.status === undefined && !node.isSilent && node.unavailable === undefined))
+            return;
           onReport(next);
           setReport(next);
           setState('open');

@@ -1,4 +1,4 @@
-import { lagOf, leaderOf, membershipOf } from './report.js';
+import { lagOf, leaderOf, membershipOf, reportedLeaderTerm } from './report.js';
 import type { LiveNode, LiveReport } from './report.js';
 import type { LiveWords } from './words.en.js';
 
@@ -95,15 +95,17 @@ export function complaints(report: LiveReport): Say[] {
   const stuck = [voters, outgoing].find((group) => group.length > 0 && downIn(group) * 2 >= group.length);
   const all: Say[] = [];
   const isKnown = report.nodes.some(({ status }) => status !== undefined);
+  const hasLeader = leader !== undefined || report.nodes.some((node) => reportedLeaderTerm(node, report) !== undefined);
   if (isKnown && voters.length === 0) all.push((say) => say.noCluster());
   else if (stuck !== undefined) all.push((say) => say.noMajority(downIn(stuck), stuck.length));
-  else if (isKnown && leader === undefined) all.push((say) => say.noLeader());
+  else if (isKnown && !hasLeader) all.push((say) => say.noLeader());
   return [...all, ...report.nodes.flatMap((node) => complaintsOf(node, report, isDown(node), leader))];
 }
 
 function complaintsOf(node: LiveNode, { local }: LiveReport, isDown: boolean, leader: LiveNode | undefined): Say[] {
-  const { id, status } = node;
+  const { id, status, unavailable } = node;
   const all: Say[] = [];
+  if (unavailable !== undefined && !isDown) all.push((say) => say.unavailable(id, unavailable));
   const process = local?.processes[id];
   if (isDown)
     all.push((say) =>

@@ -1,6 +1,6 @@
 import type { KvStatus } from '@raft/kv';
 
-/** An event of `/events`, as `apps/server/src/live/report.ts` describes it. */
+/** An event of `/events`, as `packages/monitor/src/live/report.ts` describes it. */
 export interface LiveReport {
   readonly clusterId: string;
   /** The node that serves the page; absent if `raft-cluster` does. */
@@ -24,6 +24,16 @@ export interface LiveNode {
   readonly status?: Omit<KvStatus, 'id' | 'clusterId' | 'storeId' | 'version'>;
   /** Whether the last request had no answer in time. */
   readonly isSilent: boolean;
+  /** Why the status cannot be fetched from a node that may well be running, such as one without a service. */
+  readonly unavailable?: string;
+}
+
+/** The term of a leader whose own status is unavailable, according to the nodes in the latest term. */
+export function reportedLeaderTerm({ id, unavailable }: LiveNode, { nodes }: LiveReport): number | undefined {
+  if (unavailable === undefined) return undefined;
+  const latest = Math.max(...nodes.map(({ status }) => status?.term ?? 0));
+  const isNamed = nodes.some(({ status, isSilent }) => !isSilent && status?.term === latest && status.leaderId === id);
+  return isNamed ? latest : undefined;
 }
 
 /** The node that leads, as far as the others' terms show. */

@@ -87,7 +87,7 @@ function Strip({ node: { id, status, isSilent }, last, span, words }: StripProps
         )}
       </div>
       <span class="reach">
-        {status === undefined ? words.noAnswer : words.count(lastIndex)}
+        {status === undefined ? (isSilent ? words.noAnswer : words.unknown) : words.count(lastIndex)}
         {appliedIndex < commitIndex && <small> {words.applied(appliedIndex)}</small>}
       </span>
     </div>

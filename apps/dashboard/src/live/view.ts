@@ -1,5 +1,5 @@
 import type { ClusterView, NodeView } from '@raft/testkit';
-import { membershipOf } from './report.js';
+import { membershipOf, reportedLeaderTerm } from './report.js';
 import type { LiveNode, LiveReport } from './report.js';
 
 /** The cluster as the pictures of the playground show one. Its messages are too many to show singly: see `flows.ts`. */
@@ -20,13 +20,12 @@ export function viewOf(report: LiveReport): ClusterView {
   };
 }
 
-function viewNode(
-  { id, status, isSilent }: LiveNode,
-  { local }: LiveReport,
-  configuration: NodeView['configuration'],
-): NodeView {
-  const { role = 'follower', term = 0, commitIndex = 0, appliedIndex = 0, firstIndex = 1, diskFull } = status ?? {};
-  const process = local?.processes[id];
+function viewNode(node: LiveNode, report: LiveReport, configuration: NodeView['configuration']): NodeView {
+  const { id, status, isSilent } = node;
+  const leaderTerm = reportedLeaderTerm(node, report);
+  const { role = leaderTerm === undefined ? 'follower' : 'leader', term = leaderTerm ?? 0 } = status ?? {};
+  const { commitIndex = 0, appliedIndex = 0, firstIndex = 1, diskFull } = status ?? {};
+  const process = report.local?.processes[id];
   return {
     id,
     state: process === 'paused' ? 'paused' : isSilent || process === 'ended' ? 'down' : 'up',

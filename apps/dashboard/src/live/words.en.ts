@@ -67,6 +67,7 @@ export const words = {
   noLeader: () => 'No node leads at the moment. Writes wait for an election.',
   noCluster: () => 'This node belongs to no cluster yet: it waits to be added to one.',
   isSilent: (id: string) => `${id} does not answer.`,
+  unavailable: (id: string, reason: string) => `The status of ${id} is not available: ${reason}.`,
   isDown: (id: string) => `${id} is down.`,
   isPaused: (id: string) => `${id} stands still.`,
   isIsolated: (id: string) => `${id} is cut off from the other nodes.`,

@@ -62,6 +62,7 @@ export const words: LiveWords = {
   noLeader: () => '目前没有领导者。写入等待选举完成。',
   noCluster: () => '此节点尚不属于任何集群：它在等待被加入。',
   isSilent: (id) => `${id} 没有应答。`,
+  unavailable: (id, reason) => `无法获取 ${id} 的状态：${reason}。`,
   isDown: (id) => `${id} 已停机。`,
   isPaused: (id) => `${id} 停住了。`,
   isIsolated: (id) => `${id} 与其他节点隔离。`,

@@ -1,7 +1,7 @@
 import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { StatusReport } from '../node/http.js';
+import type { StatusReport } from '@raft/monitor';
 import type { NodeState } from './state.js';
 
 /** Waits until every node answers and all agree on a leader. Undefined after the timeout. */

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { DroppedEntries } from '../live/report.js';
+import type { DroppedEntries } from '@raft/monitor/internal';
 import { identify } from './process-identity.js';
 import type { ProcessIdentity } from './process-identity.js';
 import { dataFolder } from './layout.js';

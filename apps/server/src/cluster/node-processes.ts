@@ -1,4 +1,4 @@
-import type { LocalReport } from '../live/report.js';
+import type { LocalReport } from '@raft/monitor/internal';
 import type { NodeProcess } from './node-process.js';
 import type { NodeState } from './state.js';
 

@@ -1,11 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { silent } from '@raft/core';
 import type { Logger } from '@raft/core';
-import { sendPage } from '../live/page.js';
-import { LiveStream } from '../live/stream.js';
-import { ClusterWatch } from '../live/watch.js';
-import { foreignOrigin } from '../node/http-access.js';
-import { send } from '../node/http-answers.js';
+import { ClusterWatch, foreignOrigin, LiveStream, send, sendPage } from '@raft/monitor/internal';
+import { maxViewers } from '../node/http-connections.js';
 import { openHttpServer } from '../node/http-server.js';
 import type { HttpServer } from '../node/http-server.js';
 import { UsageError } from '../usage-error.js';
@@ -30,17 +27,20 @@ export async function servePage(
   const load = new Load(layout, connector);
   const watch = new ClusterWatch(connector);
   const addresses = Object.fromEntries(layout.nodes.map(({ id, address }) => [id, address]));
-  const stream = new LiveStream({
-    look: () => ({
-      clusterId: layout.clusterId,
-      nodes: watch.look(addresses),
-      local: { processes: nodes.states, isolated: nodes.isolated, dropped: nodes.dropped, load: load.perSecond },
-    }),
-    rest: () => watch.close(),
-  });
+  const stream = new LiveStream(
+    {
+      report: () => ({
+        clusterId: layout.clusterId,
+        nodes: watch.poll(addresses),
+        local: { processes: nodes.states, isolated: nodes.isolated, dropped: nodes.dropped, load: load.perSecond },
+      }),
+      release: () => watch.close(),
+    },
+    maxViewers(),
+  );
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://page');
-    const foreign = foreignOrigin(request.headers, new Set());
+    const foreign = foreignOrigin(request.headers, []);
     if (foreign !== undefined) return send(response, 403, { error: foreign });
     const route = `${request.method} ${pathname}`;
     if (route === 'GET /') return sendPage(response);

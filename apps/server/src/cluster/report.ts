@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { commandFor } from '@raft/cli';
-import type { StatusReport } from '../node/http.js';
+import type { StatusReport } from '@raft/monitor';
 import { dataFolder } from './layout.js';
 import { tlsArguments } from './node-process.js';
 import type { NodeProcess } from './node-process.js';

@@ -1,6 +1,6 @@
 import type { Storage, Transport } from '@raft/core';
 import { readFlags } from '../flags/flags.js';
-import type { DroppedEntries } from '../live/report.js';
+import type { DroppedEntries } from '@raft/monitor/internal';
 import { describeRisks, program, readOptions } from '../node/options.js';
 import { runServer } from '../node/run.js';
 import { UsageError } from '../usage-error.js';

@@ -1,19 +1,19 @@
-import { createNode, Observer, RaftError, StorageError, TransportError } from '@raft/core';
+import { createNode, RaftError, StorageError, TransportError } from '@raft/core';
 import type { Logger, NodeStatus, RaftNode } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvNode, KvQuery, KvResult, KvStatus } from '@raft/kv';
+import { monitor } from '@raft/monitor';
+import { hostOf } from '@raft/monitor/internal';
 import { openTokenFile } from '../auth/token-file.js';
-import type { LiveSource } from '../live/stream.js';
 import { prepareDirectory } from './data-directory.js';
-import { hostOf } from './http-access.js';
-import { serveHttp } from './http.js';
+import { maxViewers } from './http-connections.js';
+import { openHttpServer } from './http-server.js';
 import type { HttpServer } from './http-server.js';
 import { logClientLimit } from './limit-options.js';
 import type { ServerOptions } from './options.js';
-import { Readiness } from './readiness.js';
-import type { Metrics } from './metrics.js';
 import { checkSameCluster } from './other-cluster.js';
+import { logStartup } from './startup-log.js';
 import { openCertificates } from '../flags/tls-options.js';
 import { UsageError } from '../usage-error.js';
 
@@ -21,7 +21,7 @@ export interface RunningServer {
   /** The address of `/status` with the actual port. */
   readonly http: string | undefined;
   status(): NodeStatus;
-  /** Logs the progress of the start, and calls `up` at its end: see {@link Readiness.announce}. */
+  /** Logs the progress of the start, and calls `up` at its end: see {@link logStartup}. */
   announce(up: (waitsFor: string | undefined) => void): void;
   /** Transfers leadership to another node if this one leads. Takes at most some seconds, and never rejects. */
   transferLeadership(): Promise<void>;
@@ -69,7 +69,6 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const tokenFile = options.authTokens === undefined ? undefined : await openTokenFile(options.authTokens, logger);
   const tokens = tokenFile?.tokens;
   const memory = new KvMemory({ logger, remedy: '--max-memory MEBIBYTES' });
-  const observer = new Observer({ logger });
   const writeP99Ms = (): number => instrumentsOf(node)?.writeP99Ms() ?? 0;
   const sent = (): KvStatus['sent'] => instrumentsOf(node)?.sent();
   const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms, sent };
@@ -90,8 +89,8 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const node = createNode({
     id,
     clusterId,
-    transport: observer.transport(transport),
-    storage: observer.storage(await options.storage.make({ directory: options.directory, logger })),
+    transport,
+    storage: await options.storage.make({ directory: options.directory, logger }),
     stateMachine: new KvStateMachine({ memory, maxHistoryBytes: Math.min(maxHistoryBytes, memory.limitBytes / 16) }),
     ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
     heartbeatIntervalMs: options.heartbeatIntervalMs,
@@ -106,22 +105,19 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     logger,
   });
   served.bind(node);
-  const readiness = new Readiness({
-    status: () => node.status(),
-    read: (call) => node.read({ type: 'get', key: new Uint8Array(), maxBytes: 0 }, call),
-  });
   node.on('fatal', ({ error }) => options.onFatal(error));
   // The node logs its other important events itself.
   node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));
   let http: HttpServer | undefined;
   let stopLearningMemory = (): void => {};
+  let stopStartupLog = (): void => {};
   const stopReloading = certificates?.watch(logger);
   const close = async (): Promise<void> => {
     stopReloading?.();
     stopLearningMemory();
     tokenFile?.close();
     memory.close();
-    readiness.close();
+    stopStartupLog();
     await http?.close();
     await node.stop();
     await transport.close();
@@ -131,18 +127,9 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     await transport.start();
     if (options.transport.listens) logClientLimit(options.limits, logger);
     if (options.http !== undefined) {
-      const hosts = [...[listen, advertise, peers?.get(id) ?? ''].map(hostOf), ...options.httpHosts];
-      const notReady = async (): Promise<string | undefined> => readiness.check();
-      const metrics = async (): Promise<string> => {
-        const module = await import('./metrics.js');
-        return (served.metrics ??= new module.Metrics(node, observer, version)).render();
-      };
-      const live = async (): Promise<LiveSource> => {
-        const { memberSource } = await import('../live/member.js');
-        return memberSource(() => ({ ...node.status(), writeP99Ms: writeP99Ms(), sent: sent() }), connector);
-      };
-      const answers = { status: () => node.status(), notReady, metrics, live };
-      http = await serveHttp({ address: options.http, hosts, tokens, version, ...answers });
+      const hosts = [...[options.http, listen, advertise, peers?.get(id) ?? ''].map(hostOf), ...options.httpHosts];
+      const handler = monitor(node, { tokens, hosts, version, maxViewers: maxViewers() });
+      http = await openHttpServer(options.http, handler);
     }
     await node.start();
     const { directory, electionTimeoutMs } = options;
@@ -155,7 +142,9 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   return {
     http: http?.address,
     status: () => node.status(),
-    announce: (up) => readiness.announce(logger, options.electionTimeoutMs.max, up),
+    announce(up) {
+      stopStartupLog = logStartup(node, logger, options.electionTimeoutMs.max, up);
+    },
     transferLeadership: async () => transferLeadership(node, options.electionTimeoutMs.max, logger),
     close,
   };
@@ -180,19 +169,14 @@ async function transferLeadership(node: Server, electionTimeoutMs: number, logge
  * The transport needs the service and the node needs the transport, so the service gets a node that is bound later,
  * before the transport starts.
  */
-function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): void; metrics: Metrics | undefined } {
+function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): void } {
   let bound: Required<KvNode> | undefined;
   const node = (): Required<KvNode> => {
     if (bound === undefined) throw new Error('a request came before the transport was started');
     return bound;
   };
   return {
-    metrics: undefined,
-    propose(command, options) {
-      const answer = node().propose(command, options);
-      this.metrics?.proposed(answer);
-      return answer;
-    },
+    propose: (command, options) => node().propose(command, options),
     read: (query, options) => node().read(query, options),
     status: () => node().status(),
     on: (event, listener) => node().on(event, listener),

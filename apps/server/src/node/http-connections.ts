@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { isViewer } from '@raft/monitor/internal';
 import { openFileBudget } from '@raft/cli';
 
 /** Connections that follow `/events`: 128, or fewer under a low open file limit. */
@@ -9,13 +10,6 @@ export function maxViewers(): number {
 
 /** Requests in flight on one connection. A client that pipelines more loses the connection. */
 const maxPipelined = 32;
-
-const viewers = new WeakSet<Socket>();
-
-/** Keeps the connection of a viewer from being closed for its age. The caller admits at most {@link maxViewers}. */
-export function markAsViewer(socket: Socket): void {
-  viewers.add(socket);
-}
 
 /** Beyond a limit the oldest connection is closed and the new one is served, so that a probe always gets its answer. */
 export function limitConnections(server: Server): void {
@@ -49,7 +43,7 @@ export function limitConnections(server: Server): void {
 
 function closeOldest(sockets: Set<Socket>): void {
   for (const socket of sockets) {
-    if (viewers.has(socket)) continue;
+    if (isViewer(socket)) continue;
     sockets.delete(socket);
     socket.destroy();
     return;

@@ -1,9 +1,9 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { sendFailure } from '@raft/monitor/internal';
 import { parseAddress } from '../flags/addresses.js';
 import { UsageError } from '../usage-error.js';
-import { send } from './http-answers.js';
 import { limitConnections } from './http-connections.js';
 
 export interface HttpServer {
@@ -15,7 +15,7 @@ export interface HttpServer {
 /** Port 0 chooses a free one. Throws {@link UsageError} if it cannot listen on the address. */
 export async function openHttpServer(
   address: string,
-  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
+  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void> | void,
 ): Promise<HttpServer> {
   const { host, port } = parseAddress(address, '--http', true);
   const timeouts = { requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 };
@@ -25,11 +25,7 @@ export async function openHttpServer(
   server.on('request', (request, response) => {
     // Node.js still parses the requests that have arrived on a connection that a limit has closed.
     if (request.socket.destroyed) return;
-    // An error in one answer must not end the process.
-    answer(request, response).catch((error: unknown) => {
-      if (response.headersSent) response.destroy();
-      else send(response, 500, { error: error instanceof Error ? error.message : String(error) });
-    });
+    answer(request, response)?.catch((error: unknown) => sendFailure(response, error));
   });
   await listen(server, host, port, address);
   const bound = (server.address() as AddressInfo).port;

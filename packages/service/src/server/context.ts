@@ -8,6 +8,7 @@ import {
   silent,
   UnknownOutcomeError,
 } from '@raft/core';
+import { instrumentsOf } from '@raft/core/internal';
 import { checkTimeout } from '../check-timeout.js';
 import type { ServerStatus } from '../status.js';
 import { Access } from './access.js';
@@ -124,6 +125,7 @@ export class ServiceContext {
   status(): ServerStatus {
     const { id, clusterId, storeId, role, term, leaderId, membership, peers, ...rest } = this.node.status();
     const { commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed } = rest;
+    const instruments = instrumentsOf(this.node);
     return {
       id,
       clusterId,
@@ -144,10 +146,10 @@ export class ServiceContext {
       removed,
       memoryLimitBytes: this.#application.memoryLimitBytes?.(),
       writeMs: rest.writeMs ?? 0,
-      writeP99Ms: this.options.writeP99Ms?.() ?? 0,
+      writeP99Ms: this.options.writeP99Ms?.() ?? instruments?.writeP99Ms() ?? 0,
       votedFor: rest.votedFor,
       terms: rest.terms,
-      sent: this.options.sent?.(),
+      sent: this.options.sent?.() ?? instruments?.sent(),
     };
   }
 }

@@ -19,9 +19,9 @@ export interface ServiceOptions {
   readonly tokens?: Tokens | undefined;
   /** Version of the server's software, which the status shows. Default empty. */
   readonly version?: string | undefined;
-  /** Returns the time within which 99 of 100 recent writes were answered, in milliseconds. Default: they are not timed. */
+  /** Returns the time within which 99 of 100 recent writes were answered, in milliseconds. Default: the node's own measurement. */
   readonly writeP99Ms?: (() => number) | undefined;
-  /** Returns the counts of sent messages for the status. Default: they are not counted. */
+  /** Returns the counts of sent messages for the status. Default: the node's own counts. */
   readonly sent?: (() => ServerStatus['sent']) | undefined;
   /** Receives internal errors of the service or the node. Default: none. */
   readonly logger?: Logger | undefined;

@@ -1,6 +1,7 @@
-import type { NodeStatus } from '@raft/core';
+import type { CallOptions, NodeStatus } from '@raft/core';
+import { Readiness } from '@raft/monitor/internal';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Readiness } from '../src/node/readiness.js';
+import { logStartup } from '../src/node/startup-log.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -15,31 +16,33 @@ function replayingNode() {
     membership: { voters: ['1'] as readonly string[] },
   } as NodeStatus;
   const node = { status, reads: 0 };
-  const read = ({ timeoutMs = 0 }) => {
+  const barrier = ({ timeoutMs = 0 }: CallOptions = {}): Promise<void> => {
     node.reads++;
     if (node.status.appliedIndex === node.status.commitIndex) return Promise.resolve();
     return new Promise((_, reject) => setTimeout(() => reject(new Error('not done in time')), timeoutMs));
   };
-  return Object.assign(node, { readiness: new Readiness({ status: () => node.status, read }) });
+  return Object.assign(node, { api: { status: () => node.status, barrier } });
 }
 
 it('says how far the log is applied, and is ready only when a read is answered', async () => {
   const node = replayingNode();
-  const checks = Promise.all([node.readiness.check(), node.readiness.check()]);
+  const readiness = new Readiness(node.api);
+  const checks = Promise.all([readiness.check(), readiness.check()]);
   await vi.advanceTimersByTimeAsync(1000);
   const reason = 'entry 3 of 10 is applied';
   expect(await checks).toEqual([reason, reason]);
   expect(node.reads).toBe(1);
   node.status = { ...node.status, appliedIndex: 10 };
-  expect(await node.readiness.check()).toBeUndefined();
+  expect(await readiness.check()).toBeUndefined();
   node.status = { ...node.status, leaderId: undefined };
-  expect(await node.readiness.check()).toBe('no leader is known');
+  expect(await readiness.check()).toBe('no leader is known');
 });
 
 it('logs the progress of a long start, then once that reads are answered', async () => {
   const node = replayingNode();
   const lines: string[] = [];
-  node.readiness.announce(
+  const stop = logStartup(
+    node.api,
     (_, message) => void lines.push(message),
     1000,
     (waitsFor) => void lines.push(`up ${waitsFor}`),
@@ -49,7 +52,7 @@ it('logs the progress of a long start, then once that reads are answered', async
   node.status = { ...node.status, appliedIndex: 10 };
   await vi.advanceTimersByTimeAsync(11_000);
   expect(lines.slice(2)).toEqual(['up undefined', 'ready: reads are answered']);
-  node.readiness.close();
+  stop();
 });
 
 it.each([
@@ -66,7 +69,8 @@ it.each([
   };
   const ups: unknown[] = [];
   const lines: string[] = [];
-  node.readiness.announce(
+  logStartup(
+    node.api,
     (_, message) => void lines.push(message),
     1000,
     (waitsFor) => void ups.push(waitsFor),
@@ -83,14 +87,15 @@ it.each([
 
 it('is up in the end when every read is too slow', async () => {
   const status = { ...replayingNode().status, appliedIndex: 10 };
-  const readiness = new Readiness({ status: () => status, read: () => Promise.reject(new Error('not in time')) });
+  const node = { status: () => status, barrier: () => Promise.reject(new Error('not in time')) };
   const ups: unknown[] = [];
-  readiness.announce(
+  const stop = logStartup(
+    node,
     () => {},
     1000,
     (waitsFor) => void ups.push(waitsFor),
   );
   await vi.advanceTimersByTimeAsync(11_000);
-  readiness.close();
+  stop();
   expect(ups).toEqual(['a leader that confirms reads in time']);
 });

@@ -1,14 +1,29 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
+import type { Instruments } from '@raft/core/internal';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
 
 /** Seconds, from a write in memory to one that waits for an election. */
 const buckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-/** One proposal in so many is timed: all of them would cost more than the figure is worth. */
+/** Only every Nth proposal is timed, which keeps the cost off the write path. */
 const sampling = 16;
 
-/** The metrics of one node for Prometheus, from the first request for them on: until then they cost nothing. */
+let processRegistry: Registry | undefined;
+
+/** Returns the metrics of the process. prom-client cannot stop their collectors, so all nodes share one set. */
+function processMetrics(): Registry {
+  if (processRegistry !== undefined) return processRegistry;
+  processRegistry = new Registry();
+  collectDefaultMetrics({ register: processRegistry });
+  // These gauges are named like counters, which promtool rejects. Each is the sum of another gauge.
+  for (const kind of ['handles', 'requests', 'resources']) {
+    processRegistry.removeSingleMetric(`nodejs_active_${kind}_total`);
+  }
+  return processRegistry;
+}
+
+/** The Prometheus metrics of one node. Only the node refers to their listeners, so they are collected with it. */
 export class Metrics {
   readonly #metrics = new Registry();
   readonly #node: ObservedNode;
@@ -19,8 +34,8 @@ export class Metrics {
   readonly #proposals: Histogram;
   #proposed = 0;
 
-  constructor(node: ObservedNode, observer: Observer, version: string) {
-    this.#node = node;
+  constructor(instruments: Instruments, version: string) {
+    this.#node = instruments.host.node;
     const registers = [this.#metrics];
     const gauge = (name: string, help: string, read: (status: NodeStatus) => number) =>
       [new Gauge({ name: `raft_${name}`, help, registers }), read] as const;
@@ -56,11 +71,8 @@ export class Metrics {
     this.#proposals = new Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
     new Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers }).set({ version }, 1);
     this.#countEvents(registers);
-    this.#time(observer, registers);
-    collectDefaultMetrics({ register: this.#metrics });
-    // These gauges are named like counters, which promtool rejects. Each is the sum of a gauge that stays.
-    for (const kind of ['handles', 'requests', 'resources'])
-      this.#metrics.removeSingleMetric(`nodejs_active_${kind}_total`);
+    this.#time(instruments.observer, registers);
+    instruments.onProposal((result) => this.#timeProposal(result));
   }
 
   #countEvents(registers: Registry[]): void {
@@ -102,12 +114,11 @@ export class Metrics {
     });
   }
 
-  /** Times one proposal in 16. */
-  proposed(answer: Promise<unknown>): void {
+  #timeProposal(result: Promise<unknown>): void {
     if (this.#proposed++ % sampling > 0) return;
     const end = this.#proposals.startTimer();
     const ended = (): void => void end();
-    answer.then(ended, ended);
+    result.then(ended, ended);
   }
 
   /** Resolves with the text format of Prometheus. */
@@ -123,6 +134,6 @@ export class Metrics {
       this.#lag.set({ peer: id }, status.lastIndex - matchIndex);
       this.#inflight.set({ peer: id }, inflightBytes);
     }
-    return this.#metrics.metrics();
+    return Registry.merge([this.#metrics, processMetrics()]).metrics();
   }
 }

@@ -7,6 +7,12 @@ export function send(response: ServerResponse, code: number, body: unknown, head
   });
 }
 
+/** Ends a request whose handler has failed. An error in one response must not crash the process. */
+export function sendFailure(response: ServerResponse, error: unknown): void {
+  if (response.headersSent) response.destroy();
+  else send(response, 500, { error: error instanceof Error ? error.message : String(error) });
+}
+
 export function sendText(
   response: ServerResponse,
   code: number,

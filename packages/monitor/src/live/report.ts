@@ -1,19 +1,16 @@
-import type { KvStatus } from '@raft/kv';
+import type { ServerStatus } from '@raft/service';
 
 /** What the page shows of a node. */
-export type LiveStatus = Pick<
-  KvStatus,
-  | ('role' | 'term' | 'leaderId' | 'commitIndex' | 'appliedIndex' | 'firstIndex' | 'lastIndex' | 'snapshotIndex')
-  | ('membership' | 'peers' | 'diskFull' | 'healthy' | 'writeMs' | 'writeP99Ms' | 'removed')
-  | ('votedFor' | 'terms' | 'sent')
->;
+export type LiveStatus = Omit<ServerStatus, 'id' | 'clusterId' | 'storeId' | 'version' | 'memoryLimitBytes'>;
 
 export interface LiveNode {
   readonly id: string;
-  /** The last that it has answered; undefined before that. */
+  /** The last status received; undefined before the first. */
   readonly status?: LiveStatus | undefined;
-  /** Whether the last request had no answer in time. */
+  /** Whether the last request got no response in time. */
   readonly isSilent: boolean;
+  /** Why the status cannot be fetched from a node that may well be running, such as one without a service. */
+  readonly unavailable?: string | undefined;
 }
 
 /** An event of the stream: the cluster as the reporting program knows it. The page has the same in `src/live/report.ts`. */
@@ -32,7 +29,7 @@ export interface LocalReport {
   readonly isolated: readonly string[];
   /** The entries that a leader has last replaced in each node's log. */
   readonly dropped: Readonly<Record<string, DroppedEntries | undefined>>;
-  /** Writes a second that the program makes. */
+  /** Writes per second that `raft-cluster` generates. */
   readonly load: number;
 }
 

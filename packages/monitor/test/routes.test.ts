@@ -1,17 +1,9 @@
 import type { NodeStatus } from '@raft/core';
-import { afterEach, describe, expect, it } from 'vitest';
-import { once } from 'node:events';
-import { get as httpGet } from 'node:http';
-import type { IncomingMessage } from 'node:http';
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
-import { serveHttp } from '../src/node/http.js';
-import type { HttpOptions } from '../src/node/http.js';
-import type { HttpServer } from '../src/node/http-server.js';
-import { UsageError } from '../src/usage-error.js';
+import { describe, expect, it } from 'vitest';
+import { createHandler } from '../src/routes.js';
+import type { RouteOptions } from '../src/routes.js';
+import { listen, request } from './support.js';
 
-const metrics = async () => 'raft_term 3\n';
-const live = async () => ({ look: () => ({ clusterId: 'c', self: '1', nodes: [] }), rest: () => {} });
 const leading: NodeStatus = {
   id: '1',
   clusterId: 'c',
@@ -34,27 +26,19 @@ const leading: NodeStatus = {
   peers: [{ id: '2', matchIndex: 7, nextIndex: 11, state: 'replicate', inflightMessages: 1, inflightBytes: 5 }],
 };
 
-let open: HttpServer[] = [];
-afterEach(async () => {
-  await Promise.all(open.map(async (server) => server.close()));
-  open = [];
-});
-
-async function serve(status: NodeStatus, address = '127.0.0.1:0', notReady?: string): Promise<HttpServer> {
-  const server = await serveHttp({
-    address,
-    version: '1.2.3',
+async function serve(status: NodeStatus, options: RouteOptions = {}, notReady?: string): Promise<string> {
+  const source = {
     status: () => status,
+    hasStopped: () => status.state === 'stopped',
     notReady: async () => notReady,
-    metrics,
-    live,
-  });
-  open.push(server);
-  return server;
+    metrics: async () => 'raft_term 3\n',
+    live: { report: () => ({ clusterId: 'c', nodes: [] }), release() {} },
+  };
+  return listen(createHandler(source, { version: '1.2.3', ...options }));
 }
 
-async function get(server: HttpServer, path: string, method = 'GET'): Promise<[status: number, body: unknown]> {
-  const response = await fetch(`http://${server.address}${path}`, { method });
+async function get(server: string, path: string, method = 'GET'): Promise<[status: number, body: unknown]> {
+  const response = await fetch(`http://${server}${path}`, { method });
   return [response.status, method === 'HEAD' ? undefined : await response.json()];
 }
 
@@ -99,21 +83,8 @@ describe('the status server', () => {
     expect((await get(server, '/readyz'))[0]).toBe(503);
   });
 
-  it('answers a probe however many connections ask nothing', async () => {
-    const server = await serve(leading);
-    const [host, port] = server.address.split(':');
-    const silent: Socket[] = [];
-    for (let i = 0; i < 300; i++) {
-      const socket = connect({ host: host!, port: Number(port) }).on('error', () => {});
-      await once(socket, 'connect');
-      silent.push(socket);
-    }
-    expect(await get(server, '/healthz')).toEqual([200, { ok: true }]);
-    for (const socket of silent) socket.destroy();
-  });
-
   it('gives Prometheus its text', async () => {
-    const response = await fetch(`http://${(await serve(leading)).address}/metrics`);
+    const response = await fetch(`http://${await serve(leading)}/metrics`);
     expect([response.headers.get('content-type'), await response.text()]).toEqual([
       'text/plain; version=0.0.4; charset=utf-8',
       'raft_term 3\n',
@@ -127,32 +98,8 @@ describe('the status server', () => {
     expect((await get(server, '/status', 'POST'))[0]).toBe(405);
   });
 
-  it('refuses a port that is taken', async () => {
-    const { address } = await serve(leading);
-    await expect(serve(leading, address)).rejects.toThrow(
-      new UsageError(`--http ${address} is in use: choose another port`),
-    );
-  });
-
-  /** `fetch` sets these headers by itself. */
-  async function ask(
-    options: Partial<HttpOptions>,
-    headers: Record<string, string>,
-    path = '/status',
-  ): Promise<string> {
-    const server = await serveHttp({
-      address: '127.0.0.1:0',
-      version: '1',
-      status: () => leading,
-      notReady: async () => undefined,
-      metrics,
-      live,
-      ...options,
-    });
-    open.push(server);
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      httpGet(`http://${server.address}${path}`, { headers, agent: false }, resolve).on('error', reject);
-    });
+  async function ask(options: RouteOptions, headers: Record<string, string>, path = '/status'): Promise<string> {
+    const response = await request(await serve(leading, options), path, headers);
     const text = (await response.setEncoding('utf8').toArray()).join('');
     return `${response.statusCode} ${(JSON.parse(text) as { error?: string }).error ?? 'fine'}`;
   }
@@ -160,12 +107,14 @@ describe('the status server', () => {
   it.each<[string, Record<string, string>, RegExp]>([
     ['by address', { host: '192.0.2.1:80' }, /^200/],
     ['by IPv6 address', { host: '[::1]:80' }, /^200/],
+    ['by the host of its own address', { host: 'a:80' }, /^200/],
+    ['by the host of another member', { host: 'b:80' }, /^403/],
     ['on this machine', { host: 'localhost:80' }, /^200/],
     ['by its own name', { host: 'HOST-1:80' }, /^200/],
     [
       'by a name that leads here',
       { host: 'evil.example' },
-      /^403 "evil.example" is no name of this server: .*--http-hosts$/,
+      /^403 "evil.example" is not a known name of this server: .*--http-hosts$/,
     ],
     ['by a page of its own', { host: 'host-1', origin: 'http://host-1', 'sec-fetch-site': 'same-origin' }, /^200/],
     ['by a page of another origin', { host: 'host-1', origin: 'http://evil.example' }, /^403 pages of other origins/],
@@ -182,7 +131,7 @@ describe('the status server', () => {
   });
 
   it('gives the reason of a failed probe to no page of another origin', async () => {
-    const { address } = await serve(leading, undefined, 'it has applied 8 of 9 entries');
+    const address = await serve(leading, undefined, 'it has applied 8 of 9 entries');
     const response = await fetch(`http://${address}/readyz`, { headers: { origin: 'http://evil.example' } });
     expect([response.status, await response.json()]).toEqual([503, { ok: false }]);
   });

@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { createNode, Observer, startNode } from '@raft/core';
+import { createNode, startNode } from '@raft/core';
+import { instrumentsOf } from '@raft/core/internal';
 import type { StateMachine } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Metrics } from '../src/node/metrics.js';
+import { Metrics } from '../src/metrics.js';
 
 const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = {
   apply: (entries) => entries.map(() => undefined),
@@ -13,12 +14,11 @@ const stateMachine: StateMachine<Uint8Array, undefined, undefined, undefined> = 
   async restore() {},
 };
 const network = memoryNetwork();
-const observer = new Observer();
-const transport = observer.transport(network.transport({ nodeId: '1' }));
+const transport = network.transport({ nodeId: '1' });
 const node = createNode({
   id: '1',
   transport,
-  storage: observer.storage(memoryStorage()),
+  storage: memoryStorage(),
   stateMachine,
   bootstrap: { 1: '1' },
 });
@@ -29,12 +29,8 @@ beforeAll(async () => {
   await transport.start();
   await node.start();
   await node.read(undefined, { timeoutMs: 5000 });
-  metrics = new Metrics(node, observer, '1.2.3');
-  for (let i = 0; i < 32; i++) {
-    const answer = node.propose(new Uint8Array(1));
-    metrics.proposed(answer);
-    await answer;
-  }
+  metrics = new Metrics(instrumentsOf(node)!, '1.2.3');
+  for (let i = 0; i < 32; i++) await node.propose(new Uint8Array(1));
   await node.snapshot();
   text = await metrics.render();
 });

@@ -1,0 +1,61 @@
+import type { Logger } from '@raft/core';
+import type { MonitoredNode } from '@raft/monitor';
+import { Readiness } from '@raft/monitor/internal';
+
+const checkIntervalMs = 200;
+/** Milliseconds between two log lines about the progress of the replay. */
+const progressIntervalMs = 5000;
+/** The server counts as up after at most this many milliseconds without a leader. */
+const maxLeaderlessMs = 10_000;
+
+/**
+ * Logs the progress of the log replay, and then once that reads succeed. Calls `up` once: after the first successful
+ * read, or with what the node is waiting for if it depends on other nodes. Otherwise a script that waits for `up` before
+ * it adds this node, or starts the next one, would wait forever. Returns a function that stops the checks.
+ */
+export function logStartup(
+  node: Pick<MonitoredNode, 'status' | 'barrier'>,
+  logger: Logger,
+  electionTimeoutMs: number,
+  up: (waitsFor: string | undefined) => void,
+): () => void {
+  const readiness = new Readiness(node);
+  const start = performance.now();
+  const leaderlessMs = Math.min(3 * electionTimeoutMs, maxLeaderlessMs);
+  let [loggedAt, busyAt, isUp] = [start, start, false];
+  let isStopped = false;
+  const upOnce = (waitsFor?: string): void => {
+    if (!isUp) up(waitsFor);
+    isUp = true;
+  };
+  const check = async (): Promise<void> => {
+    const reason = await readiness.check();
+    if (isStopped) return;
+    const now = performance.now();
+    if (reason === undefined) {
+      upOnce();
+      return logger('info', 'ready: reads are answered', { event: 'ready', afterMs: Math.round(now - start) });
+    }
+    const { appliedIndex, commitIndex, leaderId, membership } = node.status();
+    const isReplaying = appliedIndex < commitIndex;
+    if (isReplaying) busyAt = now;
+    else if (leaderId !== undefined) {
+      if (now >= busyAt + maxLeaderlessMs) upOnce('a leader that confirms reads in time');
+    } else if (membership.voters.length === 0) upOnce('a cluster to add it');
+    else if (now >= busyAt + leaderlessMs) upOnce('a leader');
+    if (isReplaying && now >= loggedAt + progressIntervalMs) {
+      loggedAt = now;
+      logger('info', `not ready yet: entry ${appliedIndex} of ${commitIndex} is applied`, {
+        event: 'replaying',
+        appliedIndex,
+        commitIndex,
+      });
+    }
+    timer.refresh();
+  };
+  const timer = setTimeout(() => void check(), checkIntervalMs).unref();
+  return () => {
+    isStopped = true;
+    clearTimeout(timer);
+  };
+}

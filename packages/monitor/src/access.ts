@@ -1,0 +1,35 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { isIP } from 'node:net';
+import type { Tokens } from '@raft/service';
+
+/** Returns `localhost` for `localhost:80`, and `::1` for `[::1]:80`. */
+export function hostOf(address: string): string {
+  return address.replace(/:\d*$/, '').replace(/^\[(.*)\]$/, '$1');
+}
+
+/**
+ * Returns why a request may come from a page of another origin, or undefined. Such a page can point its own host name at
+ * this server (DNS rebinding), and the browser then treats it as same-origin. It cannot do that with an IP address or
+ * with one of this server's names, so all other names are rejected.
+ */
+export function foreignOrigin(headers: IncomingHttpHeaders, hosts: readonly string[]): string | undefined {
+  const { host, origin } = headers;
+  const name = hostOf(host ?? '').toLowerCase();
+  const isKnown = isIP(name) !== 0 || name === 'localhost' || hosts.some((known) => known.toLowerCase() === name);
+  // Browsers always send a Host header. Simple probes may not.
+  if (host !== undefined && !isKnown) {
+    return `${JSON.stringify(name)} is not a known name of this server: use its IP address, or allow the name with the hosts option or --http-hosts`;
+  }
+  if (origin !== undefined && origin.replace(/^\w+:\/\//, '') !== host) return 'pages of other origins are not served';
+  const isForeign = headers['sec-fetch-site'] === 'cross-site' || headers['sec-fetch-site'] === 'same-site';
+  // Following a link is safe, because the linking page cannot read the response.
+  return isForeign && headers['sec-fetch-mode'] !== 'navigate' ? 'pages of other origins are not served' : undefined;
+}
+
+/** Returns why a request may not read the status, or undefined. Every role includes reading. */
+export function missingToken({ authorization }: IncomingHttpHeaders, tokens: Tokens): string | undefined {
+  const token = /^Bearer +(\S+) *$/i.exec(authorization ?? '')?.[1];
+  if (token === undefined) return 'the status needs a token: send the header "authorization: Bearer TOKEN"';
+  if (tokens(token)?.role !== undefined) return undefined;
+  return 'the token is unknown here: use one that the server has in its tokens option or --auth-tokens';
+}

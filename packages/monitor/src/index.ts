@@ -1,0 +1,3 @@
+export { monitor } from './monitor.js';
+export type { MonitoredNode, MonitorHandler, MonitorOptions } from './monitor.js';
+export type { StatusReport } from './status.js';

@@ -1,0 +1,8 @@
+/** @internal Shared with `raft-server` and `raft-cluster`, and outside the compatibility promise. */
+export { foreignOrigin, hostOf } from './access.js';
+export type { DroppedEntries, LocalReport } from './live/report.js';
+export { isViewer, LiveStream } from './live/stream.js';
+export { ClusterWatch } from './live/watch.js';
+export { sendPage } from './page.js';
+export { Readiness } from './readiness.js';
+export { send, sendFailure } from './responses.js';

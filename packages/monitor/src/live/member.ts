@@ -1,0 +1,23 @@
+import type { Instruments } from '@raft/core/internal';
+import type { LiveSource } from './stream.js';
+import { ClusterWatch, pick } from './watch.js';
+
+/** Reports a cluster as one member sees it: its own status, and the statuses that it fetches from the others. */
+export function memberSource(instruments: Instruments): LiveSource {
+  const { host } = instruments;
+  let watch: ClusterWatch | undefined;
+  return {
+    report() {
+      const own = { ...host.node.status(), writeP99Ms: instruments.writeP99Ms(), sent: instruments.sent() };
+      const { [own.id]: _own, ...others } = own.membership.addresses;
+      watch ??= new ClusterWatch(host.connector());
+      const nodes = [{ id: own.id, status: pick(own), isSilent: false }, ...watch.poll(others)];
+      return { clusterId: own.clusterId, self: own.id, nodes: nodes.toSorted(byId) };
+    },
+    release: () => watch?.close(),
+  };
+}
+
+function byId(a: { readonly id: string }, b: { readonly id: string }): number {
+  return a.id.localeCompare(b.id, 'en', { numeric: true });
+}

@@ -1,0 +1,100 @@
+import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { privateHeaders, send } from '../responses.js';
+import type { LiveReport } from './report.js';
+
+const eventIntervalMs = 250;
+
+export interface LiveSource {
+  report(): LiveReport;
+  /** Called when the last viewer has disconnected. */
+  release(): void;
+}
+
+interface Viewer {
+  readonly response: ServerResponse;
+  readonly mayRead: () => boolean;
+}
+
+const viewerSockets = new WeakSet<Socket>();
+
+/** Whether a connection carries an event stream, so that a server need not evict it for its age. */
+export function isViewer(socket: Socket): boolean {
+  return viewerSockets.has(socket);
+}
+
+/** Sends the same server-sent events to all viewers. Without viewers, it is idle. */
+export class LiveStream {
+  readonly #source: LiveSource;
+  readonly #maxViewers: number;
+  /** Keyed by connection, because a queued pipelined response does not emit `close`. */
+  readonly #viewers = new Map<Socket, Viewer>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(source: LiveSource, maxViewers = 128) {
+    this.#source = source;
+    this.#maxViewers = maxViewers;
+  }
+
+  /** Responds with the stream, until the client disconnects or `mayRead` returns false. */
+  add(response: ServerResponse, mayRead: () => boolean): void {
+    const { socket } = response.req;
+    // A stream ends with its connection, so a second one on that connection would never start.
+    if (socket.destroyed || this.#viewers.has(socket)) return;
+    if (this.#viewers.size >= this.#maxViewers) {
+      return send(response, 503, { error: `too many viewers (the limit is ${this.#maxViewers}); try again later` });
+    }
+    viewerSockets.add(socket);
+    response.writeHead(200, {
+      ...privateHeaders,
+      'content-type': 'text/event-stream; charset=utf-8',
+      // By default, nginx holds back a proxied response until its buffer is full.
+      'x-accel-buffering': 'no',
+      connection: 'close',
+    });
+    const viewer = { response, mayRead };
+    this.#viewers.set(socket, viewer);
+    // A failed write also closes the socket, which is handled next.
+    response.on('error', () => {});
+    socket.once('close', () => this.#remove(socket));
+    this.#timer ??= setInterval(() => this.#send([...this.#viewers.values()]), eventIntervalMs).unref();
+    this.#send([viewer]);
+  }
+
+  #send(viewers: readonly Viewer[]): void {
+    let event: string | undefined;
+    for (const { response, mayRead } of viewers) {
+      if (!isAllowed(mayRead)) endStream(response);
+      // A slow reader skips events. Each event is a complete report, so it loses nothing.
+      else if (!response.writableNeedDrain) response.write((event ??= this.#nextEvent()));
+    }
+  }
+
+  #nextEvent(): string {
+    return `data: ${JSON.stringify(this.#source.report())}\n\n`;
+  }
+
+  #remove(socket: Socket): void {
+    this.#viewers.delete(socket);
+    if (this.#viewers.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+    this.#source.release();
+  }
+}
+
+function isAllowed(mayRead: () => boolean): boolean {
+  try {
+    return mayRead();
+  } catch {
+    // This runs the application's `tokens` function in a timer, where an error would crash the process. The page
+    // reconnects, and that request reports the error.
+    return false;
+  }
+}
+
+function endStream(response: ServerResponse): void {
+  // If the connection is still open one interval after `end`, the client has stopped reading.
+  if (response.writableEnded) response.destroy();
+  else response.end();
+}

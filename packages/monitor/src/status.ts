@@ -1,0 +1,52 @@
+import type { NodeStatus } from '@raft/core';
+
+/** The response of `/status`. */
+export interface StatusReport {
+  readonly id: string;
+  readonly clusterId: string;
+  readonly clusterUuid: string;
+  readonly storeId: string;
+  readonly role: NodeStatus['role'];
+  readonly term: number;
+  /** Null while no leader is known. */
+  readonly leaderId: string | null;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  readonly snapshotIndex: number;
+  readonly membership: NodeStatus['membership'];
+  readonly peers: readonly Pick<NodeStatus['peers'][number], 'id' | 'matchIndex' | 'nextIndex' | 'state'>[];
+  readonly diskFull: boolean;
+  readonly healthy: boolean;
+  /** Null before the first write. */
+  readonly writeMs: number | null;
+  readonly removed: boolean;
+  readonly version: string;
+}
+
+export function describe(status: NodeStatus, version: string): StatusReport {
+  const { id, clusterId, clusterUuid = '', storeId, role, term, leaderId, membership } = status;
+  const { commitIndex, appliedIndex, firstIndex, lastIndex, snapshotIndex, diskFull, healthy, removed } = status;
+  return {
+    id,
+    clusterId,
+    clusterUuid,
+    storeId,
+    role,
+    term,
+    leaderId: leaderId ?? null,
+    commitIndex,
+    appliedIndex,
+    firstIndex,
+    lastIndex,
+    snapshotIndex,
+    membership,
+    peers: status.peers.map(({ id, matchIndex, nextIndex, state }) => ({ id, matchIndex, nextIndex, state })),
+    diskFull,
+    healthy,
+    writeMs: status.writeMs ?? null,
+    removed,
+    version,
+  };
+}
