@@ -10,6 +10,8 @@ import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { mutants } from './mutants-list.mjs';
 
+/** @import { Mutant } from './mutants-list.mjs' */
+
 const { values } = parseArgs({
   args: process.argv.slice(2).filter((argument) => argument !== '--'),
   options: {
@@ -39,11 +41,16 @@ function prepare() {
   });
 }
 
-const packageOf = (file) => /^(packages\/[^/]+|proto)\//.exec(file)?.[1];
+/** @param {string} file */
+const packageOf = (file) => /^(packages\/[^/]+|proto)\//.exec(file)?.[1] ?? '';
 
+/** @param {Mutant} mutant */
 const testsOf = ({ tests, file }) => tests ?? [`${packageOf(file)}/test`];
 
-/** Types are not checked: a mutant may leave a name unused. */
+/**
+ * Types are not checked: a mutant may leave a name unused.
+ * @param {string} folder
+ */
 function compile(folder) {
   const flags = ['--noCheck', '--composite', 'false', '--incremental', 'false', '--tsBuildInfoFile', 'null'];
   execFileSync('tsc', ['-p', join(copy, folder), ...flags], { stdio: 'pipe' });
@@ -52,16 +59,23 @@ function compile(folder) {
     execFileSync('node', ['../../scripts/bundle.mjs'], { cwd: join(copy, app), stdio: 'pipe' });
 }
 
+/**
+ * @param {string} command
+ * @param {string[]} args
+ */
 function run(command, args, cwd = copy) {
-  const limits = { timeout: timeoutMs, maxBuffer: 64 * 1024 * 1024 };
-  const ended = spawnSync(command, args, { ...limits, cwd, encoding: 'utf8', detached: true });
+  const options = { cwd, detached: true, timeout: timeoutMs, maxBuffer: 64 * 1024 * 1024 };
+  const ended = spawnSync(command, args, { ...options, encoding: 'utf8' });
   // A mutant may keep a worker of the test runner in an endless loop, in which it does not hear that it should end.
   if (ended.error !== undefined && ended.pid > 0) process.kill(-ended.pid, 'SIGKILL');
   return ended;
 }
 
-/** Each gives what noticed, or undefined. */
-const killers = [
+/**
+ * Each gives what noticed, or undefined.
+ * @type {{ name: string, runsBuild?: boolean, ask: (mutant: Mutant) => string | undefined }[]}
+ */
+const allKillers = [
   { name: 'quick test', ask: (mutant) => failing(mutant, 'quick') },
   // The simulator's own disks have no files: so it is given some, and a disk that loses what was not synced.
   {
@@ -75,7 +89,8 @@ const killers = [
     ask: ({ file }) => (packageOf(file) === 'packages/core' ? storms('core', '900') : undefined),
   },
   { name: 'slow test', runsBuild: true, ask: (mutant) => failing(mutant, 'slow') },
-].filter(({ name }) => name.startsWith(values.by));
+];
+const killers = allKillers.filter(({ name }) => name.startsWith(values.by));
 
 function storms(level = 'node', seeds = values.seeds) {
   const { status, stdout } = run('node', [
@@ -84,6 +99,10 @@ function storms(level = 'node', seeds = values.seeds) {
   return status === 0 ? undefined : (/seed \d+.*/.exec(stdout)?.[0] ?? 'does not come to an end');
 }
 
+/**
+ * @param {Mutant} mutant
+ * @param {string} project
+ */
 function failing(mutant, project) {
   const failed = runTests(testsOf(mutant), project);
   if (failed === undefined) return undefined;
@@ -110,7 +129,11 @@ function stormsOnFiles() {
     ?.what;
 }
 
-/** What fails, if anything does: the file and what it says. */
+/**
+ * What fails, if anything does: the file and what it says.
+ * @param {string[]} paths
+ * @param {string} project
+ */
 function runTests(paths, project) {
   // Where vitest.config.ts says.
   const report = join(copy, 'reports/tests.json');
@@ -130,14 +153,17 @@ function runTests(paths, project) {
     : (failedTest(report) ?? { file: paths.join(' '), what: 'an error outside any test' });
 }
 
+/** @param {string} report */
 function failedTest(report) {
   try {
-    const failed = JSON.parse(readFileSync(report, 'utf8')).testResults.flatMap(({ name, assertionResults }) =>
+    /** @type {import('vitest/reporters').JsonTestResults} */
+    const { testResults } = JSON.parse(readFileSync(report, 'utf8'));
+    const failed = testResults.flatMap(({ name, assertionResults }) =>
       assertionResults
         .filter(({ status }) => status === 'failed')
-        .map(({ fullName, failureMessages: [message = ''] }) => ({
+        .map(({ fullName, failureMessages }) => ({
           file: relative(copy, name),
-          what: `${fullName}: ${message.split('\n', 1)[0]}`,
+          what: `${fullName}: ${failureMessages?.[0]?.split('\n', 1)[0] ?? ''}`,
         })),
     );
     return failed[0];
@@ -146,7 +172,7 @@ function failedTest(report) {
   }
 }
 
-/** @param {import('./mutants-list.mjs').Mutant} mutant */
+/** @param {Mutant} mutant */
 function examine(mutant) {
   const path = join(copy, mutant.file);
   const original = readFileSync(path, 'utf8');

@@ -7,10 +7,17 @@ import { readRules } from './rules.mjs';
 const here = resolve(import.meta.dirname, '..');
 const scenarios = resolve(here, '../../packages/testkit/scenarios');
 
-/** A script ends at the first `</script`, wherever it stands. */
+/**
+ * A script ends at the first `</script`, wherever it stands.
+ * @param {string} text
+ */
 const inline = (text) => text.replaceAll('</script', String.raw`<\/script`).replaceAll('<!--', String.raw`<\!--`);
 
-/** Bundles a source with all that it imports into one classic script. */
+/**
+ * Bundles a source with all that it imports into one classic script.
+ * @param {string} source
+ * @param {{ plugins?: import('rolldown').Plugin[], keepNames?: boolean }} options
+ */
 export async function makeScript(source, { plugins = [], keepNames = false }) {
   const bundle = await rolldown({
     input: join(here, 'src', source),
@@ -29,7 +36,10 @@ export async function makeScript(source, { plugins = [], keepNames = false }) {
   return code;
 }
 
-/** `plugins` of rolldown may change the sources: a test breaks a rule of the consensus with one. */
+/**
+ * `plugins` of rolldown may change the sources: a test breaks a rule of the consensus with one.
+ * @param {import('rolldown').Plugin[]} plugins
+ */
 export async function makePage(plugins = []) {
   const code = await makeScript('main.tsx', { plugins });
   const data = {

@@ -6,6 +6,7 @@ const consensus = resolve(import.meta.dirname, '../../../packages/core/src/conse
 
 /** Every exported or private function at the top level of a file, with its comment: `{ campaign: { file, text } }`. */
 export function readRules() {
+  /** @type {Record<string, { file: string, text: string }>} */
   const rules = {};
   for (const file of readdirSync(consensus, { recursive: true }).filter((name) => name.endsWith('.ts'))) {
     const source = readFileSync(join(consensus, file), 'utf8');

@@ -1,1 +1,0 @@
-export function readRules(): Record<string, { readonly file: string; readonly text: string }>;
