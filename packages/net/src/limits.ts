@@ -13,8 +13,8 @@ export interface ConnectionLimits {
    */
   readonly maxClients?: number;
   /**
-   * Once `maxClients` are connected, the one that has asked nothing for longest makes room for a new one, if that is so
-   * long at least. Default 10,000.
+   * Once `maxClients` are connected, a new client evicts the one that has been idle the longest, if it has had no
+   * requests or responses for at least this long. Default 10,000.
    */
   readonly idleTimeoutMs?: number;
   /**
@@ -84,6 +84,21 @@ export interface PeerLimits extends Pick<
  * A new envelope starts after this many bytes, so that the receiver can process the first while the next is being sent.
  */
 export const targetEnvelopeBytes: number = MiB;
+
+/** The most bytes that the encoding of a batch adds to the payload of a request or response. */
+export const callOverheadBytes = 32;
+
+export type Limits = Required<ConnectionLimits> & PeerLimits;
+
+/** Adds the defaults and validates the result. `maxEnvelopeName` is the transport's limit on the size of a message. */
+export function resolveLimits<Name extends string, Own extends Record<Name, number>>(
+  limits: Own,
+  maxEnvelopeName: Name,
+): Limits & Own {
+  const all = { ...connectionDefaults, ...limits };
+  checkLimits(all);
+  return { ...all, maxEnvelopeBytes: limits[maxEnvelopeName], maxEnvelopeName };
+}
 
 /** Throws {@link InvalidArgumentError} for a limit that is not a positive number. */
 export function checkLimits(limits: Readonly<Record<string, number>>): void {

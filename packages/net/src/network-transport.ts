@@ -1,6 +1,5 @@
 import { InvalidArgumentError, silent, systemClock, TransportError } from '@raft/core';
 import type { Address, Clock, GroupId, Logger, Message, NodeId, Random, Receiver, Transport } from '@raft/core';
-import type { ConnectorMember } from './client/member-client.js';
 import { advertised, formatAddress, parseAddress } from './link/address.js';
 import { ClusterSecret } from './security/cluster-secret.js';
 import type { ClusterToken } from './security/cluster-secret.js';
@@ -30,14 +29,6 @@ export interface NetworkTransportOptions {
   readonly clock?: Clock;
   /** For the jitter of the pauses between attempts. Default `Math.random`. */
   readonly random?: Random;
-}
-
-/** Returns the options for a connector that acts on behalf of a transport's node. */
-export function memberOptions({ clusterId, nodeId, clusterToken }: NetworkTransportOptions): {
-  readonly clusterId: string;
-  readonly member: ConnectorMember;
-} {
-  return { clusterId, member: { nodeId, clusterToken } };
 }
 
 /** What the transports over a network have in common: their groups, their peers and their life. */

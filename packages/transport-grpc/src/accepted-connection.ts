@@ -1,12 +1,13 @@
 import { constants } from 'node:http2';
 import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
+import type { Writable } from 'node:stream';
 import type { Clock } from '@raft/core';
-import { strangerIdleMs } from '@raft/net/internal';
+import { checksPerTimeout, strangerIdleMs } from '@raft/net/internal';
 import type { ThrottledLog } from '@raft/net/internal';
+import { Activity, isWriteBlocked } from './activity.js';
 import type { MethodKind } from './internals.js';
-import type { Limits } from './limits.js';
-import { checksPerTimeout, isWriteBlocked, Liveness } from './liveness.js';
+import type { ResolvedLimits } from './limits.js';
 import { RequestProgress } from './request-progress.js';
 
 /**
@@ -25,7 +26,7 @@ const maxAnonymousBytes = 1024 * 1024;
 export type SendingCheck = (isSending: boolean, now: number) => boolean;
 
 export interface ConnectionContext {
-  readonly limits: Limits;
+  readonly limits: ResolvedLimits;
   readonly clock: Clock;
   readonly log: ThrottledLog;
   /** Milliseconds between two checks. */
@@ -55,13 +56,13 @@ interface OpenStream {
 /** Holds a connection that another process has opened, and all its streams, to the limits of time and size. */
 export class AcceptedConnection {
   readonly socket: Socket;
-  /** Sends a sign of life to the other side while something long arrives from it. */
-  report: (() => void) | undefined;
   /** Whether it has carried a node's stream, or a call that was not anonymous. */
   isKnown = false;
+  /** See {@link reportOn}. */
+  reportStream: Writable | undefined;
   readonly #name: string;
   readonly #context: ConnectionContext;
-  readonly #liveness: Liveness;
+  readonly #activity: Activity;
   readonly #streams = new Set<OpenStream>();
   readonly #checks = new Set<SendingCheck>();
   /** Set once the other side has begun HTTP/2. */
@@ -79,7 +80,7 @@ export class AcceptedConnection {
     this.#name = name;
     this.#context = context;
     this.#usedAt = context.clock.now();
-    this.#liveness = new Liveness(socket, this.#usedAt);
+    this.#activity = new Activity(socket, this.#usedAt);
     this.#wake();
   }
 
@@ -117,6 +118,15 @@ export class AcceptedConnection {
     });
   }
 
+  /** Writes empty messages to `stream` while a large message is arriving, because pings are queued behind it. */
+  reportOn(stream: Writable): void {
+    this.reportStream = stream;
+    // Do not retain a closed stream, which may hold half a message.
+    stream.once('close', () => {
+      if (this.reportStream === stream) this.reportStream = undefined;
+    });
+  }
+
   /** Calls `check` regularly while the connection is in use, until the returned function is called. */
   observe(check: SendingCheck): () => void {
     this.#checks.add(check);
@@ -149,11 +159,11 @@ export class AcceptedConnection {
       return;
     }
     this.#usedAt = now;
-    const progress = this.#liveness.check(now, isLate);
+    const progress = this.#activity.check(now, isLate);
     const { silentMs, isReceiving } = progress;
     const isPatient = isWriteBlocked(this.socket) && silentMs < blockedTimeouts * limits.silenceTimeoutMs;
     const isSending = progress.isSending || isPatient;
-    if (isReceiving) this.report?.();
+    if (isReceiving && this.reportStream?.writable === true) this.reportStream.write(new Uint8Array(0));
     let isServed = false;
     for (const check of this.#checks) isServed = check(isSending || isLate, now) || isServed;
     isServed = this.#checkAnonymous() || isServed;

@@ -1,55 +1,31 @@
-import { silent, systemClock } from '@raft/core';
-import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
-import { clientHellos } from '@raft/net/internal';
-import type { ConnectorMember } from '@raft/net';
-import { GrpcChannel } from './channel.js';
-import type { ChannelContext } from './channel.js';
-import { identityOf } from './tls.js';
-import type { GrpcTls } from './tls.js';
+import type { Connector } from '@raft/core';
+import type { NetworkConnectorOptions } from '@raft/net';
+import { callOverheadBytes, networkConnector } from '@raft/net/internal';
 import { withDefaults } from './limits.js';
 import type { GrpcLimits } from './limits.js';
 import { defaultCallPath, serviceOf } from './method.js';
+import { GrpcOutbound } from './outbound.js';
 
-export interface GrpcConnectorOptions {
-  /** Rejects servers of another cluster. Default: accepts any cluster. */
-  readonly clusterId?: string;
-  /** Rejects servers of another node. Default: accepts any node. */
-  readonly nodeId?: NodeId;
-  /** The node that asks with it, if any: servers answer its requests for their status without a token. */
-  readonly member?: ConnectorMember | undefined;
+export interface GrpcConnectorOptions extends NetworkConnectorOptions {
   /** The method of the servers' pipelined stream. Default `/kv.v1.KV/Pipeline`. */
   readonly callPath?: string;
-  /** Mutual TLS. Default: none. */
-  readonly tls?: GrpcTls;
-  /** Limits of each channel: `maxMessageBytes`, `maxQueuedBytes`, the timeouts and the pauses apply. */
+  /** Limits of each channel: `maxMessageBytes`, `maxQueuedBytes`, the timeouts and the backoff apply. */
   readonly limits?: GrpcLimits;
-  /** Requests in flight on one channel; the channel rejects more with `RAFT_CHANNEL_BUSY`. Default 65,536. */
-  readonly maxRequests?: number;
-  readonly logger?: Logger;
-  /** Default {@link systemClock}. */
-  readonly clock?: Clock;
-  /** For the jitter of the pauses between attempts. Default `Math.random`. */
-  readonly random?: Random;
 }
 
 /**
  * Opens channels to servers that listen with {@link grpcTransport}. A channel connects at its first request, and again
- * at the first request after a lost connection. During the pause after a failed attempt, requests reject at once with
- * `delivered: 'no'`. Throws {@link InvalidArgumentError}.
+ * at the first request after a lost connection. During the backoff after a failed attempt, requests reject immediately
+ * with that attempt's error and `delivered: 'no'`. Throws {@link InvalidArgumentError}.
  */
 export function grpcConnector(options: GrpcConnectorOptions = {}): Connector {
-  const callPath = options.callPath ?? defaultCallPath;
-  const { logger = silent } = options;
+  const { callPath = defaultCallPath } = options;
   serviceOf(callPath);
-  const context: ChannelContext = {
-    hello: clientHellos({ clusterId: options.clusterId ?? '', targetId: options.nodeId ?? '', member: options.member }),
-    callPath,
+  return networkConnector(options, {
     limits: withDefaults(options.limits),
-    maxRequests: options.maxRequests ?? 65_536,
-    logger,
-    clock: options.clock ?? systemClock(),
-    random: options.random ?? Math.random,
-    tls: identityOf(options.tls, logger),
-  };
-  return { connect: (address, { token } = {}) => new GrpcChannel(address, context, token) };
+    connect: (dialOptions) => new GrpcOutbound(dialOptions, callPath),
+    headerBytes: callOverheadBytes,
+    // A grpc-js message costs about as much as copying 100 KiB, whatever its size.
+    splitsBursts: false,
+  });
 }

@@ -1,6 +1,13 @@
 import { Metadata } from '@grpc/grpc-js';
 import { InvalidArgumentError } from '@raft/core';
-import { decodeHello, decodeHelloReply, encodeHello, encodeHelloReply } from '@raft/proto';
+import {
+  DecodeError,
+  decodeHello,
+  decodeHelloReply,
+  encodeHello,
+  encodeHelloReply,
+  PROTOCOL_VERSION,
+} from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
 import { authorization, bearerToken } from '@raft/net/internal';
 import type { VersionedHello } from '@raft/net/internal';
@@ -30,10 +37,13 @@ export function replyMetadata(reply: HelloReply): Metadata {
   return metadata;
 }
 
-/** Returns the Hello of a stream, or undefined if it has none. Throws `DecodeError`. */
-export function helloFrom(metadata: Metadata): VersionedHello | undefined {
+/** Returns the Hello of a stream, with its token. Generic gRPC tools send none and count as clients. Throws `DecodeError`. */
+export function helloFrom(metadata: Metadata, kind: Hello['kind']): VersionedHello {
   const [bytes] = metadata.get(helloKey);
-  return bytes instanceof Buffer ? decodeHello(bytes) : undefined;
+  const token = tokenFrom(metadata);
+  if (bytes instanceof Buffer) return { ...decodeHello(bytes), token };
+  if (kind === 'peer') throw new DecodeError('a peer has to say who it is');
+  return { version: PROTOCOL_VERSION, kind, clusterId: '', nodeId: '', targetId: '', address: '', token };
 }
 
 /** Returns the token that a client has sent, if any. */

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
-import { checkLimits, connectionDefaults } from '@raft/net/internal';
 import type { ConnectionLimits } from '@raft/net';
+import { resolveLimits } from '@raft/net/internal';
+import type { Limits } from '@raft/net/internal';
 
 /** Sizes in bytes, times in milliseconds. */
 export interface GrpcLimits extends ConnectionLimits {
@@ -14,15 +15,14 @@ export interface GrpcLimits extends ConnectionLimits {
   readonly maxClientReplyBytes?: number;
 }
 
-export type Limits = Required<GrpcLimits>;
+export type ResolvedLimits = Limits & Required<GrpcLimits>;
 
 const MiB = 1024 * 1024;
 
 /** Throws {@link InvalidArgumentError} for a limit that is not a positive number. */
-export function withDefaults(limits: GrpcLimits = {}): Limits {
+export function withDefaults(limits: GrpcLimits = {}): ResolvedLimits {
   const own = { maxMessageBytes: 64 * MiB, maxHeaderBytes: 65_535, maxClientReplyBytes: 64 * MiB };
-  const all: Limits = { ...connectionDefaults, ...own, ...limits };
-  checkLimits({ ...all });
+  const all = resolveLimits({ ...own, ...limits }, 'maxMessageBytes');
   // The length in a gRPC message's header has 32 bits, and Node.js has no larger buffer.
   if (all.maxMessageBytes > 0x7fff_ffff) throw new InvalidArgumentError('maxMessageBytes is beyond 2 GiB: give less');
   return all;

@@ -1,23 +1,21 @@
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
-import { createServer } from 'node:net';
-import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ConnectionInjector } from '@grpc/grpc-js';
-import { TransportError } from '@raft/core';
 import type { Address, Clock, Timer } from '@raft/core';
-import { formatAddress, parseAddress } from '@raft/net';
-import { Admission, IdleClients, remoteName, tlsAcceptor } from '@raft/net/internal';
+import type { PipeListener } from '@raft/net';
+import { Admission, checksPerTimeout, IdleClients, listen, remoteName } from '@raft/net/internal';
 import type { ThrottledLog, TlsIdentity } from '@raft/net/internal';
 import { AcceptedConnection } from './accepted-connection.js';
 import type { ConnectionContext } from './accepted-connection.js';
+import { neverMs } from './activity.js';
 import type { AnonymousCalls } from './anonymous-calls.js';
 import { afterFirstFrames } from './first-frames.js';
 import { windowBytes } from './flow-control.js';
 import { http2ServerOf, methodKind } from './internals.js';
 import { peerPath } from './method.js';
-import type { Limits } from './limits.js';
-import { checksPerTimeout, neverMs } from './liveness.js';
+import type { ResolvedLimits } from './limits.js';
 
 /** Connections beyond those of pipelining clients and of handshakes: for peers, and for callers of unary methods. */
 const spareConnections = 1024;
@@ -27,44 +25,24 @@ const peerConnections = 256;
 const maxStreams = 1024;
 /** Connections that are checked in one turn of the event loop, so that thousands do not hold up the others. */
 const checksPerTurn = 32;
-/** Milliseconds after which `close` destroys the connections that are still open. */
-const closeTimeoutMs = 500;
-
-/** An idle connection gets no pings. The system probes it after 15 s, and closes a dead one some ten seconds later. */
-const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 15_000 };
 
 /** A gRPC server behind a port that this class listens on itself, so that every socket is known and can be closed. */
 export class Listener {
   readonly server: Server;
-  readonly #net: NetServer;
   readonly #injector: ConnectionInjector;
-  /** Takes each accepted socket, and hands it on to the server once TLS is established. */
-  readonly #accept: (socket: Socket) => void;
   /** The connections by remote address and port, in the format of grpc-js's `getPeer()`. */
   readonly #byName = new Map<string, AcceptedConnection>();
-  readonly #connections = new Set<AcceptedConnection>();
   /** The connections that were admitted as clients. Only evicting one of these frees a client slot. */
   readonly #clients = new Set<AcceptedConnection>();
   readonly #idle: IdleClients<AcceptedConnection>;
   readonly #context: ConnectionContext;
-  readonly #log: ThrottledLog;
-  readonly #limits: Limits;
-  readonly #clock: Clock;
   readonly #admission: Admission;
   readonly #anonymous: AnonymousCalls;
   #timer: Timer | undefined;
+  #isClosed = false;
 
-  constructor(
-    tls: TlsIdentity | undefined,
-    limits: Limits,
-    clock: Clock,
-    log: ThrottledLog,
-    anonymous: AnonymousCalls,
-  ) {
+  constructor(limits: ResolvedLimits, clock: Clock, log: ThrottledLog, anonymous: AnonymousCalls) {
     this.#anonymous = anonymous;
-    this.#log = log;
-    this.#limits = limits;
-    this.#clock = clock;
     const stepMs = Math.min(limits.peerTimeoutMs, limits.silenceTimeoutMs) / checksPerTimeout;
     this.#context = { limits, clock, log, stepMs, inUse: new Set() };
     this.#idle = new IdleClients(limits.idleTimeoutMs, clock);
@@ -85,34 +63,20 @@ export class Listener {
       maxConnections: limits.maxClients + spareConnections - peerConnections,
       evictIdle: () => this.#evictIdle(),
     });
-    const accepted = (socket: Socket): void =>
-      afterFirstFrames(socket, () => {
-        if (this.#net.listening) this.#injector.injectConnection(socket);
-        else socket.destroy();
-      });
-    const { handshakeTimeoutMs } = limits;
-    this.#accept =
-      tls === undefined ? accepted : tlsAcceptor({ identity: tls, protocol: 'h2', handshakeTimeoutMs, log, accepted });
-    this.#net = createServer(socketOptions, (socket) => this.#onSocket(socket));
   }
 
-  /** Resolves with the address that it listens on. Throws {@link TransportError}. */
-  async listen(address: Address): Promise<Address> {
-    try {
-      await new Promise<void>((resolve, reject) => {
-        this.#net.once('error', reject);
-        // Without `exclusive`, the workers of node:cluster (PM2) would share the port and all act as this node.
-        this.#net.listen({ ...parseAddress(address), exclusive: true }, () => {
-          this.#net.off('error', reject);
-          resolve();
-        });
-      });
-    } catch (cause) {
-      throw listenError(address, cause as NodeJS.ErrnoException);
-    }
-    this.#net.on('error', (error) => this.#log('accept', 1, 'error', `cannot accept connections: ${error.message}`));
-    const { address: host, port } = this.#net.address() as AddressInfo;
-    return formatAddress({ host, port });
+  listen(address: Address, tls: TlsIdentity | undefined): Promise<PipeListener> {
+    return listen(address, {
+      ...this.#context,
+      tls,
+      protocol: 'h2',
+      admission: this.#admission,
+      spareConnections,
+      evictIdle: () => this.#evictIdle(),
+      admitted: (socket) => this.#onSocket(socket),
+      accepted: (socket) =>
+        afterFirstFrames(socket, () => (this.#isClosed ? socket.destroy() : this.#injector.injectConnection(socket))),
+    });
   }
 
   /** Returns the connection from `remote`, as `getPeer()` of a call returns it, unless it has closed. */
@@ -131,33 +95,23 @@ export class Listener {
   /** Called when the connection from `remote` has proven to be a peer's. */
   admitPeer(remote: string): void {
     this.#admission.completed(remote);
+    const connection = this.#byName.get(remote);
+    if (connection !== undefined) connection.isKnown = true;
   }
 
-  /** Stops listening, gives the final messages half a second to reach the other sides, and closes every connection. */
-  async close(): Promise<void> {
-    const closed = new Promise<void>((resolve) => {
-      this.#net.close(() => resolve());
-    });
+  /** Closes the HTTP/2 sessions gracefully. */
+  close(): void {
+    this.#isClosed = true;
     this.#timer?.cancel();
     this.#injector.destroy();
-    const deadline = setTimeout(() => {
-      for (const { socket } of this.#connections) socket.destroy();
-    }, closeTimeoutMs);
-    // An error only means that the server was not listening.
-    await closed;
-    clearTimeout(deadline);
   }
 
   #onSocket(socket: Socket): void {
-    if (!this.#admission.admits(socket)) return;
-    if (!this.#makeRoom()) return void socket.destroy();
     const name = remoteName(socket);
     const connection = new AcceptedConnection(socket, name, this.#context);
     this.#byName.set(name, connection);
-    this.#connections.add(connection);
     if (this.#timer === undefined) this.#scheduleCheck();
     socket.on('close', () => {
-      this.#connections.delete(connection);
       this.#clients.delete(connection);
       this.#context.inUse.delete(connection);
       if (this.#byName.get(name) === connection) this.#byName.delete(name);
@@ -165,17 +119,8 @@ export class Listener {
     socket.on('error', (error: NodeJS.ErrnoException) => {
       // A client that ends before it has read everything resets its connection, which is no problem.
       const level = error.code === 'ECONNRESET' ? 'debug' : 'warn';
-      this.#log('socket', 10, level, `closed the connection from ${name}: ${describe(error)}`);
+      this.#context.log('socket', 10, level, `closed the connection from ${name}: ${describe(error)}`);
     });
-    this.#accept(socket);
-  }
-
-  /** Returns whether one more connection may be open. Idle ones must not keep peers and other clients out. */
-  #makeRoom(): boolean {
-    const max = this.#limits.maxClients + this.#limits.maxHandshakes + spareConnections;
-    if (this.#connections.size < max || this.#evictIdle()) return true;
-    this.#log('accept', 1, 'warn', `refused a connection: ${max} are open`);
-    return false;
   }
 
   #evictIdle(): boolean {
@@ -191,7 +136,7 @@ export class Listener {
     session.setLocalWindowSize(windowBytes);
     session.once('remoteSettings', () => connection.established(session));
     session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, raw: string[] = []) => {
-      const { maxHeaderBytes } = this.#limits;
+      const { maxHeaderBytes } = this.#context.limits;
       const bytes = raw.reduce((sum, text) => sum + text.length, 0);
       if (bytes > maxHeaderBytes) {
         stream.destroy();
@@ -214,28 +159,29 @@ export class Listener {
   #admitCall(name: string, connection: AcceptedConnection, mayEvict: boolean): void {
     const rejection = this.admitClient(name, mayEvict);
     if (rejection === undefined) return;
-    this.#log('capacity', 'seldom', 'warn', `closing new client connections after their call: ${rejection}`);
+    this.#context.log('capacity', 'seldom', 'warn', `closing new client connections after their call: ${rejection}`);
     connection.dismiss();
   }
 
   /** Checks the connections that are in use regularly, as long as any is open. */
   #scheduleCheck(): void {
-    const dueAt = this.#clock.now() + this.#context.stepMs;
-    this.#timer = this.#clock.setTimer(dueAt, () => void this.#checkAll(dueAt));
+    const { clock, stepMs } = this.#context;
+    const dueAt = clock.now() + stepMs;
+    this.#timer = clock.setTimer(dueAt, () => void this.#checkAll(dueAt));
   }
 
   async #checkAll(dueAt: number): Promise<void> {
-    const { inUse, stepMs } = this.#context;
+    const { clock, inUse, stepMs } = this.#context;
     // This process was blocked: what has arrived in the meantime is read first.
-    const isLate = this.#clock.now() - dueAt > stepMs;
+    const isLate = clock.now() - dueAt > stepMs;
     let checked = 0;
     // A busy connection may leave the set and join it again during the pauses, and is checked once all the same.
     for (const connection of Array.from(inUse)) {
-      if (!connection.socket.destroyed) connection.check(this.#clock.now(), isLate);
+      if (!connection.socket.destroyed) connection.check(clock.now(), isLate);
       if (++checked % checksPerTurn === 0) await setImmediate();
     }
     this.#timer = undefined;
-    if (this.#connections.size > 0 && this.#net.listening) this.#scheduleCheck();
+    if (this.#byName.size > 0 && !this.#isClosed) this.#scheduleCheck();
   }
 }
 
@@ -245,12 +191,4 @@ const badClientMagic = -903;
 function describe({ message, errno }: NodeJS.ErrnoException): string {
   const isForeign = errno === badClientMagic;
   return isForeign ? 'it does not speak gRPC as this server does: has it another transport, or TLS?' : message;
-}
-
-function listenError(address: Address, cause: NodeJS.ErrnoException): TransportError {
-  if (cause.code === 'EADDRINUSE') {
-    const message = `${address} is in use: stop the other process or choose another port`;
-    return new TransportError('RAFT_ADDRESS_IN_USE', message, { cause });
-  }
-  return new TransportError('RAFT_TRANSPORT', `cannot listen on ${address}: ${cause.message}`, { cause });
 }

@@ -1,6 +1,9 @@
 import { Metadata, status as Status } from '@grpc/grpc-js';
+import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { NodeStoppedError, NotLeaderError, RaftError } from '@raft/core';
 import type { RaftErrorCode } from '@raft/core';
+
+export type ServerStream = ServerDuplexStream<Uint8Array, Uint8Array>;
 
 /** The status of a call without an answer. */
 export interface CallStatus {
@@ -83,6 +86,11 @@ export function interruptedStatus(reason: string): CallStatus {
 
 export function plainStatus(code: Status, details: string): CallStatus {
   return { code, details: headerText(details), metadata: new Metadata() };
+}
+
+/** Ends a stream with an error status. */
+export function endStream(stream: ServerStream, status: CallStatus): void {
+  if (!stream.destroyed) stream.emit('error', status);
 }
 
 /** Replaces what UTF-8 cannot encode, which makes grpc-js throw. */

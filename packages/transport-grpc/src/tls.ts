@@ -3,16 +3,7 @@ import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
-import type { Logger } from '@raft/core';
-import { TlsIdentity } from '@raft/net/internal';
-import type { MutualTls } from '@raft/net';
-
-export type GrpcTls = MutualTls;
-
-/** Returns undefined without `tls`. Throws {@link InvalidArgumentError} for malformed certificates and keys. */
-export function identityOf(tls: GrpcTls | undefined, logger: Logger): TlsIdentity | undefined {
-  return tls && new TlsIdentity(tls, logger);
-}
+import type { TlsIdentity } from '@raft/net/internal';
 
 export interface Server {
   readonly host: string;

@@ -1,30 +1,25 @@
 import { silent, systemClock } from '@raft/core';
-import type { Address, CallHandler, Connector, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
+import type { Address, CallHandler, Connector, Transport } from '@raft/core';
+import type { MutualTls, NetworkTransportOptions, PipeListener, TokenOptions, TransportStats } from '@raft/net';
+import { FramedTransport, memberOptions, TlsIdentity } from '@raft/net/internal';
+import type { Hello } from '@raft/proto';
 import { fileDescriptors } from '@raft/proto/descriptors';
-import type { HelloReply } from '@raft/proto';
 import type { FileDescriptor } from '@raft/proto/descriptors';
-import { inLanes, memberOptions, NetworkTransport, probe } from '@raft/net/internal';
-import type { NetworkTransportOptions, TokenOptions } from '@raft/net';
-import type { PeerDial } from '@raft/net/internal';
-import type { AcceptedConnection } from './accepted-connection.js';
 import { AnonymousCalls } from './anonymous-calls.js';
-import { identityOf } from './tls.js';
-import type { GrpcTls } from './tls.js';
-import { DescriptorIndex } from './services/descriptor-index.js';
+import { asBuffer } from './bytes.js';
 import { grpcConnector } from './connector.js';
-import { dial } from './dial.js';
-import type { DialContext } from './dial.js';
-import { Health, healthService } from './services/health.js';
-import { Inbound } from './inbound.js';
+import { GrpcInbound } from './inbound.js';
 import { withDefaults } from './limits.js';
 import type { GrpcLimits } from './limits.js';
 import { Listener } from './listener.js';
 import { defaultCallPath, peerPath, serviceOf } from './method.js';
+import { GrpcOutbound } from './outbound.js';
+import { DescriptorIndex } from './services/descriptor-index.js';
+import { Health, healthService } from './services/health.js';
 import { Reflection, reflectionServices } from './services/reflection.js';
-import { StreamWriter } from './writer.js';
-import type { GrpcStats } from './stats.js';
 import { UnaryCalls } from './services/unary.js';
 import type { UnaryService } from './services/unary.js';
+import type { ServerStream } from './status.js';
 
 export interface GrpcTransportOptions extends NetworkTransportOptions, TokenOptions {
   /**
@@ -39,7 +34,7 @@ export interface GrpcTransportOptions extends NetworkTransportOptions, TokenOpti
   /** Serves reflection for the server's own .proto files and these. Default: no reflection. */
   readonly reflection?: readonly FileDescriptor[];
   /** Mutual TLS, for peers and clients alike. Default: none. */
-  readonly tls?: GrpcTls;
+  readonly tls?: MutualTls;
   readonly limits?: GrpcLimits;
 }
 
@@ -51,7 +46,7 @@ export interface GrpcTransport extends Transport {
    * service is reported as serving.
    */
   setServing(serving: boolean, service?: string): void;
-  stats(): GrpcStats;
+  stats(): TransportStats;
 }
 
 /**
@@ -64,83 +59,56 @@ export function grpcTransport(options: GrpcTransportOptions): GrpcTransport {
   return new Grpc(options);
 }
 
-class Grpc extends NetworkTransport implements GrpcTransport {
+class Grpc extends FramedTransport implements GrpcTransport {
   readonly connector: () => Connector;
-  /** Options of its outgoing streams. */
-  readonly #dialling: DialContext & { readonly path: string };
   readonly #listener: Listener;
-  readonly #inbound: Inbound;
   readonly #unary: UnaryCalls;
   readonly #health = new Health();
 
   constructor(options: GrpcTransportOptions) {
-    const { clock = systemClock(), callPath = defaultCallPath, logger = silent } = options;
-    const tls = identityOf(options.tls, logger);
+    const { clock = systemClock(), callPath = defaultCallPath, logger = silent, onCall } = options;
+    const tls = options.tls && new TlsIdentity(options.tls, logger);
     const limits = withDefaults(options.limits);
-    const dialling = { limits, clock, tls, path: callPath };
-    const peerLimits = { ...limits, maxEnvelopeBytes: limits.maxMessageBytes, maxEnvelopeName: 'maxMessageBytes' };
-    super(options, peerLimits, dialPeer(dialling));
-    this.#dialling = dialling;
-    this.connector = () =>
-      grpcConnector({ ...memberOptions(options), callPath, ...(options.tls && { tls: options.tls }) });
-    const connection = (remote: string): AcceptedConnection | undefined => this.#listener.connection(remote);
-    this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, connection);
-    this.#listener = new Listener(tls, limits, clock, this.log, new AnonymousCalls(options));
-    this.#inbound = new Inbound({
-      self: this.self,
-      log: this.log,
-      clock,
-      limits,
-      onCall: options.onCall,
-      callPath,
-      isValidToken: options.isValidToken,
-      validateNode: (certificate, nodeId) => tls?.validateNode(certificate, nodeId),
-      peerConnected: (hello) => this.peers.connected(hello.nodeId, hello.address, hello.foundAt),
-      peerLost: (peer) => this.peerLost(peer),
-      receive: (peer, envelope) => this.receive(peer, envelope),
-      connection,
-      admitClient: (remote, mayEvict) => this.#listener.admitClient(remote, mayEvict),
-      admitPeer: (remote) => this.#listener.admitPeer(remote),
-    });
+    super(options, { limits, clock, tls, connect: (dialOptions) => new GrpcOutbound(dialOptions, callPath) }, onCall);
+    this.connector = () => grpcConnector({ ...memberOptions(options), callPath });
+    const listener = new Listener(limits, clock, this.log, new AnonymousCalls(options));
+    this.#listener = listener;
+    this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, (remote) => listener.connection(remote));
+    const context = { inbound: this.inbound, listener, limits, tls };
+    const serve = (path: string, kind: Hello['kind']): void => {
+      const onStream = (stream: ServerStream): void => new GrpcInbound(stream, kind, context).start();
+      listener.server.register(path, onStream, asBuffer, (bytes) => bytes, 'bidi');
+    };
+    serve(peerPath, 'peer');
+    serve(callPath, 'client');
     this.#register(options);
-  }
-
-  protected listen(address: Address): Promise<Address> {
-    return this.#listener.listen(address);
-  }
-
-  probe(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
-    return probe(this.self, address, nodeId, (hello, events) => {
-      const opened = (_: unknown, reply: HelloReply): void => events.answered(reply);
-      return dial({ ...this.#dialling, ...events, address, hello, opened, message: () => {} });
-    });
   }
 
   setServing(serving: boolean, service = ''): void {
     if (this.state !== 'closed') this.#health.set(service, serving);
   }
 
-  stats(): GrpcStats {
-    return {
-      peers: this.peers.stats,
-      clients: this.#inbound.clients,
-      requests: this.#inbound.requests + this.#unary.size,
-    };
+  override stats(): TransportStats {
+    const stats = super.stats();
+    return { ...stats, requests: stats.requests + this.#unary.size };
   }
 
-  protected end(): Promise<void> {
-    const reason = `node ${this.self.nodeId} is stopping`;
+  protected bind(address: Address): Promise<PipeListener> {
+    return this.#listener.listen(address, this.dialer.tls);
+  }
+
+  protected override end(): Promise<void> {
     this.#health.close();
-    this.#inbound.close(reason);
-    this.#unary.close(reason);
-    return this.#listener.close();
+    const ended = super.end();
+    this.#unary.close(`node ${this.self.nodeId} is stopping`);
+    this.#listener.close();
+    return ended;
   }
 
   #register({ onCall, callPath = defaultCallPath, services = [], reflection }: GrpcTransportOptions): void {
     const { server } = this.#listener;
     const clientService = onCall === undefined ? [] : [serviceOf(callPath)];
     const served = new Set([serviceOf(peerPath), ...clientService, ...services.map(({ name }) => name)]);
-    this.#inbound.register(server);
     for (const service of services) this.#unary.register(server, service);
     this.#health.register(server);
     for (const name of ['', ...served]) this.#health.set(name, true);
@@ -148,20 +116,4 @@ class Grpc extends NetworkTransport implements GrpcTransport {
     const index = new DescriptorIndex([...fileDescriptors.values(), ...reflection]);
     new Reflection(index, [...served, healthService, ...reflectionServices].toSorted()).register(server);
   }
-}
-
-function dialPeer(context: DialContext): PeerDial {
-  const shared = { ...context, path: peerPath, keepAliveMs: context.limits.peerTimeoutMs };
-  return inLanes((address, hello, events) =>
-    dial({
-      ...shared,
-      address,
-      hello,
-      opened: (stream, { takesBulk = false }) =>
-        events.opened((source) => new StreamWriter(stream, () => source.next()), takesBulk),
-      // A peer sends nothing back on this stream. What a later version may send is ignored.
-      message: () => {},
-      closed: (end) => events.closed(end),
-    }),
-  );
 }

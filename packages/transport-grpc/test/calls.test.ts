@@ -172,7 +172,7 @@ describe('the pipelined stream of a node', () => {
     const channel = openChannel(node.address);
     await expect(channel.request(bytes('100000'))).rejects.toMatchObject({
       code: 'RAFT_CHANNEL_REFUSED',
-      message: expect.stringContaining('the answer of 100000 bytes is too large'),
+      message: expect.stringContaining('the response of 100000 bytes is too large'),
     });
     expect(await channel.request(bytes('90000'))).toHaveLength(90_000);
   });
@@ -305,7 +305,7 @@ describe('a channel', () => {
     await startNode({ listen: node.address, onCall: (call) => call.respond(call.payload) });
     await expect(channel.request(bytes('x'))).rejects.toMatchObject({
       delivered: 'no',
-      message: expect.stringContaining('is not connected'),
+      message: expect.stringContaining('ECONNREFUSED'),
     });
     let answer: Uint8Array | undefined;
     await until(() => {

@@ -6,10 +6,10 @@ import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
 import { encodeCalls } from '@raft/proto';
 import { parseAddress } from '@raft/net';
+import { checksPerTimeout } from '@raft/net/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
 import { AcceptedConnection } from '../src/accepted-connection.js';
-import { checksPerTimeout } from '../src/liveness.js';
 import { RequestProgress } from '../src/request-progress.js';
 import { message as fields, stringField } from '../src/services/fields.js';
 import { openChannel, startNode, until } from './support/nodes.js';
@@ -315,7 +315,7 @@ describe('a stream that ends in an error', () => {
     if (path === unaryPath) return;
     // It would keep the call of grpc-js, and with it the request, for as long as the connection lasts.
     const connection = opened.mock.contexts[0] as AcceptedConnection;
-    await until(() => connection.report === undefined, 'the connection has forgotten the stream');
+    await until(() => connection.reportStream === undefined, 'the connection has forgotten the stream');
   });
 });
 

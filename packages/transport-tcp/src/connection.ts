@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import type { ChannelFailure, Clock, Timer } from '@raft/core';
-import { socketFailure } from '@raft/net/internal';
+import type { Clock, Timer } from '@raft/core';
+import { checksPerTimeout, socketEnd } from '@raft/net/internal';
+import type { LinkEnd } from '@raft/net/internal';
 import { DecodeError } from '@raft/proto';
 import { FrameError, frameHeaderBytes, writeFrameHeader } from './frame.js';
 import type { FrameKind } from './frame.js';
@@ -16,30 +17,19 @@ const noBytes = new Uint8Array(0);
 /** Milliseconds in which the other side must close after `finish`. */
 const finishTimeoutMs = 500;
 
-/** How often a paused connection is checked within the time for a frame. */
-const checksPerFrameTime = 4;
-
 export interface ConnectionEvents {
   /** The payload may be a view on a chunk that it shares with other frames. */
   frame(kind: number, payload: Uint8Array): void;
-  /** Bytes have arrived. `isPartial`: the last ones belong to an incomplete frame. */
-  arrived?(isPartial: boolean): void;
   /** Called once, as the last event. */
   closed(end: ConnectionEnd): void;
 }
 
-export interface ConnectionEnd {
-  readonly reason: string;
-  /** The other side broke the protocol or a limit, which is worth a warning. */
-  readonly fault: boolean;
-  readonly failure?: ChannelFailure | undefined;
-}
+export type ConnectionEnd = Pick<LinkEnd, 'reason' | 'fault' | 'failure'>;
 
 /** A socket that carries frames. An error closes it and appears in `closed`. */
 export class Connection {
   readonly #socket: Socket;
   readonly #reader: FrameReader;
-  readonly #events: ConnectionEvents;
   #end: ConnectionEnd | undefined;
   #reading = true;
   /**
@@ -58,21 +48,19 @@ export class Connection {
   /** Since when unsent bytes have stood at this {@link progress}. */
   #standstill: { readonly progress: number; readonly since: number } | undefined;
   #pauseCheck: Timer | undefined;
+  #report: (() => void) | undefined;
 
   constructor(socket: Socket, maxFrameBytes: number, events: ConnectionEvents) {
     this.#socket = socket;
-    this.#events = events;
     this.#reader = new FrameReader(maxFrameBytes, (kind, payload) => {
       this.#frameSince = undefined;
       events.frame(kind, payload);
     });
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));
-    socket.on('error', (error: NodeJS.ErrnoException) =>
-      this.#endWith({ reason: describe(error), fault: false, failure: socketFailure(error) }),
-    );
+    socket.on('error', (error: NodeJS.ErrnoException) => this.destroy(socketEnd(error)));
     socket.on('close', () => {
       this.#stopReading();
-      events.closed(this.#end ?? { reason: 'closed by the other side', fault: false, failure: 'closed' });
+      events.closed(this.#end ?? { reason: 'closed by the other side', failure: 'closed' });
     });
   }
 
@@ -102,7 +90,7 @@ export class Connection {
    * Sends a frame. The payload must not change afterwards. `taken` runs once the operating system has accepted it, if
    * ever.
    */
-  write(kind: FrameKind, payload: Uint8Array, taken?: () => void): void {
+  write(kind: FrameKind, payload: Uint8Array = noBytes, taken?: () => void): void {
     if (payload.length > copiedPayloadBytes) this.writeParts(kind, noBytes, payload, taken);
     else if (this.#isWritable) this.#socket.write(withHeader(kind, payload), taken);
   }
@@ -135,6 +123,19 @@ export class Connection {
     // What arrived before the pause may be the last that ever comes.
     this.#socket.setTimeout(this.#socket.timeout ?? 0);
     if (!this.#isResting) this.#socket.resume();
+  }
+
+  /**
+   * Sends an empty frame several times per timeout while a large frame is arriving, to show that this side is alive. On
+   * a slow link, the other side's ping is queued behind that frame, and so is its pong.
+   */
+  reportReceiving(kind: FrameKind, clock: Clock, timeoutMs: number): void {
+    let reportedAt = clock.now();
+    this.#report = () => {
+      if (clock.now() - reportedAt < timeoutMs / checksPerTimeout) return;
+      reportedAt = clock.now();
+      this.write(kind);
+    };
   }
 
   /** Runs `task` each time when all unsent bytes have been accepted. */
@@ -172,17 +173,13 @@ export class Connection {
 
   /** Closes at once. */
   destroy(end: ConnectionEnd): void {
-    this.#endWith(end);
+    this.#end ??= end;
+    this.#stopReading();
+    this.#socket.destroy();
   }
 
   get #isWritable(): boolean {
     return !this.#socket.destroyed && this.#socket.writable;
-  }
-
-  #endWith(end: ConnectionEnd): void {
-    this.#end ??= end;
-    this.#stopReading();
-    this.#socket.destroy();
   }
 
   #stopReading(): void {
@@ -219,14 +216,14 @@ export class Connection {
     const { progress } = this;
     if (this.#standstill?.progress !== progress) this.#standstill = { progress, since: clock.now() };
     if (clock.now() - this.#standstill.since <= timeoutMs) return;
-    this.#endWith({ reason: `it has read nothing for ${timeoutMs} ms: ${this.unsentBytes} bytes wait`, fault: true });
+    this.destroy({ reason: `it has read nothing for ${timeoutMs} ms: ${this.unsentBytes} bytes wait`, fault: true });
   }
 
   /** A paused socket emits no data, but the bytes that it buffers put off {@link onStall} all the same. */
   #checkWhilePaused(): void {
     if (this.frameTime === undefined || this.#pauseCheck !== undefined || !this.#reading) return;
     const { timeoutMs, clock } = this.frameTime;
-    this.#pauseCheck = clock.setTimer(clock.now() + timeoutMs / checksPerFrameTime, () => {
+    this.#pauseCheck = clock.setTimer(clock.now() + timeoutMs / checksPerTimeout, () => {
       this.#pauseCheck = undefined;
       if (!this.#isPaused) return;
       this.#checkStandstill();
@@ -242,10 +239,10 @@ export class Connection {
       this.#reader.push(chunk);
       if (this.#reader.isPartial) this.#checkFrameTime();
       this.#checkStandstill();
-      if (this.#reading) this.#events.arrived?.(this.#reader.isPartial);
+      if (this.#reading && this.#reader.isPartial) this.#report?.();
     } catch (error) {
       if (!(error instanceof FrameError || error instanceof DecodeError)) throw error;
-      this.#endWith({ reason: error.message, fault: true });
+      this.destroy({ reason: error.message, fault: true });
     }
   }
 }
@@ -256,10 +253,4 @@ function withHeader(kind: FrameKind, payload: Uint8Array, rest?: Uint8Array): Ui
   writeFrameHeader(frame, kind, payload, rest);
   frame.set(payload, frameHeaderBytes);
   return frame;
-}
-
-function describe(error: NodeJS.ErrnoException): string {
-  // If a name has several addresses, the message of the AggregateError is empty.
-  const inner = error instanceof AggregateError ? (error.errors as Error[]).map((each) => each.message).join(', ') : '';
-  return error.message || inner || error.code || 'unknown error';
 }

@@ -1,7 +1,11 @@
-export { tcpTransport } from './transport.js';
-export type { TcpTransport, TcpTransportOptions } from './transport.js';
+import type { MutualTls, PeerStats, TransportStats } from '@raft/net';
+
 export { tcpConnector } from './connector.js';
 export type { TcpConnectorOptions } from './connector.js';
 export type { TcpLimits } from './limits.js';
-export type { TcpTls } from './tls.js';
-export type { TcpPeerStats, TcpStats } from './stats.js';
+export { tcpTransport } from './transport.js';
+export type { TcpTransport, TcpTransportOptions } from './transport.js';
+
+export type TcpTls = MutualTls;
+export type TcpPeerStats = PeerStats;
+export type TcpStats = TransportStats;

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
-import { checkLimits, connectionDefaults } from '@raft/net/internal';
 import type { ConnectionLimits } from '@raft/net';
+import { resolveLimits } from '@raft/net/internal';
+import type { Limits } from '@raft/net/internal';
 import { maxHelloBytes } from './frame.js';
 
 /** Sizes in bytes, times in milliseconds. */
@@ -15,15 +16,14 @@ export interface TcpLimits extends ConnectionLimits {
   readonly maxClientReplyBytes?: number;
 }
 
-export type Limits = Required<TcpLimits>;
+export type ResolvedLimits = Limits & Required<TcpLimits>;
 
 const MiB = 1024 * 1024;
 
 /** Throws {@link InvalidArgumentError} for a limit that is not a positive number. */
-export function withDefaults(limits: TcpLimits = {}): Limits {
+export function withDefaults(limits: TcpLimits = {}): ResolvedLimits {
   const own = { maxFrameBytes: 64 * MiB, maxHeaderBytes: maxHelloBytes, maxClientReplyBytes: 256 * MiB };
-  const all: Limits = { ...connectionDefaults, ...own, ...limits };
-  checkLimits({ ...all });
+  const all = resolveLimits({ ...own, ...limits }, 'maxFrameBytes');
   // The length in the frame's header has 32 bits.
   if (all.maxFrameBytes > 0xffff_ffff) throw new InvalidArgumentError('maxFrameBytes is beyond 4 GiB: give less');
   return all;

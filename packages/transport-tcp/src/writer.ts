@@ -2,21 +2,16 @@ import type { EnvelopeSource, PeerWriter } from '@raft/net/internal';
 import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
 
-/**
- * Writes the messages that wait for a peer to its connection, all at the end of a turn. Snapshot chunks go one at a
- * time, the next when the operating system has accepted the one before, so that no message waits behind more than one
- * chunk.
- */
-export class EnvelopeWriter implements PeerWriter {
+/** Runs `write` once after the pending microtasks, so that everything they queue is sent together. */
+export class FrameWriter implements PeerWriter {
   readonly #connection: Connection;
-  readonly #source: EnvelopeSource;
-  #flushing = false;
-  #chunkInFlight = false;
-  #stopped = false;
+  readonly #write: () => void;
+  #isScheduled = false;
+  #isStopped = false;
 
-  constructor(connection: Connection, source: EnvelopeSource) {
+  constructor(connection: Connection, write: () => void) {
     this.#connection = connection;
-    this.#source = source;
+    this.#write = write;
   }
 
   get unsentBytes(): number {
@@ -24,24 +19,16 @@ export class EnvelopeWriter implements PeerWriter {
   }
 
   wake(): void {
-    if (this.#flushing) return;
-    this.#flushing = true;
-    // The next tick comes after the microtasks of this turn, so their messages go along.
-    process.nextTick(() => this.flush());
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    process.nextTick(() => {
+      this.#isScheduled = false;
+      this.flush();
+    });
   }
 
   flush(): void {
-    this.#flushing = false;
-    if (this.#stopped || this.#source.bytes === 0) return;
-    const first = this.#source.take();
-    // With few callers there is seldom more than one, and gathering it would cost more than encoding it.
-    if (first !== undefined && this.#source.bytes === 0) return this.#connection.write(FrameKind.envelope, first);
-    this.#connection.batch(() => {
-      for (let envelope = first; envelope !== undefined; envelope = this.#source.take()) {
-        this.#connection.write(FrameKind.envelope, envelope);
-      }
-      this.#writeChunk();
-    });
+    if (!this.#isStopped) this.#write();
   }
 
   drain(done: () => void): void {
@@ -50,17 +37,33 @@ export class EnvelopeWriter implements PeerWriter {
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
   }
+}
 
-  #writeChunk(): void {
-    if (this.#chunkInFlight) return;
-    const envelope = this.#source.takeChunk();
-    if (envelope === undefined) return;
-    this.#chunkInFlight = true;
-    this.#connection.write(FrameKind.envelope, envelope, () => {
-      this.#chunkInFlight = false;
-      this.flush();
+/**
+ * Writes all queued messages for a peer in one system call. A snapshot chunk is written only after the operating system
+ * has accepted the previous one, so that no message waits behind more than one chunk.
+ */
+export function envelopeWriter(connection: Connection, source: EnvelopeSource): PeerWriter {
+  let isChunkInFlight = false;
+  const writer: PeerWriter = new FrameWriter(connection, () => {
+    if (source.bytes === 0) return;
+    const first = source.take();
+    // With few callers there is rarely more than one envelope, and corking would cost more than encoding it.
+    if (first !== undefined && source.bytes === 0) return connection.write(FrameKind.envelope, first);
+    connection.batch(() => {
+      for (let envelope = first; envelope !== undefined; envelope = source.take()) {
+        connection.write(FrameKind.envelope, envelope);
+      }
+      const chunk = isChunkInFlight ? undefined : source.takeChunk();
+      if (chunk === undefined) return;
+      isChunkInFlight = true;
+      connection.write(FrameKind.envelope, chunk, () => {
+        isChunkInFlight = false;
+        writer.flush();
+      });
     });
-  }
+  });
+  return writer;
 }

@@ -306,9 +306,7 @@ describe('the server', () => {
       onCall: (call) => call.respond(new Uint8Array(call.payload.length * 100)),
     });
     const channel = world.connector().connect(address);
-    await expect(channel.request(new Uint8Array(100))).rejects.toThrow(
-      /the answer of 10000 bytes does not fit a frame/,
-    );
+    await expect(channel.request(new Uint8Array(100))).rejects.toThrow(/the response of 10000 bytes is too large/);
     expect(await ending(channel.request(new Uint8Array(50)))).toBe('answered 5000');
   });
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
+import { ownBytes } from '@raft/net/internal';
 import { describe, expect, test } from 'vitest';
-import { ownBytes } from '../src/bytes.js';
 import { frameChecksum, FrameError, frameHeaderBytes, writeFrameHeader } from '../src/frame.js';
 import { FrameReader } from '../src/frame-reader.js';
 import { frame } from './support/raw.js';

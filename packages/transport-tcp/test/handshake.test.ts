@@ -86,7 +86,9 @@ describe('a node rejects with a reason, and disconnects', () => {
     await stranger.closed;
     expect(stranger.frames).toEqual([]);
     await until(() => log.at('warn').length > 0, 'a log line');
-    expect(log.at('warn')).toEqual([expect.stringMatching(/a stranger from .*: no handshake within 50 ms/)]);
+    expect(log.at('warn')).toEqual([
+      expect.stringMatching(/an unidentified process from .*: no handshake within 50 ms/),
+    ]);
   });
 
   test('clients beyond the limit, while peers are still accepted', async () => {

@@ -66,7 +66,7 @@ describe('malformed input closes the connection with a log line, and affects no 
       'an HTTP request',
       undefined,
       Buffer.from('GET / HTTP/1.1\r\n\r\n'),
-      /a stranger.*bytes is announced, at most 4096/,
+      /an unidentified process.*bytes is announced, at most 4096/,
     ],
     ['a large frame before the handshake', undefined, frame(FrameKind.hello, new Uint8Array(5000)), /at most 4096/],
     [

@@ -213,9 +213,7 @@ describe('a peer that vanished', () => {
     expect(node.transport.stats().peers['2']?.connected).toBe(true);
     clock.advance(1);
     await until(() => node.transport.stats().peers['2']?.connected === false, 'the connection is given up');
-    expect(log.at('warn')[0]).toMatch(
-      /^lost the connection to peer 2 at .*: no sign of life for 100 ms; trying again$/,
-    );
+    expect(log.at('warn')[0]).toMatch(/^lost the connection to peer 2 at .*: no response for 100 ms; trying again$/);
     expect(peer.frames.filter(({ kind }) => kind === FrameKind.ping).length).toBe(1);
   });
 

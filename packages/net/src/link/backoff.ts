@@ -1,5 +1,8 @@
 import type { Random } from '@raft/core';
 
+/** A connection that stays open this long counts as a success and resets the backoff. */
+export const stableMs = 1000;
+
 /** Pauses between attempts: doubled each time up to a limit, with jitter so that nodes do not retry in step. */
 export class Backoff {
   readonly #minMs: number;

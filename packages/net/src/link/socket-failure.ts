@@ -1,7 +1,10 @@
-import type { ChannelFailure } from '@raft/core';
+import type { LinkEnd } from '../peer/peer.js';
 
-/** Classifies the error of a socket. Connecting to a name with several addresses fails with one error for each. */
-export function socketFailure(error: Error): ChannelFailure | undefined {
-  const errors = error instanceof AggregateError ? (error.errors as Error[]) : [error];
-  return errors.some((each) => 'code' in each && each.code === 'ECONNREFUSED') ? 'noListener' : undefined;
+/** Describes the error of a socket. Connecting to a name with several addresses fails with one error for each. */
+export function socketEnd(error: NodeJS.ErrnoException): Pick<LinkEnd, 'reason' | 'failure'> {
+  const errors = error instanceof AggregateError ? (error.errors as NodeJS.ErrnoException[]) : [error];
+  return {
+    reason: errors.map(({ message }) => message).join(', ') || error.code || 'unknown error',
+    failure: errors.some(({ code }) => code === 'ECONNREFUSED') ? 'noListener' : undefined,
+  };
 }

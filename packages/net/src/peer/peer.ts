@@ -1,6 +1,6 @@
 import type { Address, ChannelFailure, Clock, GroupId, Message, NodeId, Random, Timer } from '@raft/core';
 import type { Hello } from '@raft/proto';
-import { Backoff } from '../link/backoff.js';
+import { Backoff, stableMs } from '../link/backoff.js';
 import { EnvelopeQueue } from './envelope-queue.js';
 import type { EnvelopeQueueContext, PeerStats } from './envelope-queue.js';
 import type { Self } from '../security/handshake.js';
@@ -32,6 +32,8 @@ export interface LinkEnd {
   readonly opened: boolean;
   /** The other side rejected the connection, or is not the expected node. */
   readonly refused: boolean;
+  /** The other side violated the protocol or a limit. */
+  readonly fault?: boolean;
   /** Set for the failures that callers handle specially. `reason` is only for people. */
   readonly failure?: ChannelFailure | undefined;
 }
@@ -59,8 +61,6 @@ export interface PeerContext extends EnvelopeQueueContext {
   readonly up: (peer: NodeId) => void;
 }
 
-/** A connection that stays open this long counts as a success and resets the pauses. */
-const stableMs = 1000;
 /**
  * If more than this many connections in a row end sooner, two processes probably share a node id, and the log mentions
  * their connections less and less often.

@@ -1,141 +1,65 @@
-import type { Address, Clock, Timer } from '@raft/core';
 import { decodeHelloReply, encodeHello } from '@raft/proto';
-import type { Hello, HelloReply } from '@raft/proto';
-import type { EnvelopeSource } from '../peer/envelope-queue.js';
-import { replyFailure, validateReply } from '../security/handshake.js';
-import { connectionDefaults } from '../limits.js';
-import type { LinkEnd, PeerLink, PeerWriter } from '../peer/peer.js';
+import type { HelloReply } from '@raft/proto';
+import { Outbound } from '../link/outbound.js';
+import type { DialOptions } from '../link/outbound.js';
+import { SerialWriter } from '../link/writer.js';
+import type { NextMessage } from '../link/writer.js';
+import type { PeerWriter } from '../peer/peer.js';
 import type { Pipe, PipeNetwork } from './pipe.js';
 
-/** Within the timeout of a peer, so many pings may stay without an answer. */
-const pingsPerTimeout = 4;
+/** A pipe carries a Hello and its reply, then envelopes. An empty message is a ping, which the other side echoes. */
+export class OutboundPipe extends Outbound {
+  // A pipe reports only whole messages.
+  readonly isReceiving = false;
+  readonly blockedAt = undefined;
+  receivedBytes = 0;
+  readonly #pipe: Pipe | undefined;
+  /** Why this side closed the pipe. */
+  #closeReason: string | undefined;
 
-interface DialEvents {
-  /** The other side has accepted the handshake. */
-  answered(pipe: Pipe, reply: HelloReply): void;
-  /** Called once, and never within `dialPipe`. */
-  closed(end: LinkEnd): void;
-}
-
-/**
- * Opens a pipe and performs the handshake: a Hello, then its answer. Each further message to the other side is an envelope, and an empty one
- * a ping, which comes back.
- */
-export function dialPipe(
-  network: PipeNetwork,
-  clock: Clock,
-  address: Address,
-  hello: Hello,
-  events: DialEvents,
-): PeerLink {
-  let pipe: Pipe | undefined;
-  let opened = false;
-  let refused = false;
-  let failure: LinkEnd['failure'];
-  /** Why this side has closed the pipe. */
-  let ended: string | undefined;
-  let unanswered = 0;
-  let timer: Timer;
-
-  function check(): void {
-    unanswered += 1;
-    if (unanswered > pingsPerTimeout) return close(`no sign of life for ${connectionDefaults.peerTimeoutMs} ms`);
-    if (opened) pipe?.send(new Uint8Array(0), () => {});
-    arm();
+  constructor(options: DialOptions, network: PipeNetwork) {
+    super(options, true);
+    try {
+      this.#pipe = network.connect(options.address, {
+        opened: () => this.#pipe?.send(encodeHello(options.hello), () => {}),
+        received: (message) => this.#onMessage(message),
+        closed: (reason) => this.onClosed({ reason: this.#closeReason ?? reason }),
+      });
+    } catch (error) {
+      options.clock.defer(() => this.onClosed({ reason: reasonOf(error) }));
+    }
   }
 
-  function arm(): void {
-    timer = clock.setTimer(clock.now() + connectionDefaults.peerTimeoutMs / pingsPerTimeout, check);
+  writer(next: NextMessage): PeerWriter {
+    const send: Pipe['send'] = (message, sent) => this.#pipe?.send(message, sent);
+    return new SerialWriter(send, next, (task) => this.options.clock.defer(task));
   }
 
-  function close(reason: string): void {
-    ended ??= reason;
-    pipe?.close();
+  ping(): void {
+    this.#pipe?.send(new Uint8Array(0), () => {});
   }
 
-  function closed(reason: string): void {
-    timer.cancel();
-    events.closed({ reason: ended ?? reason, opened, refused, failure });
+  finish(reason: string): void {
+    this.destroy(reason);
   }
 
-  function received(message: Uint8Array): void {
-    unanswered = 0;
-    if (opened || ended !== undefined) return;
+  destroy(reason: string): void {
+    this.#closeReason ??= reason;
+    this.#pipe?.close();
+  }
+
+  #onMessage(message: Uint8Array): void {
+    // Add one, so that a pong counts.
+    this.receivedBytes += message.length + 1;
+    if (this.state !== 'handshake' || this.#closeReason !== undefined) return;
     let reply: HelloReply;
     try {
       reply = decodeHelloReply(message);
     } catch (error) {
-      return close(reasonOf(error));
+      return this.destroy(reasonOf(error));
     }
-    const rejection = validateReply(hello, reply);
-    refused = rejection !== undefined;
-    if (rejection !== undefined) {
-      failure = replyFailure(hello, reply);
-      return close(rejection);
-    }
-    opened = true;
-    events.answered(pipe!, reply);
+    this.onReply(reply);
   }
-
-  arm();
-  try {
-    pipe = network.connect(address, {
-      opened: () => pipe?.send(encodeHello(hello), () => {}),
-      received,
-      closed,
-    });
-  } catch (error) {
-    clock.defer(() => closed(reasonOf(error)));
-  }
-  return { finish: close, destroy: close };
 }
 
 const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
-/** Sends one envelope after the other, so that heartbeats wait for one chunk of a snapshot at most. */
-export class PipeWriter implements PeerWriter {
-  readonly #pipe: Pipe;
-  readonly #source: EnvelopeSource;
-  readonly #clock: Clock;
-  #unsentBytes = 0;
-  #isPlanned = false;
-  #isStopped = false;
-  #drained: (() => void) | undefined;
-
-  constructor(pipe: Pipe, source: EnvelopeSource, clock: Clock) {
-    this.#pipe = pipe;
-    this.#source = source;
-    this.#clock = clock;
-  }
-
-  get unsentBytes(): number {
-    return this.#unsentBytes;
-  }
-
-  wake(): void {
-    if (this.#isPlanned) return;
-    this.#isPlanned = true;
-    this.#clock.defer(() => this.flush());
-  }
-
-  flush(): void {
-    this.#isPlanned = false;
-    if (this.#isStopped || this.#unsentBytes > 0) return;
-    const envelope = this.#source.next();
-    if (envelope === undefined) return this.#drained?.();
-    this.#unsentBytes = envelope.length;
-    this.#pipe.send(envelope, () => {
-      this.#unsentBytes = 0;
-      this.flush();
-    });
-  }
-
-  drain(done: () => void): void {
-    this.#drained = done;
-    this.flush();
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-  }
-}

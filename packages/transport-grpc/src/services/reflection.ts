@@ -5,9 +5,8 @@ import type { FileDescriptor } from '@raft/proto/descriptors';
 import { asBuffer } from '../bytes.js';
 import type { DescriptorIndex } from './descriptor-index.js';
 import { bytesField, bytesFields, message, smallField, stringField, text } from './fields.js';
-import { endStream } from '../inbound-peer.js';
-import type { ServerStream } from '../inbound-peer.js';
-import { plainStatus } from '../status.js';
+import { endStream, plainStatus } from '../status.js';
+import type { ServerStream } from '../status.js';
 
 /** One protocol under two names; older tools know only the second. */
 export const reflectionServices: readonly string[] = [

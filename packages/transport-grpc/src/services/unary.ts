@@ -1,10 +1,10 @@
 import type { Server, ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
 import { AbortedError } from '@raft/core';
 import type { Caller } from '@raft/core';
-import { ConnectedCaller } from '@raft/net/internal';
+import { ConnectedCaller, ownBytes } from '@raft/net/internal';
 import type { ThrottledLog } from '@raft/net/internal';
 import type { AcceptedConnection } from '../accepted-connection.js';
-import { asBuffer, ownBytes } from '../bytes.js';
+import { asBuffer } from '../bytes.js';
 import { tokenFrom } from '../handshake.js';
 import { interruptedStatus, statusFrom } from '../status.js';
 

@@ -1,12 +1,9 @@
 import type { Socket } from 'node:net';
 
-/** Each connection is checked this many times within its timeout. */
-export const checksPerTimeout = 4;
+/** Pings and their acknowledgments take fewer bytes than this between two checks. */
+export const minActiveBytes = 1024;
 
-/** Pings and their answers take less than this. */
-const longBytes = 1024;
-
-/** Turns off a timer of grpc-js's keepalive: {@link Liveness} decides whether the connection is alive. */
+/** Disables a keepalive timer of grpc-js, because this transport decides for itself whether a connection is alive. */
 export const neverMs: number = 2 ** 31 - 1;
 
 /**
@@ -14,7 +11,7 @@ export const neverMs: number = 2 ** 31 - 1;
  * for sending. grpc-js counts only the answers to its pings, which may be behind megabytes on a slow link, and would
  * close a busy connection.
  */
-export class Liveness {
+export class Activity {
   readonly #socket: Socket;
   #received = 0;
   #sent = 0;
@@ -35,8 +32,8 @@ export class Liveness {
   ): { readonly silentMs: number; readonly isReceiving: boolean; readonly isSending: boolean } {
     const received = this.#socket.bytesRead;
     const sent = acceptedBytes(this.#socket);
-    const isReceiving = received - this.#received >= longBytes;
-    const isSending = sent - this.#sent >= longBytes;
+    const isReceiving = received - this.#received >= minActiveBytes;
+    const isSending = sent - this.#sent >= minActiveBytes;
     if (isLate || received !== this.#received || sent !== this.#sent) this.#silentSince = now;
     this.#received = received;
     this.#sent = sent;
@@ -50,7 +47,7 @@ export function isWriteBlocked(socket: Socket): boolean {
 }
 
 /** Bytes that the operating system has accepted. HTTP/2 bypasses the socket's own counters. */
-function acceptedBytes(socket: Socket): number {
+export function acceptedBytes(socket: Socket): number {
   const handle = handleOf(socket);
   return (handle?.bytesWritten ?? 0) - (handle?.writeQueueSize ?? 0);
 }

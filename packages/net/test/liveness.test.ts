@@ -1,14 +1,12 @@
 import type { Clock } from '@raft/core';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { Connection } from '../src/connection.js';
-import { FrameKind } from '../src/frame.js';
-import { Liveness } from '../src/liveness.js';
+import { Liveness } from '../src/link/liveness.js';
 
 let now: number;
 let timer: { at: number; task: () => void } | undefined;
 let pings: number[];
 let dead: number | undefined;
-const socket = { unsentBytes: 0, progress: 0 };
+const socket = { unsentBytes: 0, progress: 0, receivedBytes: 0 };
 
 const clock: Clock = {
   now: () => now,
@@ -34,32 +32,33 @@ function advance(ms: number, each: () => void = () => {}): void {
 }
 
 function liveness(always: boolean): Liveness {
-  const connection = {
-    get unsentBytes() {
-      return socket.unsentBytes;
+  const link = {
+    get receivedBytes() {
+      return socket.receivedBytes;
     },
-    get progress() {
-      return socket.progress;
+    get blockedAt() {
+      return socket.unsentBytes > 0 ? socket.progress : undefined;
     },
-    write: (kind: number) => void (kind === FrameKind.ping && pings.push(now)),
+    ping: () => void pings.push(now),
     destroy: () => void (dead = now),
   };
-  return new Liveness(connection as unknown as Connection, clock, 1000, always);
+  return new Liveness(link, clock, 1000, always);
 }
+
+const receive = (): void => void (socket.receivedBytes += 1);
 
 beforeEach(() => {
   now = 0;
   timer = undefined;
   pings = [];
   dead = undefined;
-  Object.assign(socket, { unsentBytes: 0, progress: 0 });
+  Object.assign(socket, { unsentBytes: 0, progress: 0, receivedBytes: 0 });
 });
 
 describe('a peer', () => {
   test('is pinged continuously, and disconnected within the timeout after the last data from it', () => {
-    const life = liveness(true);
-    life.start();
-    advance(10_000, () => life.received());
+    liveness(true);
+    advance(10_000, receive);
     expect(pings.length).toBeGreaterThan(30);
     expect(dead).toBeUndefined();
     const diedAt = now;
@@ -69,8 +68,7 @@ describe('a peer', () => {
   });
 
   test('is not disconnected because this process was suspended: its timeout starts again', () => {
-    const life = liveness(true);
-    life.start();
+    liveness(true);
     advance(250);
     expect(pings).toEqual([250]);
     const { task } = timer!;
@@ -82,8 +80,7 @@ describe('a peer', () => {
   });
 
   test('that reads a long queue slowly is alive; one that reads nothing is not', () => {
-    const life = liveness(true);
-    life.start();
+    liveness(true);
     socket.unsentBytes = 1000;
     advance(5000, () => void (socket.progress += 1));
     expect(dead).toBeUndefined();
@@ -95,13 +92,12 @@ describe('a peer', () => {
 describe('a client', () => {
   test('is pinged only after something was sent, and not when it is idle again', () => {
     const life = liveness(false);
-    life.start();
     advance(5000);
     expect([pings, timer]).toEqual([[], undefined]);
     life.wrote();
     advance(300);
     expect(pings).toEqual([5250]);
-    life.received();
+    receive();
     advance(5000);
     expect([pings.length, timer, dead]).toEqual([1, undefined, undefined]);
     life.wrote();

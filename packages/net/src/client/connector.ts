@@ -1,0 +1,53 @@
+import { silent, systemClock } from '@raft/core';
+import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
+import type { NetworkTransportOptions } from '../network-transport.js';
+import { TlsIdentity } from '../security/tls-identity.js';
+import type { MutualTls } from '../security/tls.js';
+import { NetworkChannel } from './channel.js';
+import type { ChannelContext } from './channel.js';
+import { clientHellos } from './member-client.js';
+import type { ConnectorMember } from './member-client.js';
+
+export interface NetworkConnectorOptions {
+  /** Rejects servers of another cluster. Default: accepts any cluster. */
+  readonly clusterId?: string;
+  /** Rejects servers with another node id. Default: accepts any node. */
+  readonly nodeId?: NodeId;
+  /** The node that uses this connector, if any. Servers respond to its status requests without a token. */
+  readonly member?: ConnectorMember | undefined;
+  /** Mutual TLS. Default: none. */
+  readonly tls?: MutualTls;
+  /** Requests in flight on one channel; the channel rejects more with `RAFT_CHANNEL_BUSY`. Default 65,536. */
+  readonly maxRequests?: number;
+  readonly logger?: Logger;
+  /** Default {@link systemClock}. */
+  readonly clock?: Clock;
+  /** Supplies the jitter of the backoff. Default `Math.random`. */
+  readonly random?: Random;
+}
+
+/** Returns the options for a connector that acts on behalf of a transport's node. */
+export function memberOptions(
+  options: NetworkTransportOptions & { readonly tls?: MutualTls },
+): NetworkConnectorOptions {
+  const { clusterId, nodeId, clusterToken, tls } = options;
+  return { clusterId, member: { nodeId, clusterToken }, ...(tls && { tls }) };
+}
+
+/** Throws {@link InvalidArgumentError} for malformed certificates, keys and tokens. */
+export function networkConnector(
+  options: NetworkConnectorOptions,
+  framing: Pick<ChannelContext, 'limits' | 'connect' | 'headerBytes' | 'splitsBursts'>,
+): Connector {
+  const { clusterId = '', nodeId = '', member, logger = silent } = options;
+  const context: ChannelContext = {
+    ...framing,
+    hello: clientHellos({ clusterId, targetId: nodeId, member }),
+    maxRequests: options.maxRequests ?? 65_536,
+    logger,
+    clock: options.clock ?? systemClock(),
+    random: options.random ?? Math.random,
+    tls: options.tls && new TlsIdentity(options.tls, logger),
+  };
+  return { connect: (address, { token } = {}) => new NetworkChannel(address, context, token) };
+}

@@ -1,0 +1,89 @@
+import { TransportError } from '@raft/core';
+import type { Address, CallHandler, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
+import { dial } from './link/outbound.js';
+import type { Dialer } from './link/outbound.js';
+import { NetworkTransport } from './network-transport.js';
+import type { NetworkTransportOptions } from './network-transport.js';
+import type { PeerStats } from './peer/envelope-queue.js';
+import { inLanes } from './peer/lanes.js';
+import { probe } from './peer/probe.js';
+import type { PipeListener } from './pipe/pipe.js';
+import { InboundConnections } from './server/inbound.js';
+import type { TokenOptions } from './server/strangers.js';
+
+export interface TransportStats {
+  readonly peers: Readonly<Record<NodeId, PeerStats>>;
+  /** Connected clients; over gRPC, their pipelined streams. */
+  readonly clients: number;
+  /** Client requests in flight, including unary gRPC calls. */
+  readonly requests: number;
+}
+
+/** A complete transport except for its framing: a subclass supplies a {@link Dialer} and accepts connections. */
+export abstract class FramedTransport extends NetworkTransport implements Transport {
+  protected readonly dialer: Dialer;
+  protected readonly inbound: InboundConnections;
+  #listening: Promise<PipeListener> | undefined;
+
+  /** Without `onCall`, the handshakes of clients are rejected. */
+  constructor(options: NetworkTransportOptions & TokenOptions, dialer: Dialer, onCall?: CallHandler) {
+    const dialPeer = inLanes((address, hello, events) =>
+      dial(dialer, address, hello, {
+        opened: (link, { takesBulk = false }) => events.opened((source) => link.envelopeWriter(source), takesBulk),
+        closed: (end) => events.closed(end),
+      }),
+    );
+    super(options, dialer.limits, dialPeer);
+    this.dialer = dialer;
+    this.inbound = new InboundConnections({
+      self: this.self,
+      log: this.log,
+      clock: dialer.clock,
+      limits: dialer.limits,
+      onCall,
+      isValidToken: options.isValidToken,
+      peerConnected: ({ nodeId, address, foundAt }) => this.peers.connected(nodeId, address, foundAt),
+      peerLost: (peer) => this.peerLost(peer),
+      receive: (peer, envelope) => this.receive(peer, envelope),
+    });
+  }
+
+  probe(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
+    return probe(this.self, address, nodeId, (hello, events) =>
+      dial(this.dialer, address, hello, {
+        opened: (_, reply) => events.answered(reply),
+        closed: (end) => events.closed(end),
+      }),
+    );
+  }
+
+  stats(): TransportStats {
+    let requests = 0;
+    for (const client of this.inbound.clients) requests += client.requests;
+    return { peers: this.peers.stats, clients: this.inbound.clients.size, requests };
+  }
+
+  /** Starts accepting connections, and hands them to {@link inbound}. */
+  protected abstract bind(address: Address): Promise<PipeListener>;
+
+  protected async listen(address: Address): Promise<Address> {
+    this.#listening = this.bind(address);
+    const listener = await this.#listening.catch((cause: Error & { code?: string }) => {
+      if (cause.code !== 'EADDRINUSE') {
+        throw new TransportError('RAFT_TRANSPORT', `cannot listen on ${address}: ${cause.message}`, { cause });
+      }
+      const message = `${address} is in use: stop the process that listens there, or choose another port`;
+      throw new TransportError('RAFT_ADDRESS_IN_USE', message, { cause });
+    });
+    if (this.state === 'closed')
+      throw new TransportError('RAFT_TRANSPORT', 'the transport was closed while it started');
+    return listener.address ?? address;
+  }
+
+  protected async end(): Promise<void> {
+    this.inbound.close(`node ${this.self.nodeId} is stopping`);
+    // If listening failed, `start` has already rejected with the error.
+    const listener = await this.#listening?.catch(() => undefined);
+    await listener?.close();
+  }
+}

@@ -1,0 +1,169 @@
+import type { CallHandler, Clock, NodeId } from '@raft/core';
+import { DecodeError, PROTOCOL_VERSION } from '@raft/proto';
+import type { Hello, HelloReply } from '@raft/proto';
+import type { Limits } from '../limits.js';
+import { ownBytes } from '../link/bytes.js';
+import type { ThrottledLog } from '../log/throttled-log.js';
+import type { PeerLink } from '../peer/peer.js';
+import { acceptingReply, validateHello } from '../security/handshake.js';
+import type { Self, VersionedHello } from '../security/handshake.js';
+import { ConnectedCaller, provenNode } from './connected-caller.js';
+import { IdleClients } from './idle-clients.js';
+import { InboundLanes } from './inbound-lanes.js';
+import type { ClientContext, ServedClient } from './served-client.js';
+import { isStranger } from './strangers.js';
+import type { TokenOptions } from './strangers.js';
+
+/** A connection or stream that another process has opened. */
+export interface Inbound extends PeerLink {
+  /** What the log calls it. */
+  readonly noun: 'connection' | 'stream';
+  /** `host:port` of the other side, if the network has such a thing. */
+  readonly remote?: string;
+  /** Set if only peers or only clients may use it. */
+  readonly expects?: Hello['kind'];
+  /** Sends the reply to the handshake. */
+  reply(reply: HelloReply, hello: Hello | undefined): void;
+  /** Returns the reason why the other side's certificate does not prove this node id, if any. */
+  validateNode?(nodeId: NodeId): string | undefined;
+  /** Reserves a file descriptor for a client, or returns the reason to reject it. `replaces`: another was just evicted. */
+  admitClient?(mayEvict: boolean, replaces: boolean): string | undefined;
+  /** Starts serving a client whose handshake was accepted. */
+  serve?(context: ClientContext): void;
+}
+
+export interface InboundContext extends TokenOptions {
+  readonly self: Self;
+  readonly limits: Limits;
+  readonly clock: Clock;
+  readonly log: ThrottledLog;
+  /** Undefined if the node serves no clients. */
+  readonly onCall: CallHandler | undefined;
+  readonly peerConnected: (hello: Hello) => void;
+  /** A peer's last connection has closed. */
+  readonly peerLost: (peer: NodeId) => void;
+  readonly receive: (peer: NodeId, envelope: Uint8Array) => void;
+}
+
+/** The other side of a connection: what the log calls it, and its id if it is a peer. */
+interface Party {
+  readonly name: string;
+  readonly peer?: NodeId;
+}
+
+const unidentified: Party = { name: 'an unidentified process' };
+
+/** The inbound connections of a transport. Decides on their handshakes, and tracks the peers and clients behind them. */
+export class InboundConnections {
+  readonly clients: Set<ServedClient> = new Set();
+  readonly #context: InboundContext;
+  readonly #open = new Map<Inbound, Party>();
+  readonly #lanes = new InboundLanes<Inbound>((inbound, reason) => inbound.destroy(reason));
+  readonly #idleClients: IdleClients<ServedClient>;
+  /** Set once the transport is closing. */
+  #closeReason: string | undefined;
+
+  constructor(context: InboundContext) {
+    this.#context = context;
+    this.#idleClients = new IdleClients(context.limits.idleTimeoutMs, context.clock);
+  }
+
+  opened(inbound: Inbound): void {
+    this.#open.set(inbound, unidentified);
+  }
+
+  /** Replies to the handshake that `decode` returns. Returns it if the connection now belongs to a peer or a client. */
+  handshake(inbound: Inbound, decode: () => VersionedHello): Hello | undefined {
+    const { self } = this.#context;
+    let hello: VersionedHello;
+    try {
+      hello = decode();
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      return this.#reject(inbound, undefined, `${error.message} (protocol version ${PROTOCOL_VERSION} is spoken here)`);
+    }
+    const { kind } = hello;
+    const misplaced = kind === (inbound.expects ?? kind) ? undefined : `a ${kind} does not call this method`;
+    const rejection = misplaced ?? validateHello(self, hello) ?? this.#closeReason;
+    if (rejection !== undefined) return this.#reject(inbound, hello, rejection);
+    if (kind === 'peer') return this.#acceptPeer(inbound, hello);
+    if (hello.probe !== true) return this.#acceptClient(inbound, hello);
+    // A probe only wants the reply. It needs no client slot, so it must not make calls.
+    inbound.reply(acceptingReply(self, hello), hello);
+    return undefined;
+  }
+
+  /** Delivers a peer's envelope. Throws `DecodeError`. */
+  receive(peer: NodeId, envelope: Uint8Array): void {
+    this.#context.receive(peer, ownBytes(envelope));
+  }
+
+  /** `fault` is set if the other side violated the protocol or a limit. Only the first call for a connection counts. */
+  closed(inbound: Inbound, fault?: string): void {
+    const party = this.#open.get(inbound);
+    if (party === undefined) return;
+    this.#open.delete(inbound);
+    if (party.peer !== undefined && this.#lanes.closed(party.peer, inbound)) this.#context.peerLost(party.peer);
+    if (fault === undefined) return;
+    this.#context.log('close', 10, 'warn', `closed the ${inbound.noun} of ${party.name}${origin(inbound)}: ${fault}`);
+  }
+
+  /** Evicts the client that has been idle the longest. Returns false if none is idle. */
+  evictIdle(): boolean {
+    const idle = this.#idleClients.next(this.clients);
+    idle?.evict();
+    return idle !== undefined;
+  }
+
+  close(reason: string): void {
+    this.#closeReason = reason;
+    for (const inbound of this.#open.keys()) inbound.finish(reason);
+  }
+
+  #acceptPeer(inbound: Inbound, hello: Hello): Hello | undefined {
+    const { self, peerConnected } = this.#context;
+    const { nodeId, bulk = false } = hello;
+    const rejection =
+      inbound.validateNode?.(nodeId) ??
+      (bulk ? this.#lanes.validateBulk(nodeId) : this.#lanes.validateFirst(self, hello));
+    if (rejection !== undefined) return this.#reject(inbound, hello, rejection);
+    this.#open.set(inbound, { name: `peer ${nodeId}`, peer: nodeId });
+    inbound.reply(acceptingReply(self, hello), hello);
+    this.#lanes.opened(nodeId, inbound, bulk, hello);
+    if (!bulk) peerConnected(hello);
+    return hello;
+  }
+
+  #acceptClient(inbound: Inbound, hello: Hello): Hello | undefined {
+    const { self, limits, clock, log, onCall } = this.#context;
+    if (onCall === undefined) return this.#reject(inbound, hello, `node ${self.nodeId} serves no clients`);
+    const nodeId = provenNode(self, hello, (id) => inbound.validateNode?.(id));
+    const hasValidToken = !isStranger(this.#context, hello.token);
+    // Members request each other's status without a token.
+    const isUnauthenticated = !hasValidToken && nodeId === undefined;
+    const isFull = this.clients.size >= limits.maxClients;
+    const rejection =
+      isFull && (isUnauthenticated || !this.evictIdle())
+        ? `${limits.maxClients} clients are connected, more are not served`
+        : inbound.admitClient?.(!isUnauthenticated, isFull);
+    if (rejection !== undefined) return this.#reject(inbound, hello, rejection);
+    this.#open.set(inbound, { name: isUnauthenticated ? 'a client without a valid token' : 'a client' });
+    inbound.reply(acceptingReply(self, hello), hello);
+    const caller = new ConnectedCaller({ log, remote: inbound.remote ?? 'unknown', token: hello.token, nodeId });
+    inbound.serve?.({ limits, clock, onCall, caller, hasValidToken, isUnauthenticated, clients: this.clients });
+    return hello;
+  }
+
+  #reject(inbound: Inbound, hello: Hello | undefined, reason: string): undefined {
+    const { self, log } = this.#context;
+    const who = hello?.kind === 'peer' ? `peer ${JSON.stringify(hello.nodeId)}` : (hello?.kind ?? unidentified.name);
+    // A rejected process keeps retrying, each time from another port.
+    const topic = `refuse ${who}${origin(inbound).replace(/:\d+$/, '')}: ${reason}`;
+    log(topic, 'seldom', 'warn', `refused ${who}${origin(inbound)}: ${reason}`);
+    inbound.reply({ accepted: false, ...self, reason }, hello);
+  }
+}
+
+function origin({ remote }: Inbound): string {
+  return remote === undefined ? '' : ` from ${remote}`;
+}
