@@ -4,7 +4,7 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
-pnpmfileChecksum: sha256-dnjch/98UZlJoreMU4tMTpWvHHhpVSHB5XpzE2oRAOo=
+pnpmfileChecksum: sha256-DUN/yvf+5iq9Y/3V07hhbB6cYinR8Aj/BXt7edebDFM=
 
 importers:
 
@@ -216,6 +216,13 @@ importers:
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
+    devDependencies:
+      '@types/yargs':
+        specifier: 17.0.35
+        version: 17.0.35
+      yargs:
+        specifier: 18.2.0
+        version: 18.2.0
 
   packages/core: {}
 

@@ -169,16 +169,22 @@ function programs(top) {
   const server = 'apps/server/dist/main.js';
   const all = {
     'raft-server': [server],
-    'raft-server storage': [server, 'storage', 'dump'],
+    'raft-server storage': [server, 'storage'],
+    'raft-server certs': [server, 'certs'],
+    'raft-server token': [server, 'token'],
     'raft-cluster': ['apps/server/dist/cluster.js'],
     'raft-client': ['apps/client/dist/main.js'],
   };
   const lines = Object.entries(all).flatMap(([name, [file, ...args]]) => {
-    const help = execFileSync(process.execPath, [join(top, file), ...args, '--help'], { encoding: 'utf8', env: {} });
-    const [options, codes] = help.split('Exit codes:');
-    const flags = options.split(/^ +(?=--)/m).slice(1);
+    const helpOf = (...command) =>
+      execFileSync(process.execPath, [join(top, file), ...args, ...command, '--help'], { encoding: 'utf8', env: {} });
+    const [options, codes] = helpOf().split('Exit codes:');
+    // Each subcommand lists its own flags. Those that have an entry above are recorded there.
+    const commands = [...options.matchAll(new RegExp(`^  ${name} ([a-z-]+)`, 'gm'))].map(([, command]) => command);
+    const texts = [options, ...commands.filter((command) => !all[`${name} ${command}`]).map((one) => helpOf(one))];
+    const flags = texts.flatMap((text) => text.split(/^ {2}(?=--)/m).slice(1));
     return [
-      ...flags.map((flag) => `${name} ${/^\S+/.exec(flag)[0]}${flag.includes('[boolean]') ? '' : '=TEXT'}`),
+      ...new Set(flags.map((flag) => `${name} ${/^\S+/.exec(flag)[0]}${flag.includes('[boolean]') ? '' : '=TEXT'}`)),
       ...[...codes.matchAll(/(?:^|,)\s(\d+) /g)].map(([, code]) => `${name} exits with ${code}`),
     ];
   });

@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { program as tokenProgram, readTokenOptions } from '../../apps/server/src/auth/token-command.js';
 import { program as clusterProgram, readClusterOptions } from '../../apps/server/src/cluster/options.js';
 import { readFlags } from '../../apps/server/src/flags/flags.js';
-import type { FlagValues, Program } from '../../apps/server/src/flags/flags.js';
+import type { CommandLine, Program } from '@raft/cli/internal';
 import { program as serverProgram, readOptions } from '../../apps/server/src/node/options.js';
 import { program as storageProgram, readStorageOptions } from '../../apps/server/src/storage/options.js';
-import { readCommandLine } from '../../apps/client/src/flags/flags.js';
+import { flagsOf, parseCommandLine } from '@raft/cli/internal';
 import { readCommon } from '../../apps/client/src/flags/options.js';
-import { readRequest } from '../../apps/client/src/flags/request.js';
+import { program as clientProgram, readRequest } from '../../apps/client/src/flags/commands.js';
 import { program as certificatesProgram, readCertificatesOptions } from '../../apps/server/src/certs/options.js';
 import { read } from '../repo/files.js';
 import { blocksOf, manual, namesInTables } from './documents.js';
@@ -32,7 +32,7 @@ const commands = manual
       .map((command) => ({ at: `${path}:${line}`, command })),
   );
 
-async function parse(program: Program, args: readonly string[], check: (given: FlagValues) => unknown): Promise<void> {
+async function parse(program: Program, args: readonly string[], check: (given: CommandLine) => unknown): Promise<void> {
   const given = await readFlags(program, args, {}, '');
   if (typeof given !== 'string') check(given);
 }
@@ -46,7 +46,7 @@ const programs: Readonly<Record<string, (args: readonly string[]) => Promise<voi
   },
   'raft-cluster': async (args) => parse(clusterProgram, args, readClusterOptions),
   async 'raft-client'(args) {
-    const line = await readCommandLine(args, {}, { usage: '', epilogue: '', version: '' });
+    const line = await parseCommandLine(clientProgram, args, {}, '');
     if (typeof line !== 'string') readRequest(line, readCommon(line).encoding);
   },
 };
@@ -88,11 +88,11 @@ it.each([
   ['## raft-server certs', certificatesProgram],
   ['## raft-server token', tokenProgram],
   ['## raft-cluster', clusterProgram],
-])('the manual of the server has all flags: %s', (heading, { flags }) => {
+])('the manual of the server has all flags: %s', (heading, program) => {
   const documented = namesInTables('apps/server/README.md', heading).filter((name) => name.startsWith('--'));
   expect(documented.toSorted()).toEqual(
-    Object.keys(flags)
-      .map((flag) => `--${flag}`)
+    flagsOf(program)
+      .map(({ name }) => `--${name}`)
       .toSorted(),
   );
 });

@@ -13,16 +13,17 @@ function loadedAtOnce(program: string): string[] {
   return [...found];
 }
 
-// The time until a program runs grows with both. The server has the map and its log beside what the client has.
+// The time until a program runs grows with both. yargs accounts for about 250 kB.
+// The server has the map and its log beside what the client has.
 it.each([
-  ['apps/client/dist/main.js', 6, 600_000],
-  ['apps/server/dist/main.js', 16, 1_100_000],
-  ['apps/server/dist/cluster.js', 16, 700_000],
+  ['apps/client/dist/main.js', 6, 850_000],
+  ['apps/server/dist/main.js', 16, 1_350_000],
+  ['apps/server/dist/cluster.js', 16, 950_000],
 ])('%s loads at most %i files and %i bytes, and nothing of a choice that was not made', (program, files, bytes) => {
   const loaded = loadedAtOnce(program);
   expect(loaded.length).toBeLessThanOrEqual(files);
   expect(loaded.reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(bytes);
-  expect(loaded.filter((file) => /\/(transport|storage|yargs|config-text)-/.test(file))).toEqual([]);
+  expect(loaded.filter((file) => /\/(transport|storage|config-text)-/.test(file))).toEqual([]);
   // One character that is not ASCII doubles what Node.js reads and keeps of a file.
   expect(loaded.filter((file) => statSync(file).size !== readFileSync(file, 'utf8').length)).toEqual([]);
 });

@@ -1,42 +1,23 @@
 import { readFileSync } from 'node:fs';
 import { RaftError, TimeoutError } from '@raft/core';
-import { completionScript, describeUnknownVariables, OutputError, showWait, UsageError } from '@raft/cli';
+import { describeUnknownVariables, OutputError, showWait, UsageError } from '@raft/cli';
+import { parseCommandLine, wantsJson } from '@raft/cli/internal';
+import type { CommandLine, Environment } from '@raft/cli/internal';
 import { execute } from './commands/execute.js';
 import type { CommandContext } from './commands/execute.js';
 import { describeError, exitCodeOf, exitCodes } from './output/exit-codes.js';
-import { nameOf, readCommandLine, wantsJson } from './flags/flags.js';
-import type { CommandLine, Environment } from './flags/flags.js';
 import { Connections } from './connection/connections.js';
 import type { Connection } from './connection/connections.js';
-import { readCommon } from './flags/options.js';
+import { outputFlag, readCommon } from './flags/options.js';
 import type { GivenOptions } from './flags/options.js';
-import { completions } from './flags/completions.js';
-import { readRequest } from './flags/request.js';
+import { noSession, program, readRequest } from './flags/commands.js';
 import type { Request } from './flags/request.js';
 import { readToken } from './flags/token.js';
 import type { Result } from './output/result.js';
 import { explainNoLeader } from './commands/status.js';
 
-/** The commands, for people. */
-export const commandsHelp: string =
-  '  get KEY | set KEY VALUE | delete KEY | cas KEY VALUE | list [PREFIX] | watch KEY | watch --prefix P | bench\n' +
-  '  export [PREFIX] | import [FILE]\n' +
-  '  status | transfer-leader [ID] | snapshot [ID|ADDRESS] | configure [ID|ADDRESS|--all] [NAME=VALUE …]\n' +
-  '  members list | [plan] add|add-learner|move ID=HOST:PORT … | promote|remove ID … | replace OLD NEW=HOST:PORT\n';
-
-const help = {
-  usage:
-    '$0 COMMAND … [options]\n\nA client of the replicated map. The commands:\n' +
-    commandsHelp +
-    '--op COMMAND --key KEY --value VALUE says the same. On a terminal, no command starts a prompt.\n' +
-    'completion bash|zsh prints what makes a shell complete all this.',
-  epilogue:
-    'The flags from --peers to --token-file may come from the environment: RAFT_PEERS, RAFT_TLS_KEY, and so on;\n' +
-    'RAFT_TOKEN holds the token itself.\n' +
-    'Exit codes: 0 done, 1 failed and certainly not done, 2 wrong usage, 3 outcome unknown, 4 key not found,\n' +
-    '5 the changes that a watch asks for are no longer kept, 6 the output could not be written.',
-  version: (JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as { version: string })
-    .version,
+const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
+  version: string;
 };
 
 /** Commands that show their progress, or print while they run. */
@@ -79,11 +60,7 @@ export async function runLine(
   connections: Connections,
 ): Promise<number> {
   try {
-    if (args[0]?.toLowerCase() === 'completion') {
-      await context.stdout(completionScript(args[1], { 'raft-client': completions }));
-      return exitCodes.done;
-    }
-    const line = await readCommandLine(args, context.env, help);
+    const line = await parseCommandLine(program, args, context.env, version);
     if (typeof line === 'string') {
       await context.stdout(`${line}\n`);
       return exitCodes.done;
@@ -105,19 +82,25 @@ async function run(line: CommandLine, context: ProgramContext, connections: Conn
   const given = readCommon(line);
   const request = readRequest(line, given.encoding);
   if (given.output === 'raw' && request.command !== 'get') {
-    throw new UsageError(
-      `${nameOf('output', line)} raw gives the bytes of one value: with get, not with ${request.command}`,
-    );
+    const source = line.source(outputFlag);
+    throw new UsageError(`${source} raw gives the bytes of one value: with get, not with ${request.command}`);
   }
   // With JSON output, stderr has one object or nothing.
   const note = (text: string): void => (given.output === 'json' ? undefined : context.stderr(`raft-client: ${text}\n`));
   const unknown = describeUnknownVariables(context.env);
   if (unknown !== undefined) note(unknown);
-  const token = readToken(line, context.env);
+  const token = readToken(given.tokenFile, context.env);
   const { directory } = context;
   const stopShowing = context.progress && showWait(request.command, context.progress);
   try {
-    const connection = await connections.open({ request, line, given, token, directory, note });
+    const connection = await connections.open({
+      request,
+      sessions: !line.get(noSession),
+      given,
+      token,
+      directory,
+      note,
+    });
     if (showsItself.has(request.command)) stopShowing?.();
     return await perform(request, given, connection, { ...context, note });
   } finally {

@@ -4,16 +4,17 @@ import { join } from 'node:path';
 import type { MembershipChange } from '@raft/core';
 import { UsageError, variables } from '@raft/cli';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { commonFlags, readCommandLine } from '../src/flags/flags.js';
-import type { CommandLine, Environment } from '../src/flags/flags.js';
+import { flagsOf, parseCommandLine, startCommand } from '@raft/cli/internal';
+import type { CommandLine, Environment } from '@raft/cli/internal';
 import { localPlaces } from '../src/connection/local-clusters.js';
 import { readCommon } from '../src/flags/options.js';
-import { program } from '../src/flags/program.js';
-import { readRequest } from '../src/flags/request.js';
+import { program as client, readRequest } from '../src/flags/commands.js';
 import type { Request } from '../src/flags/request.js';
 
+const program = startCommand('raft-client');
+
 async function parse(args: readonly string[], env: Environment = {}): Promise<CommandLine> {
-  const line = await readCommandLine(args, env, { usage: '', epilogue: '', version: '' });
+  const line = await parseCommandLine(client, args, env, '');
   if (typeof line === 'string') throw new Error(`shown: ${line}`);
   return line;
 }
@@ -126,7 +127,8 @@ describe('a command of raft-client', () => {
       key: Buffer.from([255]),
       value: { bytes: Buffer.from([0, 1]) },
     });
-    expect(() => readRequest({ words: ['get', 'a b'], flags: {} }, 'base64')).toThrow(
+    const invalid = await parse(['get', 'a b']);
+    expect(() => readRequest(invalid, 'base64')).toThrow(
       new UsageError('the key "a b" is not base64: correct it, or use --encoding utf8'),
     );
   });
@@ -161,7 +163,7 @@ describe('a command of raft-client', () => {
       'election-timeout is "500": give min-max in milliseconds, such as 500-1000',
     ],
     [['members', 'list', '1'], 'members list has no use for "1": leave it out'],
-    [['members', 'add', '4'], '"4" is no member: write ID=HOST:PORT, such as 4=127.0.0.1:7604'],
+    [['members', 'add', '4'], 'invalid member "4": write ID=HOST:PORT, such as 4=127.0.0.1:7604'],
     [['members', 'remove', '1=h:1'], '"1=h:1" is no id of a node: give the id alone, such as 4'],
     [['members', 'remove', '1', '1'], '1 is named twice: name each member once'],
     [
@@ -172,12 +174,12 @@ describe('a command of raft-client', () => {
       ['members', 'replace', '1'],
       'members replace needs the old node and the new one: members replace OLD NEW=HOST:PORT',
     ],
-    [['get', 'a', 'b'], 'get has no use for "b": quote what belongs together'],
+    [['get', 'a', 'b'], 'unexpected argument "b"; quote values that contain spaces'],
     [['get', 'a', '--value', 'b'], 'get has no flag --value: leave it out'],
     [['get', 'a', '--key', 'b'], 'the key is given twice, also as --key: give it once'],
     [['get', 'a', '--kye', 'b'], 'unknown flag --kye: did you mean --key?'],
     [['set', 'k', '-xyz'], `unknown flag --xyz: put -- before a text that starts with -, or see ${program} --help`],
-    [['get', '--key'], '--key needs a value; one that starts with - is written --key=-…'],
+    [['get', '--key'], '--key needs a value (use = if the value starts with -)'],
     [['get', '--key', 'a', '--key', 'b'], '--key is given 2 times: give it once'],
     [['set', 'k'], `set needs a value: ${program} set KEY VALUE, or --value-file FILE`],
     [['set', 'k', 'v', '--value-file', 'f'], 'a value and --value-file: give one of them'],
@@ -190,7 +192,7 @@ describe('a command of raft-client', () => {
       ['cas', 'k', 'v', '--expect-revision', '1.5'],
       '--expect-revision is "1.5": give a whole number from 1 to 9007199254740991',
     ],
-    [['bench', '--clients', '0'], '--clients is "0": give a number from 1 to 100000'],
+    [['bench', '--clients', '0'], '--clients is "0": give a whole number from 1 to 100000'],
     [['bench', '--reads', '2'], '--reads is "2": give a number from 0 to 1'],
   ];
   it.each(bad)('is refused: %j', async (args, message) => {
@@ -226,7 +228,7 @@ describe('the options of raft-client', () => {
 
   it('have variables that no program calls unknown', () => {
     expect(variables).toEqual(
-      expect.arrayContaining(commonFlags.map((name) => name.toUpperCase().replaceAll('-', '_'))),
+      expect.arrayContaining(flagsOf(client, []).map(({ name }) => name.toUpperCase().replaceAll('-', '_'))),
     );
   });
 
@@ -251,13 +253,13 @@ describe('the options of raft-client', () => {
     [['--peers', 'host'], '--peers: "host" is not an address: write host:port, such as 127.0.0.1:7601'],
     [['--peers', ','], '--peers: "" is not an address: write host:port, such as 127.0.0.1:7601'],
     [['--peers', '1=h:1,1=h:2'], '--peers names node 1 twice: name each server once'],
-    [['--peers', 'h:70000'], '--peers: "h:70000" is not an address: write host:port, such as 127.0.0.1:7601'],
+    [['--peers', 'h:70000'], '--peers: invalid port 70000 in "h:70000": must be 1-65535'],
     [['--peers', '1=h:1,2=h:1'], '--peers names h:1 twice: name each server once'],
     [['--peers', ''], '--peers is empty: give it a value or leave it out'],
     [['--transport', 'inmemory'], '--transport "inmemory" is unknown: use grpc or tcp'],
     [['--output', 'xml'], '--output "xml" is unknown: use text, json or raw'],
     [['--encoding', 'hex'], '--encoding "hex" is unknown: use utf8 or base64'],
-    [['--timeout', '5s'], '--timeout is "5s": give a number from 1 to 3600000'],
+    [['--timeout', '5s'], '--timeout is "5s": give a whole number from 1 to 3600000'],
   ];
   it.each(bad)('refuse %j', async (args, message) => {
     const line = await parse(args);

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readCommandLine } from '../src/flags/flags.js';
 import { readToken } from '../src/flags/token.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-token-'));
@@ -11,9 +10,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 async function read(content: string | Buffer): Promise<string | undefined> {
   const path = join(directory, 'token');
   writeFileSync(path, content);
-  const line = await readCommandLine(['status', '--token-file', path], {}, { usage: '', epilogue: '', version: '' });
-  if (typeof line === 'string') throw new Error(line);
-  return readToken(line, {});
+  return readToken({ name: '--token-file', path }, {});
 }
 
 test('--token-file skips comments and blank lines, in UTF-8 and UTF-16', async () => {

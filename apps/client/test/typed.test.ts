@@ -76,7 +76,7 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   [`RAFT_PEERS="'1=ADDRESS'\r" get k`, 0, 'v\n'],
   [`RAFT_TRANSPORT='tcp' get k`, 0, 'v\n'],
   ['RAFT_PEERS= get k', 2, 'raft-client: RAFT_PEERS is empty: give it a value or leave it out\n'],
-  ['RAFT_TIMEOUT=5s get k', 2, 'raft-client: RAFT_TIMEOUT is "5s": give a number from 1 to 3600000\n'],
+  ['RAFT_TIMEOUT=5s get k', 2, 'raft-client: RAFT_TIMEOUT is "5s": give a whole number from 1 to 3600000\n'],
   // Misspelt names
   ['gte k', 2, /^raft-client: unknown command "gte": did you mean get\? /],
   ['get k --timout 500', 2, 'raft-client: unknown flag --timout: did you mean --timeout?\n'],
@@ -92,7 +92,7 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   ['members plan add 4=127.0.0.1:4,5=127.0.0.1:5', 0, /^after +2 +3: 1, 4, 5 /m],
   ['members plan add 4=127.0.0.1:4 4=127.0.0.1:5', 2, 'raft-client: 4 is named twice: name each member once\n'],
   ['members plan add 4=host', 2, /^raft-client: members: "host" is not an address: write host:port, /],
-  ['members plan add ?=127.0.0.1:4', 2, /^raft-client: members: "\?" is no id of a node: /],
+  ['members plan add ?=127.0.0.1:4', 2, /^raft-client: members: "\?" cannot be a name: /],
   ['members plan move 1=127.0.0.1:9', 0, /^after +1 +1: 1 /m],
   [
     'members plan move 7=127.0.0.1:9',

@@ -13,7 +13,7 @@ import { Attempts } from '../src/connection/attempts.js';
 import { runClient } from '../src/cli.js';
 import { findCluster } from '../src/connection/local-clusters.js';
 import type { Place } from '../src/connection/local-clusters.js';
-import { clusterProgram } from '../src/flags/program.js';
+import { startCommand } from '@raft/cli/internal';
 import type { TransportName } from '../src/connection/transports.js';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
 
@@ -99,7 +99,7 @@ describe('a client that reaches no server', () => {
   it('says where it has looked for a cluster, and how to start one', async () => {
     const places = [{ name: 'here', addresses: [`127.0.0.1:${await freeBasePort()}`], transport: 'tcp' }] as const;
     await expect(findCluster({ places, transport: undefined, timeoutMs: 1, note: () => {} })).rejects.toThrow(
-      `not done within 1 ms: no cluster answers on this machine; looked at here: start one with ${clusterProgram}, or say `,
+      `not done within 1 ms: no cluster answers on this machine; looked at here: start one with ${startCommand('raft-cluster')}, or say `,
     );
     const address = await listener();
     const taken = [{ ...places[0], addresses: [...places[0].addresses, address] }];

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describeUnknownVariables, OutputError, outputTo } from '@raft/cli';
+import type { CommandLine } from '@raft/cli/internal';
 import { ClusterError } from './cluster/cluster-error.js';
 import { supervisedCommand } from './cluster/node-process.js';
 import { program, readClusterOptions } from './cluster/options.js';
@@ -9,10 +10,8 @@ import type { ClusterOptions } from './cluster/options.js';
 import { startCluster } from './cluster/start.js';
 import { stateFile } from './cluster/state.js';
 import { stopCluster } from './cluster/stop.js';
-import { describeCompletion } from './flags/completion.js';
 import { readFlags } from './flags/flags.js';
-import type { FlagValues } from './flags/flags.js';
-import { readDirectory, settleDirectory } from './flags/directory.js';
+import { settleDirectory } from './flags/directory.js';
 import { exitCodes, reportLostOutput, UsageError } from './usage-error.js';
 import { version } from './version.js';
 
@@ -23,17 +22,13 @@ process.stderr.on('error', () => {});
 process.exitCode = await main();
 
 async function main(): Promise<number> {
-  const [first, shell] = process.argv.slice(2);
-  const isNode = first === supervisedCommand && process.send !== undefined;
+  const isNode = process.argv[2] === supervisedCommand && process.send !== undefined;
   try {
     if (isNode) {
       const { runSupervisedNode } = await import('./cluster/supervised-node.js');
       return await runSupervisedNode(process.argv.slice(3));
     }
-    const values =
-      first === 'completion'
-        ? describeCompletion(shell, program)
-        : await readFlags(program, process.argv.slice(2), process.env, version);
+    const values = await readFlags(program, process.argv.slice(2), process.env, version);
     if (typeof values === 'string') await print(values);
     else await run(await readAndSettle(values));
     return outputError === undefined ? exitCodes.done : exitCodes.failed;
@@ -44,15 +39,13 @@ async function main(): Promise<number> {
   }
 }
 
-async function readAndSettle(values: FlagValues): Promise<ClusterOptions> {
+async function readAndSettle(values: CommandLine): Promise<ClusterOptions> {
   const unknown = describeUnknownVariables(process.env);
   if (unknown !== undefined) report(unknown);
   const options = readClusterOptions(values);
-  const data = readDirectory(values, 'data');
-  if (data === undefined) return options;
-  const { directory, note } = await settleDirectory(data, async (path) => existsSync(stateFile(path)));
-  if (note !== undefined) report(note);
-  return { ...options, directory: resolve(directory) };
+  const settled = await settleDirectory(values, async (path) => existsSync(stateFile(path)));
+  if (settled?.note !== undefined) report(settled.note);
+  return { ...options, directory: resolve(settled?.directory ?? options.directory) };
 }
 
 async function run(options: ClusterOptions): Promise<void> {

@@ -1,132 +1,99 @@
 #!/usr/bin/env node
-// flags/ reads command lines, node/ composes and runs the server (clients' requests are answered by `kvService` of @raft/kv), storage/
-// inspects the data of stopped nodes, and certs/ makes certificates. cluster.ts, with cluster/, is the program that starts several servers on
-// one machine.
+// flags/ reads command lines, node/ composes and runs the server, storage/ inspects the data of stopped nodes, and
+// certs/ creates certificates. cluster.ts, with cluster/, is the command that starts several servers on one machine.
 import { resolve } from 'node:path';
 import { RaftError } from '@raft/core';
 import { describeUnknownVariables, OutputError, outputTo, progressOn, showWait } from '@raft/cli';
-import { program as tokenProgram, readTokenOptions, runToken } from './auth/token-command.js';
-import { describeCompletion } from './flags/completion.js';
-import { describeConfig } from './flags/config-file.js';
+import { hasMisspelledVariable, wantsJson } from '@raft/cli/internal';
+import type { CommandLine } from '@raft/cli/internal';
+import { program as token, readTokenOptions, runToken } from './auth/token-command.js';
+import { program as certs, readCertificatesOptions } from './certs/options.js';
+import { configFlags, describeConfig } from './flags/config-file.js';
+import { settleDirectory } from './flags/directory.js';
 import { readFlags } from './flags/flags.js';
-import type { FlagValues, Program } from './flags/flags.js';
+import { hasData } from './node/earlier-data.js';
 import { followParent, hasOwnHeap, runWithHeap } from './node/heap.js';
 import { createLog } from './node/log.js';
-import { describeRisks, program, readOptions } from './node/options.js';
-import { hasData } from './node/earlier-data.js';
+import { describeRisks, program as server, readOptions } from './node/options.js';
 import { runServer } from './node/run.js';
-import { program as storageProgram, readStorageOptions, wantsJson } from './storage/options.js';
+import { program as storage, readStorageOptions } from './storage/options.js';
 import { runStorage } from './storage/run.js';
-import type { StorageOptions } from './storage/options.js';
-import { readDirectory, settleDirectory } from './flags/directory.js';
 import { describeError, exitCodes, reportLostOutput, UsageError } from './usage-error.js';
 import { version } from './version.js';
 
+/** The subcommands, which share no flags with the server. */
+const tools = [
+  { program: storage, run: inspectStorage },
+  { program: certs, run: createCertificates },
+  { program: token, run: async (line: CommandLine) => print(await runToken(readTokenOptions(line))) },
+];
+
 const output = outputTo(process.stdout);
-process.exitCode = await main();
+const progress = progressOn(process.stderr);
+process.exitCode = await main(process.argv.slice(2));
 
-async function main(): Promise<number> {
-  const [first, ...rest] = withHelpLast(process.argv.slice(2));
-  if (first === 'storage') return storageMain(rest);
-  if (first === 'certs') return (await import('./certs/run.js')).certificatesMain(rest, output);
-  if (first === 'completion') return completionMain(rest);
-  if (first === 'token')
-    return run(tokenProgram, rest, async (values) => print(await runToken(readTokenOptions(values))));
-  return run(program, process.argv.slice(2), serve);
-}
-
-/** `help COMMAND` is `COMMAND help`, for the commands that have a help of their own. */
-function withHelpLast(args: readonly string[]): readonly string[] {
-  const [first = '', command = ''] = args.map((arg) => arg.toLowerCase());
-  const isHelp = ['help', '--help', '-h'].includes(first);
-  return isHelp && ['storage', 'certs', 'token'].includes(command) ? [command, 'help'] : args;
-}
-
-async function completionMain([shell]: readonly string[]): Promise<number> {
-  const certs = (await import('./certs/run.js')).program;
+async function main([first = '', ...rest]: readonly string[]): Promise<number> {
+  // `help storage` means `storage help`.
+  const isHelp = ['help', '--help', '-h'].includes(first.toLowerCase());
+  const [name = '', ...toolArgs] = isHelp ? rest.toSpliced(1, 0, 'help') : [first, ...rest];
+  const tool = tools.find(({ program }) => program.name === `raft-server ${name.toLowerCase()}`);
+  const { program, run } = tool ?? { program: { ...server, programs: [storage, certs, token] }, run: serve };
+  const args = tool === undefined ? process.argv.slice(2) : toolArgs;
   try {
-    return await print(describeCompletion(shell, program, { storage: storageProgram, certs, token: tokenProgram }));
+    const line = await readFlags(program, args, process.env, version);
+    return await (typeof line === 'string' ? print(line) : run(line));
   } catch (error) {
-    if (error instanceof OutputError) return reportLostOutput(error, program.name);
-    if (!(error instanceof UsageError)) throw error;
-    process.stderr.write(`raft-server: ${error.message}\n`);
-    return exitCodes.usage;
-  }
-}
-
-async function run(
-  called: Program,
-  args: readonly string[],
-  perform: (values: FlagValues) => Promise<number>,
-): Promise<number> {
-  try {
-    const values = await readFlags(called, args, process.env, version);
-    return await (typeof values === 'string' ? print(values) : perform(values));
-  } catch (error) {
-    if (error instanceof OutputError) return reportLostOutput(error, called.name);
-    if (!(error instanceof UsageError)) throw error;
+    const asJson = program === storage && wantsJson(args, process.env);
+    if (error instanceof OutputError) return reportLostOutput(error, program.name, asJson);
+    if (!(error instanceof UsageError || (error instanceof RaftError && program === storage))) throw error;
+    const exitCode = error instanceof UsageError ? exitCodes.usage : exitCodes.failed;
+    progress?.clear();
     const log = createLog('info', process.stderr, {});
-    log.line(`${called.name}: ${error.message}`);
+    log.line(describeError(error, exitCode, program.name, asJson));
     await log.flush(1000);
-    return exitCodes.usage;
+    return exitCode;
   }
 }
 
 async function print(text: string): Promise<number> {
+  progress?.clear();
   await output.write(`${text}\n`);
   return exitCodes.done;
 }
 
-async function serve(values: FlagValues): Promise<number> {
+async function serve(line: CommandLine): Promise<number> {
   const unknown = describeUnknownVariables(process.env);
   try {
-    const options = readOptions(values);
-    if (values.isSet('print-config')) {
-      // A secret in the place of its file's name is rejected here, and not printed.
+    const options = readOptions(line);
+    if (line.get(configFlags.print)) {
+      // Reject a secret that was given instead of its file name, rather than print it.
       options.clusterToken?.();
-      return await print(describeConfig(program.flags, values));
+      return await print(describeConfig(server, line));
     }
     if (options.maxMemoryMiB !== undefined && !hasOwnHeap()) process.exit(await runWithHeap(options.maxMemoryMiB));
     if (hasOwnHeap()) followParent();
-    const data = readDirectory(values, 'data');
-    const settled = data === undefined ? undefined : await settleDirectory(data, hasData);
+    const settled = await settleDirectory(line, hasData);
     const notes = [unknown, settled?.note, ...describeRisks(options)].filter((note) => note !== undefined);
     return await runServer({ ...options, directory: settled?.directory ?? '' }, notes);
   } catch (error) {
-    // The missing value may be in a variable whose name is misspelt.
-    const isHelpful = error instanceof UsageError && unknown?.includes('did you mean') === true;
+    // The missing value may be in a variable whose name is misspelled.
+    const isHelpful = error instanceof UsageError && hasMisspelledVariable(process.env);
     throw isHelpful ? new UsageError(`${error.message}; ${unknown}`) : error;
   }
 }
 
-async function readAndSettle(values: FlagValues): Promise<StorageOptions> {
-  const options = readStorageOptions(values, new Date().toISOString().replaceAll(/[:.]/g, '-'));
-  const data = readDirectory(values, 'data');
-  return data === undefined
-    ? options
-    : { ...options, directory: resolve((await settleDirectory(data, hasData)).directory) };
-}
-
-async function storageMain(args: readonly string[]): Promise<number> {
-  const progress = progressOn(process.stderr);
-  const printLine = async (line: string): Promise<void> => {
-    progress?.clear();
-    await output.write(`${line}\n`);
-  };
-  let stopShowing: (() => void) | undefined;
+async function inspectStorage(line: CommandLine): Promise<number> {
+  const stopShowing = progress && showWait(`storage ${line.command}`, (text) => progress.show(text));
   try {
-    const values = await readFlags(storageProgram, args, process.env, version);
-    if (typeof values === 'string') return await print(values);
-    stopShowing = progress && showWait(`storage ${values.command}`, (line) => progress.show(line));
-    return await runStorage(await readAndSettle(values), printLine);
-  } catch (error) {
-    if (error instanceof OutputError) return reportLostOutput(error, storageProgram.name, wantsJson(args, process.env));
-    if (!(error instanceof UsageError || error instanceof RaftError)) throw error;
-    const exitCode = error instanceof UsageError ? exitCodes.usage : exitCodes.failed;
-    progress?.clear();
-    process.stderr.write(`${describeError(error, exitCode, storageProgram.name, wantsJson(args, process.env))}\n`);
-    return exitCode;
+    const options = readStorageOptions(line, new Date().toISOString().replaceAll(/[:.]/g, '-'));
+    const directory = resolve((await settleDirectory(line, hasData))?.directory ?? options.directory);
+    return await runStorage({ ...options, directory }, async (text) => void (await print(text)));
   } finally {
     stopShowing?.();
   }
+}
+
+async function createCertificates(line: CommandLine): Promise<number> {
+  const { makeCertificates } = await import('./certs/make.js');
+  return print((await makeCertificates(readCertificatesOptions(line))).join('\n'));
 }

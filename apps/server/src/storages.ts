@@ -1,5 +1,4 @@
 import type { Logger, Storage, StorageInspector } from '@raft/core';
-import { choose, listNames } from './flags/choose.js';
 import { UsageError } from './usage-error.js';
 
 export interface StorageChoice {
@@ -24,8 +23,11 @@ export interface StorageOptions {
 const hasLevelData = (files: readonly string[]): boolean =>
   files.some((name) => name === 'raft-level' || name === 'db');
 
+export const storageNames = ['inmemory', 'simplefile', 'level'] as const;
+export type StorageName = (typeof storageNames)[number];
+
 /** The storages by their names in `--storage`. Only the chosen one is loaded. */
-const storages: Readonly<Record<string, StorageChoice>> = {
+export const storages: Readonly<Record<StorageName, StorageChoice>> = {
   inmemory: { needsData: false, make: async () => (await import('@raft/storage-memory')).memoryStorage() },
   simplefile: {
     needsData: true,
@@ -54,18 +56,10 @@ const storages: Readonly<Record<string, StorageChoice>> = {
   },
 };
 
-export const storageNames: string = listNames(storages);
-
-/** The storages that `raft-server storage` can inspect. */
-export const inspectableNames: string = listNames(
-  Object.fromEntries(Object.entries(storages).filter(([, { inspect }]) => inspect !== undefined)),
-);
-
-export function chooseStorage(name: string, flag: string): StorageChoice {
-  return choose(storages, name, flag);
-}
+/** The storage backends that `raft-server storage` can inspect. */
+export const inspectableNames: readonly StorageName[] = storageNames.filter((name) => storages[name].inspect);
 
 /** Returns the name of the storage whose data a directory with these files has, or undefined. */
-export function detectStorage(files: readonly string[]): string | undefined {
-  return Object.keys(storages).find((name) => storages[name]?.hasData?.(files));
+export function detectStorage(files: readonly string[]): StorageName | undefined {
+  return storageNames.find((name) => storages[name].hasData?.(files));
 }

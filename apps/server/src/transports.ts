@@ -2,7 +2,6 @@ import type { CallHandler, Connector, Logger, Transport } from '@raft/core';
 import type { UnaryService } from '@raft/kv';
 import type { TlsFiles } from '@raft/cli';
 import type { ClusterToken } from './auth/options.js';
-import { choose, listNames } from './flags/choose.js';
 import type { ConnectionLimits } from './node/limit-options.js';
 
 export interface TransportChoice {
@@ -40,8 +39,11 @@ export interface TransportOptions {
   readonly logger: Logger;
 }
 
+export const transportNames = ['grpc', 'tcp', 'inmemory'] as const;
+export type TransportName = (typeof transportNames)[number];
+
 /** The transports by their names in `--transport`. Only the chosen one is loaded. */
-const transports: Readonly<Record<string, TransportChoice>> = {
+export const transports: Readonly<Record<TransportName, TransportChoice>> = {
   grpc: {
     listens: true,
     make: async ({ limits: { maxFrameBytes, ...shared }, ...options }) => {
@@ -60,9 +62,3 @@ const transports: Readonly<Record<string, TransportChoice>> = {
     make: async ({ nodeId }) => (await import('@raft/transport-memory')).memoryNetwork().transport({ nodeId }),
   },
 };
-
-export const transportNames: string = listNames(transports);
-
-export function chooseTransport(name: string, flag: string): TransportChoice {
-  return choose(transports, name, flag);
-}

@@ -8,8 +8,8 @@ import { program as tokenProgram, readTokenOptions, runToken } from '../src/auth
 import { openTokenFile } from '../src/auth/token-file.js';
 import { makeToken, parseTokens, tokenLine } from '../src/auth/tokens.js';
 import { readFlags } from '../src/flags/flags.js';
-import type { FlagValues } from '../src/flags/flags.js';
-import { startCommand } from '../src/flags/start-command.js';
+import type { CommandLine } from '@raft/cli/internal';
+import { startCommand } from '@raft/cli/internal';
 import { describeRisks, program, readOptions } from '../src/node/options.js';
 
 let directory: string;
@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-async function valuesOf(args: string[], env = {}, of = program): Promise<FlagValues> {
+async function valuesOf(args: string[], env = {}, of = program): Promise<CommandLine> {
   const values = await readFlags(of, args, env, '');
   if (typeof values === 'string') throw new Error(values);
   return values;
@@ -152,8 +152,10 @@ describe('raft-server token', () => {
 
   it('needs a name and a role', async () => {
     await expect(run('--role', 'write')).rejects.toThrow('--name is missing');
-    await expect(run('--name', 'app')).rejects.toThrow('--role is missing: use read, write or admin');
-    await expect(run('--name', 'app', '--role', 'root')).rejects.toThrow('--role is root: use read, write or admin');
+    await expect(run('--name', 'app')).rejects.toThrow('--role is missing: give read, write or admin');
+    await expect(run('--name', 'app', '--role', 'root')).rejects.toThrow(
+      '--role "root" is unknown: use read, write or admin',
+    );
     await expect(run('--name', 'a b', '--role', 'read')).rejects.toThrow('--name: "a b" cannot be a name');
   });
 });

@@ -109,7 +109,7 @@ describe('the options of a cluster', () => {
     [['--transport', 'udp'], /^--transport "udp" is unknown/],
     [['--storage', 'disk'], /^--storage "disk" is unknown: use inmemory, simplefile or level$/],
     [['--nodes', '10'], /^--nodes is "10": give a whole number of nodes from 1 to 9$/],
-    [['halt'], /^unknown argument "halt": see raft-cluster --help$/],
+    [['halt'], /^unknown command "halt": use one of start, stop$/],
   ];
   it.each(bad)('refuse %j', async (args, message) => {
     await expect(options(...args)).rejects.toThrow(message);

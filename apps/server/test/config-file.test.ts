@@ -2,15 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { text } from '@raft/cli/internal';
 import { describeConfig } from '../src/flags/config-file.js';
 import { readFlags } from '../src/flags/flags.js';
-import type { Environment, FlagValues } from '../src/flags/flags.js';
+import type { Environment, CommandLine } from '@raft/cli/internal';
 import { program, readOptions } from '../src/node/options.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-config-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-async function read(text: string, args: readonly string[] = [], env: Environment = {}): Promise<FlagValues> {
+async function read(text: string, args: readonly string[] = [], env: Environment = {}): Promise<CommandLine> {
   const file = join(directory, 'raft.yaml');
   writeFileSync(file, text);
   const given = await readFlags(program, ['--config', file, ...args], env, '1.2.3');
@@ -52,7 +53,7 @@ describe('the file of --config', () => {
       RAFT_PRIORITY: '2',
       RAFT_HTTP: 'h:2',
     });
-    expect(['priority', 'http', 'listen'].map((flag) => values.text(flag))).toEqual(['3', 'h:2', 'l:1']);
+    expect(['priority', 'http', 'listen'].map((flag) => values.get(text(flag, '')))).toEqual(['3', 'h:2', 'l:1']);
   });
 
   it.each([
@@ -82,7 +83,7 @@ describe('the file of --config', () => {
   it.each(['tls-ca', 'tls-cert', 'tls-key', 'auth-tokens', 'cluster-token-file'])(
     'is printed with %s only if that names a file',
     async (flag) => {
-      const print = async (path: string) => describeConfig(program.flags, await read('', [`--${flag}`, path]));
+      const print = async (path: string) => describeConfig(program, await read('', [`--${flag}`, path]));
       expect(await print('a secret')).toContain(`\n${flag}: "(no such file)" # --${flag}\n`);
       expect(await print(import.meta.filename)).toContain(JSON.stringify(import.meta.filename));
     },
@@ -90,7 +91,7 @@ describe('the file of --config', () => {
 
   it('is what --print-config writes, with the source of each value', async () => {
     const values = await read(cluster, ['--priority', '3'], { RAFT_HTTP: '127.0.0.1:0' });
-    const printed = describeConfig(program.flags, values);
+    const printed = describeConfig(program, values);
     expect(printed).toMatch(/^priority: "3" # --priority$/m);
     expect(printed).toMatch(/^http: "127\.0\.0\.1:0" # RAFT_HTTP$/m);
     expect(printed).toMatch(/^# log-level: info$/m);

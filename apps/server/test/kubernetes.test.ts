@@ -6,7 +6,7 @@ import { describeUnknownVariables } from '@raft/cli';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readFlags } from '../src/flags/flags.js';
-import type { FlagValues, Program } from '../src/flags/flags.js';
+import type { CommandLine, Program } from '@raft/cli/internal';
 import { program, readOptions } from '../src/node/options.js';
 import { program as storageProgram, readStorageOptions } from '../src/storage/options.js';
 
@@ -33,7 +33,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-async function flags(of: Program, args: readonly string[], env: Record<string, string>): Promise<FlagValues> {
+async function flags(of: Program, args: readonly string[], env: Record<string, string>): Promise<CommandLine> {
   const values = await readFlags(of, args, env, '1');
   if (typeof values === 'string') throw new Error(values);
   return values;

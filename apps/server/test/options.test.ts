@@ -1,7 +1,8 @@
 import { describeUnknownVariables } from '@raft/cli';
+import { flagsOf, startCommand } from '@raft/cli/internal';
 import { describe, expect, it } from 'vitest';
 import { readFlags } from '../src/flags/flags.js';
-import type { Environment } from '../src/flags/flags.js';
+import type { Environment } from '@raft/cli/internal';
 import { program, readOptions } from '../src/node/options.js';
 import type { ServerOptions } from '../src/node/options.js';
 import { UsageError } from '../src/usage-error.js';
@@ -17,7 +18,9 @@ const good = ['--id', '1', '--peers', three];
 
 describe('the command line of raft-server', () => {
   it('has an environment variable for each flag, which no program takes for a misspelt one', () => {
-    const names = Object.keys(program.flags).map((flag) => `RAFT_${flag.toUpperCase().replaceAll('-', '_')}`);
+    const names = flagsOf(program)
+      .map(({ name }) => name)
+      .map((flag) => `RAFT_${flag.toUpperCase().replaceAll('-', '_')}`);
     expect(describeUnknownVariables(Object.fromEntries(names.map((name) => [name, 'x'])))).toBeUndefined();
   });
 
@@ -159,18 +162,18 @@ describe('the command line of raft-server', () => {
   it('shows help and version', async () => {
     expect(await readFlags(program, ['--version'], {}, '1.2.3')).toBe('1.2.3');
     const help = await readFlags(program, ['--help'], {}, '1.2.3');
-    for (const flag of Object.keys(program.flags)) expect(help).toContain(`--${flag}`);
+    for (const flag of flagsOf(program).map(({ name }) => name)) expect(help).toContain(`--${flag}`);
   });
 
   const bad: [args: readonly string[], message: string][] = [
     [[], '--id is missing: give the id of this node, such as 1'],
     [['--id', '1'], '--peers is missing: give "1=host:port,2=host:port", or --join'],
     [['--id', '4', '--peers', three], '--id 4 is not in --peers: use one of 1, 2, 3, or add it to --peers'],
-    [['--id'], '--id needs a value'],
+    [['--id'], '--id needs a value (use = if the value starts with -)'],
     [['--id='], '--id is empty: give it a value or leave it out'],
     [[...good, '--id', '2'], '--id is given 2 times: give it once'],
     [[...good, '--idd', '2'], 'unknown flag --idd: did you mean --id?'],
-    [[...good, 'start'], 'unknown argument "start": see raft-server --help'],
+    [[...good, 'start'], `unknown argument "start": see ${startCommand('raft-server')} --help`],
     [
       ['--id', '1', '--peers', '127.0.0.1:7001'],
       '--peers: "127.0.0.1:7001" is not id=host:port: write --peers "1=host:port,2=host:port"',
@@ -181,8 +184,8 @@ describe('the command line of raft-server', () => {
       ['--id', '1', '--peers', '1=::1:7001'],
       '--peers: "::1:7001" is not an address: write host:port, such as 127.0.0.1:7601',
     ],
-    [['--id', '1', '--peers', '1=a:0'], '--peers: port 0 in "a:0" is none: choose one from 1 to 65535'],
-    [['--id', '1', '--peers', '1=a:65536'], '--peers: port 65536 in "a:65536" is none: choose one from 1 to 65535'],
+    [['--id', '1', '--peers', '1=a:0'], '--peers: invalid port 0 in "a:0": must be 1-65535'],
+    [['--id', '1', '--peers', '1=a:65536'], '--peers: invalid port 65536 in "a:65536": must be 1-65535'],
     [['--id', '1', '--peers', '1=a:1,1=b:1'], '--peers names id 1 twice: give each node an id of its own'],
     [
       ['--id', '1', '--peers', '1=a:1,2=A:1'],
@@ -207,7 +210,7 @@ describe('the command line of raft-server', () => {
       '--cluster-id: "a b" cannot be a name: use 1 to 64 letters, digits, ".", "_" and "-", the first a letter or digit',
     ],
     [[...good, '--listen', 'here'], '--listen: "here" is not an address: write host:port, such as 127.0.0.1:7601'],
-    [[...good, '--listen', 'a:0'], '--listen: port 0 in "a:0" is none: choose one from 1 to 65535'],
+    [[...good, '--listen', 'a:0'], '--listen: invalid port 0 in "a:0": must be 1-65535'],
     [[...good, '--http', '8080'], '--http: "8080" is not an address: write host:port, such as 127.0.0.1:7601'],
     [
       [...good, '--heartbeat-interval', '-1'],
@@ -234,7 +237,7 @@ describe('the command line of raft-server', () => {
       [...good, '--max-value-bytes', 'big'],
       '--max-value-bytes is "big": give a whole number of bytes from 1 to 2097152',
     ],
-    [[...good, '--log-level', 'loud'], '--log-level "loud" is unknown: use debug, info, warn, error, silent'],
+    [[...good, '--log-level', 'loud'], '--log-level "loud" is unknown: use debug, info, warn, error or silent'],
   ];
   it.each(bad)('refuses %j', async (args, message) => {
     await expect(parse(args)).rejects.toThrow(new UsageError(message));

@@ -89,7 +89,7 @@ describe('the file of --auth-tokens', () => {
   it.each(encodings)('is read from %s, and `token --add-to` keeps that encoding', async (_, encode) => {
     const first = makeToken();
     const file = fileWith(encode(`# clients\r${tokenLine('first', 'read', first)}`));
-    const second = await runToken({ name: 'second', role: 'write', addTo: { file, flag: '--add-to' } });
+    const second = await runToken({ name: 'second', role: 'write', addTo: { path: file, name: '--add-to' } });
     const opened = await openTokenFile(file, () => {});
     onTestFinished(() => opened.close());
     expect([first, second].map((token) => opened.tokens(token)?.role)).toEqual(['read', 'write']);

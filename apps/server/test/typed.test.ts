@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { variables } from '@raft/cli';
+import { flagsOf } from '@raft/cli/internal';
 import { program as clusterProgram, readClusterOptions } from '../src/cluster/options.js';
 import { readFlags } from '../src/flags/flags.js';
 import { program, readOptions } from '../src/node/options.js';
@@ -92,7 +93,7 @@ describe('raft-server', () => {
     const { LC_ALL } = process.env;
     process.env['LC_ALL'] = 'de_DE.UTF-8';
     try {
-      expect(await read('--id')).toBe('--id needs a value');
+      expect(await read('--id')).toBe('--id needs a value (use = if the value starts with -)');
       expect(await read('--help')).toContain('[default: ');
     } finally {
       if (LC_ALL === undefined) delete process.env['LC_ALL'];
@@ -101,8 +102,8 @@ describe('raft-server', () => {
   });
 
   it('and the other programs have no variable that would be told to be unknown', () => {
-    const own = [program, storageProgram, clusterProgram].flatMap(({ prefix, flags }) =>
-      Object.keys(flags).map((flag) => `${prefix}${flag.toUpperCase().replaceAll('-', '_')}`),
+    const own = [program, storageProgram, clusterProgram].flatMap((one) =>
+      flagsOf(one).map(({ name }) => `${one.envPrefix}${name.toUpperCase().replaceAll('-', '_')}`),
     );
     expect(own.filter((name) => !variables.includes(name.replace(/^RAFT_/, '')))).toEqual([]);
   });

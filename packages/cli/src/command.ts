@@ -38,3 +38,9 @@ export function commandFor(name: keyof typeof programs, { env, file, directory }
   const below = relative(directory, `${root}${ownFile}`);
   return `node ${below.startsWith('..') ? `${root}${ownFile}` : below}`;
 }
+
+/** Returns {@link commandFor} for the running process. `name` may include a subcommand: `raft-server storage`. */
+export function startCommand(name: keyof typeof programs | `raft-server ${string}`): string {
+  const start = { env: process.env, file: process.argv[1] ?? '', directory: process.cwd() };
+  return name.replace(/^\S+/, (program) => commandFor(program as keyof typeof programs, start));
+}

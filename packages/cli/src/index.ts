@@ -1,12 +1,8 @@
-// Shared by the programs for their command lines, variables and output; not for users of the map.
+// Shared by raft-server and raft-client. Command-line parsing is in internal.ts, because it needs yargs.
 export { isToken } from '@raft/proto';
 export { openFileBudget } from '@raft/net';
-export { readArguments } from './arguments.js';
-export type { Arguments } from './arguments.js';
 export { commandFor } from './command.js';
 export type { Start } from './command.js';
-export { completionScript } from './completion.js';
-export type { Completion, Completions } from './completion.js';
 export { nearest } from './nearest.js';
 export { openTlsFiles } from './open-tls-files.js';
 export { OutputError, outputTo } from './output.js';
@@ -14,12 +10,11 @@ export type { Output } from './output.js';
 export type { TlsFiles, TlsFilesOptions } from './tls-files.js';
 export { progressOn, showWait } from './progress.js';
 export type { Progress, ProgressOutput } from './progress.js';
-export { readTlsFlags, tlsFlags } from './tls-flags.js';
+export { readTlsFlags } from './tls-flags.js';
 export type { NamedFile, TlsFileNames, TlsFlag } from './tls-flags.js';
 export { describeOpenFile, parseSecrets } from './secret-files.js';
 export { readTextFile } from './text-file.js';
 export type { TextFile } from './text-file.js';
-export { plainValue, readSwitch, tidyArguments } from './typed.js';
-export type { TidyOptions } from './typed.js';
+export { plainValue } from './spellings.js';
 export { UsageError } from './usage-error.js';
 export { describeUnknownVariables, variables } from './variables.js';

@@ -19,13 +19,6 @@ export const tlsContents: Readonly<Record<TlsPart, string>> = {
 
 export type TlsFlag = `tls-${TlsPart}`;
 
-/** The flags of every program that speaks TLS. */
-export const tlsFlags: Readonly<Record<TlsFlag, { readonly describe: string }>> = {
-  'tls-ca': { describe: `TLS: file with ${tlsContents.ca} (PEM); needs the next two` },
-  'tls-cert': { describe: `TLS: file with ${tlsContents.cert}` },
-  'tls-key': { describe: `TLS: file with ${tlsContents.key}` },
-};
-
 /**
  * Reads the three flags, of which all are given or none. `file` returns the one of a flag. Throws {@link UsageError}.
  */

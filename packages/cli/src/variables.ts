@@ -1,3 +1,4 @@
+import type { Environment } from './flags/command-line.js';
 import { nearest } from './nearest.js';
 
 /** Environment variables of raft-client, raft-server and raft-cluster, without their prefix `RAFT_`. */
@@ -27,11 +28,7 @@ const maxNamed = 10;
  * undefined if there are none. They are no error, since they may belong to another program.
  */
 export function describeUnknownVariables(env: Readonly<Record<string, string | undefined>>): string | undefined {
-  const unknown = Object.keys(env).flatMap((name) => {
-    const own = /^RAFT_(.+)$/.exec(name)?.[1];
-    if (own === undefined || variables.includes(own) || isOfKubernetes(name, env[name])) return [];
-    return [{ name, meant: nearest(own, variables) }];
-  });
+  const unknown = findUnknown(env);
   if (unknown.length === 0) return undefined;
   const named = unknown
     .toSorted((a, b) => Number(a.meant === undefined) - Number(b.meant === undefined))
@@ -39,6 +36,19 @@ export function describeUnknownVariables(env: Readonly<Record<string, string | u
     .map(({ name, meant }) => (meant === undefined ? name : `${name} (did you mean RAFT_${meant}?)`));
   const more = unknown.length > maxNamed ? ` and ${unknown.length - maxNamed} more` : '';
   return `${unknown.length === 1 ? 'a variable that is' : 'variables that are'} unknown here: ${named.join(', ')}${more}`;
+}
+
+/** Whether an unknown variable resembles a known one. */
+export function hasMisspelledVariable(env: Environment): boolean {
+  return findUnknown(env).some(({ meant }) => meant !== undefined);
+}
+
+function findUnknown(env: Environment): { name: string; meant: string | undefined }[] {
+  return Object.keys(env).flatMap((name) => {
+    const own = /^RAFT_(.+)$/.exec(name)?.[1];
+    if (own === undefined || variables.includes(own) || isOfKubernetes(name, env[name])) return [];
+    return [{ name, meant: nearest(own, variables) }];
+  });
 }
 
 /** Kubernetes defines such variables for each service, for example for one that is named raft. */

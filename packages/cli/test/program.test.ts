@@ -12,7 +12,7 @@ import {
   readArguments,
   readSwitch,
   tidyArguments,
-} from '@raft/cli';
+} from '@raft/cli/compat';
 
 const flags = { id: {}, value: {}, 'value-file': {}, join: { switch: true as const } };
 

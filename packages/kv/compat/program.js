@@ -1,2 +1,2 @@
-// Deprecated entry point: import from @raft/cli instead.
-export * from '@raft/cli';
+// Deprecated entry point, kept for applications that import it.
+export * from '@raft/cli/compat';

@@ -1,5 +1,5 @@
 import { UsageError } from '@raft/cli';
-import { readArguments, tidyArguments } from '@raft/cli';
+import { readArguments, tidyArguments } from '@raft/cli/compat';
 import { parseServers } from '../../../apps/client/src/flags/addresses.js';
 import { readConfigure } from '../../../apps/client/src/flags/configure-request.js';
 import type { ConfigureRequest } from '../../../apps/client/src/flags/configure-request.js';

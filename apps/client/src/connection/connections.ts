@@ -2,8 +2,6 @@ import { TimeoutError } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import { describeOpenFile, openTlsFiles } from '@raft/cli';
 import { maxBatchEntries } from '../backup/batches.js';
-import { nameOf } from '../flags/flags.js';
-import type { CommandLine, FlagName } from '../flags/flags.js';
 import type { GivenOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { Attempts } from './attempts.js';
@@ -19,7 +17,7 @@ export interface Connection {
 
 export interface ConnectOptions {
   readonly request: Request;
-  readonly line: CommandLine;
+  readonly sessions: boolean;
   readonly given: GivenOptions;
   readonly token: string | undefined;
   /** The working directory, in which `raft-cluster` may have left its state. */
@@ -28,21 +26,17 @@ export interface ConnectOptions {
   note(text: string): void;
 }
 
-/** The flags that a connection is made with. */
-const ownFlags: readonly FlagName[] = [
-  ...(['peers', 'transport', 'timeout', 'tls-ca', 'tls-cert', 'tls-key', 'token-file'] as const),
-  ...(['no-session', 'clients'] as const),
-];
-
 /** Keeps one connection to a cluster, for all commands that ask for the same. */
 export class Connections {
   #current: (Connection & { readonly key: string; stopReloading(): void }) | undefined;
 
   async open(options: ConnectOptions): Promise<Connection> {
-    const key = JSON.stringify(ownFlags.map((flag) => options.line.flags[flag] ?? null));
+    const { request, sessions, given, token, note } = options;
+    // A benchmark may have as many calls in flight as it has callers.
+    const maxInFlight = request.command === 'bench' ? request.clients : maxBatchEntries;
+    const key = JSON.stringify({ ...given, output: undefined, encoding: undefined, sessions, maxInFlight });
     if (this.#current?.key === key) return this.#current;
     await this.close();
-    const { request, line, given, token, note } = options;
     const cluster = await clusterFor(options);
     const attempts = new Attempts(cluster, await connectorFor(cluster));
     const client = new KvClient({
@@ -51,11 +45,11 @@ export class Connections {
       token,
       // The client extends only its own default.
       timeoutMs: given.isTimeoutGiven ? given.timeoutMs : undefined,
-      // The servers check their own limits. A benchmark may have as many calls in flight as it has callers.
+      // The servers check their own limits.
       maxKeyBytes: 2 ** 16,
       maxValueBytes: 2 ** 21,
-      maxInFlight: request.command === 'bench' ? request.clients : maxBatchEntries,
-      sessions: line.flags['no-session'] === undefined,
+      maxInFlight,
+      sessions,
     });
     // A watch may outlive its certificate.
     const stopReloading = cluster.tls?.watch((level, text) => void (level !== 'info' && note(text))) ?? (() => {});
@@ -81,9 +75,8 @@ export class Connections {
   }
 }
 
-async function clusterFor({ request, line, given, directory, note }: ConnectOptions): Promise<Cluster> {
-  const { 'token-file': path } = line.flags;
-  const openFile = typeof path === 'string' ? describeOpenFile({ name: nameOf('token-file', line), path }) : undefined;
+async function clusterFor({ request, given, directory, note }: ConnectOptions): Promise<Cluster> {
+  const openFile = given.tokenFile && describeOpenFile(given.tokenFile);
   if (openFile !== undefined) note(openFile);
   const { addresses, transport, timeoutMs, certificates } = given;
   const tls = certificates && (await openTlsFiles(certificates));

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TimeoutError } from '@raft/core';
 import { openTlsFiles, readTlsFlags, UsageError } from '@raft/cli';
 import type { TlsFileNames, TlsFiles, TlsFlag } from '@raft/cli';
+import { startCommand } from '@raft/cli/internal';
 import { parseServers } from '../flags/addresses.js';
-import { clusterProgram } from '../flags/program.js';
 import { suggestsOtherTransport, otherTransport, shortReason, probeServer } from './transports.js';
 import type { Cluster, TransportName } from './transports.js';
 
@@ -140,7 +140,7 @@ async function explain(
     return `the one at ${other.name} speaks ${other.transport}: use --transport ${other.transport}`;
   const names = places.map(({ name }) => name).join(', ');
   const reasons = [...failures].map(([address, { why }]) => `${address} (${why})`).join(', ');
-  return `${reasons && `${reasons}; `}looked at ${names}: start one with ${clusterProgram}, or say where it is with --peers HOST:PORT,HOST:PORT`;
+  return `${reasons && `${reasons}; `}looked at ${names}: start one with ${startCommand('raft-cluster')}, or say where it is with --peers HOST:PORT,HOST:PORT`;
 }
 
 /** Returns the places where a cluster answers, in the given order. */

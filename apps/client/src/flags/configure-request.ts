@@ -1,6 +1,6 @@
 import type { NodeSettings } from '@raft/core';
 import { nearest, UsageError } from '@raft/cli';
-import { program } from './program.js';
+import { findDuplicate, startCommand } from '@raft/cli/internal';
 
 /** The request of `configure …`. */
 export interface ConfigureRequest {
@@ -37,12 +37,12 @@ export function readConfigure(words: readonly string[], isForAll: boolean): Conf
     );
   }
   const given = words.filter((word) => word.includes('=')).map(readSetting);
-  const twice = given.find(([name], place) => given.findIndex(([other]) => other === name) !== place);
-  if (twice !== undefined) throw new UsageError(`${twice[0]} is given twice: give it once`);
+  const twice = findDuplicate(given.map(([name]) => name));
+  if (twice !== undefined) throw new UsageError(`${twice} is given twice: give it once`);
   if (server !== undefined && isForAll) throw new UsageError(`${server} and --all: name one server, or all`);
   if (given.length > 0 && server === undefined && !isForAll) {
     throw new UsageError(
-      `configure needs a server for its changes: ${program} configure ID|HOST:PORT NAME=VALUE, or --all`,
+      `configure needs a server for its changes: ${startCommand('raft-client')} configure ID|HOST:PORT NAME=VALUE, or --all`,
     );
   }
   return {

@@ -1,6 +1,7 @@
 import type { MembershipChange } from '@raft/core';
 import { UsageError } from '@raft/cli';
-import { checkId, parseMember, repeated, splitList } from './addresses.js';
+import { checkName, findDuplicate, splitList } from '@raft/cli/internal';
+import { parseMember } from './addresses.js';
 
 /** The request of `members …`. */
 export type MembersRequest =
@@ -16,7 +17,7 @@ const changes = ['add', 'add-learner', 'move', 'promote', 'remove', 'replace'] a
 /** The words after `members`. */
 export const memberActions: readonly string[] = ['list', 'plan', ...changes];
 
-const usage =
+export const membersUsage: string =
   'members list, or [plan] add ID=HOST:PORT … | add-learner ID=HOST:PORT … | move ID=HOST:PORT … | promote ID … | remove ID … | replace OLD NEW=HOST:PORT';
 
 /** Throws {@link UsageError}. */
@@ -31,19 +32,19 @@ export function readMembers(words: readonly string[]): MembersRequest {
 }
 
 function readChange([action, ...words]: readonly string[]): MembershipChange {
-  if (action === undefined) throw new UsageError(`plan needs a change: ${usage}`);
+  if (action === undefined) throw new UsageError(`plan needs a change: ${membersUsage}`);
   if (!changes.some((change) => change === action)) {
-    throw new UsageError(`unknown: members ${action}; there are ${usage}`);
+    throw new UsageError(`unknown: members ${action}; there are ${membersUsage}`);
   }
   const members = words.flatMap(splitList);
   if (action === 'replace') return readReplacement(members);
-  if (members.length === 0) throw new UsageError(`members ${action} needs a member: ${usage}`);
+  if (members.length === 0) throw new UsageError(`members ${action} needs a member: ${membersUsage}`);
   if (action === 'promote') return { add: readIds(members) };
   if (action === 'remove') return { remove: readIds(members) };
   const named = members.map(parseMember);
   const ids = named.map(({ id }) => id);
   checkUnique(ids);
-  const address = repeated(named.map((member) => member.address.toLowerCase()));
+  const address = findDuplicate(named.map((member) => member.address.toLowerCase()));
   if (address !== undefined) throw new UsageError(`${address} is named twice: give each node an address of its own`);
   const addresses = Object.fromEntries(named.map(({ id, address }) => [id, address]));
   if (action === 'move') return { addresses };
@@ -67,11 +68,11 @@ function readReplacement(members: readonly string[]): MembershipChange {
 function readIds(members: readonly string[]): readonly string[] {
   checkUnique(members);
   const strange = members.find((text) => text.includes('='));
-  if (strange === undefined) return members.map((text) => checkId(text, 'members'));
+  if (strange === undefined) return members.map((text) => checkName(text, 'members'));
   throw new UsageError(`${JSON.stringify(strange)} is no id of a node: give the id alone, such as 4`);
 }
 
 function checkUnique(ids: readonly string[]): void {
-  const twice = repeated(ids);
+  const twice = findDuplicate(ids);
   if (twice !== undefined) throw new UsageError(`${twice} is named twice: name each member once`);
 }

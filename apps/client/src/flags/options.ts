@@ -1,11 +1,9 @@
-import { readTlsFlags, UsageError } from '@raft/cli';
-import type { TlsFileNames } from '@raft/cli';
-import { parseServers } from './addresses.js';
-import type { Encoding } from '../encoding.js';
-import { nameOf } from './flags.js';
-import type { CommandLine, CommonFlag } from './flags.js';
-import { wholeNumber } from './numbers.js';
+import type { NamedFile, TlsFileNames } from '@raft/cli';
+import { choice, custom, integer, readTlsFiles, text, tlsFileFlags } from '@raft/cli/internal';
+import type { CommandLine, Flag, Program } from '@raft/cli/internal';
 import type { Cluster } from '../connection/transports.js';
+import type { Encoding } from '../encoding.js';
+import { parseServers } from './addresses.js';
 
 export type Output = 'text' | 'json' | 'raw';
 
@@ -21,34 +19,44 @@ export interface CommonOptions extends Cluster {
 /** The options as given. Without `--peers` or `--transport` the client looks for a cluster on this machine. */
 export type GivenOptions = Omit<CommonOptions, keyof Cluster> & {
   readonly [Key in 'addresses' | 'transport']: Cluster[Key] | undefined;
-} & { readonly certificates: TlsFileNames | undefined };
+} & { readonly certificates: TlsFileNames | undefined; readonly tokenFile: NamedFile | undefined };
 
-/** Throws {@link UsageError}. */
+const connection = {
+  addresses: custom('peers', 'Servers: host:port,host:port or "1=host:port,2=host:port"', parseServers, {
+    defaultDescription: 'a cluster on this machine',
+  }),
+  transport: choice('transport', 'Transport of the servers', ['grpc', 'tcp'], { defaultDescription: 'grpc' }),
+  timeoutMs: integer('timeout', 'Milliseconds until a request fails', {
+    min: 1,
+    max: 3_600_000,
+    default: 5000,
+    defaultDescription: '5000, or up to 60000 while a large value is transferred',
+  }),
+};
+export const outputFlag: Flag<Output> = choice(
+  'output',
+  "Output format; raw is a value's exact bytes",
+  ['text', 'json', 'raw'],
+  { default: 'text' },
+);
+const format = {
+  output: outputFlag,
+  encoding: choice('encoding', 'Encoding of keys and values', ['utf8', 'base64'], { default: 'utf8' }),
+};
+const tokenFile = text('token-file', 'File with the access token', { defaultDescription: 'the token in RAFT_TOKEN' });
+
+export const groups: Program['groups'] = {
+  Connection: connection,
+  Security: { ...tlsFileFlags, tokenFile },
+  Format: format,
+};
+
+/** Throws a `UsageError`. */
 export function readCommon(line: CommandLine): GivenOptions {
-  const text = (flag: CommonFlag): string | undefined => {
-    const given = line.flags[flag];
-    if (given === '') throw new UsageError(`${nameOf(flag, line)} is empty: give it a value or leave it out`);
-    return given === true ? undefined : given;
-  };
-  const oneOf = <T extends string>(flag: CommonFlag, names: readonly T[]): T | undefined => {
-    const given = text(flag);
-    const found = names.find((name) => name === given?.toLowerCase());
-    if (found !== undefined || given === undefined) return found;
-    throw new UsageError(
-      `${nameOf(flag, line)} ${JSON.stringify(given)} is unknown: use ${names.join(', ').replace(/, (\w+)$/, ' or $1')}`,
-    );
-  };
-  const peers = text('peers');
   return {
-    addresses: peers === undefined ? undefined : parseServers(peers, nameOf('peers', line)),
-    transport: oneOf('transport', ['grpc', 'tcp']),
-    timeoutMs: wholeNumber(nameOf('timeout', line), text('timeout'), 1, 3_600_000) ?? 5000,
-    isTimeoutGiven: text('timeout') !== undefined,
-    output: oneOf('output', ['text', 'json', 'raw']) ?? 'text',
-    encoding: oneOf('encoding', ['utf8', 'base64']) ?? 'utf8',
-    certificates: readTlsFlags((flag) => {
-      const path = text(flag);
-      return path === undefined ? undefined : { name: nameOf(flag, line), path };
-    }),
+    ...line.read({ ...connection, ...format }),
+    isTimeoutGiven: line.raw(connection.timeoutMs) !== undefined,
+    certificates: readTlsFiles(line),
+    tokenFile: line.file(tokenFile),
   };
 }

@@ -1,19 +1,18 @@
 import { isToken, parseSecrets, plainValue, readTextFile, UsageError } from '@raft/cli';
-import { nameOf } from './flags.js';
-import type { CommandLine, Environment } from './flags.js';
-import { serverProgram } from './program.js';
+import type { NamedFile } from '@raft/cli';
+import { startCommand } from '@raft/cli/internal';
+import type { Environment } from '@raft/cli/internal';
 
 /**
  * Returns the token in the file of `--token-file`, or in RAFT_TOKEN. It is no flag of its own, because everybody on a
  * machine can read the command lines of its processes. Throws {@link UsageError}, which shows nothing of the token.
  */
-export function readToken(line: CommandLine, env: Environment): string | undefined {
-  const { 'token-file': file } = line.flags;
-  const name = typeof file === 'string' ? nameOf('token-file', line) : 'RAFT_TOKEN';
-  const text = typeof file === 'string' ? readFile(file, name) : env['RAFT_TOKEN'];
+export function readToken(file: NamedFile | undefined, env: Environment): string | undefined {
+  const name = file?.name ?? 'RAFT_TOKEN';
+  const text = file === undefined ? env['RAFT_TOKEN'] : readFile(file.path, name);
   const token = text === undefined ? undefined : plainValue(text);
   if (token === undefined || isToken(token)) return token;
-  throw new UsageError(`${name} holds no token: it is one word, as ${serverProgram} token prints it`);
+  throw new UsageError(`${name} holds no token: it is one word, as ${startCommand('raft-server token')} prints it`);
 }
 
 function readFile(file: string, name: string): string {

@@ -1,16 +1,22 @@
 import { createInterface } from 'node:readline';
 import { describeUnknownVariables, UsageError } from '@raft/cli';
-import { commandsHelp, runLine } from '../cli.js';
+import { completionsOf } from '@raft/cli/internal';
+import { runLine } from '../cli.js';
 import type { ProgramContext } from '../cli.js';
 import { Connections } from '../connection/connections.js';
-import { completions } from '../flags/completions.js';
+import { program } from '../flags/commands.js';
 import { exitCodes } from '../output/exit-codes.js';
 import { historySize, readHistory, writeHistory } from './history.js';
 import { splitWords } from './words.js';
 
 const ownCommands = ['help', 'exit'];
 
-const help = `${commandsHelp}  help | exit, or Ctrl-D\nCtrl-C ends what runs, and otherwise clears the line.\n`;
+const completions = completionsOf(program);
+
+const help = [
+  ...Object.entries(program.commands ?? {}).map(([name, { usage = '' }]) => `  ${name} ${usage}`.trimEnd()),
+  '  help [COMMAND]\n  exit, or Ctrl-D\nCtrl-C cancels the running command, or clears the line.\n',
+].join('\n');
 
 /** Reads commands from the terminal until the user ends it, and runs them over one connection. */
 export async function runPrompt(context: ProgramContext): Promise<number> {
@@ -72,7 +78,7 @@ async function run(line: string, connections: Connections, context: ProgramConte
   try {
     const words = splitWords(line);
     if (words.length === 0) return;
-    if (words[0]?.toLowerCase() === 'help') return await context.stdout(help);
+    if (words.join(' ').toLowerCase() === 'help') return await context.stdout(help);
     if (/(^import|value.file[= ]) ?-( |$)/i.test(words.join(' '))) {
       throw new UsageError('stdin is this prompt: give the name of a file instead of -');
     }

@@ -1,31 +1,23 @@
-import { parseSecrets } from '@raft/cli';
+import { parseSecrets, plainValue } from '@raft/cli';
 import type { NamedFile, TextFile } from '@raft/cli';
-import type { Flag, FlagValues } from '../flags/flags.js';
+import { text, toggle } from '@raft/cli/internal';
+import type { CommandLine, FlagTable } from '@raft/cli/internal';
 import { readSecretFile } from './token-file.js';
 import { UsageError } from '../usage-error.js';
 
-type AuthFlag = 'auth-tokens' | 'cluster-token-file' | 'cluster-token-optional' | 'http-hosts' | 'insecure';
-
-/** The flags of raft-server about who may do what. */
-export const authFlags: Readonly<Record<AuthFlag, Flag>> = {
-  'auth-tokens': {
-    describe: 'File with the tokens of clients and their roles: each line is one that raft-server token prints',
-    default: 'everybody may do everything',
-  },
-  'cluster-token-file': {
-    describe: 'File with a secret that all nodes share, or RAFT_CLUSTER_TOKEN: keeps the peers of other clusters away',
-    default: 'none',
-  },
-  'cluster-token-optional': {
-    describe: 'Accepts peers without that secret too, while the nodes get it one by one',
-    switch: true,
-  },
-  'http-hosts': {
-    describe: 'More names by which --http may be asked: name,name',
-    default: "addresses, localhost and the node's own names",
-  },
-  insecure: { describe: 'Does not warn about a port that strangers may use', switch: true },
+const flags = {
+  authTokens: text('auth-tokens', 'File with client tokens and their roles, as raft-server token prints them', {
+    defaultDescription: 'no authentication',
+  }),
+  tokenFile: text('cluster-token-file', 'File with a secret that all nodes share; or set RAFT_CLUSTER_TOKEN'),
+  clusterTokenOptional: toggle('cluster-token-optional', 'Also accept peers without the secret, during its rollout'),
+  hosts: text('http-hosts', 'Additional host names that --http responds to: name,name', {
+    defaultDescription: "addresses, localhost and the node's own names",
+  }),
+  insecure: toggle('insecure', 'Do not warn about ports that are open to unauthenticated clients'),
 };
+
+export const authFlags: FlagTable = flags;
 
 /** The cluster's token, as the transports take it. */
 export interface ClusterToken {
@@ -45,31 +37,32 @@ export interface AuthOptions {
   readonly insecure: boolean;
 }
 
-export function readAuthOptions(values: FlagValues): AuthOptions {
-  const path = values.text('cluster-token-file');
+export function readAuthOptions(line: CommandLine): AuthOptions {
+  const { tokenFile: _path, hosts = '', ...options } = line.read(flags);
+  const clusterTokenFile = line.file(flags.tokenFile);
   return {
-    authTokens: values.text('auth-tokens'),
-    clusterToken: readClusterToken(values),
-    clusterTokenFile: path === undefined ? undefined : { name: values.nameOf('cluster-token-file'), path },
-    clusterTokenOptional: values.isSet('cluster-token-optional'),
-    httpHosts: (values.text('http-hosts') ?? '').split(',').flatMap((name) => name.trim().toLowerCase() || []),
-    insecure: values.isSet('insecure'),
+    ...options,
+    clusterToken: readClusterToken(clusterTokenFile, line.env['RAFT_CLUSTER_TOKEN'], options.clusterTokenOptional),
+    clusterTokenFile,
+    httpHosts: hosts.split(',').flatMap((name) => name.trim().toLowerCase() || []),
   };
 }
 
-function readClusterToken(values: FlagValues): AuthOptions['clusterToken'] {
-  const optional = values.isSet('cluster-token-optional');
-  const file = values.text('cluster-token-file');
-  const variable = values.variable('cluster-token');
+function readClusterToken(
+  file: NamedFile | undefined,
+  variable: string | undefined,
+  optional: boolean,
+): AuthOptions['clusterToken'] {
   if (file === undefined && variable === undefined) {
     if (!optional) return undefined;
     throw new UsageError('--cluster-token-optional needs the token that is introduced: add --cluster-token-file FILE');
   }
   return (warn) => {
-    const flag = values.nameOf('cluster-token-file');
-    const source = file === undefined ? 'RAFT_CLUSTER_TOKEN' : `${flag} ${file}`;
+    const source = file === undefined ? 'RAFT_CLUSTER_TOKEN' : `${file.name} ${file.path}`;
     const content: TextFile =
-      file === undefined ? { text: variable ?? '', encoding: 'utf-8' } : readSecretFile(file, flag);
+      file === undefined
+        ? { text: plainValue(variable ?? ''), encoding: 'utf-8' }
+        : readSecretFile(file.path, file.name);
     // A second line is for the time in which the token is replaced.
     const tokens = parseSecrets(content.text, source);
     if (tokens.length === 0) {

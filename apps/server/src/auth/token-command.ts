@@ -1,45 +1,41 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import type { KvRole } from '@raft/kv';
-import { checkName } from '../flags/addresses.js';
-import type { Flag, FlagValues, Program } from '../flags/flags.js';
+import type { NamedFile } from '@raft/cli';
+import { checkName, choice, custom, text } from '@raft/cli/internal';
+import type { CommandLine, Program } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { readSecretFile } from './token-file.js';
 import { makeToken, roles, tokenLine } from './tokens.js';
 
 const flags = {
-  name: { describe: 'Whose token it is, for logs and errors: 1 to 64 letters, digits, ".", "_" and "-"' },
-  role: { describe: 'What it allows: read, write, or admin; each includes those before it' },
-  'add-to': { describe: 'Appends the line to this file, and prints only the token', default: 'prints both' },
-} satisfies Record<string, Flag>;
+  name: custom('name', 'Owner of the token, for logs and errors: 1 to 64 letters, digits, ".", "_" and "-"', checkName),
+  role: choice('role', 'What the token allows; each role includes those before it', roles),
+  addTo: text('add-to', 'Append the line to this file, and print only the token'),
+};
 
 export const program: Program = {
   name: 'raft-server token',
-  usage:
-    '--name NAME --role read|write|admin [--add-to FILE]\n\n' +
-    'Makes a token for a client. It prints the token, which is shown only now, and the line for --auth-tokens.',
-  flags,
-  prefix: 'RAFT_TOKEN_',
-  epilogue: 'Exit codes: 0 done, 2 wrong usage, or a file that cannot be written.',
+  usage: '--name NAME --role read|write|admin',
+  describe: 'Create a client token, and print it with its line for --auth-tokens',
+  groups: { Options: flags },
+  envPrefix: 'RAFT_TOKEN_',
+  epilogue: 'The token is shown only once.\nExit codes: 0 success, 2 usage error or a file that cannot be written.',
 };
 
 export interface TokenOptions {
   readonly name: string;
   readonly role: KvRole;
-  /** The file that gets the line, with the name of its flag. */
-  readonly addTo: { readonly file: string; readonly flag: string } | undefined;
+  readonly addTo: NamedFile | undefined;
 }
 
 /** Throws {@link UsageError}. */
-export function readTokenOptions(values: FlagValues): TokenOptions {
-  const name = values.text('name');
-  if (name === undefined) throw new UsageError('--name is missing: say whose token it is, such as --name app');
-  const role = roles.find((one) => one === values.text('role')?.toLowerCase());
-  if (role === undefined)
-    throw new UsageError(`--role is ${values.text('role') ?? 'missing'}: use read, write or admin`);
-  const file = values.text('add-to');
-  const addTo = file === undefined ? undefined : { file, flag: values.nameOf('add-to') };
-  return { name: checkName(name, values.nameOf('name')), role, addTo };
+export function readTokenOptions(line: CommandLine): TokenOptions {
+  return {
+    name: line.require(flags.name, 'the owner of the token, such as --name app'),
+    role: line.require(flags.role, 'read, write or admin'),
+    addTo: line.file(flags.addTo),
+  };
 }
 
 /** Makes a token and returns what to print. Throws {@link UsageError}. */
@@ -47,7 +43,7 @@ export async function runToken({ name, role, addTo }: TokenOptions): Promise<str
   const token = makeToken();
   const line = tokenLine(name, role, token);
   if (addTo === undefined) return `${token}\n${line}`;
-  const { file, flag } = addTo;
+  const { path: file, name: flag } = addTo;
   // A file that this user may only append to, or a pipe, is assumed to be UTF-8.
   const { text, encoding } = isReadableFile(file) ? readSecretFile(file, flag) : { text: '', encoding: 'utf-8' };
   const added = `${text === '' || text.endsWith('\n') ? '' : '\n'}${line}\n`;

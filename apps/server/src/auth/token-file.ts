@@ -4,7 +4,7 @@ import type { Logger } from '@raft/core';
 import type { KvTokens } from '@raft/kv';
 import { readTextFile } from '@raft/cli';
 import type { TextFile } from '@raft/cli';
-import { startCommand } from '../flags/start-command.js';
+import { startCommand } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { parseTokens, TokenTable } from './tokens.js';
 

@@ -1,6 +1,6 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { KvGrant, KvRole, KvTokens } from '@raft/kv';
-import { startCommand } from '../flags/start-command.js';
+import { startCommand } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
 export const roles: readonly KvRole[] = ['read', 'write', 'admin'];

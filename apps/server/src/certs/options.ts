@@ -1,44 +1,36 @@
-import { checkName, parseAddress, parsePeers } from '../flags/addresses.js';
-import { readDirectory } from '../flags/directory.js';
-import type { Flag, FlagValues, Program } from '../flags/flags.js';
-import { readNumber } from '../flags/numbers.js';
+import { checkName, integer, parseAddress, text } from '@raft/cli/internal';
+import type { CommandLine, Program } from '@raft/cli/internal';
+import { parsePeers } from '../flags/addresses.js';
+import { directory } from '../flags/directory.js';
 import { UsageError } from '../usage-error.js';
 import type { CertificatesOptions } from './make.js';
 
 const flags = {
-  peers: { describe: 'The nodes: "1=host:port,2=host:port"; more may follow in later calls' },
-  clients: { describe: 'Names of clients: alice,bob', default: 'client' },
-  out: { describe: 'Directory of the files', default: 'certs' },
-  days: { describe: 'How long the certificates are valid', default: '365' },
-} satisfies Record<string, Flag>;
+  peers: text('peers', 'The nodes: "1=host:port,2=host:port"; run the command again to add more'),
+  clients: text('clients', 'Names of clients: alice,bob', { default: 'client' }),
+  out: directory('out', 'Output directory', 'certs'),
+  days: integer('days', 'Days until the certificates expire', { min: 1, max: 3650, unit: 'days', default: 365 }),
+};
 
 export const program: Program = {
   name: 'raft-server certs',
-  usage:
-    '--peers PEERS [options]\n\nMakes an authority and certificates for nodes and clients, for tests and small clusters.',
-  flags,
-  prefix: 'RAFT_',
+  usage: '--peers PEERS',
+  describe: 'Create a CA and certificates for nodes and clients, for tests and small clusters',
+  groups: { Options: flags },
+  envPrefix: 'RAFT_',
   epilogue:
-    'Files that are there are never changed. Keep ca.key away from the servers: its holder can be any node.\n' +
-    'Exit codes: 0 done, 2 cannot be done as asked.',
+    'Existing files are never changed. Keep ca.key away from the servers: its holder can impersonate any node.\n' +
+    'Exit codes: 0 success, 2 usage error.',
 };
 
 /** Throws {@link UsageError}. */
-export function readCertificatesOptions(values: FlagValues): CertificatesOptions {
-  const peers = values.text('peers');
-  if (peers === undefined) throw new UsageError('--peers is missing: give the nodes as "1=host:port,2=host:port"');
-  const name = values.nameOf('peers');
-  const nodes = [...parsePeers(peers, name)].map(([id, address]) => [id, parseAddress(address, name).host] as const);
-  const clients = (values.text('clients') ?? flags.clients.default).split(',').map((client) => client.trim());
-  for (const client of clients) {
-    checkName(client, values.nameOf('clients'));
-    if (client !== 'ca' && !client.startsWith('node-')) continue;
-    throw new UsageError(`${values.nameOf('clients')}: ${client} is the name of another file: choose another one`);
-  }
-  return {
-    directory: readDirectory(values, 'out')?.directory ?? flags.out.default,
-    nodes: new Map(nodes),
-    clients,
-    days: readNumber(values, 'days', { min: 1, max: 3650, unit: 'days' }) ?? 365,
-  };
+export function readCertificatesOptions(line: CommandLine): CertificatesOptions {
+  const source = line.source(flags.peers);
+  const peers = parsePeers(line.require(flags.peers, 'the nodes as "1=host:port,2=host:port"'), source);
+  const nodes = new Map([...peers].map(([id, address]) => [id, parseAddress(address, source).host]));
+  const { clients: names, out, days } = line.read(flags);
+  const clients = names.split(',').map((name) => checkName(name.trim(), line.source(flags.clients)));
+  const taken = clients.find((name) => name === 'ca' || name.startsWith('node-'));
+  if (taken === undefined) return { directory: out, nodes, clients, days };
+  throw new UsageError(`${line.source(flags.clients)}: ${taken} is the name of another file: choose another one`);
 }

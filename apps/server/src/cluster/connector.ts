@@ -2,7 +2,8 @@ import { silent } from '@raft/core';
 import type { Connector } from '@raft/core';
 import { openTlsFiles, readTlsFlags } from '@raft/cli';
 import type { TlsFiles } from '@raft/cli';
-import { chooseTransport } from '../transports.js';
+import { transportNames, transports } from '../transports.js';
+import { UsageError } from '../usage-error.js';
 import type { ClusterState } from './state.js';
 
 export interface ClusterConnector {
@@ -16,7 +17,8 @@ export async function connectorFor({ transport, clusterId, tls }: ClusterState):
   const files = tls && readTlsFlags((flag) => ({ name: `--${flag}`, path: tls[flag] }));
   const certificates = files && (await openTlsFiles(files));
   const options = { clusterId, logger: silent, ...(certificates && { tls: certificates }) };
-  const connector = await chooseTransport(transport, '--transport').connector?.(options);
-  if (connector === undefined) throw new Error(`no client for ${transport}`);
+  const name = transportNames.find((one) => one === transport);
+  const connector = name && (await transports[name].connector?.(options));
+  if (connector === undefined) throw new UsageError(`cannot connect over transport ${JSON.stringify(transport)}`);
   return { connector, certificates };
 }

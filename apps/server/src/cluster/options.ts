@@ -1,12 +1,11 @@
 import { resolve } from 'node:path';
-import { tlsFlags } from '@raft/cli';
 import type { TlsFileNames } from '@raft/cli';
-import { chooseStorage, storageNames } from '../storages.js';
-import { chooseTransport } from '../transports.js';
-import type { Flag, FlagValues, Program } from '../flags/flags.js';
-import { readNumber } from '../flags/numbers.js';
-import { readDirectory } from '../flags/directory.js';
-import { readTlsFiles } from '../flags/tls-options.js';
+import { choice, integer, readTlsFiles, text, tlsFileFlags, toggle } from '@raft/cli/internal';
+import type { CommandLine, Program } from '@raft/cli/internal';
+import { directory } from '../flags/directory.js';
+import { storageNames, storages } from '../storages.js';
+import { transportNames, transports } from '../transports.js';
+import type { TransportName } from '../transports.js';
 import { UsageError } from '../usage-error.js';
 
 /** The port of a node's status page is this much above the node's own. */
@@ -15,40 +14,44 @@ export const httpPortOffset = 100;
 export const pagePortOffset = 99;
 
 const flags = {
-  nodes: { describe: 'How many, from 1 to 9', default: '3' },
-  transport: { describe: 'How nodes and clients are reached: grpc or tcp', default: 'grpc' },
-  storage: { describe: `Where each node keeps its log: ${storageNames}`, default: 'simplefile' },
-  data: { describe: "Directory of the nodes' data, logs and cluster.json", default: '.raft-cluster' },
-  fresh: { describe: 'Removes what an earlier cluster left in the directory', switch: true },
-  'base-port': {
-    describe: `The first node's port on 127.0.0.1; the others follow, and their status pages ${httpPortOffset} above`,
-    default: '7601',
-  },
-  detach: { describe: 'Leaves the nodes running in the background', switch: true },
-  tls: { describe: 'Encrypts everything, with certificates that it makes in the directory', switch: true },
-  ...tlsFlags,
-  'heartbeat-interval': { describe: 'Passed to each raft-server' },
-  'election-timeout': { describe: 'Passed to each raft-server' },
-  'log-level': { describe: 'Passed to each raft-server' },
-} satisfies Record<string, Flag>;
+  nodes: integer('nodes', 'Number of nodes, from 1 to 9', { min: 1, max: 9, unit: 'nodes', default: 3 }),
+  transport: { ...choice('transport', 'Transport', transportNames, { default: 'grpc' }), choices: ['grpc', 'tcp'] },
+  storage: choice('storage', 'Storage backend', storageNames, { default: 'simplefile' }),
+  directory: directory('data', "Directory of the nodes' data, logs and cluster.json", '.raft-cluster'),
+  fresh: toggle('fresh', 'Remove what an earlier cluster left in the directory'),
+  basePort: integer('base-port', `Port of the first node on 127.0.0.1; status pages start ${httpPortOffset} higher`, {
+    min: 1024,
+    max: 65_400,
+    default: 7601,
+  }),
+  detach: toggle('detach', 'Leave the nodes running in the background'),
+};
+const tls = toggle('tls', 'Encrypt all traffic, with certificates that are created in the directory');
+const forwarded = {
+  heartbeat: text('heartbeat-interval', 'Milliseconds between heartbeats'),
+  election: text('election-timeout', 'Range of the election timeout in milliseconds: min-max'),
+  logLevel: text('log-level', 'Minimum level to log'),
+};
 
 export const program: Program = {
   name: 'raft-cluster',
-  usage:
-    '[options]\n       raft-cluster stop [--data DIR]\n\n' +
-    'Starts a cluster of raft-server processes on this machine and runs until Ctrl-C; stop ends it from elsewhere.',
-  flags,
-  prefix: 'RAFT_CLUSTER_',
-  commands: ['start', 'stop'],
+  usage: '[COMMAND]',
+  describe: 'Run a cluster of raft-server processes on this machine.',
+  groups: { Cluster: flags, TLS: { tls, ...tlsFileFlags }, 'Passed to each raft-server': forwarded },
+  commands: {
+    start: { describe: 'Start the nodes and run until Ctrl-C (the default)' },
+    stop: { describe: 'Stop a cluster that runs in the background or in another terminal', uses: [flags.directory] },
+  },
+  envPrefix: 'RAFT_CLUSTER_',
   epilogue:
-    'Each flag may come from the environment instead: --base-port from RAFT_CLUSTER_BASE_PORT, and so on.\n' +
-    'Exit codes: 0 stopped as asked, 1 failed, 2 cannot start as asked.',
+    'Every flag can be set in the environment: --base-port as RAFT_CLUSTER_BASE_PORT, and so on.\n' +
+    'Exit codes: 0 stopped on request, 1 failed, 2 cannot start with these options.',
 };
 
 export interface ClusterOptions {
   readonly command: 'start' | 'stop';
   readonly nodes: number;
-  readonly transport: string;
+  readonly transport: TransportName;
   readonly storage: string;
   /** The storage keeps its data on disk. */
   readonly durable: boolean;
@@ -64,34 +67,24 @@ export interface ClusterOptions {
 }
 
 /** Throws {@link UsageError}. */
-export function readClusterOptions(values: FlagValues): ClusterOptions {
-  const transport = values.text('transport') ?? flags.transport.default;
-  if (!chooseTransport(transport, values.nameOf('transport')).listens) {
-    throw new UsageError(`--transport ${transport} reaches no other process: use grpc or tcp`);
+export function readClusterOptions(line: CommandLine): ClusterOptions {
+  const options = line.read(flags);
+  if (!transports[options.transport].listens) {
+    throw new UsageError(`--transport ${options.transport} reaches no other process: use grpc or tcp`);
   }
-  const storage = values.text('storage') ?? flags.storage.default;
-  const serverArguments = (['heartbeat-interval', 'election-timeout', 'log-level'] as const).flatMap((flag) => {
-    const text = values.text(flag);
-    return text === undefined ? [] : [`--${flag}`, text];
-  });
+  const files = readTlsFiles(line);
+  if (line.get(tls) && files !== undefined) {
+    throw new UsageError(`${line.source(tls)} makes certificates, and ${files.ca.name} names some: give one of them`);
+  }
   return {
-    command: values.command === 'stop' ? 'stop' : 'start',
-    nodes: readNumber(values, 'nodes', { min: 1, max: 9, unit: 'nodes' }) ?? 3,
-    transport,
-    storage,
-    durable: chooseStorage(storage, values.nameOf('storage')).needsData,
-    directory: resolve(readDirectory(values, 'data')?.directory ?? flags.data.default),
-    fresh: values.isSet('fresh'),
-    basePort: readNumber(values, 'base-port', { min: 1024, max: 65_400, unit: 'port' }) ?? 7601,
-    detach: values.isSet('detach'),
-    tls: readTls(values),
-    serverArguments,
+    ...options,
+    command: line.command === 'stop' ? 'stop' : 'start',
+    durable: storages[options.storage].needsData,
+    directory: resolve(options.directory),
+    tls: line.get(tls) ? 'make' : files,
+    serverArguments: Object.values(forwarded).flatMap((flag) => {
+      const value = line.get(flag);
+      return value === undefined ? [] : [`--${flag.name}`, value];
+    }),
   };
-}
-
-function readTls(values: FlagValues): ClusterOptions['tls'] {
-  const files = readTlsFiles(values);
-  if (!values.isSet('tls')) return files;
-  if (files === undefined) return 'make';
-  throw new UsageError(`${values.nameOf('tls')} makes certificates, and ${files.ca.name} names some: give one of them`);
 }

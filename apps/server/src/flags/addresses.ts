@@ -1,27 +1,5 @@
+import { checkName, parseAddress, splitList } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
-
-export interface HostAndPort {
-  /** A name, an IPv4 address, or an IPv6 address without its brackets. */
-  readonly host: string;
-  readonly port: number;
-}
-
-/**
- * Reads `host:port` or `[ipv6]:port`. Port 0 is valid only with `anyPort`. Throws {@link UsageError}, which names
- * `flag`.
- */
-export function parseAddress(text: string, flag: string, anyPort = false): HostAndPort {
-  const [, bracketed, plain, digits] = /^(?:\[([0-9a-fA-F:.%]+)\]|([^\s:[\]@/,=]+)):(\d{1,5})$/.exec(text) ?? [];
-  const host = bracketed ?? plain;
-  if (host === undefined || digits === undefined) {
-    throw new UsageError(`${flag}: ${JSON.stringify(text)} is not an address: write host:port, such as 127.0.0.1:7601`);
-  }
-  const port = Number(digits);
-  if (port > 65_535 || (port === 0 && !anyPort)) {
-    throw new UsageError(`${flag}: port ${digits} in ${JSON.stringify(text)} is none: choose one from 1 to 65535`);
-  }
-  return { host, port };
-}
 
 /**
  * Reads the members of a cluster from `1=host:port,2=host:port`. With `anyAddress`, for a transport that connects to
@@ -30,9 +8,8 @@ export function parseAddress(text: string, flag: string, anyPort = false): HostA
 export function parsePeers(text: string, flag: string, anyAddress = false): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
   const idByPlace = new Map<string, string>();
-  // Programs often write lists with a trailing comma.
-  for (const item of text.replace(/,\s*$/, '').split(',')) {
-    const [, id, address] = /^\s*([^=\s]+)=(\S+)\s*$/.exec(item) ?? [];
+  for (const item of splitList(text)) {
+    const [, id, address] = /^([^=\s]+)=(\S+)$/.exec(item) ?? [];
     if (id === undefined || address === undefined) {
       throw new UsageError(
         `${flag}: ${JSON.stringify(item)} is not id=host:port: write ${flag} "1=host:port,2=host:port"`,
@@ -56,15 +33,7 @@ export function parsePeers(text: string, flag: string, anyAddress = false): Read
 }
 
 /** Returns the addresses in one spelling, to compare them. `localhost` stands for both loopback addresses. */
-function placesOf({ host, port }: HostAndPort): string[] {
+function placesOf({ host, port }: { host: string; port: number }): string[] {
   const name = host.toLowerCase();
   return (name === 'localhost' ? ['127.0.0.1', '::1'] : [name]).map((one) => `${one} ${port}`);
-}
-
-/** Ids of nodes and clusters appear on the wire, in files and in logs, so they are restricted to plain characters. */
-export function checkName(name: string, flag: string): string {
-  if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name)) return name;
-  throw new UsageError(
-    `${flag}: ${JSON.stringify(name)} cannot be a name: use 1 to 64 letters, digits, ".", "_" and "-", the first a letter or digit`,
-  );
 }

@@ -1,27 +1,21 @@
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { FlagValues } from './flags.js';
+import { custom } from '@raft/cli/internal';
+import type { CommandLine, Flag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
-/** A directory as a person, a unit file or an `.env` file names it. */
-export interface TypedDirectory {
-  /** Where the name was given: `--data`, or `RAFT_DATA`. */
-  readonly name: string;
-  /** The intended directory: without surrounding quotes and line ends, and with the home directory for `~`. */
-  readonly directory: string;
-  /** The literal text if it differs: older versions used it as it was. */
-  readonly literal: string | undefined;
+/** A flag that names a directory. It expands `~`, because unit files and `.env` files do not. */
+export function directory<Default extends string | undefined = undefined>(
+  name: string,
+  describe: string,
+  usual?: Default,
+): Flag<string | NoInfer<Default>> {
+  const parse = (path: string): string => (/^~(?=$|\/)/.test(path) ? join(homedir(), path.slice(1)) : path);
+  return custom(name, describe, parse, { default: usual as Default });
 }
 
-/** Undefined if the flag is missing. */
-export function readDirectory(values: FlagValues, flag: string): TypedDirectory | undefined {
-  const text = values.text(flag);
-  if (text === undefined) return undefined;
-  const directory = /^~(?=$|\/)/.test(text) ? join(homedir(), text.slice(1)) : text;
-  const typed = values.typed(flag);
-  return { name: values.nameOf(flag), directory, literal: typed === directory ? undefined : typed };
-}
+const data = directory('data', '');
 
 export interface SettledDirectory {
   readonly directory: string;
@@ -30,14 +24,17 @@ export interface SettledDirectory {
 }
 
 /**
- * Chooses the intended directory, unless only the literal one has data. Throws {@link UsageError} if both have some,
- * and for a name with a variable or `~user` that the shell has not replaced.
+ * Chooses the directory of `--data`, or returns undefined without that flag. Earlier versions took the text literally,
+ * with its quotes, line ending or `~`, so that directory is used if only it has data. Throws {@link UsageError} if both
+ * have data, and for a path with a variable or `~user` that the shell has not expanded.
  */
 export async function settleDirectory(
-  { name, directory, literal }: TypedDirectory,
+  line: CommandLine,
   hasData: (directory: string) => Promise<boolean>,
-): Promise<SettledDirectory> {
-  if (literal !== undefined && (await hasData(literal))) {
+): Promise<SettledDirectory | undefined> {
+  const [directory, literal, name] = [line.get(data), line.raw(data), line.source(data)];
+  if (directory === undefined || literal === undefined) return undefined;
+  if (literal !== directory && (await hasData(literal))) {
     const [meant, odd] = [resolve(directory), JSON.stringify(resolve(literal))];
     if (await hasData(directory)) {
       throw new UsageError(

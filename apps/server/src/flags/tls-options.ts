@@ -1,17 +1,13 @@
 import type { Logger } from '@raft/core';
-import { openTlsFiles, readTlsFlags, tlsFlags as files } from '@raft/cli';
-import type { NamedFile, TlsFileNames, TlsFiles, TlsFlag } from '@raft/cli';
-import { parseAddress } from './addresses.js';
-import type { Flag, FlagValues } from './flags.js';
+import { openTlsFiles } from '@raft/cli';
+import type { TlsFileNames, TlsFiles } from '@raft/cli';
+import { parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/cli/internal';
+import type { CommandLine, FlagTable } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
-export const tlsFlags: Readonly<Record<TlsFlag | 'tls-optional', Flag>> = {
-  ...files,
-  'tls-optional': {
-    describe: 'Accepts peers and clients without TLS too, while a cluster moves to TLS node by node',
-    switch: true,
-  },
-};
+const tlsOptional = toggle('tls-optional', 'Also accept connections without TLS, while a cluster migrates to TLS');
+
+export const tlsFlags: FlagTable = { ...tlsFileFlags, tlsOptional };
 
 export interface TlsOptions {
   readonly files: TlsFileNames;
@@ -19,20 +15,12 @@ export interface TlsOptions {
 }
 
 /** Undefined for a server without TLS. Throws {@link UsageError}. */
-export function readTls(values: FlagValues): TlsOptions | undefined {
-  const names = readTlsFiles(values);
-  const optional = values.isSet('tls-optional');
-  if (names !== undefined) return { files: names, optional };
+export function readTls(line: CommandLine): TlsOptions | undefined {
+  const files = readTlsFiles(line);
+  const optional = line.get(tlsOptional);
+  if (files !== undefined) return { files, optional };
   if (!optional) return undefined;
-  throw new UsageError(`${values.nameOf('tls-optional')} needs certificates: add --tls-ca, --tls-cert and --tls-key`);
-}
-
-/** Throws {@link UsageError}. */
-export function readTlsFiles(values: FlagValues): TlsFileNames | undefined {
-  return readTlsFlags((flag): NamedFile | undefined => {
-    const path = values.text(flag);
-    return path === undefined ? undefined : { name: values.nameOf(flag), path };
-  });
+  throw new UsageError(`${line.source(tlsOptional)} needs certificates: add --tls-ca, --tls-cert and --tls-key`);
 }
 
 /** Reads the files. Returns undefined for a server without TLS. Throws {@link UsageError}. */

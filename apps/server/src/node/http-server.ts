@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { sendFailure } from '@raft/monitor/internal';
-import { parseAddress } from '../flags/addresses.js';
+import { parseAddress } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { limitConnections } from './http-connections.js';
 

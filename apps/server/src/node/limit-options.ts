@@ -1,91 +1,61 @@
 import type { Logger } from '@raft/core';
 import { openFileBudget } from '@raft/cli';
+import { integer } from '@raft/cli/internal';
+import type { CommandLine, Flag } from '@raft/cli/internal';
 import type { TcpLimits } from '@raft/transport-tcp';
-import type { Flag, FlagValues } from '../flags/flags.js';
-import { readNumber } from '../flags/numbers.js';
-import type { NumberRange } from '../flags/numbers.js';
 
-/** Both network transports have them; gRPC calls a frame a message. */
+/** Both network transports have these limits. gRPC calls a frame a message. */
 export type ConnectionLimits = Omit<TcpLimits, 'minBackoffMs' | 'maxBackoffMs'>;
 
-type LimitFlag =
-  | `max-${'clients' | 'per-address' | 'handshakes' | 'client-requests'}`
-  | `max-${'frame' | 'header' | 'client-request' | 'client-reply' | 'queued'}-bytes`
-  | `${'idle' | 'silence' | 'frame' | 'handshake' | 'peer'}-timeout`;
-
 const defaultMaxClients = 4096;
-
-/** The limits of connections that an operator changes. docs/transports.md lists them all. */
-export const limitFlags: Readonly<Record<LimitFlag, Flag>> = {
-  'max-clients': {
-    describe: 'Clients that are connected at a time; more are rejected',
-    default: String(defaultMaxClients),
-  },
-  'max-per-address': {
-    describe: 'Connections from one address, of nodes and clients alike; more are closed',
-    default: 'no limit of their own',
-  },
-  'idle-timeout': {
-    describe: 'Once --max-clients are connected, one that has asked nothing for so many milliseconds makes room',
-    default: '10000',
-  },
-  'silence-timeout': {
-    describe: 'Milliseconds after which a client that stops within a request, or reads no answer, is disconnected',
-    default: '5000',
-  },
-  'frame-timeout': {
-    describe: 'Milliseconds in which one frame, or message of gRPC, has to arrive, and a client has to read one',
-    default: '300000',
-  },
-  'max-client-request-bytes': {
-    describe: 'Bytes of requests in flight of one client; beyond this no more are read from it',
-    default: '16777216',
-  },
-  'max-client-requests': { describe: 'The same limit as a number of requests', default: '16384' },
-  'max-client-reply-bytes': {
-    describe: 'Bytes of answers that wait for one client to read them',
-    default: '256 MiB over tcp, 64 MiB over grpc',
-  },
-  'max-queued-bytes': { describe: 'Bytes of messages that wait for one peer; more are dropped', default: '67108864' },
-  'max-frame-bytes': { describe: 'Longer frames, or messages of gRPC, are rejected', default: '67108864' },
-  'max-header-bytes': {
-    describe: 'A longer handshake, or longer headers of gRPC, close the connection',
-    default: '4096 over tcp, 65535 over grpc',
-  },
-  'max-handshakes': { describe: 'Connections without a handshake; beyond this the oldest is closed', default: '1024' },
-  'handshake-timeout': { describe: 'Milliseconds in which a connection has to shake hands', default: '3000' },
-  'peer-timeout': { describe: 'Milliseconds of silence after which a peer is unreachable', default: '3000' },
-};
-
 const connections = { min: 1, max: 1_000_000, unit: 'connections' };
+const requests = { ...connections, unit: 'requests' };
 const milliseconds = { min: 1, max: 2 ** 31 - 1, unit: 'milliseconds' };
-/** The largest entry, of 4 MiB, has to fit together with the messages before it, or the log would stand still. */
-const messageBytes = { min: 8 * 1024 * 1024, max: 2 ** 31 - 1, unit: 'bytes' };
-const limits: Readonly<Record<keyof ConnectionLimits, readonly [LimitFlag, NumberRange]>> = {
-  maxClients: ['max-clients', connections],
-  maxConnectionsPerAddress: ['max-per-address', connections],
-  idleTimeoutMs: ['idle-timeout', milliseconds],
-  silenceTimeoutMs: ['silence-timeout', milliseconds],
-  frameTimeoutMs: ['frame-timeout', milliseconds],
-  maxClientRequestBytes: ['max-client-request-bytes', { min: 1024, max: 2 ** 31 - 1, unit: 'bytes' }],
-  maxClientRequests: ['max-client-requests', { min: 1, max: 1_000_000, unit: 'requests' }],
-  maxClientReplyBytes: ['max-client-reply-bytes', messageBytes],
-  maxQueuedBytes: ['max-queued-bytes', messageBytes],
-  maxFrameBytes: ['max-frame-bytes', messageBytes],
-  maxHeaderBytes: ['max-header-bytes', { min: 1024, max: 65_535, unit: 'bytes' }],
-  maxHandshakes: ['max-handshakes', connections],
-  handshakeTimeoutMs: ['handshake-timeout', milliseconds],
-  peerTimeoutMs: ['peer-timeout', milliseconds],
+const bytes = { min: 1024, max: 2 ** 31 - 1, unit: 'bytes' };
+/** The largest entry (4 MiB) must fit together with the messages before it, or replication would stall. */
+const messageBytes = { ...bytes, min: 8 * 1024 * 1024 };
+
+/** The transport applies the default, so it is only described here. */
+function limit(name: string, describe: string, bounds: typeof bytes, usual: number | string): Flag<number | undefined> {
+  return integer(name, describe, { ...bounds, defaultDescription: String(usual) });
+}
+
+/** docs/transports.md explains these limits. */
+export const limitFlags: Readonly<Record<keyof ConnectionLimits, Flag<number | undefined>>> = {
+  maxClients: limit('max-clients', 'Connected clients; more are rejected', connections, defaultMaxClients),
+  maxConnectionsPerAddress: limit(
+    'max-per-address',
+    'Peer and client connections per address',
+    connections,
+    'no limit',
+  ),
+  idleTimeoutMs: limit('idle-timeout', 'Idle milliseconds before eviction at --max-clients', milliseconds, 10_000),
+  silenceTimeoutMs: limit('silence-timeout', 'Milliseconds a client may stall in a transfer', milliseconds, 5000),
+  frameTimeoutMs: limit('frame-timeout', 'Milliseconds to transfer one frame or gRPC message', milliseconds, 300_000),
+  maxClientRequestBytes: limit('max-client-request-bytes', 'Bytes of requests in flight per client', bytes, 2 ** 24),
+  maxClientRequests: limit('max-client-requests', 'Requests in flight per client', requests, 16_384),
+  maxClientReplyBytes: limit(
+    'max-client-reply-bytes',
+    'Unread response bytes per client',
+    messageBytes,
+    '256 MiB over tcp, 64 MiB over grpc',
+  ),
+  maxQueuedBytes: limit('max-queued-bytes', 'Bytes queued per peer; more are dropped', messageBytes, 2 ** 26),
+  maxFrameBytes: limit('max-frame-bytes', 'Largest frame or gRPC message', messageBytes, 2 ** 26),
+  maxHeaderBytes: limit(
+    'max-header-bytes',
+    'Largest handshake or gRPC headers',
+    { ...bytes, max: 65_535 },
+    '4096 over tcp, 65535 over grpc',
+  ),
+  maxHandshakes: limit('max-handshakes', 'Pending handshakes; beyond this the oldest is closed', connections, 1024),
+  handshakeTimeoutMs: limit('handshake-timeout', 'Milliseconds to complete a handshake', milliseconds, 3000),
+  peerTimeoutMs: limit('peer-timeout', 'Milliseconds of silence until a peer is unreachable', milliseconds, 3000),
 };
 
-/** Limits without a flag have the transport's defaults. Throws `UsageError`. */
-export function readLimits(values: FlagValues): ConnectionLimits {
-  return Object.fromEntries(
-    Object.entries(limits).flatMap(([name, [flag, range]]) => {
-      const value = readNumber(values, flag, range);
-      return value === undefined ? [] : [[name, value]];
-    }),
-  );
+/** Returns only the limits that were given. Throws a `UsageError`. */
+export function readLimits(line: CommandLine): ConnectionLimits {
+  return Object.fromEntries(Object.entries(line.read(limitFlags)).filter(([, value]) => value !== undefined));
 }
 
 /** Logs it if the open file limit allows fewer clients than `--max-clients`: as a warning if that flag was given. */

@@ -1,7 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { StorageError } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
-import { chooseStorage, inspectableNames, detectStorage } from '../storages.js';
+import { detectStorage, inspectableNames, storages } from '../storages.js';
+import type { StorageName } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 import type { StorageOptions } from './options.js';
 
@@ -15,7 +16,7 @@ export async function openStorage(
 ): Promise<StorageInspector> {
   const name = await kindOf(directory, storage);
   try {
-    return await chooseStorage(name, '--storage').inspect!(directory, groupId);
+    return await storages[name].inspect!(directory, groupId);
   } catch (error) {
     if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IN_USE') throw error;
     // The advice in the storage's own message is for a server.
@@ -23,7 +24,7 @@ export async function openStorage(
   }
 }
 
-async function kindOf(directory: string, asked: StorageOptions['storage']): Promise<string> {
+async function kindOf(directory: string, asked: StorageOptions['storage']): Promise<StorageName> {
   let files: string[];
   try {
     files = await readdir(directory);
@@ -32,7 +33,7 @@ async function kindOf(directory: string, asked: StorageOptions['storage']): Prom
   }
   const found = detectStorage(files);
   if (found === undefined) {
-    const what = files.length === 0 ? 'is empty' : `holds no data of ${inspectableNames}`;
+    const what = files.length === 0 ? 'is empty' : `holds no data of ${inspectableNames.join(' or ')}`;
     throw new UsageError(`not a storage directory: ${directory} ${what}`);
   }
   if (asked === undefined || asked.name === found) return found;

@@ -1,6 +1,6 @@
 import { decodeConfiguration, EntryType } from '@raft/core';
 import type { Configuration, RecoverPlan, RepairPlan, SnapshotMeta, StorageInspector, StoreIdentity } from '@raft/core';
-import { startCommand } from '../flags/start-command.js';
+import { startCommand } from '@raft/cli/internal';
 import { exitCodes, UsageError } from '../usage-error.js';
 import { describeRange, onlyGroup } from './inspect.js';
 import type { Print, StorageOptions } from './options.js';

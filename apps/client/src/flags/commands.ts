@@ -1,0 +1,234 @@
+import type { ReadLevel } from '@raft/core';
+import { UsageError } from '@raft/cli';
+import { custom, decimal, integer, startCommand, text, toggle } from '@raft/cli/internal';
+import type { CommandLine, Flag, Program, Subcommand } from '@raft/cli/internal';
+import { toBytes } from '../encoding.js';
+import type { Encoding } from '../encoding.js';
+import { readConfigure, settingNames } from './configure-request.js';
+import { memberActions, membersUsage, readMembers } from './members-request.js';
+import { groups } from './options.js';
+import type { Expected, Request, ValueSource } from './request.js';
+
+type DataFlag = Flag<string | undefined>;
+
+const verbatim = { verbatim: true } as const;
+const positive = { min: 1, max: Number.MAX_SAFE_INTEGER };
+
+export const noSession: Flag<boolean> = toggle('no-session', 'Do not retry a write whose outcome is unknown');
+const key = text('key', 'The key', verbatim);
+const value = text('value', 'The value', verbatim);
+const valueFile = text('value-file', 'Read the value from this file, or from stdin with -', verbatim);
+const prefix = text('prefix', 'Select the keys that start with this prefix', verbatim);
+const after = text('after', 'Start after this key', verbatim);
+const file = text('file', 'The file to read, or - for stdin', { ...verbatim, default: '-' });
+const server = text('server', 'The node', verbatim);
+const all = toggle('all', 'Change the settings of every server');
+const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
+const fromLine = integer('from-line', 'Skip the lines before this one', { ...positive, default: 1 });
+const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=MS';
+const consistency = custom('consistency', levels, parseConsistency, { defaultDescription: 'linearizable' });
+const conditions = {
+  absent: toggle('absent', 'Only if the key does not exist'),
+  value: text('expect', 'Only if this is the current value', verbatim),
+  revision: integer('expect-revision', 'Only if this is the current revision', positive),
+};
+const watch = {
+  from: integer('from-revision', 'Start at this revision instead of now', positive),
+  limit: integer('limit', 'Exit after this many changes', positive),
+};
+const members = {
+  expected: integer('expected', 'Only if this is the index of the current membership', { ...positive, min: 0 }),
+  failIfBehind: toggle('fail-if-behind', 'Reject new voters that lag far behind the leader'),
+  allowUnreachable: toggle('allow-unreachable', 'Accept addresses that do not respond yet'),
+};
+const bench = {
+  clients: integer('clients', 'Concurrent callers', { min: 1, max: 100_000, default: 64 }),
+  valueSize: integer('value-size', 'Bytes per value', { min: 0, max: 2 ** 20, default: 256 }),
+  duration: decimal('duration', 'Seconds to measure', { min: 0.1, max: 86_400, default: 10 }),
+  warmUp: decimal('warm-up', 'Seconds to run before measuring', { min: 0, max: 3600, default: 1 }),
+  keys: integer('keys', 'Distinct keys', { min: 1, max: 10_000_000, default: 10_000 }),
+  reads: decimal('reads', 'Fraction of operations that are reads', { min: 0, max: 1, default: 0 }),
+};
+
+/** Decodes the key or value in a flag according to `--encoding`. */
+type Decode = (flag: DataFlag) => Uint8Array | undefined;
+
+interface ClientCommand extends Subcommand {
+  read(line: CommandLine, bytes: Decode): Request;
+}
+
+const commands: Readonly<Record<Request['command'], ClientCommand>> = {
+  get: {
+    usage: 'KEY',
+    describe: 'Print the value of a key',
+    operands: [key],
+    flags: [consistency],
+    read: (line, bytes) => ({ command: 'get', key: readKey(line, bytes), level: line.get(consistency) }),
+  },
+  set: {
+    usage: 'KEY VALUE',
+    describe: 'Set a key',
+    operands: [key, value],
+    flags: [valueFile, noSession],
+    read: (line, bytes) => ({ command: 'set', key: readKey(line, bytes), value: readValue(line, bytes) }),
+  },
+  delete: {
+    usage: 'KEY',
+    describe: 'Delete a key',
+    operands: [key],
+    flags: [noSession],
+    read: (line, bytes) => ({ command: 'delete', key: readKey(line, bytes) }),
+  },
+  cas: {
+    usage: 'KEY VALUE',
+    describe: 'Set a key only if a condition holds (compare-and-set)',
+    operands: [key, value],
+    flags: [valueFile, ...Object.values(conditions), noSession],
+    read: (line, bytes) => ({
+      command: 'cas',
+      key: readKey(line, bytes),
+      expected: readExpected(line, bytes),
+      value: readValue(line, bytes),
+    }),
+  },
+  list: {
+    usage: '[PREFIX]',
+    describe: 'Print keys and values in order',
+    operands: [prefix],
+    flags: [listLimit, after, consistency],
+    read: (line, bytes) => ({
+      command: 'list',
+      prefix: bytes(prefix) ?? Buffer.alloc(0),
+      limit: line.get(listLimit),
+      after: bytes(after),
+      level: line.get(consistency),
+    }),
+  },
+  watch: {
+    usage: 'KEY',
+    describe: 'Print each change of a key, or of all keys with --prefix',
+    operands: [key],
+    flags: [prefix, ...Object.values(watch)],
+    read: (line, bytes) => ({ command: 'watch', select: readSelection(bytes), ...line.read(watch) }),
+  },
+  export: {
+    usage: '[PREFIX]',
+    describe: 'Print all keys and values at one revision, as a backup',
+    operands: [prefix],
+    read: (_line, bytes) => ({ command: 'export', prefix: bytes(prefix) ?? Buffer.alloc(0) }),
+  },
+  import: {
+    usage: '[FILE]',
+    describe: 'Write the keys and values of an export',
+    operands: [file],
+    flags: [fromLine, noSession],
+    read: (line) => ({ command: 'import', ...line.read({ file, fromLine }) }),
+  },
+  status: { describe: 'Show the state of each server', read: () => ({ command: 'status' }) },
+  members: {
+    usage: '[ACTION …]',
+    describe: 'Show or change the membership',
+    details: membersUsage,
+    words: memberActions,
+    flags: Object.values(members),
+    read: (line) => ({ command: 'members', ...line.read(members), ...readMembers(line.words) }),
+  },
+  'transfer-leader': {
+    usage: '[ID]',
+    describe: 'Transfer leadership to a node, or to the most up-to-date one',
+    operands: [server],
+    read: (line) => ({ command: 'transfer-leader', server: line.get(server) }),
+  },
+  snapshot: {
+    usage: '[ID|ADDRESS]',
+    describe: 'Take a snapshot on one server, or on all',
+    operands: [server],
+    read: (line) => ({ command: 'snapshot', server: line.get(server) }),
+  },
+  configure: {
+    usage: '[ID|ADDRESS] [NAME=VALUE …]',
+    describe: 'Show or change the settings of running servers',
+    details: `Settings: ${Object.keys(settingNames).join(', ')}`,
+    words: [],
+    flags: [all],
+    read: (line) => ({ command: 'configure', ...readConfigure(line.words, line.get(all)) }),
+  },
+  bench: {
+    describe: 'Measure throughput and latency',
+    flags: [...Object.values(bench), noSession],
+    read(line) {
+      const { duration, warmUp, ...load } = line.read(bench);
+      return { command: 'bench', durationMs: 1000 * duration, warmUpMs: 1000 * warmUp, ...load };
+    },
+  },
+};
+
+export const program: Program = {
+  name: 'raft-client',
+  usage: 'COMMAND …',
+  describe: 'Read and write keys, and operate a cluster. On a terminal, omit the command to start a prompt.',
+  groups,
+  commands,
+  commandFlag: text('op', 'The command, as a flag: --op set --key KEY --value VALUE'),
+  envPrefix: 'RAFT_',
+  sharedEnvOnly: true,
+  epilogue:
+    'Connection, security and format flags can be set in the environment: RAFT_PEERS, RAFT_TLS_KEY, and so on.\n' +
+    'Exit codes: 0 success, 1 failed and certainly not applied, 2 usage error, 3 outcome unknown, 4 key not found,\n' +
+    '5 the history that a watch needs is no longer available, 6 the output could not be written.',
+};
+
+/** Throws {@link UsageError}. */
+export function readRequest(line: CommandLine, encoding: Encoding): Request {
+  if (line.command === undefined) {
+    const names = Object.keys(commands).join(', ');
+    throw new UsageError(`say what to do: one of ${names}; see ${startCommand('raft-client')} --help`);
+  }
+  return commands[line.command as Request['command']].read(line, (flag) => {
+    const given = line.get(flag);
+    return given === undefined
+      ? undefined
+      : toBytes(given, encoding, flag === key || flag === value ? flag.name : `value of --${flag.name}`);
+  });
+}
+
+function readKey({ command }: CommandLine, bytes: Decode): Uint8Array {
+  const given = bytes(key);
+  if (given !== undefined) return given;
+  throw new UsageError(`${command} needs a key: ${startCommand('raft-client')} ${command} KEY`);
+}
+
+function readValue(line: CommandLine, bytes: Decode): ValueSource {
+  const [given, path] = [bytes(value), line.get(valueFile)];
+  if (given !== undefined && path !== undefined) throw new UsageError('a value and --value-file: give one of them');
+  if (path !== undefined) return { file: path };
+  if (given !== undefined) return { bytes: given };
+  const example = `${startCommand('raft-client')} ${line.command} KEY VALUE`;
+  throw new UsageError(`${line.command} needs a value: ${example}, or --value-file FILE`);
+}
+
+function readSelection(bytes: Decode): { key: Uint8Array } | { prefix: Uint8Array } {
+  const [one, many] = [bytes(key), bytes(prefix)];
+  if (one !== undefined && many === undefined) return { key: one };
+  if (many !== undefined && one === undefined) return { prefix: many };
+  throw new UsageError(`watch needs a key or --prefix P, one of them: ${startCommand('raft-client')} watch KEY`);
+}
+
+function readExpected(line: CommandLine, bytes: Decode): Expected {
+  const { absent, revision } = line.read(conditions);
+  const current = bytes(conditions.value);
+  const given: Expected[] = [];
+  if (absent) given.push({ absent });
+  if (current !== undefined) given.push({ value: current });
+  if (revision !== undefined) given.push({ revision });
+  if (given[0] !== undefined && given.length === 1) return given[0];
+  throw new UsageError('cas needs to know what must be there: one of --absent, --expect VALUE, --expect-revision N');
+}
+
+function parseConsistency(given: string): ReadLevel {
+  if (given === 'linearizable' || given === 'lease' || given === 'local') return given;
+  const [, name, digits] = /^(at-least|bounded-staleness)=(\d{1,15})$/.exec(given) ?? [];
+  if (name === 'at-least') return { atLeast: Number(digits) };
+  if (name === 'bounded-staleness' && Number(digits) > 0) return { boundedStalenessMs: Number(digits) };
+  throw new UsageError(`--consistency ${JSON.stringify(given)} is unknown: use ${levels}`);
+}

@@ -1,0 +1,35 @@
+import { UsageError } from '../usage-error.js';
+
+/**
+ * Parses `host:port` or `[ipv6]:port`, and returns an IPv6 address without its brackets. Port 0 is valid only with
+ * `anyPort`. Throws a {@link UsageError} that names `source`.
+ */
+export function parseAddress(text: string, source: string, anyPort = false): { host: string; port: number } {
+  const [, bracketed, plain, digits] = /^(?:\[([0-9a-fA-F:.%]+)\]|([^\s:[\]@/,=]+)):(\d{1,5})$/.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  const quoted = JSON.stringify(text);
+  if (host === undefined) {
+    throw new UsageError(`${source}: ${quoted} is not an address: write host:port, such as 127.0.0.1:7601`);
+  }
+  const port = Number(digits);
+  if (port <= 65_535 && (port > 0 || anyPort)) return { host, port };
+  throw new UsageError(`${source}: invalid port ${digits} in ${quoted}: must be 1-65535`);
+}
+
+/** IDs of nodes and clusters appear on the wire, in files and in logs, so they are restricted to plain characters. */
+export function checkName(name: string, source: string): string {
+  if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name)) return name;
+  throw new UsageError(
+    `${source}: ${JSON.stringify(name)} cannot be a name: use 1 to 64 letters, digits, ".", "_" and "-", the first a letter or digit`,
+  );
+}
+
+/** Splits a comma-separated list. A trailing comma is ignored, because scripts often generate one. */
+export function splitList(text: string): string[] {
+  const items = text.replace(/,\s*$/, '').split(',');
+  return items.map((item) => item.trim());
+}
+
+export function findDuplicate(names: readonly string[]): string | undefined {
+  return names.find((name, at) => names.indexOf(name) !== at);
+}

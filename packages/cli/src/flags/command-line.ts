@@ -1,0 +1,87 @@
+import { plainValue } from '../spellings.js';
+import type { NamedFile } from '../tls-flags.js';
+import { UsageError } from '../usage-error.js';
+import type { Flag, FlagTable } from './flag.js';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The text of a flag, and where it was given: `--id`, `RAFT_ID`, or a line of the config file. */
+export interface Setting {
+  readonly text: string;
+  readonly source: string;
+}
+
+type Values<Table extends FlagTable> = { [Key in keyof Table]: ReturnType<Table[Key]['parse']> };
+
+/**
+ * A parsed command line, merged with the environment. Values are validated when they are read, so a variable that is
+ * meant for another program, such as raft-client's RAFT_PEERS, does no harm where it is not used.
+ */
+export class CommandLine {
+  readonly command: string | undefined;
+  /** The positional arguments after the subcommand. */
+  readonly words: readonly string[];
+  readonly env: Environment;
+  readonly #settings: ReadonlyMap<string, Setting>;
+
+  constructor(parts: Pick<CommandLine, 'command' | 'words' | 'env'>, settings: ReadonlyMap<string, Setting>) {
+    this.command = parts.command;
+    this.words = parts.words;
+    this.env = parts.env;
+    this.#settings = settings;
+  }
+
+  /** Returns the value of a flag, or its default. Throws {@link UsageError}. */
+  get<T>(flag: Flag<T>): T {
+    const given = this.raw(flag);
+    if (given === undefined) return flag.default as T;
+    if (flag.verbatim) return flag.parse(given, this.source(flag));
+    const text = plainValue(given);
+    if (text === '') throw new UsageError(`${this.source(flag)} is empty: give it a value or leave it out`);
+    return flag.parse(text, this.source(flag));
+  }
+
+  /** Returns the values of all flags in a table, under the same keys. Throws {@link UsageError}. */
+  read<Table extends FlagTable>(table: Table): Values<Table> {
+    return Object.fromEntries(Object.entries(table).map(([key, flag]) => [key, this.get(flag)])) as Values<Table>;
+  }
+
+  /** Throws a {@link UsageError} that asks for `wanted` if the flag is missing. */
+  require<T>(flag: Flag<T | undefined>, wanted: string): T {
+    const value = this.get(flag);
+    if (value === undefined) throw new UsageError(`--${flag.name} is missing: give ${wanted}`);
+    return value;
+  }
+
+  /** Returns the path in a flag together with its source, for errors about the file. */
+  file(flag: Flag<string | undefined>): NamedFile | undefined {
+    const path = this.get(flag);
+    return path === undefined ? undefined : { name: this.source(flag), path };
+  }
+
+  /** Returns the text of a flag exactly as it was given. */
+  raw({ name }: Flag): string | undefined {
+    return this.#settings.get(name)?.text;
+  }
+
+  source({ name }: Flag): string {
+    return this.#settings.get(name)?.source ?? `--${name}`;
+  }
+
+  /** Whether the flag was given as an argument, rather than in the environment or a file. */
+  hasArgument({ name }: Flag): boolean {
+    return this.#settings.get(name)?.source === `--${name}`;
+  }
+
+  /** Adds settings of lower precedence. */
+  withDefaults(settings: Iterable<readonly [string, Setting]>): CommandLine {
+    return new CommandLine(this, new Map([...settings, ...this.#settings]));
+  }
+}
+
+/** Whether errors should be printed as JSON. This must work for a command line that cannot be parsed. */
+export function wantsJson(args: readonly string[], env: Environment): boolean {
+  const at = args.findIndex((arg) => /^--?output(=|$)/i.test(arg));
+  const given = at < 0 ? env['RAFT_OUTPUT'] : (/=(.*)$/s.exec(args[at] ?? '')?.[1] ?? args[at + 1]);
+  return plainValue(given ?? '').toLowerCase() === 'json';
+}

@@ -1,0 +1,122 @@
+import { readSwitch } from '../spellings.js';
+import { UsageError } from '../usage-error.js';
+
+/** One setting. Its declaration drives parsing, validation, the environment, the config file, help and completion. */
+export interface Flag<T = unknown> extends FlagOptions<T> {
+  /** The name without its leading dashes. */
+  readonly name: string;
+  readonly describe: string;
+  readonly type: 'string' | 'number' | 'boolean';
+  readonly choices?: readonly string[];
+  /** Converts the text. `source` says where it was given, for the {@link UsageError} about an invalid one. */
+  parse(text: string, source: string): T;
+}
+
+export type FlagTable = Readonly<Record<string, Flag>>;
+
+interface FlagOptions<Default> {
+  readonly default?: Default;
+  /** What `--help` shows as the default, where that is not simply the value of `default`. */
+  readonly defaultDescription?: string;
+  /** The text is user data: it may be empty, and surrounding quotes and spaces are part of it. */
+  readonly verbatim?: true;
+}
+
+interface Bounds {
+  readonly min: number;
+  readonly max: number;
+  readonly unit?: string;
+}
+
+export function custom<T, Default extends T | undefined = undefined>(
+  name: string,
+  describe: string,
+  parse: (text: string, source: string) => T,
+  options: FlagOptions<Default> = {},
+): Flag<T | NoInfer<Default>> {
+  return { name, describe, type: 'string', parse, ...options };
+}
+
+export function text<Default extends string | undefined = undefined>(
+  name: string,
+  describe: string,
+  options: FlagOptions<Default> = {},
+): Flag<string | NoInfer<Default>> {
+  return custom(name, describe, (given) => given, options);
+}
+
+/** A switch, which is off by default. */
+export function toggle(name: string, describe: string): Flag<boolean> {
+  return { name, describe, type: 'boolean', parse: readSwitch, default: false };
+}
+
+/** One of several lowercase names, given in any case. */
+export function choice<const Name extends string, Default extends NoInfer<Name> | undefined = undefined>(
+  name: string,
+  describe: string,
+  choices: readonly Name[],
+  options: FlagOptions<Default> = {},
+): Flag<Name | NoInfer<Default>> {
+  const parse = (given: string, source: string): Name => {
+    const found = choices.find((one) => one === given.toLowerCase());
+    if (found !== undefined) return found;
+    throw new UsageError(`${source} ${JSON.stringify(given)} is unknown: use ${listOf(choices)}`);
+  };
+  return { name, describe, type: 'string', choices, parse, ...options };
+}
+
+export function integer<Default extends number | undefined = undefined>(
+  name: string,
+  describe: string,
+  options: Bounds & FlagOptions<Default>,
+): Flag<number | NoInfer<Default>> {
+  const parse = (given: string, source: string): number =>
+    isWithin(given, options) && Number.isInteger(Number(given))
+      ? Number(given)
+      : reject(given, source, `a whole number ${describeBounds(options)}`);
+  return { name, describe, type: 'number', parse, ...options };
+}
+
+export function decimal(name: string, describe: string, options: Bounds & { readonly default: number }): Flag<number> {
+  const parse = (given: string, source: string): number =>
+    isWithin(given, options) ? Number(given) : reject(given, source, `a number ${describeBounds(options)}`);
+  return { name, describe, type: 'number', parse, ...options };
+}
+
+/** Two integers, written `min-max`. */
+export function range(
+  name: string,
+  describe: string,
+  options: Bounds & { readonly default: Bounds },
+): Flag<Omit<Bounds, 'unit'>> {
+  const example = `${options.default.min}-${options.default.max}`;
+  const parse = (given: string, source: string): Bounds => {
+    const [, min = '', max = ''] = /^(\d+)-(\d+)$/.exec(given) ?? [];
+    const isValid = isWithin(min, options) && isWithin(max, options) && Number(min) < Number(max);
+    const wanted = `min-max, a whole number ${describeBounds(options)} each and min below max, such as ${example}`;
+    return isValid ? { min: Number(min), max: Number(max) } : reject(given, source, wanted);
+  };
+  return { name, describe, type: 'string', parse, defaultDescription: example, ...options };
+}
+
+export function describeDefault(flag: Flag): string | undefined {
+  return flag.defaultDescription ?? (flag.default as string | number | boolean | undefined)?.toString();
+}
+
+/** Returns "a, b or c". */
+export function listOf(names: readonly string[]): string {
+  return names.join(', ').replace(/, ([^,]*)$/, ' or $1');
+}
+
+/** Only decimal notation counts: `Number` alone would also accept `0x10`, `1e3` and an empty string. */
+function isWithin(given: string, { min, max }: Bounds): boolean {
+  return /^\d+(\.\d+)?$/.test(given) && Number(given) >= min && Number(given) <= max;
+}
+
+function describeBounds({ min, max, unit }: Bounds): string {
+  return `${unit === undefined ? '' : `of ${unit} `}from ${min} to ${max}`;
+}
+
+function reject(given: string, source: string, wanted: string): never {
+  throw new UsageError(`${source} is ${JSON.stringify(given)}: give ${wanted}`);
+}

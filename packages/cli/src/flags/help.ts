@@ -1,0 +1,67 @@
+import yargs from 'yargs';
+import type { Options } from 'yargs';
+import type { Completion, Completions } from '../completion.js';
+import { describeDefault, toggle } from './flag.js';
+import type { Flag } from './flag.js';
+import { flagsOf } from './program.js';
+import type { Program, Subcommand } from './program.js';
+
+export const builtInFlags: readonly Flag[] = [toggle('help', 'Show this help'), toggle('version', 'Show the version')];
+
+const completion: Subcommand = { usage: 'bash|zsh', describe: 'Print a shell completion script', uses: [] };
+
+/** Returns the help of a subcommand, or that of the program if it has no subcommand of that name. */
+export async function helpOf(program: Program, name: string | undefined): Promise<string> {
+  const commands = commandsOf(program);
+  const command = name === undefined ? undefined : commands.get(name);
+  const { usage, describe } = command ?? program;
+  const details = command?.details === undefined ? '' : `\n\n${command.details}`;
+  const parser = yargs([])
+    .scriptName(program.name)
+    .usage(`${['$0', command && name, usage, '[options]'].filter(Boolean).join(' ')}\n\n${describe}${details}`)
+    .help(false)
+    .version(false)
+    .locale('en')
+    .epilogue(program.epilogue)
+    .wrap(120);
+  const add = (group: string, flags: readonly Flag[]): void => {
+    for (const flag of flags) parser.option(flag.name, { group, ...optionOf(flag) });
+  };
+  if (command === undefined) {
+    for (const [name, { usage = '', describe }] of commands) parser.command(`${name} ${usage}`.trim(), describe);
+  }
+  add('Arguments, which may also be given as flags:', command?.operands ?? []);
+  add('Options:', command?.flags ?? (command === undefined && program.commandFlag ? [program.commandFlag] : []));
+  const isUsed = (flag: Flag): boolean => command?.uses?.includes(flag) ?? true;
+  for (const [group, table] of Object.entries(program.groups)) add(`${group}:`, Object.values(table).filter(isUsed));
+  add('Options:', builtInFlags);
+  return parser.getHelp();
+}
+
+/** Returns what a shell or the prompt completes. */
+export function completionsOf(program: Program): Completions {
+  const namesOf = (flags: readonly Flag[]): string[] => [...flags, ...builtInFlags].map(({ name }) => name);
+  const commands: Record<string, Completion> = {};
+  for (const [name, { words = [], flags = [], uses }] of Object.entries(program.commands ?? {})) {
+    commands[name] = { names: words, flags: namesOf([...flags, ...(uses ?? flagsOf(program, []))]) };
+  }
+  for (const other of program.programs ?? []) {
+    commands[lastWord(other.name)] = { names: Object.keys(other.commands ?? {}), flags: namesOf(flagsOf(other)) };
+  }
+  return { names: [...commandsOf(program).keys()], flags: namesOf(flagsOf(program, [])), commands };
+}
+
+function commandsOf({ name, commands = {}, programs = [] }: Program): Map<string, Subcommand> {
+  const all = new Map(Object.entries(commands));
+  for (const other of programs) all.set(lastWord(other.name), { describe: other.describe });
+  return name.includes(' ') ? all : all.set('completion', completion);
+}
+
+function optionOf(flag: Flag): Options {
+  const { type, describe, choices } = flag;
+  return { type, describe, choices, defaultDescription: type === 'boolean' ? undefined : describeDefault(flag) };
+}
+
+function lastWord(name: string): string {
+  return name.slice(name.lastIndexOf(' ') + 1);
+}

@@ -1,0 +1,18 @@
+/**
+ * Command-line parsing for raft-server, raft-cluster and raft-client. This is the only entry point that imports yargs,
+ * which the apps bundle.
+ *
+ * @internal
+ */
+export { checkName, findDuplicate, parseAddress, splitList } from './flags/addresses.js';
+export { CommandLine, wantsJson } from './flags/command-line.js';
+export type { Environment } from './flags/command-line.js';
+export { choice, custom, decimal, describeDefault, integer, listOf, range, text, toggle } from './flags/flag.js';
+export type { Flag, FlagTable } from './flags/flag.js';
+export { completionsOf } from './flags/help.js';
+export { parseCommandLine } from './flags/parse.js';
+export { flagsOf } from './flags/program.js';
+export type { Program, Subcommand } from './flags/program.js';
+export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
+export { startCommand } from './command.js';
+export { hasMisspelledVariable } from './variables.js';
