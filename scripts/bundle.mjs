@@ -1,14 +1,14 @@
 // Run in the folder of an app, whose package.json names its programs. Writes each to dist/ with all that it imports in a few files: to find,
 // read and link hundreds of them takes a program longer than most commands do. What others wrote brings its licence along.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { listFile, removeStaleChunks } from './chunks.mjs';
 
 const { bin, dependencies = {} } = JSON.parse(readFileSync('package.json', 'utf8'));
 const input = Object.fromEntries(
   Object.values(bin).map((file) => {
-    const name = /(\w+)\.js$/.exec(file)[1];
+    const name = basename(file, '.js');
     return [name, `src/${name}.ts`];
   }),
 );
@@ -44,7 +44,7 @@ await bundle.close();
 const files = new Map(
   output.map((file) => [file.fileName, file.type === 'chunk' ? inAscii(file.code) : String(file.source)]),
 );
-files.set('LICENSES.txt', licenses(output.flatMap(({ moduleIds = [] }) => moduleIds)));
+files.set('LICENSES.txt', licenses(output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))));
 files.set(listFile, [...files.keys()].join('\n'));
 mkdirSync('dist', { recursive: true });
 // Programs may be running from here: what stays the same is not touched.
@@ -53,7 +53,10 @@ for (const [name, text] of files)
     writeFileSync(join('dist', name), text);
 removeStaleChunks('dist');
 
-/** A transport, a storage or whatever else is loaded on demand is named after its package. */
+/**
+ * A transport, a storage or whatever else is loaded on demand is named after its package.
+ * @param {import('rolldown').PreRenderedChunk} chunk
+ */
 function chunkFileNames({ name, facadeModuleId }) {
   const place = /\/(?:packages|apps)\/([\w-]+)\/src\/index/.exec(facadeModuleId ?? '')?.[1];
   return `${place ?? name}-[hash].js`;
@@ -62,12 +65,16 @@ function chunkFileNames({ name, facadeModuleId }) {
 /**
  * Without comments, whatever is not ASCII is in a text or a regular expression, where an escape is the same. A single other character
  * doubles what Node.js keeps of the whole file, and a server takes a tenth longer to start.
+ * @param {string} code
  */
 function inAscii(code) {
   return code.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** The licences of the packages that these files are from. */
+/**
+ * The licences of the packages that these files are from.
+ * @param {string[]} files
+ */
 function licenses(files) {
   const folders = new Set(files.flatMap((file) => /^.*\/node_modules\/(@[^/]+\/)?[^/]+(?=\/)/.exec(file)?.[0] ?? []));
   return [...folders]

@@ -50,18 +50,22 @@ function compile() {
   }
 }
 
+/** @type {(cwd: string, ...command: string[]) => void} */
 function run(cwd, ...command) {
   const { status } = spawnSync(process.execPath, command, { cwd, stdio: 'inherit' });
   if (status !== 0) process.exit(1);
 }
 
+/** @param {string} folder */
 function copy(folder) {
   const target = join(lib, basename(folder));
   cpSync(join(folder, 'dist'), target, {
     recursive: true,
     filter: (path) => !/\.(map|tsbuildinfo|bundle)$/.test(path),
   });
-  for (const name of readdirSync(target, { recursive: true }).filter((path) => /\.(js|d\.ts)$/.test(path))) {
+  for (const name of readdirSync(target, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    /\.(js|d\.ts)$/.test(path),
+  )) {
     const file = join(target, name);
     const text = readFileSync(file, 'utf8')
       .replaceAll(
@@ -73,10 +77,20 @@ function copy(folder) {
   }
 }
 
-/** The entry point of a package, as a file in lib/ imports it. */
+/**
+ * The entry point of a package, as a file in lib/ imports it.
+ * @param {string} name
+ * @param {string} entry
+ * @param {string} from
+ */
 function placeOf(name, entry, from) {
-  const { folder, manifest } = packages.find((one) => one.manifest.name === name);
-  const file = join(lib, basename(folder), relative('dist', manifest.exports[`.${entry}`].default));
+  const { folder, manifest } = packages.find((one) => one.manifest.name === name) ?? {};
+  const target = manifest?.exports?.[`.${entry}`];
+  if (folder === undefined || target === undefined)
+    throw new Error(
+      `${from} imports ${name}${entry}, which is not an entry point; if that file is stale, run node scripts/clean.mjs`,
+    );
+  const file = join(lib, basename(folder), relative('dist', target.default));
   const place = relative(dirname(from), file).replaceAll('\\', '/');
   return place.startsWith('.') ? place : `./${place}`;
 }
