@@ -50,15 +50,17 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
       return { timeoutNow: {} };
     case 'readIndex':
       checkIntegers(message.id);
-      return { readIndex: { id: message.id, lease: message.lease } };
+      return { readIndex: { id: message.id, lease: message.lease, ...adminOf(message) } };
     case 'readIndexResponse':
       checkIntegers(message.id, message.index ?? 0);
-      return {
-        readIndexResponse: { id: message.id, ...(message.index === undefined ? {} : { index: message.index }) },
-      };
+      return { readIndexResponse: { id: message.id, index: message.index ?? null, ...adminOf(message) } };
     case 'proposeResponse':
       return { proposeResponse: proposeResponse(message) };
   }
+}
+
+function adminOf({ admin }: { readonly admin?: string | null | undefined }): { admin?: string } {
+  return typeof admin === 'string' ? { admin } : {};
 }
 
 function installResponse(message: InstallSnapshotResponse): raftV1.InstallSnapshotResponse.$Properties {
@@ -167,11 +169,17 @@ function fromRareProto(
   if (message.timeoutNow) return { type: 'timeoutNow', ...header };
   if (message.readIndex) {
     const { id, lease } = message.readIndex as raftV1.ReadIndex;
-    return { type: 'readIndex', ...header, id, lease };
+    return { type: 'readIndex', ...header, id, lease, ...adminOf(message.readIndex) };
   }
   if (message.readIndexResponse) {
     const { id, index } = message.readIndexResponse as raftV1.ReadIndexResponse;
-    return { type: 'readIndexResponse', ...header, id, index: index ?? undefined };
+    return {
+      type: 'readIndexResponse',
+      ...header,
+      id,
+      index: index ?? undefined,
+      ...adminOf(message.readIndexResponse),
+    };
   }
   if (message.propose) {
     const { id, commands } = message.propose as raftV1.Propose;

@@ -14,7 +14,9 @@ export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOption
 export { createNode } from './node/start/create-node.js';
 export type {
   CallOptions,
+  CheckResult,
   KeepSessionOptions,
+  MemberCheck,
   Membership,
   MembershipChange,
   MembershipOptions,

@@ -12,6 +12,9 @@ export function messageBytes(message: Message): number {
       return headerBytes + sum(message.commands);
     case 'installSnapshot':
       return headerBytes + message.data.length;
+    case 'readIndex':
+    case 'readIndexResponse':
+      return headerBytes + (message.admin?.length ?? 0);
     default:
       return headerBytes;
   }

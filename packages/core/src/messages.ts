@@ -156,6 +156,11 @@ export interface ReadIndex extends Header {
   readonly id: number;
   /** Whether the leader may answer because of its lease, without a heartbeat round. */
   readonly lease: boolean;
+  /**
+   * Turns the message into an administrative call to any member, such as a forwarded membership change. Transports carry
+   * it unchanged. A receiver that does not know this field responds as to a read, which tells the sender so.
+   */
+  readonly admin?: string | undefined;
 }
 
 export interface ReadIndexResponse extends Header {
@@ -163,6 +168,8 @@ export interface ReadIndexResponse extends Header {
   readonly id: number;
   /** Undefined if the receiver does not lead. */
   readonly index: LogIndex | undefined;
+  /** The response to {@link ReadIndex.admin}. */
+  readonly admin?: string | undefined;
 }
 
 /** Commands that a follower forwards to the leader. */

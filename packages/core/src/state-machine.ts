@@ -107,6 +107,13 @@ export interface StateMachine<
    */
   snapshot(): AsyncIterable<Uint8Array>;
   /**
+   * Returns a value that is equal on two replicas exactly if their states are. {@link RaftNode.check} compares its SHA-256.
+   * Default: the bytes of {@link snapshot}. Provide this method if equal states can have different snapshots, as with
+   * database files or timestamps. It has to describe the state at the time of the call: `apply` continues while a
+   * returned promise is pending.
+   */
+  digest?(): string | Uint8Array | Promise<string | Uint8Array>;
+  /**
    * Replaces the state by that of a snapshot. Neither `apply` nor `query` is called meanwhile. The chunks throw
    * {@link StorageError} `RAFT_STORAGE_CORRUPT` if they are damaged, perhaps only at their end, where the last checksum
    * is. Do not catch that error: the node fetches another snapshot and calls `restore` again, whatever state the first

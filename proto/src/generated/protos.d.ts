@@ -907,6 +907,9 @@ export namespace raft {
             /** ReadIndex lease. */
             lease: boolean;
 
+            /** ReadIndex admin. */
+            admin?: (string|null);
+
             /**
              * Encodes the specified ReadIndex message. Does not implicitly {@link raft.v1.ReadIndex.verify|verify} messages.
              * @param message ReadIndex message or plain object to encode
@@ -936,6 +939,9 @@ export namespace raft {
 
                 /** ReadIndex lease */
                 lease?: (boolean|null);
+
+                /** ReadIndex admin */
+                admin?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -970,6 +976,9 @@ export namespace raft {
             /** ReadIndexResponse index. */
             index?: (number|null);
 
+            /** ReadIndexResponse admin. */
+            admin?: (string|null);
+
             /**
              * Encodes the specified ReadIndexResponse message. Does not implicitly {@link raft.v1.ReadIndexResponse.verify|verify} messages.
              * @param message ReadIndexResponse message or plain object to encode
@@ -999,6 +1008,9 @@ export namespace raft {
 
                 /** ReadIndexResponse index */
                 index?: (number|null);
+
+                /** ReadIndexResponse admin */
+                admin?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

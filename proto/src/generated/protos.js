@@ -1400,6 +1400,15 @@ export const raft = $root.raft = (() => {
 
             ReadIndex.prototype.id = 0;
             ReadIndex.prototype.lease = false;
+            ReadIndex.prototype.admin = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ReadIndex.prototype, "_admin", {
+                get: $util.oneOfGetter($oneOfFields = ["admin"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             ReadIndex.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1412,6 +1421,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && message.lease !== false)
                     writer.uint32(16).bool(message.lease);
+                if (message.admin != null && $Object.hasOwnProperty.call(message, "admin"))
+                    writer.uint32(26).string(message.admin);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1463,6 +1474,13 @@ export const raft = $root.raft = (() => {
                                 delete message.lease;
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.admin = reader.stringVerify();
+                            message._admin = "admin";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1494,12 +1512,19 @@ export const raft = $root.raft = (() => {
 
             ReadIndexResponse.prototype.id = 0;
             ReadIndexResponse.prototype.index = null;
+            ReadIndexResponse.prototype.admin = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ReadIndexResponse.prototype, "_index", {
                 get: $util.oneOfGetter($oneOfFields = ["index"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ReadIndexResponse.prototype, "_admin", {
+                get: $util.oneOfGetter($oneOfFields = ["admin"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1514,6 +1539,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
                     writer.uint32(16).uint64(message.index);
+                if (message.admin != null && $Object.hasOwnProperty.call(message, "admin"))
+                    writer.uint32(26).string(message.admin);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1561,6 +1588,13 @@ export const raft = $root.raft = (() => {
                                 break;
                             message.index = $readUint64(reader);
                             message._index = "index";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.admin = reader.stringVerify();
+                            message._admin = "admin";
                             continue;
                         }
                     }

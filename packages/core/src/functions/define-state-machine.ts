@@ -58,6 +58,10 @@ export interface StateMachineDefinition<State, Commands, Queries> {
    * that queries leave the state alone. A codec must always decode what the cluster has stored.
    */
   readonly codec?: Codec<unknown>;
+  /**
+   * Returns what {@link RaftNode.check} compares between members, without changing the state. Default: the whole state.
+   */
+  readonly digest?: (state: State) => string | Uint8Array;
 }
 
 /**
@@ -81,15 +85,18 @@ export function defineStateMachine<
     if (late !== undefined)
       throw new InvalidArgumentError(`${kind}.${late} is async: give it what it would wait for as an argument`);
   }
-  return () => makeStateMachine<State, Commands, Queries>(format, initial, definition.commands, definition.queries);
+  if (definition.digest !== undefined && typeof definition.digest !== 'function')
+    throw new InvalidArgumentError('digest is not a function');
+  const { commands, queries, digest } = definition;
+  return () => makeStateMachine<State, Commands, Queries>(format, initial, { commands, queries, digest });
 }
 
 function makeStateMachine<State, Commands extends StateFunctions<State>, Queries extends StateFunctions<State>>(
   format: Format,
   initial: Uint8Array,
-  commands: Commands,
-  queries: Queries,
+  functions: { commands: Commands; queries: Queries; digest: ((state: State) => string | Uint8Array) | undefined },
 ): FunctionsStateMachine<Commands, Queries> {
+  const { commands, queries, digest } = functions;
   let state = format.decode(initial) as State;
 
   // Results and thrown values are copied, so that a caller cannot change the state through them.
@@ -165,7 +172,21 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
       state = format.decode(joined(parts)) as State;
     },
   };
+  const { canonical } = format;
+  if (digest !== undefined) machine.digest = () => digestOf(format, state, digest);
+  else if (canonical !== undefined) machine.digest = () => canonical(state);
   return Object.assign(machine, { [STATE_TOKEN]: {} });
+}
+
+/** Bytes are copied, because they may be part of the state, which changes while they are hashed. */
+function digestOf<State>(format: Format, state: State, digest: (state: State) => unknown): string | Uint8Array {
+  const result = format.runQuery(state, (view) => {
+    const value = digest(view);
+    if (value instanceof Uint8Array) return Uint8Array.from(value);
+    if (typeof value === 'string') return value;
+    throw new InvalidArgumentError(`digest must return a string or a Uint8Array, not ${typeof value}`);
+  });
+  return result as string | Uint8Array;
 }
 
 /** A string would be taken apart into its letters. */

@@ -12,6 +12,8 @@ export interface Format {
   encodeInitial(initial: unknown): Uint8Array;
   /** Throws unless decoding the result gives a state that behaves like this one. */
   encodeState(state: unknown): Uint8Array;
+  /** Returns bytes that are equal for equal states. Absent if `encodeState` already does. */
+  canonical?(state: unknown): Uint8Array;
   decode(bytes: Uint8Array): unknown;
   copy(value: unknown, what: string): unknown;
   runQuery<State>(state: State, query: (state: State) => unknown): unknown;
@@ -59,6 +61,16 @@ function codecFormat(codec: Codec<unknown>): Format {
       const difference = findDifference(state, restored, 'state');
       if (difference === undefined) return bytes;
       throw new InvalidArgumentError(`${difference}: store only values that the codec preserves`);
+    },
+    // A codec may encode equal states differently. For example, `v8.serialize` reveals how V8 stores a string or an
+    // array, which changes with a restore. So its bytes are used only for what the built-in encoding cannot hold.
+    canonical(state) {
+      try {
+        return encodeJson(state, 'state', 'state', true);
+      } catch (error) {
+        if (!(error instanceof InvalidArgumentError)) throw error;
+        return encode(state, 'state');
+      }
     },
     decode,
     copy: (value, what) => (value === undefined ? value : decode(encode(value, what))),

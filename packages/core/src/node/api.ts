@@ -155,6 +155,32 @@ export interface SnapshotInfo {
   readonly term: Term;
 }
 
+/** The outcome of {@link RaftNode.check}. */
+export interface CheckResult {
+  /** Whether every member took part and agrees. */
+  readonly ok: boolean;
+  /** The log index at which the states were compared; 0 if no member computed a digest. */
+  readonly index: LogIndex;
+  /** Voters and learners. */
+  readonly members: readonly MemberCheck[];
+}
+
+export interface MemberCheck {
+  readonly id: NodeId;
+  /**
+   * - `agrees`: it has the most common digest;
+   * - `differs`: it has another digest, or no digest is more common than all others;
+   * - `unreachable`: it did not respond;
+   * - `unsupported`: it runs a version without checks;
+   * - `failed`: it responded, but computed no digest.
+   */
+  readonly status: 'agrees' | 'differs' | 'unreachable' | 'unsupported' | 'failed';
+  /** SHA-256 in hexadecimal, if it agrees or differs. */
+  readonly digest?: string | undefined;
+  /** Why there is no digest. */
+  readonly reason?: string | undefined;
+}
+
 /** A member of a Raft group. Made by {@link createNode}. */
 export interface RaftNode<Command, Result, Query, Answer> {
   readonly id: NodeId;
@@ -201,17 +227,19 @@ export interface RaftNode<Command, Result, Query, Answer> {
    */
   barrier(options?: ReadOptions): Promise<void>;
   /**
-   * Changes the members, on the leader, by joint consensus (thesis, section 4.3). New voters first catch up as
-   * learners. Resolves with the new membership once it is committed. Throws {@link MembershipError},
-   * {@link InvalidArgumentError}, and like {@link RaftNode.propose}.
+   * Changes the members by joint consensus (thesis, section 4.3). New voters first catch up as learners. Resolves with
+   * the new membership once it is committed. A node that does not lead forwards the call to the leader (option
+   * `forward`). Throws {@link MembershipError}, {@link InvalidArgumentError}, {@link NotLeaderError} (also if the
+   * leader's version does not accept forwarded calls), and like {@link RaftNode.propose}.
    */
   changeMembership(change: MembershipChange, options?: MembershipOptions): Promise<Membership>;
   /** Returns, on the leader, what a change would do, without doing it. Throws what the change would throw at once. */
   previewMembership(change: MembershipChange, options?: Pick<MembershipOptions, 'expected'>): MembershipPreview;
   /**
    * Transfers the leadership to `target`, or to the voter with the most entries (thesis, section 3.10). Resolves once
-   * the other node leads. Throws {@link TransferError}, {@link NotLeaderError}, {@link InvalidArgumentError},
-   * {@link AbortedError}, {@link NodeStoppedError}.
+   * the other node leads. A node that does not lead forwards the call, like {@link RaftNode.changeMembership}. Throws
+   * {@link TransferError}, {@link NotLeaderError}, {@link InvalidArgumentError}, {@link AbortedError},
+   * {@link NodeStoppedError}.
    */
   transferLeadership(target?: NodeId, options?: CallOptions): Promise<void>;
   /**
@@ -220,6 +248,13 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * {@link TimeoutError}, {@link AbortedError} and {@link NodeStoppedError}.
    */
   snapshot(options?: CallOptions): Promise<SnapshotInfo>;
+  /**
+   * Has every member compute a digest of its state at the same log index ({@link StateMachine.digest}), and reports
+   * which members differ or could not take part. Writes continue meanwhile. The default timeout is 60 seconds. Throws
+   * {@link OverloadedError} during another check, {@link TimeoutError} without a quorum, {@link NotLeaderError} (only
+   * without `forward`), {@link AbortedError} and {@link NodeStoppedError}.
+   */
+  check(options?: CallOptions): Promise<CheckResult>;
   /**
    * Changes settings while the node runs, and returns all that hold now; without arguments it only returns them. They
    * are checked like the options of {@link createNode}, which hold again after a restart: throws

@@ -8,6 +8,7 @@ import { EntryType } from '../types.js';
 import type { Entry, LogIndex, NodeId } from '../types.js';
 import type {
   CallOptions,
+  CheckResult,
   KeepSessionOptions,
   Membership,
   MembershipChange,
@@ -160,6 +161,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         events: this.#events,
         incidents: this.#incidents,
         status: () => this.status(),
+        closeSession: (id, options) => this.closeSession(id, options),
         failed: (what, error) => this.#fail(what, error),
       },
       startup,
@@ -292,7 +294,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return new Promise((resolve, reject) => {
       const driver = this.#accept(options);
       if (driver instanceof RaftError) return reject(driver);
-      driver.changes.add(change, options, { resolve, reject });
+      driver.admin.changeMembership(change, options, { resolve, reject });
       driver.turns.plan();
     });
   }
@@ -306,7 +308,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return new Promise((resolve, reject) => {
       const driver = this.#accept(options);
       if (driver instanceof RaftError) return reject(driver);
-      driver.transfers.add(target, options, { resolve, reject });
+      driver.admin.transferLeadership(target, options, { resolve, reject });
       driver.turns.plan();
     });
   }
@@ -317,6 +319,12 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       if (driver instanceof RaftError) return reject(driver);
       driver.snapshots.request(options, { resolve, reject });
     });
+  }
+
+  async check(options: CallOptions = {}): Promise<CheckResult> {
+    const driver = this.#accept(options);
+    if (driver instanceof RaftError) throw driver;
+    return driver.admin.check(options);
   }
 
   configure(changes: Partial<NodeSettings> = {}): NodeSettings {

@@ -240,7 +240,7 @@ test('a preview shows the quorum before and after, whether joint consensus is us
 });
 
 test('an invalid change is rejected with a reason', async () => {
-  cluster = testCluster();
+  cluster = testCluster({ options: { forward: false } });
   const first = await cluster.elect();
   const invalid: [MembershipChange, string][] = [
     [{ remove: ['1', '2', '3'] }, 'nobody would be left to vote'],

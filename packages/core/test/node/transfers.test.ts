@@ -49,8 +49,8 @@ test('when the target does not take over, the leader stays, proposals continue, 
   expect([role('1'), held.end]).toEqual(['leader', 'done']);
 });
 
-test('a transfer is rejected on a follower, for a non-member, and while another is in progress', async () => {
-  cluster = testCluster();
+test('a transfer is rejected without forwarding, for a non-member, and while another is in progress', async () => {
+  cluster = testCluster({ options: { forward: false } });
   const leader = await cluster.elect();
   cluster.network.isolate('3');
   const first = watch(leader.node.transferLeadership('3', { timeoutMs: 60 }));

@@ -68,6 +68,8 @@ const oneOfEach: readonly Message[] = [
   { type: 'readIndex', ...ids, id: 2 ** 41, lease: true },
   { type: 'readIndexResponse', ...ids, id: 2 ** 41, index: 0 },
   { type: 'readIndexResponse', ...ids, id: 5, index: undefined },
+  { type: 'readIndex', ...ids, id: 2 ** 52, lease: false, admin: '{"kind":"hello"}' },
+  { type: 'readIndexResponse', ...ids, id: 2 ** 52, index: undefined, admin: '{"kind":"pending"}' },
   {
     type: 'propose',
     ...ids,

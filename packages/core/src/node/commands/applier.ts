@@ -49,6 +49,7 @@ export class Applier<Command, Result> {
   /** The first and last entry that an error can come from now; 0 outside of a batch. */
   #suspectFrom: LogIndex = 0;
   #suspectTo: LogIndex = 0;
+  #marker: { readonly data: Uint8Array; readonly task: () => void } | undefined;
   appliedIndex: LogIndex;
 
   constructor(
@@ -83,6 +84,15 @@ export class Applier<Command, Result> {
   betweenBatches(task: () => void): void {
     if (this.#isApplying) this.#afterBatch.push(task);
     else task();
+  }
+
+  /**
+   * Runs `task` when the next session entry with these bytes is applied, and before any later entry is. There is one
+   * marker at a time. Returns the function that removes it.
+   */
+  afterMarker(data: Uint8Array, task: () => void): () => void {
+    this.#marker = { data, task };
+    return () => (this.#marker = undefined);
   }
 
   /** Resolves once the state machine has no batch. It gets none until `resume`. */
@@ -147,7 +157,8 @@ export class Applier<Command, Result> {
   }
 
   #apply(fetched: readonly Entry[]): void {
-    const entries = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
+    const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
+    const entries = this.#endAtMarker(batch);
     this.#fetched = fetched.slice(entries.length);
     this.#check(entries);
     const commands: Applied<Command>[] = [];
@@ -170,6 +181,19 @@ export class Applier<Command, Result> {
     if (!(results instanceof Promise)) return finish(results);
     this.#batch = results;
     this.#await(results, finish);
+  }
+
+  #endAtMarker(batch: readonly Entry[]): readonly Entry[] {
+    if (this.#marker === undefined) return batch;
+    const { data: marker, task } = this.#marker;
+    const position = batch.findIndex(
+      ({ type, data }) =>
+        type === EntryType.session && data.length === marker.length && data.every((byte, i) => byte === marker[i]),
+    );
+    if (position < 0) return batch;
+    this.#marker = undefined;
+    this.#afterBatch.push(task);
+    return batch.slice(0, position + 1);
   }
 
   /** A storage that returns other entries than it was asked for would make this replica differ from the others. */

@@ -95,8 +95,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly commandVersions?: CommandVersions<Command>;
   /**
-   * Whether a node that does not lead forwards commands to the leader and lets calls wait until there is one. Otherwise
-   * such calls reject with {@link NotLeaderError} at once.
+   * Whether a node that does not lead forwards commands, membership changes and leadership transfers to the leader, and
+   * lets calls wait until there is one. Otherwise such calls reject with {@link NotLeaderError} at once.
    * @defaultValue true: callers need not find the leader.
    */
   readonly forward?: boolean;

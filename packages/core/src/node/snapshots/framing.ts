@@ -65,7 +65,7 @@ export function frameSnapshot(
 }
 
 /** A string, for example, might be stored with a checksum that does not match, and could never be restored. */
-function checkedChunk(chunk: unknown): Uint8Array {
+export function checkedChunk(chunk: unknown): Uint8Array {
   if (ArrayBuffer.isView(chunk) && Reflect.get(chunk, 'BYTES_PER_ELEMENT') === 1) return chunk as Uint8Array;
   const type = Object.prototype.toString.call(chunk).slice('[object '.length, -1);
   throw new InvalidArgumentError(`the state machine's snapshot must yield Uint8Array chunks, not ${type}`);

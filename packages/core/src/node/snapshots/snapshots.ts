@@ -12,6 +12,7 @@ import type { CallOptions, NodeEvents, SnapshotInfo } from '../api.js';
 import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
 import type { Applier } from '../commands/applier.js';
 import { encodeSessions } from '../sessions/table-snapshot.js';
+import { Digests } from './digests.js';
 import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
 import { SnapshotReceiver } from './receiver.js';
@@ -33,8 +34,8 @@ export interface SnapshotsHost extends Restorable {
   readonly storage: Storage;
   readonly raft: Raft;
   readonly calls: PendingCalls;
-  readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'betweenBatches' | 'pause' | 'resume'>;
-  readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'restore'>;
+  readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker' | 'betweenBatches' | 'pause' | 'resume'>;
+  readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore'>;
   /** Has `input` run in the next turn, in the order of the calls. */
   enqueue(input: (now: number) => void): void;
   send(message: Message): void;
@@ -48,6 +49,7 @@ export interface SnapshotsHost extends Restorable {
 
 /** All ways of a snapshot: taken from the state machine, sent to followers, received from a leader and installed. */
 export class Snapshots {
+  readonly digests: Digests;
   readonly #host: SnapshotsHost;
   readonly #writing = new Mutex();
   readonly #taker: SnapshotTaker;
@@ -66,6 +68,7 @@ export class Snapshots {
     if (needsSnapshot === true) this.#hideMachine();
     const { clock, logger, storage, raft } = host;
     const broken = (error: unknown): void => host.failed('the storage failed', error);
+    this.digests = new Digests(host, this.#writing);
     this.#taker = new SnapshotTaker(
       {
         clock,
@@ -108,6 +111,7 @@ export class Snapshots {
         neededIndex: () => this.#latest?.index ?? 0,
         reserve: () => {
           this.#taker.interrupt();
+          this.digests.interrupt();
           return this.#writing.lock();
         },
         createSnapshot: (meta) => storage.createSnapshot(meta),
@@ -158,6 +162,7 @@ export class Snapshots {
   /** Resolves once nothing uses the storage. */
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.digests.interrupt();
     // The files of a state machine may be closed afterwards, so a restore that uses them comes to its end.
     if (this.#host.machine.appliedIndex === undefined) this.#stop();
     await Promise.all([this.#taker.stop(), this.#sender.stop(), this.#receiver.stop()]);

@@ -78,6 +78,10 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
     return this.#machine.recovered?.bind(this.#machine);
   }
 
+  get digest(): StateMachine['digest'] {
+    return this.#machine.digest?.bind(this.#machine);
+  }
+
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
     this.#usage.isChanged = true;
     return this.#track(this.#machine.apply(entries));

@@ -6,7 +6,8 @@ import type { StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Transport } from '../../transport.js';
 import type { Configuration, Entry, LogIndex } from '../../types.js';
-import type { NodeEvents, NodeStatus } from '../api.js';
+import { Admin } from '../admin/admin.js';
+import type { CallOptions, NodeEvents, NodeStatus } from '../api.js';
 import { notLeaderError } from '../calls/errors.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
@@ -43,6 +44,7 @@ export interface DriverHost<Command, Result, Query, Answer> {
   readonly events: EventEmitter;
   readonly incidents: Incidents;
   status(): NodeStatus;
+  closeSession(id: LogIndex, options: CallOptions): Promise<void>;
   /** Stops the node after an error that is final. `what` says in a few words what failed. */
   failed(what: string, error: unknown): void;
 }
@@ -59,6 +61,7 @@ export class Driver<Command, Result, Query, Answer> {
   readonly transfers: LeadershipTransfers;
   readonly changes: MembershipChanges;
   readonly snapshots: Snapshots;
+  readonly admin: Admin;
   readonly #host: DriverHost<Command, Result, Query, Answer>;
   readonly #log: LogStorage;
   readonly #applier: Applier<Command, Result>;
@@ -155,6 +158,19 @@ export class Driver<Command, Result, Query, Answer> {
       options.snapshots,
       initial,
     );
+    this.admin = new Admin({
+      options,
+      calls,
+      notLeader,
+      raft: this.raft,
+      changes: this.changes,
+      transfers: this.transfers,
+      digests: this.snapshots.digests,
+      proposeMarker: host.closeSession,
+      wakeGroup: () => this.turns.enqueue((now) => this.raft.wakeGroup(now)),
+      send: (message) =>
+        message.to === options.raft.id ? this.turns.receive([message]) : transport.send(groupId, [message]),
+    });
     this.#sessionExpiry = new SessionExpiry(sessions, options.sessionTimeoutMs);
     this.#wakeThrottle = new WakeThrottle(host.sharedTransport, electionTimeoutMs.max, () => this.turns.plan());
   }
@@ -198,7 +214,7 @@ export class Driver<Command, Result, Query, Answer> {
   /** Gives the consensus what has arrived since the last turn, and then the requests of callers. */
   #deliver(now: number): void {
     const { raft } = this;
-    for (const message of this.turns.takeMessages()) raft.receive(message, now);
+    for (const message of this.turns.takeMessages()) if (!this.admin.receive(message)) raft.receive(message, now);
     for (const input of this.turns.takeInputs()) input(now);
     raft.applying(this.#applier.waitingSince, now);
     this.#wakeThrottle.turn(raft, now, this.#host.calls.size > 0);
@@ -346,6 +362,7 @@ export class Driver<Command, Result, Query, Answer> {
   async stop(error: () => RaftError): Promise<void> {
     this.#isStopped = true;
     this.turns.stop();
+    this.admin.stop();
     this.#wakeThrottle.stop();
     const stopped = [this.snapshots.stop(), this.#applier.stop()];
     this.proposals.stop(error);

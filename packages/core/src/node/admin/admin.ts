@@ -1,0 +1,87 @@
+import { membersOf } from '../../consensus/configuration.js';
+import { InvalidArgumentError } from '../../errors.js';
+import type { Message } from '../../messages.js';
+import type { NodeId } from '../../types.js';
+import type { CallOptions, CheckResult, Membership, MembershipChange, MembershipOptions } from '../api.js';
+import type { PendingCall } from '../calls/pending-calls.js';
+import type { MembershipChanges } from '../membership/changes.js';
+import type { LeadershipTransfers } from '../membership/leadership-transfers.js';
+import { validateChange } from '../membership/validate-change.js';
+import type { Digests } from '../snapshots/digests.js';
+import { Checks } from './check.js';
+import type { ChecksHost } from './check.js';
+import type { AdminRequest } from './frames.js';
+import type { RemoteCaller } from './incoming-calls.js';
+import { LeaderCalls } from './leader-calls.js';
+import type { LeaderCallsHost } from './leader-calls.js';
+import { MemberCalls } from './member-calls.js';
+import type { MemberCallsHost } from './member-calls.js';
+
+export interface AdminHost extends Omit<ChecksHost & LeaderCallsHost & MemberCallsHost, 'members' | 'serve'> {
+  readonly changes: MembershipChanges;
+  readonly transfers: LeadershipTransfers;
+  readonly digests: Digests;
+}
+
+/** The administrative calls that involve other members: it decides where each runs, and serves those of the others. */
+export class Admin {
+  readonly #host: AdminHost;
+  readonly #members: MemberCalls;
+  readonly #leader: LeaderCalls;
+  readonly #checks: Checks;
+
+  constructor(host: AdminHost) {
+    const members = new MemberCalls({ ...host, serve: (request, caller) => this.#serve(request, caller) });
+    this.#host = host;
+    this.#members = members;
+    this.#leader = new LeaderCalls({ ...host, members });
+    this.#checks = new Checks({ ...host, members });
+  }
+
+  changeMembership(change: MembershipChange, options: MembershipOptions, caller: PendingCall<Membership>): void {
+    // A malformed change is rejected here, without waiting for a leader.
+    if (!this.#forwards || validateChange(change) !== undefined) return this.#host.changes.add(change, options, caller);
+    this.#leader.changeMembership(change, options).then(caller.resolve, caller.reject);
+  }
+
+  transferLeadership(target: NodeId | undefined, options: CallOptions, caller: PendingCall<void>): void {
+    if (!this.#forwards) return this.#host.transfers.add(target, options, caller);
+    this.#leader.transferLeadership(target, options).then(caller.resolve, caller.reject);
+  }
+
+  check(options: CallOptions): Promise<CheckResult> {
+    return this.#checks.run(options);
+  }
+
+  /** Returns false for a message that belongs to the Raft core. */
+  receive(message: Message): boolean {
+    return this.#members.receive(message);
+  }
+
+  stop(): void {
+    this.#members.stop();
+  }
+
+  get #forwards(): boolean {
+    return this.#host.options.forward && this.#host.raft.role !== 'leader';
+  }
+
+  /** A request is never forwarded a second time: a node that does not lead rejects it, and the sender tries again. */
+  #serve(request: AdminRequest, caller: RemoteCaller): void {
+    const { options, raft, changes, transfers, digests } = this.#host;
+    if (!membersOf(raft.configuration).has(caller.from)) {
+      throw new InvalidArgumentError(`node ${options.raft.id} does not know node ${caller.from} as a member`);
+    }
+    switch (request.type) {
+      case 'changeMembership':
+        return changes.add(request.change, { ...request.options, ...caller.options }, caller);
+      case 'transferLeadership':
+        if (typeof (request.target ?? '') !== 'string') throw new InvalidArgumentError('target must be a node id');
+        return transfers.add(request.target, caller.options, caller);
+      case 'digest':
+        return digests.arm(request.marker, caller.options, caller);
+      default:
+        throw new InvalidArgumentError(`node ${options.raft.id} does not support this request; upgrade it`);
+    }
+  }
+}

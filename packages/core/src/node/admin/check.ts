@@ -1,0 +1,152 @@
+import { membersOf } from '../../consensus/configuration.js';
+import type { Raft } from '../../consensus/raft.js';
+import {
+  AbortedError,
+  OverloadedError,
+  ProposalDroppedError,
+  TimeoutError,
+  UnknownOutcomeError,
+} from '../../errors.js';
+import { describeThrown } from '../../thrown.js';
+import type { NodeId } from '../../types.js';
+import type { CallOptions, CheckResult, MemberCheck } from '../api.js';
+import type { PendingCalls } from '../calls/pending-calls.js';
+import { runTask } from '../calls/task.js';
+import type { Task } from '../calls/task.js';
+import type { ResolvedOptions } from '../options/resolve-options.js';
+import type { Digest } from '../snapshots/digests.js';
+import type { MemberCalls } from './member-calls.js';
+import type { CallOutcome } from './outgoing-calls.js';
+
+/** Hashing a large state takes longer than the default timeout of other calls. */
+const DEFAULT_TIMEOUT_MS = 60_000;
+/** Attempts to commit the marker, of two election timeouts each. */
+const MAX_ATTEMPTS = 5;
+/** Session ids are log indexes, which never get this large. */
+const FIRST_MARKER = 2 ** 52;
+
+export interface ChecksHost {
+  readonly options: ResolvedOptions;
+  readonly raft: Raft;
+  readonly calls: PendingCalls;
+  readonly members: MemberCalls;
+  /** Proposes the entry that closes the session with this id. */
+  proposeMarker(marker: number, options: CallOptions): Promise<unknown>;
+}
+
+/** A member's digest, or why there is none. */
+type Report = { readonly id: NodeId; readonly digest: Digest } | MemberCheck;
+
+/**
+ * Compares the state of all members at one log index, without pausing writes.
+ *
+ * Every member is first told a marker, and then an entry with that marker is proposed. Each member computes its digest
+ * when it applies the entry. The entry closes a session that cannot exist, so it changes nothing, and members that do
+ * not know about checks apply it like any other.
+ */
+export class Checks {
+  readonly #host: ChecksHost;
+  #nextMarker: number | undefined;
+
+  constructor(host: ChecksHost) {
+    this.#host = host;
+  }
+
+  run({ timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions): Promise<CheckResult> {
+    return runTask(
+      this.#host.calls,
+      { timeoutMs, signal },
+      (why) =>
+        why === 'abort'
+          ? new AbortedError('the caller gave up before the check finished')
+          : new TimeoutError('the check did not finish in time'),
+      (task) => this.#check(task),
+    );
+  }
+
+  async #check(task: Task): Promise<CheckResult> {
+    const { options, raft } = this.#host;
+    this.#nextMarker ??= FIRST_MARKER + Math.floor(options.random() * 2 ** 48);
+    const marker = this.#nextMarker++;
+    // Both phases end before the deadline, so that one slow member does not turn the whole result into a timeout.
+    const leftMs = task.deadline - options.clock.now();
+    const after = (ms: number, reason: string): Promise<string> => task.sleep(ms).then(() => reason, describeThrown);
+    const armingEnded = after(leftMs / 2, 'it was not ready in time; it may be writing or receiving a snapshot');
+    const hashingEnded = after(leftMs * 0.95, 'it did not compute a digest in time');
+
+    const ids = [...membersOf(raft.configuration)];
+    const armed = await Promise.all(ids.map((id) => this.#arm(id, marker, task, armingEnded)));
+    const ended = Promise.race([hashingEnded, this.#mark(marker, task).then((failure) => failure ?? hashingEnded)]);
+    const reports = await Promise.all(armed.map(async ({ id, end }) => reportOf(id, await Promise.race([end, ended]))));
+    for (const id of membersOf(raft.configuration)) {
+      if (!ids.includes(id)) reports.push(reportOf(id, 'it was added during the check'));
+    }
+    return compare(reports);
+  }
+
+  /** Resolves once the member watches for the marker, or is out of the check. A string says why it is out. */
+  async #arm(
+    id: NodeId,
+    marker: number,
+    { deadline, signal }: Task,
+    armingEnded: Promise<string>,
+  ): Promise<{ readonly id: NodeId; readonly end: Promise<CallOutcome | string> }> {
+    let onReady = (): void => {};
+    const ready = new Promise<undefined>((resolve) => (onReady = () => resolve(undefined)));
+    const outcome = this.#host.members.call(id, { type: 'digest', marker }, { deadline, signal, onReady });
+    const early = await Promise.race([ready, outcome, armingEnded]);
+    if (typeof early === 'object' && early.kind === 'error' && early.error instanceof OverloadedError) {
+      throw new OverloadedError(`another check is in progress on node ${id}: try again when it has finished`);
+    }
+    // A member that becomes ready after the marker was proposed may have missed it, so it stays out.
+    return { id, end: early === undefined ? outcome : Promise.resolve(early) };
+  }
+
+  /** Returns why it has failed. A duplicate marker does no harm: all members compute their digests at the first one. */
+  async #mark(marker: number, { signal, sleep }: Task): Promise<string | undefined> {
+    const { raft } = this.#host.options;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await this.#host.proposeMarker(marker, { timeoutMs: 2 * raft.electionTimeoutMs.max, signal });
+        return undefined;
+      } catch (error) {
+        const mayPass = [UnknownOutcomeError, ProposalDroppedError, TimeoutError].some((type) => error instanceof type);
+        if (!mayPass) throw error;
+        if (attempt === MAX_ATTEMPTS) return `node ${raft.id} could not commit an entry; the check needs a quorum`;
+      }
+      await sleep(raft.heartbeatIntervalMs);
+    }
+  }
+}
+
+function reportOf(id: NodeId, outcome: CallOutcome | string): Report {
+  if (typeof outcome === 'string') return { id, status: 'failed', reason: outcome };
+  switch (outcome.kind) {
+    case 'result':
+      return { id, digest: outcome.value as Digest };
+    case 'error':
+      return { id, status: 'failed', reason: outcome.error.message };
+    case 'unsupported':
+      return { id, status: 'unsupported', reason: 'its version cannot compute a digest; upgrade it' };
+    case 'noResponse':
+      return { id, status: 'unreachable', reason: 'it does not respond' };
+  }
+}
+
+/** The digest that more members have than any other is the reference. In a tie there is none, and all of them differ. */
+function compare(reports: readonly Report[]): CheckResult {
+  const digests = reports.flatMap((report) => ('status' in report ? [] : [report.digest]));
+  const index = digests.length === 0 ? 0 : Math.min(...digests.map((digest) => digest.index));
+  const counts = new Map<string, number>();
+  for (const { hash } of digests.filter((each) => each.index === index)) counts.set(hash, (counts.get(hash) ?? 0) + 1);
+  const [first, second] = [...counts].toSorted(([, a], [, b]) => b - a);
+  const reference = first?.[1] === second?.[1] ? undefined : first?.[0];
+
+  const members = reports.map((report): MemberCheck => {
+    if ('status' in report) return report;
+    const { id, digest } = report;
+    if (digest.index !== index) return { id, status: 'failed', reason: `it missed index ${index}` };
+    return { id, status: digest.hash === reference ? 'agrees' : 'differs', digest: digest.hash };
+  });
+  return { ok: members.length > 0 && members.every(({ status }) => status === 'agrees'), index, members };
+}

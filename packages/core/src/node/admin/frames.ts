@@ -1,0 +1,101 @@
+import {
+  AbortedError,
+  CommandVersionError,
+  InvalidArgumentError,
+  MembershipError,
+  OverloadedError,
+  ProposalDroppedError,
+  RaftError,
+  TimeoutError,
+  TransferError,
+  UnknownOutcomeError,
+} from '../../errors.js';
+import type { RaftErrorCode } from '../../errors.js';
+import { describeThrown } from '../../thrown.js';
+import type { NodeId } from '../../types.js';
+import type { MembershipChange, MembershipOptions } from '../api.js';
+
+/** What one member can ask another to do. */
+export type AdminRequest =
+  | {
+      readonly type: 'changeMembership';
+      readonly change: MembershipChange;
+      readonly options: Pick<MembershipOptions, 'expected' | 'failIfBehind' | 'allowUnreachable'>;
+    }
+  | { readonly type: 'transferLeadership'; readonly target: NodeId | undefined }
+  | { readonly type: 'digest'; readonly marker: number };
+
+/** Identifies a moment in the life of the receiver: its process, and the number of calls that it had started. */
+export interface Ticket {
+  readonly process: string;
+  readonly serial: number;
+}
+
+/** Frames travel as JSON in the `admin` field of ReadIndex (requests) and ReadIndexResponse (responses). */
+export type RequestFrame =
+  | { readonly kind: 'hello' }
+  | { readonly kind: 'call'; readonly ticket: Ticket; readonly request: AdminRequest; readonly timeoutMs: number }
+  | { readonly kind: 'cancel' };
+
+export type ResponseFrame =
+  | { readonly kind: 'ticket'; readonly ticket: Ticket }
+  | { readonly kind: 'pending'; readonly isReady: boolean }
+  | { readonly kind: 'result'; readonly value: unknown }
+  | ErrorFrame;
+
+interface ErrorFrame {
+  readonly kind: 'error';
+  readonly name: string;
+  readonly code: RaftErrorCode;
+  readonly message: string;
+  readonly maybeDone: boolean;
+}
+
+/** Returns undefined for text that is not a frame, or is of a kind that a later version has added. */
+export function parseFrame(text: string): RequestFrame | ResponseFrame | undefined {
+  try {
+    const frame = JSON.parse(text) as RequestFrame | ResponseFrame;
+    return isWellFormed(frame) ? frame : undefined;
+  } catch {
+    // The caller logs it.
+    return undefined;
+  }
+}
+
+function isWellFormed(frame: RequestFrame | ResponseFrame): boolean {
+  switch (frame.kind) {
+    case 'call':
+      return isTicket(frame.ticket) && typeof frame.request.type === 'string' && Number.isFinite(frame.timeoutMs);
+    case 'ticket':
+      return isTicket(frame.ticket);
+    case 'error':
+      return typeof frame.code === 'string' && typeof frame.message === 'string';
+    default:
+      return ['hello', 'cancel', 'pending', 'result'].includes(frame.kind);
+  }
+}
+
+const isTicket = ({ process, serial }: Ticket): boolean => typeof process === 'string' && Number.isInteger(serial);
+
+export function errorFrame(thrown: unknown): ErrorFrame {
+  const error = thrown instanceof RaftError ? thrown : new InvalidArgumentError(describeThrown(thrown));
+  return { kind: 'error', name: error.name, code: error.code, message: error.message, maybeDone: error.maybeDone };
+}
+
+const errorClasses = [
+  AbortedError,
+  CommandVersionError,
+  InvalidArgumentError,
+  MembershipError,
+  OverloadedError,
+  ProposalDroppedError,
+  TimeoutError,
+  TransferError,
+  UnknownOutcomeError,
+];
+
+/** Recreates the error with its class. The constructor of that class is skipped, as it would reword the message. */
+export function errorOf({ name, code, message, maybeDone }: ErrorFrame): RaftError {
+  const errorClass = errorClasses.find((each) => each.name === name) ?? RaftError;
+  return Reflect.construct(RaftError, [code, message, { maybeDone }], errorClass) as RaftError;
+}

@@ -1,0 +1,123 @@
+import { onAbort } from '../../abort.js';
+import type { Clock, Random } from '../../clock.js';
+import type { RaftError } from '../../errors.js';
+import type { NodeId } from '../../types.js';
+import { errorOf } from './frames.js';
+import type { AdminRequest, RequestFrame, ResponseFrame, Ticket } from './frames.js';
+
+/** The Raft core numbers its own ReadIndex requests far below this. */
+const FIRST_ID = 2 ** 52;
+
+export type CallOutcome =
+  | { readonly kind: 'result'; readonly value: unknown }
+  | { readonly kind: 'error'; readonly error: RaftError }
+  /** The member runs a version without these calls. It was not sent the request. */
+  | { readonly kind: 'unsupported' }
+  /** The member does not respond, or the caller has given up. The request may have run if `onSent` was called. */
+  | { readonly kind: 'noResponse' };
+
+export interface OutgoingOptions {
+  /** When the caller will give up. The member gets a little less time, so that its own, more precise error arrives. */
+  readonly deadline: number;
+  readonly signal: AbortSignal;
+  /** Polled until the request is sent. The call ends when it returns false. */
+  isWanted?(): boolean;
+  onSent?(): void;
+  /** Called, perhaps repeatedly, once the member has reported that it is ready. */
+  onReady?(): void;
+}
+
+export interface OutgoingHost {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Number of consecutive retransmissions without a response after which a member counts as unreachable. */
+  maxMisses(): number;
+  send(to: NodeId, id: number, frame: RequestFrame): void;
+}
+
+interface OutgoingCall {
+  readonly id: number;
+  readonly to: NodeId;
+  readonly request: AdminRequest;
+  readonly options: OutgoingOptions;
+  ticket: Ticket | undefined;
+  misses: number;
+  end(outcome: CallOutcome): void;
+}
+
+/** The calling side of {@link MemberCalls}: gets a ticket, then retransmits the request until it has an outcome. */
+export class OutgoingCalls {
+  readonly #host: OutgoingHost;
+  readonly #calls = new Map<number, OutgoingCall>();
+  #nextId: number | undefined;
+
+  constructor(host: OutgoingHost) {
+    this.#host = host;
+  }
+
+  get isIdle(): boolean {
+    return this.#calls.size === 0;
+  }
+
+  call(to: NodeId, request: AdminRequest, options: OutgoingOptions): Promise<CallOutcome> {
+    if (options.signal.aborted) return Promise.resolve({ kind: 'noResponse' });
+    // A random start keeps a restarted process from taking responses that were meant for its predecessor.
+    this.#nextId ??= FIRST_ID + Math.floor(this.#host.random() * 2 ** 48);
+    const id = this.#nextId++;
+    return new Promise((resolve) => {
+      const unwatch = onAbort(options.signal, () => this.#giveUp(call));
+      const end = (outcome: CallOutcome): void => {
+        this.#calls.delete(id);
+        unwatch();
+        resolve(outcome);
+      };
+      const call: OutgoingCall = { id, to, request, options, ticket: undefined, misses: 0, end };
+      this.#calls.set(id, call);
+      this.#transmit(call);
+    });
+  }
+
+  /** `frame` is undefined for a plain ReadIndexResponse. Returns whether the response belongs to one of these calls. */
+  receive(from: NodeId, id: number, frame: ResponseFrame | undefined): boolean {
+    const call = this.#calls.get(id);
+    if (call?.to !== from) return false;
+    if (call.ticket === undefined) this.#receiveTicket(call, frame);
+    else if (frame?.kind === 'result') call.end(frame);
+    else if (frame?.kind === 'error') call.end({ kind: 'error', error: errorOf(frame) });
+    else if (frame?.kind === 'pending') {
+      call.misses = 0;
+      if (frame.isReady) call.options.onReady?.();
+    }
+    return true;
+  }
+
+  /** Counts retransmissions instead of time, so that a pause of this process is not blamed on the other member. */
+  tick(): void {
+    for (const call of this.#calls.values()) {
+      const isUnwanted = call.ticket === undefined && call.options.isWanted?.() === false;
+      if (isUnwanted || ++call.misses > this.#host.maxMisses()) this.#giveUp(call);
+      else this.#transmit(call);
+    }
+  }
+
+  #receiveTicket(call: OutgoingCall, frame: ResponseFrame | undefined): void {
+    if (frame === undefined) return call.end({ kind: 'unsupported' });
+    if (frame.kind !== 'ticket') return;
+    call.ticket = frame.ticket;
+    call.misses = 0;
+    call.options.onSent?.();
+    this.#transmit(call);
+  }
+
+  #transmit({ id, to, request, ticket, options }: OutgoingCall): void {
+    if (ticket === undefined) return this.#host.send(to, id, { kind: 'hello' });
+    const leftMs = options.deadline - this.#host.clock.now();
+    const timeoutMs = leftMs - Math.min(leftMs / 10, 1000);
+    this.#host.send(to, id, { kind: 'call', ticket, request, timeoutMs });
+  }
+
+  #giveUp(call: OutgoingCall): void {
+    if (call.ticket !== undefined) this.#host.send(call.to, call.id, { kind: 'cancel' });
+    call.end({ kind: 'noResponse' });
+  }
+}

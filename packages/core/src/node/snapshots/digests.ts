@@ -1,0 +1,139 @@
+import { onAbort } from '../../abort.js';
+import type { Clock } from '../../clock.js';
+import { AbortedError, InvalidArgumentError, OverloadedError, TimeoutError } from '../../errors.js';
+import type { Logger } from '../../logger.js';
+import type { StateMachine } from '../../state-machine.js';
+import { describeThrown } from '../../thrown.js';
+import type { LogIndex } from '../../types.js';
+import type { CallOptions } from '../api.js';
+import type { PendingCall, PendingCalls } from '../calls/pending-calls.js';
+import { runTask } from '../calls/task.js';
+import type { Task } from '../calls/task.js';
+import type { Applier } from '../commands/applier.js';
+import { encodeSessionEntry } from '../sessions/entries.js';
+import { checkedChunk } from './framing.js';
+import type { Mutex } from './mutex.js';
+import { TimeSlice } from './time-slice.js';
+
+/** Bytes that are hashed before the event loop gets to its other work. */
+const SLICE_BYTES = 256 * 1024;
+
+export interface Digest {
+  readonly index: LogIndex;
+  /** SHA-256, in hexadecimal. */
+  readonly hash: string;
+}
+
+export interface DigestsHost {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly calls: PendingCalls;
+  readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker'>;
+  readonly machine: Pick<StateMachine, 'snapshot' | 'digest'>;
+}
+
+interface Hash {
+  update(data: Uint8Array): void;
+  digest(encoding: 'hex'): string;
+}
+
+/**
+ * Computes this member's digest for a check, one at a time. From the moment it is armed until it is finished, a digest
+ * holds the lock of snapshots, so that the state machine never has two snapshot streams open, nor one during a restore.
+ */
+export class Digests {
+  readonly #host: DigestsHost;
+  readonly #lock: Mutex;
+  /** Ends the digest in progress, if there is one. */
+  #fail: ((error: unknown) => void) | undefined;
+  #unlock: () => void = () => {};
+
+  constructor(host: DigestsHost, lock: Mutex) {
+    this.#host = host;
+    this.#lock = lock;
+  }
+
+  /** Calls `ready` once this node watches for the entry that closes the session `marker`, and digests the state there. */
+  arm(marker: number, options: CallOptions, caller: PendingCall<Digest> & { ready(): void }): void {
+    if (this.#fail !== undefined) return caller.reject(new OverloadedError('another check is in progress'));
+    if (!Number.isSafeInteger(marker) || marker < 1) return caller.reject(new InvalidArgumentError('invalid marker'));
+    let waitsFor = 'a snapshot to finish';
+    const work = async ({ signal, reject }: Task): Promise<Digest> => {
+      const hash = createHash();
+      this.#fail = reject;
+      onAbort(signal, () => (this.#fail = undefined));
+      const unlock = await this.#lock.lock();
+      this.#unlock = unlock;
+      try {
+        signal.throwIfAborted();
+        waitsFor = 'the log to be applied';
+        return await new Promise((resolve, abort) => {
+          const { applier } = this.#host;
+          const disarm = applier.afterMarker(encodeSessionEntry({ kind: 'close', id: marker }), () => {
+            waitsFor = 'the state machine';
+            if (!signal.aborted) resolve(this.#compute(applier.appliedIndex, hash, signal));
+          });
+          // Once the state machine has been asked, this promise follows `#compute`, which closes the stream first.
+          onAbort(signal, () => {
+            disarm();
+            abort(signal.reason);
+          });
+          caller.ready();
+        });
+      } finally {
+        unlock();
+      }
+    };
+    const expired = (why: string): AbortedError | TimeoutError =>
+      why === 'abort'
+        ? new AbortedError('it lost contact with the node that runs the check')
+        : new TimeoutError(`it timed out while waiting for ${waitsFor}`);
+    runTask(this.#host.calls, options, expired, work).then(caller.resolve, caller.reject);
+  }
+
+  /** A snapshot from the leader may skip the marker, and must not wait for a state machine that hangs. */
+  interrupt(): void {
+    this.#fail?.(new AbortedError('it is catching up from a snapshot'));
+    this.#unlock();
+  }
+
+  /** Asks the state machine before the first `await`, while its state is still that of `index`. */
+  async #compute(index: LogIndex, hash: Hash, signal: AbortSignal): Promise<Digest> {
+    const { clock, logger, machine } = this.#host;
+    const slice = new TimeSlice(clock, SLICE_BYTES);
+    try {
+      for await (const chunk of machine.digest === undefined ? machine.snapshot() : asStream(machine.digest())) {
+        const bytes = checkedChunk(chunk);
+        for (let at = 0; at < bytes.length && !signal.aborted; at += SLICE_BYTES) {
+          const part = bytes.subarray(at, at + SLICE_BYTES);
+          hash.update(part);
+          await slice.worked(part.length);
+        }
+        // The call has ended, so the partial hash goes nowhere.
+        if (signal.aborted) break;
+      }
+    } catch (error) {
+      const message = `its state machine could not compute a digest: ${describeThrown(error)}`;
+      logger('warn', `a check failed on this node: ${message}`, { error });
+      throw new InvalidArgumentError(message);
+    }
+    return { index, hash: hash.digest('hex') };
+  }
+}
+
+async function* asStream(digest: ReturnType<NonNullable<StateMachine['digest']>>): AsyncGenerator<Uint8Array> {
+  const value = await digest;
+  if (typeof value === 'string') yield new TextEncoder().encode(value);
+  else if (ArrayBuffer.isView(value)) yield value;
+  else throw new TypeError(`digest must return a string or a Uint8Array, not ${typeof value}`);
+}
+
+/** Loads the module at run time, so that this package still loads in a browser. */
+function createHash(): Hash {
+  const { process } = globalThis as {
+    process?: { getBuiltinModule?(name: 'crypto'): { createHash(algorithm: string): Hash } | undefined };
+  };
+  const hash = process?.getBuiltinModule?.('crypto')?.createHash('sha256');
+  if (hash === undefined) throw new InvalidArgumentError('it cannot compute a digest without the crypto module');
+  return hash;
+}
