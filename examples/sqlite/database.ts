@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { createReadStream, mkdirSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -14,6 +15,8 @@ const json = <T>(): Codec<T> => ({
   encode: (value) => new TextEncoder().encode(JSON.stringify(value)),
   decode: (bytes) => JSON.parse(new TextDecoder().decode(bytes)),
 });
+
+const withBigInts = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? [`${value}`] : value);
 
 const changesRows = /^\s*(insert|update|delete|replace)\b/i;
 const changesTables = /^\s*(create|drop|alter)\b/i;
@@ -76,6 +79,20 @@ export class Database implements StateMachine<Statement, Outcome, Statement, rea
       view.close();
       await rm(copy, { force: true });
     }
+  }
+
+  /** Files with equal tables can differ, for example in their change counters, so `check` compares the rows instead. */
+  digest(): string {
+    const hash = createHash('sha256');
+    const schema = this.#reader.prepare('SELECT type, name, sql FROM sqlite_schema ORDER BY name').all();
+    hash.update(JSON.stringify(schema));
+    for (const { type, name } of schema) {
+      if (type !== 'table' || name === 'raft') continue;
+      const rows = this.#reader.prepare(`SELECT * FROM "${String(name).replaceAll('"', '""')}"`);
+      rows.setReadBigInts(true);
+      for (const row of rows.iterate()) hash.update(JSON.stringify([name, row], withBigInts));
+    }
+    return hash.digest('hex');
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>, index = 0): Promise<void> {

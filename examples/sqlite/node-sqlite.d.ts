@@ -7,6 +7,8 @@ declare module 'node:sqlite' {
     prepare(sql: string): {
       get(...values: Value[]): Record<string, Value> | undefined;
       all(...values: Value[]): Record<string, Value>[];
+      iterate(): Iterable<Record<string, Value>>;
+      setReadBigInts(enabled: boolean): void;
       run(...values: Value[]): { changes: number };
     };
     function(name: string, options: { varargs: boolean }, run: (...values: Value[]) => Value): void;

@@ -54,6 +54,17 @@ if (isBuiltin('node:sqlite')) {
     ]);
   });
 
+  test('the digest depends on the rows, not on how they were batched or restored', async () => {
+    const [whole, single, restored] = [create(), create(), create()];
+    const entries = commands.map((command, at) => ({ index: at + 1, term: 1, command }));
+    whole.apply(entries);
+    for (const entry of entries) single.apply([entry]);
+    await restored.restore(whole.snapshot(), 99);
+    expect([single.digest(), restored.digest()]).toEqual([whole.digest(), whole.digest()]);
+    single.apply([{ index: 100, term: 1, command: { sql: insert, values: ['g'] } }]);
+    expect(single.digest()).not.toBe(whole.digest());
+  });
+
   test('what only this node cannot do is no result, and stops it', async () => {
     const { DatabaseSync } = await import('node:sqlite');
     const database = create();

@@ -9,7 +9,7 @@ import { routes } from './support/wire.js';
 const needed: Readonly<Record<string, readonly string[]>> = {
   read: ['get', 'list', 'watch', 'status', 'members', 'previewMembers'],
   write: ['set', 'delete', 'compareAndSet', 'openSession', 'keepSession', 'closeSession'],
-  admin: ['changeMembers', 'transferLeadership', 'snapshot', 'configure'],
+  admin: ['changeMembers', 'transferLeadership', 'snapshot', 'configure', 'check'],
 };
 const roles = ['read', 'write', 'admin'] as const;
 const purposes = ['reading', 'writing', 'administering the cluster'];

@@ -3233,6 +3233,9 @@ export namespace kv {
             /** Request read. */
             read?: (kv.v1.ReadRequest.$Properties|null);
 
+            /** Request check. */
+            check?: (kv.v1.CheckRequest.$Properties|null);
+
             /** Request session. */
             session?: (kv.v1.Session.$Properties|null);
 
@@ -3243,7 +3246,7 @@ export namespace kv {
             historyId?: (number|null);
 
             /** Request body. */
-            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read");
+            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
 
             /**
              * Encodes the specified Request message. Does not implicitly {@link kv.v1.Request.verify|verify} messages.
@@ -3326,6 +3329,9 @@ export namespace kv {
                 /** Request read */
                 read?: (kv.v1.ReadRequest.$Properties|null);
 
+                /** Request check */
+                check?: (kv.v1.CheckRequest.$Properties|null);
+
                 /** Request session */
                 session?: (kv.v1.Session.$Properties|null);
 
@@ -3336,7 +3342,7 @@ export namespace kv {
                 historyId?: (number|null);
 
                 /** Request body */
-                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read");
+                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3363,12 +3369,13 @@ export namespace kv {
               configure?: kv.v1.ConfigureRequest.$Shape|null;
               propose?: kv.v1.ProposeRequest.$Shape|null;
               read?: kv.v1.ReadRequest.$Shape|null;
+              check?: kv.v1.CheckRequest.$Shape|null;
               session?: kv.v1.Session.$Shape|null;
               forward?: boolean|null;
               historyId?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape })
+              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null; check?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null; check?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape; check?: null }|{ body?: "check"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckRequest.$Shape })
             );
         }
 
@@ -3448,8 +3455,11 @@ export namespace kv {
             /** Response read. */
             read?: (kv.v1.ReadResponse.$Properties|null);
 
+            /** Response check. */
+            check?: (kv.v1.CheckResponse.$Properties|null);
+
             /** Response body. */
-            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read");
+            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
 
             /**
              * Encodes the specified Response message. Does not implicitly {@link kv.v1.Response.verify|verify} messages.
@@ -3532,8 +3542,11 @@ export namespace kv {
                 /** Response read */
                 read?: (kv.v1.ReadResponse.$Properties|null);
 
+                /** Response check */
+                check?: (kv.v1.CheckResponse.$Properties|null);
+
                 /** Response body */
-                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read");
+                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3560,9 +3573,10 @@ export namespace kv {
               configure?: kv.v1.ConfigureResponse.$Shape|null;
               propose?: kv.v1.ProposeResponse.$Shape|null;
               read?: kv.v1.ReadResponse.$Shape|null;
+              check?: kv.v1.CheckResponse.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape })
+              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null; check?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null; check?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape; check?: null }|{ body?: "check"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckResponse.$Shape })
             );
         }
 
@@ -6638,6 +6652,201 @@ export namespace kv {
 
             /** Shape of a SnapshotResponse. */
             type $Shape = kv.v1.SnapshotResponse.$Properties;
+        }
+
+        /**
+         * Properties of a CheckRequest.
+         * @deprecated Use kv.v1.CheckRequest.$Properties instead.
+         */
+        interface ICheckRequest extends kv.v1.CheckRequest.$Properties {
+        }
+
+        /** Represents a CheckRequest. */
+        class CheckRequest {
+
+            /**
+             * Constructs a new CheckRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.CheckRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified CheckRequest message. Does not implicitly {@link kv.v1.CheckRequest.verify|verify} messages.
+             * @param message CheckRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.CheckRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CheckRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.CheckRequest & kv.v1.CheckRequest.$Shape} CheckRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.CheckRequest & kv.v1.CheckRequest.$Shape;
+        }
+
+        namespace CheckRequest {
+
+            /** Properties of a CheckRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CheckRequest. */
+            type $Shape = kv.v1.CheckRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CheckResponse.
+         * @deprecated Use kv.v1.CheckResponse.$Properties instead.
+         */
+        interface ICheckResponse extends kv.v1.CheckResponse.$Properties {
+        }
+
+        /** Represents a CheckResponse. */
+        class CheckResponse {
+
+            /**
+             * Constructs a new CheckResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.CheckResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CheckResponse ok. */
+            ok: boolean;
+
+            /** CheckResponse index. */
+            index: number;
+
+            /** CheckResponse members. */
+            members: kv.v1.CheckResponse.Member.$Properties[];
+
+            /**
+             * Encodes the specified CheckResponse message. Does not implicitly {@link kv.v1.CheckResponse.verify|verify} messages.
+             * @param message CheckResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.CheckResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CheckResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.CheckResponse & kv.v1.CheckResponse.$Shape} CheckResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.CheckResponse & kv.v1.CheckResponse.$Shape;
+        }
+
+        namespace CheckResponse {
+
+            /** Properties of a CheckResponse. */
+            interface $Properties {
+
+                /** CheckResponse ok */
+                ok?: (boolean|null);
+
+                /** CheckResponse index */
+                index?: (number|null);
+
+                /** CheckResponse members */
+                members?: (kv.v1.CheckResponse.Member.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CheckResponse. */
+            type $Shape = kv.v1.CheckResponse.$Properties;
+
+            /**
+             * Properties of a Member.
+             * @deprecated Use kv.v1.CheckResponse.Member.$Properties instead.
+             */
+            interface IMember extends kv.v1.CheckResponse.Member.$Properties {
+            }
+
+            /** Represents a Member. */
+            class Member {
+
+                /**
+                 * Constructs a new Member.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.CheckResponse.Member.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Member id. */
+                id: string;
+
+                /** Member status. */
+                status: string;
+
+                /** Member digest. */
+                digest: string;
+
+                /** Member reason. */
+                reason: string;
+
+                /**
+                 * Encodes the specified Member message. Does not implicitly {@link kv.v1.CheckResponse.Member.verify|verify} messages.
+                 * @param message Member message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.CheckResponse.Member.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Member message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.CheckResponse.Member & kv.v1.CheckResponse.Member.$Shape} Member
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.CheckResponse.Member & kv.v1.CheckResponse.Member.$Shape;
+            }
+
+            namespace Member {
+
+                /** Properties of a Member. */
+                interface $Properties {
+
+                    /** Member id */
+                    id?: (string|null);
+
+                    /** Member status */
+                    status?: (string|null);
+
+                    /** Member digest */
+                    digest?: (string|null);
+
+                    /** Member reason */
+                    reason?: (string|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Member. */
+                type $Shape = kv.v1.CheckResponse.Member.$Properties;
+            }
         }
 
         /**

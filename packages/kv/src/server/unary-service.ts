@@ -21,7 +21,7 @@ export interface UnaryService {
 }
 
 /** These may take longer than the default timeout. The client's own deadline aborts them. */
-const longRequests: ReadonlySet<string> = new Set(['watch', 'changeMembers', 'snapshot']);
+const longRequests: ReadonlySet<string> = new Set(['watch', 'changeMembers', 'snapshot', 'check']);
 const longTimeoutMs = 60_000;
 
 /**

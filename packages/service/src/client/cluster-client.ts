@@ -1,5 +1,6 @@
 import {
   type CallOptions,
+  type CheckResult,
   type LogIndex,
   type Membership,
   type MembershipChange,
@@ -15,6 +16,7 @@ import { changeToProto } from '../wire/membership.js';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
 import type { ClusterAnswer } from '../wire/response.js';
 import { settingsToProto } from '../wire/settings.js';
+import { runCheck } from './check.js';
 import type { Dispatcher } from './dispatcher.js';
 import { statusRequest } from './request.js';
 
@@ -134,6 +136,15 @@ export class ClusterClient {
   async transferLeadership(target?: NodeId, options: CallOptions = {}): Promise<void> {
     const transferLeadership = { target: target ?? '' };
     await this.#call('change', 'transferLeadership', protoRequest({ transferLeadership }), options);
+  }
+
+  /**
+   * Has every member compute a digest of its state at the same log index, and reports which members differ or could not
+   * take part. Writes continue meanwhile. The default timeout is 60 seconds. Rejects also with `RAFT_OVERLOADED` during
+   * another check, and with `RAFT_CHANNEL_REFUSED` if no server's version can run it.
+   */
+  async check(options: CallOptions = {}): Promise<CheckResult> {
+    return runCheck(this.#dispatcher, options);
   }
 
   /**

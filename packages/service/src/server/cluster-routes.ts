@@ -1,5 +1,6 @@
 import { type CallOptions, InvalidArgumentError } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
+import { checkToProto } from '../wire/check.js';
 import { changeFrom, membershipToProto, previewToProto } from '../wire/membership.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import { settingsFromProto, settingsToProto } from '../wire/settings.js';
@@ -30,6 +31,7 @@ const requests: Readonly<Record<string, ClusterRequest>> = {
   transferLeadership: { tag: 0x82, role: 'admin', kind: 'change', at: 'leader', operation: transferLeadership },
   snapshot: { tag: 0x8a, role: 'admin', kind: 'read', at: 'here', operation: snapshot },
   configure: { tag: 0x9a, role: 'admin', kind: 'read', at: 'here', operation: configure },
+  check: { tag: 0xba, role: 'admin', kind: 'read', at: 'here', operation: check },
 };
 
 /** The routes that every service has, whatever its state machine: status, sessions and administration. */
@@ -127,6 +129,11 @@ async function transferLeadership(
 async function snapshot({ node }: ServiceContext, _: Uint8Array, options: CallOptions): Promise<ResponseBody> {
   const { index, term } = await node.snapshot(options);
   return { snapshot: { index, term } };
+}
+
+async function check({ node }: ServiceContext, _: Uint8Array, options: CallOptions): Promise<ResponseBody> {
+  if (node.check === undefined) throw new InvalidArgumentError("this server's node has no check method");
+  return { check: checkToProto(await node.check(options)) };
 }
 
 async function configure({ node }: ServiceContext, body: Uint8Array): Promise<ResponseBody> {

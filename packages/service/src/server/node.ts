@@ -2,7 +2,7 @@ import type { RaftNode } from '@raft/core';
 
 type Node = RaftNode<never, unknown, never, unknown>;
 
-/** The part of a node that does not depend on its state machine. Without `configure`, its settings cannot change. */
+/** The part of a node that does not depend on its state machine. Requests for a missing optional method are rejected. */
 export type ClusterNode = Pick<
   Node,
   | 'status'
@@ -15,4 +15,4 @@ export type ClusterNode = Pick<
   | 'previewMembership'
   | 'transferLeadership'
 > &
-  Partial<Pick<Node, 'configure'>>;
+  Partial<Pick<Node, 'configure' | 'check'>>;

@@ -1,6 +1,15 @@
-import type { LogIndex, Membership, MembershipPreview, NodeSettings, RaftError, SnapshotInfo } from '@raft/core';
+import type {
+  CheckResult,
+  LogIndex,
+  Membership,
+  MembershipPreview,
+  NodeSettings,
+  RaftError,
+  SnapshotInfo,
+} from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
 import type { ServerStatus } from '../status.js';
+import { checkFrom } from './check.js';
 import { errorFrom, errorToProto } from './errors.js';
 import { membershipFrom, previewFrom } from './membership.js';
 import { settingsFromProto } from './settings.js';
@@ -17,6 +26,7 @@ export type ClusterAnswer =
   | { readonly type: 'members' | 'changeMembers'; readonly membership: Membership }
   | { readonly type: 'previewMembers'; readonly preview: MembershipPreview }
   | ({ readonly type: 'snapshot' } & SnapshotInfo)
+  | { readonly type: 'check'; readonly result: CheckResult }
   | { readonly type: 'configure'; readonly settings: NodeSettings };
 
 export interface ErrorResponse {
@@ -44,6 +54,7 @@ export function clusterResponseFrom(response: ResponseBody): ClusterAnswer | Err
   if (response.configure) {
     return { type: 'configure', settings: settingsFromProto(response.configure.settings) as NodeSettings };
   }
+  if (response.check) return { type: 'check', result: checkFrom(response.check) };
   if (response.previewMembers) return { type: 'previewMembers', preview: previewFrom(response.previewMembers) };
   for (const type of ['members', 'changeMembers'] as const) {
     const found = response[type];

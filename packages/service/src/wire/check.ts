@@ -1,0 +1,26 @@
+import type { CheckResult, MemberCheck } from '@raft/core';
+import type { kvV1 } from '@raft/proto';
+
+const statuses: readonly MemberCheck['status'][] = ['agrees', 'differs', 'unreachable', 'unsupported'];
+
+export function checkToProto({ ok, index, members }: CheckResult): kvV1.CheckResponse.$Properties {
+  return {
+    ok,
+    index,
+    members: members.map(({ id, status, digest = '', reason = '' }) => ({ id, status, digest, reason })),
+  };
+}
+
+export function checkFrom({ ok, index, members }: kvV1.CheckResponse.$Properties): CheckResult {
+  return {
+    ok: ok ?? false,
+    index: index ?? 0,
+    members: (members ?? []).map(({ id, status, digest, reason }) => ({
+      id: id ?? '',
+      // A status that a later version has added must not count as agreeing.
+      status: statuses.find((known) => known === status) ?? 'failed',
+      ...(digest ? { digest } : {}),
+      ...(reason ? { reason } : {}),
+    })),
+  };
+}

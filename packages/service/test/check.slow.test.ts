@@ -1,0 +1,103 @@
+import { type Call, type CheckResult, startNode } from '@raft/core';
+import { encodeSet, KvClient, kvService, KvStateMachine } from '@raft/kv';
+import { kvV1 } from '@raft/proto';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { connect, nodeService, type ServedNode } from '../src/index.js';
+import { bank, closedAfterTest, startCluster } from './support.js';
+
+vi.setConfig({ testTimeout: 30_000 });
+
+const statuses = ({ members }: CheckResult): string[] => members.map(({ id, status }) => `${id} ${status}`);
+
+it('finds the replica of a custom state machine that has diverged', async () => {
+  const machines = [bank(), bank(), bank()];
+  const unused = [...machines];
+  const { reach } = await startCluster(() => unused.shift()!);
+  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
+  await client.propose(['deposit', 'ada', 1]);
+  expect((await client.check()).ok).toBe(true);
+  await machines[1]!.apply([{ index: 1, term: 1, command: ['deposit', 'ada', 1] }]);
+  const result = await client.check();
+  expect([result.ok, statuses(result)]).toEqual([false, ['1 agrees', '2 differs', '3 agrees']]);
+});
+
+/** Serves like a version without checks, which fails a request that it does not know. */
+function withoutCheck(node: ServedNode): (call: Call) => void {
+  const serve = nodeService(node);
+  return (call) => (kvV1.Request.decode(call.payload).check ? call.fail('unknown request type') : serve(call));
+}
+
+it('finds a server that can run the check, and fails quickly if there is none', async () => {
+  const mixed = await startCluster(bank, {
+    service: (node) => (node.id === '3' ? nodeService(node) : withoutCheck(node)),
+  });
+  await mixed.nodes[0]!.propose(['deposit', 'ada', 1]);
+  const client = closedAfterTest(connect({ ...mixed.reach, peers: ['1'], stateMachine: bank }));
+  expect((await client.check()).ok).toBe(true);
+
+  const old = await startCluster(bank, { service: withoutCheck });
+  await expect(closedAfterTest(connect({ ...old.reach, stateMachine: bank })).check()).rejects.toMatchObject({
+    code: 'RAFT_CHANNEL_REFUSED',
+    maybeDone: false,
+  });
+});
+
+it('finds that key-value replicas which applied, restarted or installed a snapshot agree under load', async () => {
+  const network = memoryNetwork();
+  const storages = { 1: memoryStorage(), 2: memoryStorage(), 3: memoryStorage() };
+  const start = async (id: '1' | '2' | '3', stateMachine = new KvStateMachine()) => {
+    const node = await startNode({
+      id,
+      bootstrap: { 1: '1', 2: '2', 3: '3' },
+      storage: storages[id],
+      transport: network.transport,
+      stateMachine,
+      service: kvService,
+      retainedEntries: 0,
+    });
+    onTestFinished(() => node.stop());
+    return node;
+  };
+  const [one, two, three] = await Promise.all([start('1'), start('2'), start('3')]);
+  const client = closedAfterTest(new KvClient({ peers: ['1', '2', '3'], connector: network.connector() }));
+  let writes = 0;
+  const write = (): Promise<unknown> => {
+    const key = `key${(++writes * 7) % 300}`;
+    return writes % 5 === 0 ? client.delete(key) : client.set(key, `${writes}`.repeat(300));
+  };
+
+  await write();
+  await three.stop();
+  await Promise.all(Array.from({ length: 1000 }, write));
+  const { lastIndex } = three.status();
+  // The leader keeps entries for a follower until it has been silent for a while.
+  await vi.waitFor(async () => {
+    await write();
+    await Promise.all([one.snapshot(), two.snapshot()]);
+    expect(Math.min(one.status().firstIndex, two.status().firstIndex)).toBeGreaterThan(lastIndex + 1);
+  }, 10_000);
+  const machine = new KvStateMachine();
+  const installed = await start('3', machine);
+  await vi.waitFor(() => expect(installed.status().snapshotIndex).toBeGreaterThan(lastIndex), 10_000);
+  await two.stop();
+  await start('2');
+  await write();
+
+  const load = new AbortController();
+  const writers = Array.from({ length: 16 }, async () => {
+    while (!load.signal.aborted) await write();
+  });
+  const before = writes;
+  for (let round = 0; round < 10; round++) {
+    expect(statuses(await client.check())).toEqual(['1 agrees', '2 agrees', '3 agrees']);
+  }
+  expect(writes).toBeGreaterThan(before + 10);
+  load.abort();
+  await Promise.all(writers);
+
+  const stray = new TextEncoder().encode('stray');
+  machine.apply([{ index: installed.status().appliedIndex, term: 1, command: encodeSet(stray, stray) }]);
+  expect(statuses(await client.check())).toEqual(['1 agrees', '2 agrees', '3 differs']);
+});
