@@ -181,6 +181,7 @@ function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): voi
     status: () => node().status(),
     on: (event, listener) => node().on(event, listener),
     snapshot: (options) => node().snapshot(options),
+    check: (options) => node().check(options),
     configure: (changes) => node().configure(changes),
     registerSession: (options) => node().registerSession(options),
     keepSession: (id, options) => node().keepSession(id, options),

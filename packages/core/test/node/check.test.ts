@@ -183,9 +183,11 @@ interface Shelf {
   readonly counts: number[];
 }
 
+const emptyShelf: Shelf = { items: {}, counts: [] };
+
 const shelf = (codec?: Codec<unknown>, digest?: (state: Shelf) => string) =>
   defineStateMachine({
-    initial: { items: {}, counts: [] } as Shelf,
+    initial: emptyShelf,
     commands: {
       put(state, n: number) {
         // Key order, shared references and V8's internal representations all depend on the history of a state.

@@ -97,5 +97,5 @@ const errorClasses = [
 /** Recreates the error with its class. The constructor of that class is skipped, as it would reword the message. */
 export function errorOf({ name, code, message, maybeDone }: ErrorFrame): RaftError {
   const errorClass = errorClasses.find((each) => each.name === name) ?? RaftError;
-  return Reflect.construct(RaftError, [code, message, { maybeDone }], errorClass) as RaftError;
+  return Reflect.construct(RaftError, [code, message, { maybeDone }], errorClass);
 }
