@@ -262,7 +262,14 @@ importers:
         specifier: workspace:^
         version: link:../../proto
 
-  packages/service: {}
+  packages/service:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/proto':
+        specifier: workspace:^
+        version: link:../../proto
 
   packages/storage-common:
     dependencies:

@@ -308,8 +308,8 @@ describe('startNode', () => {
   it('adds the service to a transport object', async () => {
     const network = memoryNetwork();
     const transport = network.transport({ nodeId: '1' });
-    await using _node = await startNode({ ...options, transport, storage: memoryStorage(), stateMachine: bank() });
-    await using client = connect({ peers: ['1'], connector: network.connector(), stateMachine: bank });
+    await using node = await startNode({ ...options, transport, storage: memoryStorage(), stateMachine: bank() });
+    await using client = connect({ peers: [node.id], connector: network.connector(), stateMachine: bank });
     expect(await client.propose(['deposit', 'ada', 1])).toBe(1);
   });
 

@@ -14,7 +14,7 @@ import { type ClusterClient, nodeService } from '../src/index.js';
 type Accounts = Record<string, number>;
 
 export const bank = defineStateMachine({
-  initial: {} as Accounts,
+  initial: {},
   commands: {
     deposit: (accounts: Accounts, name: string, amount: number) => (accounts[name] = (accounts[name] ?? 0) + amount),
     withdraw(accounts: Accounts, name: string, amount: number): void {
