@@ -114,6 +114,12 @@ describe('raft-client looks after a cluster', () => {
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^ADDRESS +INDEX +OUTCOME\n\S+ +\d+ +ok\n$/)]);
   });
 
+  it('finds that all members have the same state', async () => {
+    const { code, stdout } = await client('check');
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/\nall members agree at index \d+\n$/)]);
+    expect(stdout.match(/^\w+ +agrees +[\da-f]{16}$/gm)).toHaveLength((await members()).voters.length);
+  });
+
   it('changes the settings of a running server, or of all, and says what holds', async () => {
     const [id = '', ...others] = (await members()).voters;
     const settingsOf = async (...args: string[]): Promise<unknown> => {

@@ -82,6 +82,7 @@ describe('a command of raft-client', () => {
     [['export'], { command: 'export', prefix: bytes('') }],
     [['import'], { command: 'import', file: '-', fromLine: 1 }],
     [['import', 'map.jsonl', '--from-line', '7'], { command: 'import', file: 'map.jsonl', fromLine: 7 }],
+    [['check'], { command: 'check' }],
     [['transfer-leader'], { command: 'transfer-leader', server: undefined }],
     [['transfer-leader', '2'], { command: 'transfer-leader', server: '2' }],
     [['snapshot', '127.0.0.1:1'], { command: 'snapshot', server: '127.0.0.1:1' }],
@@ -134,7 +135,7 @@ describe('a command of raft-client', () => {
   });
 
   const all =
-    'get, set, delete, cas, list, watch, export, import, status, members, transfer-leader, snapshot, configure, bench';
+    'get, set, delete, cas, list, watch, export, import, status, members, transfer-leader, snapshot, check, configure, bench';
   const bad: [args: string[], message: string][] = [
     [[], `say what to do: one of ${all}; see ${program} --help`],
     [['put', 'k'], `unknown command "put": use one of ${all}`],

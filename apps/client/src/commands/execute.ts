@@ -5,6 +5,7 @@ import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { exportMap } from '../backup/export.js';
 import { importMap } from '../backup/import.js';
 import { bench } from './bench.js';
+import { check } from './check.js';
 import { configure } from './configure.js';
 import { list } from './list.js';
 import type { CommonOptions } from '../flags/options.js';
@@ -17,7 +18,7 @@ import { watch } from './watch.js';
 import type { StreamContext } from './watch.js';
 
 export type Client = AdministeredCluster &
-  Pick<KvClient, 'get' | 'set' | 'delete' | 'compareAndSet' | 'list' | 'listPage' | 'watch' | 'changes'>;
+  Pick<KvClient, 'get' | 'set' | 'delete' | 'compareAndSet' | 'list' | 'listPage' | 'watch' | 'changes' | 'check'>;
 
 export interface CommandContext extends StreamContext {
   /** Prints a remark for people to stderr. */
@@ -59,6 +60,8 @@ export async function execute(
       return transferLeader(request.server, client, options);
     case 'snapshot':
       return snapshot(request.server, client, options);
+    case 'check':
+      return check(client, options);
     case 'configure':
       return configure(request, client, options);
     case 'bench':

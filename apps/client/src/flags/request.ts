@@ -30,7 +30,7 @@ export type Request =
       /** The first line to write, from 1. */
       readonly fromLine: number;
     }
-  | { readonly command: 'status' }
+  | { readonly command: 'status' | 'check' }
   | ({
       readonly command: 'members';
       readonly expected: number | undefined;

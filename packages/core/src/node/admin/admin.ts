@@ -23,7 +23,7 @@ export interface AdminHost extends Omit<ChecksHost & LeaderCallsHost & MemberCal
   readonly digests: Digests;
 }
 
-/** The administrative calls that involve other members: it decides where each runs, and serves those of the others. */
+/** The administrative calls that involve other members: it decides where each runs, and serves incoming calls. */
 export class Admin {
   readonly #host: AdminHost;
   readonly #members: MemberCalls;

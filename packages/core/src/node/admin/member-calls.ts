@@ -90,7 +90,7 @@ export class MemberCalls {
     this.#timer?.cancel();
   }
 
-  /** The Raft core drops these, and reports those of another cluster. */
+  /** The Raft core drops such a message, and reports it if it is from another cluster. */
   #isMisdirected({ to, clusterUuid = '' }: Message): boolean {
     const { options, raft } = this.#host;
     return (

@@ -97,7 +97,7 @@ export class Digests {
     this.#unlock();
   }
 
-  /** Asks the state machine before the first `await`, while its state is still that of `index`. */
+  /** Asks the state machine before the first `await`, while it is still at `index`. */
   async #compute(index: LogIndex, hash: Hash, signal: AbortSignal): Promise<Digest> {
     const { clock, logger, machine } = this.#host;
     const slice = new TimeSlice(clock, SLICE_BYTES);

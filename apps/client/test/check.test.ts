@@ -1,0 +1,38 @@
+import type { CheckResult } from '@raft/core';
+import { expect, it } from 'vitest';
+import { check } from '../src/commands/check.js';
+import type { CommonOptions } from '../src/flags/options.js';
+
+const [usual, other] = ['a'.repeat(64), 'b'.repeat(64)];
+const checked: CheckResult = {
+  ok: false,
+  index: 42,
+  members: [
+    { id: '1', status: 'agrees', digest: usual },
+    { id: '2', status: 'differs', digest: other },
+    { id: '3', status: 'unreachable', reason: 'it does not respond' },
+    { id: '4', status: 'agrees', digest: usual },
+  ],
+};
+const run = (output: string): ReturnType<typeof check> =>
+  check({ check: async () => checked }, { output } as CommonOptions);
+
+it('names the members that differ or were not checked, and exits with 1', async () => {
+  expect(await run('text')).toEqual({
+    exitCode: 1,
+    output: [
+      'ID  RESULT       DIGEST',
+      '1   agrees       aaaaaaaaaaaaaaaa',
+      '2   differs      bbbbbbbbbbbbbbbb',
+      '3   unreachable  it does not respond',
+      '4   agrees       aaaaaaaaaaaaaaaa',
+      'state differs at index 42 on node 2; could not check node 3\n',
+    ].join('\n'),
+  });
+});
+
+it('prints whole digests and the same fields for every member as JSON', async () => {
+  const { output, exitCode } = await run('json');
+  const members = checked.members.map((member) => ({ digest: null, reason: null, ...member }));
+  expect([exitCode, JSON.parse(output as string)]).toEqual([1, { ok: false, index: 42, members }]);
+});
