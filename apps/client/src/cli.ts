@@ -6,6 +6,7 @@ import type { CommandLine, Environment } from '@raft/cli/internal';
 import { execute } from './commands/execute.js';
 import type { CommandContext } from './commands/execute.js';
 import { describeError, exitCodeOf, exitCodes } from './output/exit-codes.js';
+import { wasStillMoving } from './connection/attempts.js';
 import { Connections } from './connection/connections.js';
 import type { Connection } from './connection/connections.js';
 import { outputFlag, readCommon } from './flags/options.js';
@@ -25,9 +26,6 @@ const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'l
 
 /** Commands that have a result for each server, and so end before it is known what the servers speak. */
 const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);
-
-/** What a channel says when the time was too short for a long request or answer. */
-const stillMoving = /(bytes were still moving to or from \S+): raise the timeout/;
 
 /** The environment of the program, which a test replaces. */
 export interface ProgramContext {
@@ -133,12 +131,13 @@ async function perform(
     return result;
   } catch (error) {
     // That is the whole reason, and questions to the servers would only wait behind those bytes.
-    if (error instanceof RaftError && stillMoving.test(error.message)) {
-      error.message = error.message.replace(stillMoving, '$1: give more time with --timeout');
+    if (error instanceof RaftError && wasStillMoving(error)) {
+      error.message = error.message.replace('raise the timeout', 'give more time with --timeout');
       throw error;
     }
     if (!(error instanceof TimeoutError)) throw error;
-    const [, begin = '', reason = error.message] = /^(.*?not done within \d+ ms: )(.*)$/s.exec(error.message) ?? [];
+    const { message, reason = message } = error;
+    const begin = message.slice(0, message.length - reason.length);
     const known = await explainNoLeader(cluster.addresses, client);
     throw new TimeoutError(`${begin}${await attempts.explain(known ?? reason)}`);
   } finally {

@@ -145,8 +145,9 @@ export class CommandVersionError extends RaftError {
 
 /** The command may be in a log, and may have been applied, or be applied later, or never. */
 export class UnknownOutcomeError extends RaftError {
-  constructor(why: string) {
+  constructor(why: string, options?: { cause?: unknown }) {
     super('RAFT_UNKNOWN_OUTCOME', `${why}: the command may or may not be done, read before you repeat it`, {
+      ...options,
       maybeDone: true,
     });
   }
@@ -161,8 +162,12 @@ export class NodeStoppedError extends RaftError {
 
 /** A call did not finish in time. It changed nothing, except that a snapshot may still be taken (`maybeDone`). */
 export class TimeoutError extends RaftError {
-  constructor(message: string, options?: { maybeDone?: boolean }) {
+  /** The last part of the message, if that says separately why the last attempt failed. */
+  readonly reason?: string | undefined;
+
+  constructor(message: string, options?: { cause?: unknown; maybeDone?: boolean; reason?: string | undefined }) {
     super('RAFT_TIMEOUT', message, options);
+    this.reason = options?.reason;
   }
 }
 

@@ -10,7 +10,7 @@ export { ServiceContext } from './server/context.js';
 export type { Route, RouteOptions, Routes } from './server/route.js';
 export { AnswerTurns, Turns, whenRoom } from './server/turns.js';
 export { nextTurn } from './turn.js';
-export { numberIn } from './wire/errors.js';
+export { withMessage } from './wire/errors.js';
 export { parseReadLevel, readLevelFrom, readLevelToProto } from './wire/read-level.js';
 export { headerBytes, protoRequest, sessionWithin, writeHeader } from './wire/request.js';
 export type { EncodeRequest } from './wire/request.js';

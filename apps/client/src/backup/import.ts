@@ -55,7 +55,9 @@ export async function importMap(
 /** Returns the error of a write with the line from which another import goes on. */
 function atLine(line: number, error: unknown): unknown {
   const where = `stopped at line ${line}, go on with --from-line ${line}`;
-  if (error instanceof TimeoutError) return new TimeoutError(`${where}: ${error.message}`);
+  if (error instanceof TimeoutError) {
+return new TimeoutError(`${where}: ${error.message}`, { cause: error, reason: error.reason });
+}
   if (!(error instanceof RaftError)) return error;
   return new RaftError(error.code, `${where}: ${error.message}`, { cause: error, maybeDone: error.maybeDone });
 }

@@ -40,6 +40,12 @@ function advise(reasons: readonly string[]): string {
   return remedy?.[1] ?? 'see that they run, and that --peers and --transport are theirs';
 }
 
+/** Whether a call timed out while a large request or response was still being transferred. */
+export function wasStillMoving(error: unknown): boolean {
+  if (error instanceof ChannelError) return error.failure === 'stillMoving';
+  return error instanceof RaftError && wasStillMoving(error.cause);
+}
+
 function adviseToSpeak(spoken: string): string {
   return spoken === 'TLS' ? 'add --tls-ca, --tls-cert and --tls-key' : `add --transport ${spoken}`;
 }

@@ -14,7 +14,7 @@ import {
   encodeError as encodeClusterError,
   encodeResponse,
   type ErrorResponse,
-  numberIn,
+  withMessage,
   type ResponseBody,
 } from '@raft/service/internal';
 import { writeBinary } from '../bytes.js';
@@ -177,7 +177,7 @@ export function decodeResponse(bytes: Uint8Array): KvResponse {
     const { message, oldestRevision } = response.error;
     return {
       type: 'error',
-      error: new HistoryGoneError(numberIn(message ?? ''), oldestRevision ?? 0),
+      error: withMessage(new HistoryGoneError(0, oldestRevision ?? 0), message ?? ''),
       maybeDone: false,
     };
   }

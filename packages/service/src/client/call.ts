@@ -20,7 +20,7 @@ export class ClientCall {
   historyRejections = 0;
   lostSessions = 0;
   /** Why the last attempt failed. */
-  reason = 'no server was asked';
+  lastError: RaftError | undefined;
   /** An attempt of a change may have done it. */
   isUncertain = false;
   /** An answer to an attempt that has timed out counts like any other, as the cluster does a command of a session once. */

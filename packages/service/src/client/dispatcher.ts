@@ -243,7 +243,7 @@ export class Dispatcher<Own extends Answer> {
     const isOpen = this.#sessions.id !== undefined;
     if (isOpen) reason = 'one of the 1024 commands for which the cluster keeps results has not ended';
     reason ||= ['no server has opened a session', this.#sessionError].filter(Boolean).join(': ');
-    throw new TimeoutError(`not done within ${timeoutMs} ms: ${reason}`);
+    throw new TimeoutError(`not done within ${timeoutMs} ms: ${reason}`, { reason });
   }
 
   /** Milliseconds for further attempts. Throws the call's error if it has to end. */
@@ -256,7 +256,8 @@ export class Dispatcher<Own extends Answer> {
     const leftMs = call.deadline - this.options.clock.now();
     if (leftMs > 0) return leftMs;
     const limitMs = call.timeoutMs + (-leftMs >= call.overtimeMs ? call.overtimeMs : 0);
-    throw call.finalError(new TimeoutError(`not done within ${limitMs} ms: ${call.reason}`));
+    const reason = call.lastError?.message ?? 'no server was asked';
+    throw call.finalError(new TimeoutError(`not done within ${limitMs} ms: ${reason}`, { reason, cause: call.lastError }));
   }
 
   /** Sends the request once, for a part of the time that is left. */
@@ -306,7 +307,7 @@ export class Dispatcher<Own extends Answer> {
     }
     const decision = decideRetry(error, call.isUncertain, call.mayRepeat);
     if (decision.type === 'fail') throw call.finalError(decision.error);
-    call.reason = error.message;
+    call.lastError = error;
     if (request.type === 'openSession') this.#sessionError = error.message;
     const lateAnswer = call.expectLateAnswer();
     if (decision.where === 'elsewhere') this.servers.switchFrom(address, decision.hint);

@@ -44,5 +44,5 @@ export function isMaybeDone(error: RaftError, maybeDone: boolean): boolean {
 /** The error for a change that may have taken effect. A failed leadership transfer keeps its code if it says so itself. */
 export function unknownOutcome(error: RaftError): RaftError {
   const saysSo = error instanceof UnknownOutcomeError || (error.code === 'RAFT_TRANSFER_FAILED' && error.maybeDone);
-  return saysSo ? error : new UnknownOutcomeError(error.message);
+  return saysSo ? error : new UnknownOutcomeError(error.message, { cause: error });
 }

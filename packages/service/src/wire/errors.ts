@@ -50,7 +50,7 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
     case 'RAFT_NODE_STOPPED':
       return new NodeStoppedError(message, { maybeDone });
     case 'RAFT_SESSION_EXPIRED':
-      return new SessionExpiredError(numberIn(message));
+      return withMessage(new SessionExpiredError(0), message);
     case 'RAFT_TRANSFER_FAILED':
       return new TransferError(message, { maybeDone });
     case 'RAFT_CHANGE_IN_PROGRESS':
@@ -63,20 +63,15 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
     case 'RAFT_HISTORY_CHANGED':
       return new HistoryChangedError(proto.historyId ?? 0);
     case 'RAFT_UNKNOWN_OUTCOME':
-      return new UnknownOutcomeError(withoutAdvice(message));
+      return withMessage(new UnknownOutcomeError(''), message);
     default:
       return new RaftError((proto.code || 'RAFT_CHANNEL_REFUSED') as RaftErrorCode, message, { maybeDone });
   }
 }
 
-/** These errors put their number first in the message. */
-export function numberIn(message: string): number {
-  return Number(/\d+/.exec(message)?.[0] ?? 0);
-}
-
-const advice = new UnknownOutcomeError('').message;
-
-/** The constructor of the error appends the advice, which the server's message already has. */
-function withoutAdvice(message: string): string {
-  return message.endsWith(advice) ? message.slice(0, -advice.length) : message;
+/** Gives an error the server's message, for classes whose constructors compose their own. */
+export function withMessage<Revived extends RaftError>(error: Revived, message: string): Revived {
+  // The stack begins with the message.
+  const stack = error.stack?.replace(error.message, () => message);
+  return Object.defineProperties(error, { message: { value: message }, stack: { value: stack, writable: true } });
 }
