@@ -16,6 +16,9 @@ importers:
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
@@ -77,9 +80,6 @@ importers:
       preact:
         specifier: 11.3.0
         version: 11.3.0
-      prom-client:
-        specifier: 15.1.3
-        version: 15.1.3
       publint:
         specifier: 0.3.25
         version: 0.3.25

@@ -22,8 +22,8 @@ function entryPoints(top = root) {
   });
   const status = {
     name: 'status',
-    specifier: '../../apps/server/src/node/http.js',
-    file: join(top, 'apps/server/dist/node/http.d.ts'),
+    specifier: '../../packages/monitor/src/status.js',
+    file: join(top, 'packages/monitor/dist/status.d.ts'),
   };
   return [...ofPackages, { ...status, only: 'describe' }];
 }
