@@ -24,7 +24,7 @@ const stages = {
   'service: decode, validate, respond': /served-(client|calls)\.js|(kv|service)\/dist\/server/,
   'state machine and sessions': /applier\.js|node\/sessions\/(table|outcomes|results|indexed-list)/,
   log: /storage-file/,
-  'peer messages: encode, send': /writer\.js|envelope-queue/,
+  'peer messages: encode, send': /(writer|outbound)\.js|envelope-queue/,
   'peer messages: receive, decode': /inbound\.js|network-transport|receivers\.js/,
   'Raft core and node': /core\/dist/,
 };
