@@ -139,7 +139,8 @@ class Recorder implements Spectator {
 
   /** Only its own turns and what the simulator does to it change a node. */
   #viewNode(member: Member, before: NodeView | undefined, event: Step['event']): NodeView {
-    const { id, isUp, isPaused, hasStalledDisk, disk, host } = member;
+    const { id, isUp, hasStalledDisk, disk, host } = member;
+    const isPaused = !member.isRunning;
     const key = [isUp, isPaused, hasStalledDisk, disk.isFull, host];
     const known = this.#known.get(id);
     this.#known.set(id, key);

@@ -1,3 +1,4 @@
+import { Dice } from '../simulator/shared/dice.js';
 import type { Operation } from './history.js';
 import { isUnknown } from './history.js';
 import { isReadOnly, madeBy, step } from './register.js';
@@ -68,11 +69,8 @@ class Search {
       this.#isDone,
     );
     this.#priorities = prioritiesOf(operations, byValue);
-    let seed = 1;
-    this.#codes = Float64Array.from(operations, () => {
-      seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
-      return seed;
-    });
+    const dice = new Dice(1);
+    this.#codes = Float64Array.from(operations, () => dice.seed());
   }
 
   find(budget: number): boolean {

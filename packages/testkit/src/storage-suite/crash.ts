@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
-import { applyStep, applyToTwin, assertHolds, assertHoldsOneOf, NaiveLog, randomStep } from './model.js';
+import { Content } from '../simulator/shared/content.js';
+import { applyStep, applyToTwin, assertHolds, assertHoldsOneOf, randomStep } from './model.js';
 import { readAll } from './stored-snapshot.js';
 import { assertLog, batch, commands, opened, pattern, snapshotMeta, takeSnapshot } from './world.js';
 import type { StorageCase, StorageWorld } from './world.js';
@@ -22,16 +23,16 @@ async function snapshotIs(storage: Storage, index: number, data: Uint8Array): Pr
 /** Crashes while random steps are in flight. The restored state must be that of the last acknowledged step or a later one. */
 async function walk(world: StorageWorld, seed: number): Promise<void> {
   const random = seededRandom(seed);
-  let twin = new NaiveLog();
+  let twin = new Content();
   let { storage } = await opened(world);
   for (let life = 1; life <= 6; life++) {
-    const states = [twin.clone()];
+    const states = [twin.copy()];
     let acknowledged = 0;
     const steps: Promise<void>[] = [];
     for (let i = 1 + Math.floor(random() * 12); i > 0; i--) {
       const step = randomStep(random, twin);
       applyToTwin(twin, step);
-      states.push(twin.clone());
+      states.push(twin.copy());
       const number = states.length - 1;
       const done = applyStep(storage, step).then(() => {
         acknowledged = Math.max(acknowledged, number);
@@ -45,7 +46,7 @@ async function walk(world: StorageWorld, seed: number): Promise<void> {
     const again = await crashed(world);
     const what = `seed ${seed}, life ${life}: ${certain} of ${states.length - 1} steps were acknowledged`;
     const found = await assertHoldsOneOf(again.storage, again.restored, states.slice(certain), what);
-    twin = states[certain + found]!.clone();
+    twin = states[certain + found]!.copy();
     twin.base = { index: again.restored.firstIndex - 1, term: again.restored.terms[0]!.term };
     twin.entries = await again.storage.entries(again.restored.firstIndex, twin.lastIndex, Number.MAX_SAFE_INTEGER);
     ({ storage } = again);
@@ -58,7 +59,7 @@ export const crashCases: readonly StorageCase[] = [
     name: 'acknowledged entries, terms and votes survive a crash',
     needs: 'crash',
     async run(world) {
-      const twin = new NaiveLog();
+      const twin = new Content();
       let { storage, restored } = await opened(world);
       const { storeId } = restored;
       for (let life = 1; life <= 5; life++) {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { RaftError } from '@raft/core';
 import type { LogBatch, Storage } from '@raft/core';
-import { assertHoldsOneOf, NaiveLog } from './model.js';
+import { Content } from '../simulator/shared/content.js';
+import { assertHoldsOneOf } from './model.js';
 import { readAll } from './stored-snapshot.js';
 import { batch, command, commands, opened, pattern, snapshotMeta } from './world.js';
 import type { DiskFault, FaultyDisk, StorageCase, StorageWorld } from './world.js';
@@ -106,12 +107,12 @@ async function assertFailStop(storage: Storage, disk: FaultyDisk): Promise<void>
 
 /** Asserts that all acknowledged steps are restored, and each later step either completely or not at all. */
 async function verify(world: StorageWorld, outcome: Outcome, what: string): Promise<void> {
-  const twin = new NaiveLog();
-  const states = [twin.clone()];
+  const twin = new Content();
+  const states = [twin.copy()];
   for (const step of steps) {
     if ('append' in step) twin.append(step.append);
     else if ('compact' in step) twin.compact(step.compact);
-    states.push(twin.clone());
+    states.push(twin.copy());
   }
   const { storage, restored } = await opened(world);
   await assertHoldsOneOf(storage, restored, states.slice(outcome.acknowledged), what);

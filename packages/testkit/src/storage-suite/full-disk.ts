@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { RaftError } from '@raft/core';
 import type { Storage } from '@raft/core';
-import { assertHolds, assertHoldsOneOf, NaiveLog } from './model.js';
+import { Content } from '../simulator/shared/content.js';
+import { assertHolds, assertHoldsOneOf } from './model.js';
 import { readAll } from './stored-snapshot.js';
 import { assertRejects, batch, command, commands, opened, pattern, reopened, snapshotMeta } from './world.js';
 import type { StorageCase, StorageWorld } from './world.js';
@@ -11,7 +12,7 @@ const entryBytes = 32 * 1024;
 const mostBatches = 8192;
 
 /** Fills the disk and appends three batches at a time until one is rejected. The model gets the acknowledged ones. */
-async function appendUntilFull(world: StorageWorld, storage: Storage, twin: NaiveLog): Promise<void> {
+async function appendUntilFull(world: StorageWorld, storage: Storage, twin: Content): Promise<void> {
   assert.ok(world.fill, 'a world with the ability fullDisk has a method fill');
   await world.fill();
   for (let count = 0; count < mostBatches; count += 3) {
@@ -43,7 +44,7 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a full disk rejects a batch and those after it; appends succeed once space is free',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new NaiveLog();
+      const twin = new Content();
       const { storage } = await opened(world);
       const first = batch(commands(1, 3, 1), { hardState: { term: 1, votedFor: 'n1', commitIndex: 0 } });
       await storage.append(first);
@@ -63,7 +64,7 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a rejected batch changes neither log nor vote',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new NaiveLog();
+      const twin = new Content();
       const { storage } = await opened(world);
       await appendUntilFull(world, storage, twin);
       const { lastIndex } = twin;
@@ -79,7 +80,7 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a vote on a full disk is durable or rejected',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new NaiveLog();
+      const twin = new Content();
       const { storage } = await opened(world);
       await appendUntilFull(world, storage, twin);
       for (let term = 2; term <= 20; term++) {
@@ -94,7 +95,7 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a storage closed on a full disk reopens and accepts appends once space is free',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new NaiveLog();
+      const twin = new Content();
       const { storage } = await opened(world);
       await appendUntilFull(world, storage, twin);
       await storage.close();
@@ -116,7 +117,7 @@ export const fullDiskCases: readonly StorageCase[] = [
       const present = await storage.createSnapshot(snapshotMeta(3));
       await present.write(pattern(1000, 3));
       await present.commit();
-      await appendUntilFull(world, storage, new NaiveLog());
+      await appendUntilFull(world, storage, new Content());
       const write = async (): Promise<void> => {
         const writer = await storage.createSnapshot(snapshotMeta(4));
         try {

@@ -1,54 +1,12 @@
 import assert from 'node:assert/strict';
-import type { Entry, HardState, LogBatch, Restored, Storage, TermRun } from '@raft/core';
+import type { Entry, LogBatch, Restored, Storage } from '@raft/core';
+import type { Content } from '../simulator/shared/content.js';
 import { batch, command } from './world.js';
-
-/** A model of the storage that keeps its log in an array. */
-export class NaiveLog {
-  base: TermRun = { index: 0, term: 0 };
-  entries: Entry[] = [];
-  hardState: HardState = { term: 0, votedFor: undefined, commitIndex: 0 };
-
-  get lastIndex(): number {
-    return this.base.index + this.entries.length;
-  }
-
-  append(one: LogBatch): void {
-    if (one.hardState) this.hardState = one.hardState;
-    if (one.resetTo) {
-      this.base = one.resetTo;
-      this.entries = [];
-    }
-    const { truncateFrom } = one;
-    if (truncateFrom !== undefined) this.entries = this.entries.filter((entry) => entry.index < truncateFrom);
-    this.entries.push(...one.entries);
-  }
-
-  compact(through: number): void {
-    const last = this.entries.find((entry) => entry.index === through);
-    if (!last) return;
-    this.base = { index: through, term: last.term };
-    this.entries = this.entries.filter((entry) => entry.index > through);
-  }
-
-  get terms(): TermRun[] {
-    const runs = [this.base];
-    for (const { index, term } of this.entries) if (runs.at(-1)?.term !== term) runs.push({ index, term });
-    return runs;
-  }
-
-  clone(): NaiveLog {
-    const copy = new NaiveLog();
-    copy.base = this.base;
-    copy.entries = [...this.entries];
-    copy.hardState = this.hardState;
-    return copy;
-  }
-}
 
 export type Step = { readonly append: LogBatch } | { readonly compact: number };
 
 /** Returns a random step that is valid in the model's current state. */
-export function randomStep(random: () => number, twin: NaiveLog): Step {
+export function randomStep(random: () => number, twin: Content): Step {
   const below = (n: number): number => Math.floor(random() * n);
   const term = twin.hardState.term + below(2);
   const hardState =
@@ -68,7 +26,7 @@ export function randomStep(random: () => number, twin: NaiveLog): Step {
   return { append: batch(entries, { hardState, resetTo, truncateFrom }) };
 }
 
-export function applyToTwin(twin: NaiveLog, step: Step): void {
+export function applyToTwin(twin: Content, step: Step): void {
   if ('append' in step) twin.append(step.append);
   else twin.compact(step.compact);
 }
@@ -78,7 +36,7 @@ export function applyStep(storage: Storage, step: Step): Promise<void> {
 }
 
 /** Asserts that a storage that was just opened has restored the model's state. */
-export async function assertHolds(storage: Storage, restored: Restored, twin: NaiveLog, what = ''): Promise<void> {
+export async function assertHolds(storage: Storage, restored: Restored, twin: Content, what = ''): Promise<void> {
   await assertHoldsOneOf(storage, restored, [twin], what);
 }
 
@@ -89,7 +47,7 @@ export async function assertHolds(storage: Storage, restored: Restored, twin: Na
 export async function assertHoldsOneOf(
   storage: Storage,
   restored: Restored,
-  twins: readonly NaiveLog[],
+  twins: readonly Content[],
   what: string,
 ): Promise<number> {
   const entries: Entry[] = [];
@@ -104,7 +62,7 @@ export async function assertHoldsOneOf(
   return found;
 }
 
-function isSame(twin: NaiveLog, restored: Restored, found: readonly Entry[]): boolean {
+function isSame(twin: Content, restored: Restored, found: readonly Entry[]): boolean {
   const { hardState, firstIndex, lastIndex } = restored;
   const first = twin.base.index + 1;
   if (lastIndex !== twin.lastIndex || firstIndex > first) return false;
@@ -128,6 +86,6 @@ function summary({
   return `${JSON.stringify(hardState)} with entries ${firstIndex} to ${lastIndex}`;
 }
 
-function summaryOf({ hardState, base, lastIndex }: NaiveLog): string {
+function summaryOf({ hardState, base, lastIndex }: Content): string {
   return summary({ hardState, firstIndex: base.index + 1, lastIndex });
 }

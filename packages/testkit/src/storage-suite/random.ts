@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { seededRandom } from '@raft/core';
-import { applyStep, applyToTwin, NaiveLog, randomStep } from './model.js';
+import { Content } from '../simulator/shared/content.js';
+import { applyStep, applyToTwin, randomStep } from './model.js';
 import { assertLog, opened, reopened } from './world.js';
 import type { StorageCase, StorageWorld } from './world.js';
 
 async function walk(world: StorageWorld, seed: number): Promise<void> {
   const random = seededRandom(seed);
-  const twin = new NaiveLog();
+  const twin = new Content();
   let { storage } = await opened(world);
   for (let round = 0; round < 12; round++) {
     const steps: Promise<void>[] = [];
@@ -22,13 +23,12 @@ async function walk(world: StorageWorld, seed: number): Promise<void> {
     const again = await reopened(world, storage);
     storage = again.storage;
     assert.deepEqual(again.restored.hardState, twin.hardState);
-    assert.deepEqual(again.restored.terms, twin.terms);
+    assert.deepEqual(again.restored.terms, twin.terms());
     assert.equal(again.restored.firstIndex, twin.base.index + 1);
     assert.equal(again.restored.lastIndex, twin.lastIndex);
-    const configurations = twin.entries.filter((entry) => entry.type === 2);
     assert.deepEqual(
       again.restored.configurations.map((entry) => entry.index),
-      configurations.map((entry) => entry.index),
+      twin.configurations().map((entry) => entry.index),
     );
     await assertLog(storage, twin.entries);
   }

@@ -37,8 +37,8 @@ export function disagreement(
 }
 
 /**
- * The cluster began without a UUID, and the member was removed, then added again before it learned the one that the cluster has by now. The leader
- * no longer knows its storage, so it takes its own cluster for another and has to begin anew (docs/upgrading.md).
+ * The cluster began without a UUID, and the member was removed and added again before it learned the UUID. The leader no longer
+ * knows its storage, so the member treats its own cluster as a foreign one and must be wiped (docs/upgrading.md).
  */
 function isTakenForForeign(id: NodeId, member: Raft, leader: Raft): boolean {
   const isUnrecorded = leader.configuration.stores[id] === undefined;

@@ -143,7 +143,7 @@ export class Checker {
     log.entries = this.ledger.committedUpTo(index);
   }
 
-  /** The write equals the log in memory. */
+  /** A write must match the log in memory. */
   #checkWrite(id: NodeId, { log }: Seen, { entries, resetTo, truncateFrom }: LogBatch): void {
     must(
       entries.every((entry) => entry === log.entry(entry.index)),
@@ -188,7 +188,7 @@ export class Checker {
     seen.matches = new Map([...raft.progress.values()].map((progress) => [progress, progress.matchIndex]));
   }
 
-  /** A leader knows what is committed before it changes the membership (the correction of single-server changes). */
+  /** A leader must commit an entry of its own term before it changes the membership. */
   #checkChange({ id, raft }: Host, seen: Seen): void {
     if (raft.configuration === seen.configuration || raft.termAt(raft.configurationIndex) !== raft.term) return;
     must(
@@ -235,7 +235,7 @@ export class Checker {
   #checkWindows({ id, raft }: Host): void {
     const { maxInflightMessages, maxInflightBytes } = this.#limits;
     for (const [peer, { inflightMessages, inflightBytes, matchIndex, nextIndex }] of raft.progress) {
-      // The message that reaches the limit may pass it.
+      // The message that reaches the limit may exceed it.
       must(
         inflightMessages <= maxInflightMessages && inflightBytes < maxInflightBytes + this.#largestMessageBytes,
         () => `${id} has ${inflightMessages} messages, ${inflightBytes} bytes in flight to ${peer}`,
@@ -296,7 +296,7 @@ export class Checker {
     this.#largestMessageBytes = Math.max(this.#largestMessageBytes, bytes);
   }
 
-  /** Compares all logs with all entries that were ever seen; too slow for each turn. */
+  /** Compares the node's whole log with its mirror. This is too slow to run after each turn. */
   checkWholeLog({ id, raft }: Host): void {
     const { log } = this.#seen.get(id) as Seen;
     for (const entry of log.entries)

@@ -67,8 +67,8 @@ export class Host {
   }
 
   /**
-   * With `dice`, the kinds of events come in any order, because a host need not keep one. With `ignoreTime`, deadlines pass unnoticed;
-   * with `onTime`, the turn is not late, however much time has passed.
+   * With `dice`, the kinds of events are handled in random order, which the core must tolerate. With `ignoreTime`, deadlines are not
+   * handled. With `onTime`, the core does not treat the elapsed time as a pause of the process.
    */
   turn(now: number, { dice, ignoreTime = false, onTime = ignoreTime }: TurnOptions = {}): Turn {
     const proposed: Proposed[] = [];

@@ -15,12 +15,12 @@ export interface LoadScene {
   readonly members: readonly Member[];
   readonly leader: Member | undefined;
   readonly isStorm: boolean;
-  /** A fault needs a time without proposals. */
+  /** Whether a fault has suspended proposals. */
   readonly isSilent: boolean;
   /** A member has a new storage that the configuration does not name yet. */
   readonly hasUnrecordedWipe: boolean;
   forgetRecordedWipes(): void;
-  /** The number of the next command or read. */
+  /** Returns a new id for a command or read. */
   takeId(): number;
 }
 
@@ -73,7 +73,7 @@ function change(scene: LoadScene): void {
   });
 }
 
-/** Callers know the leader most of the time; some use a deposed one that does not know it yet. */
+/** Picks the leader most of the time, and sometimes a deposed one that does not know it yet. */
 function someMember(scene: LoadScene): Member {
   const leaders = scene.members.filter((member) => member.isUp && member.host.raft.role === 'leader');
   if (leaders.length > 0 && scene.dice.chance(0.7))

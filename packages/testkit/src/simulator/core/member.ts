@@ -4,6 +4,7 @@ import type { Effects, Raft, RaftOptions, ReadLevel } from '@raft/core/consensus
 import type { Agenda } from '../shared/agenda.js';
 import type { Dice } from '../shared/dice.js';
 import type { Links } from '../shared/links.js';
+import { Process } from '../shared/process.js';
 import { describeBatch, describeMessage } from '../shared/trace.js';
 import type { Checker } from './checker.js';
 import type { CoreCoverage } from './coverage.js';
@@ -32,9 +33,9 @@ export interface World {
   send(message: Message): void;
   note(text: () => string): void;
   takeId(): number;
-  /** The member has another disk. */
+  /** Called when the member's disk is replaced. */
   replaced(member: Member): void;
-  /** After each turn of each member. */
+  /** Called after each turn of each member. */
   turned(member: Member, turn: Turn): void;
 }
 
@@ -45,17 +46,14 @@ export class Member {
   readonly #world: World;
   readonly #options: RaftOptions;
   readonly #dice: Dice;
-  readonly #clock: { readonly offset: number; readonly rate: number };
+  readonly #clockRate: number;
+  #process!: Process;
 
   host: Host;
-  isUp = true;
-  isPaused = false;
   /** Commands in the log whose callers have no result yet, by index. */
   readonly #waiting = new Map<number, { readonly id: number; readonly term: number }>();
-  /** Reads without an answer. */
+  /** Pending reads. */
   readonly reading: Map<number, ReadLevel> = new Map();
-  /** Distinguishes a restarted process from the one before, whose pending work is dropped. */
-  #life = 0;
   #turnPlanned = false;
   #timerAt = Number.POSITIVE_INFINITY;
   #syncing = false;
@@ -73,15 +71,16 @@ export class Member {
     this.#world = world;
     this.#options = { ...raft, id, priority: world.profile.priorities[id] ?? 1, random: dice.fork().random };
     const [slowest, fastest] = [1 - clockDrift, 1 + clockDrift];
-    this.#clock = {
-      offset: dice.between(0, 1000),
-      rate: dice.pick([slowest, fastest, dice.between(slowest, fastest)]),
-    };
+    this.#clockRate = dice.pick([slowest, fastest, dice.between(slowest, fastest)]);
     this.host = this.#start();
   }
 
+  get isUp(): boolean {
+    return this.#process.isAlive;
+  }
+
   get isRunning(): boolean {
-    return this.isUp && !this.isPaused;
+    return this.#process.isRunning;
   }
 
   get hasStalledDisk(): boolean {
@@ -90,7 +89,7 @@ export class Member {
 
   /** The node's next deadline, in virtual time. */
   get deadlineAt(): number {
-    return (this.host.raft.deadline - this.#clock.offset) / this.#clock.rate;
+    return this.#world.agenda.now + (this.host.raft.deadline - this.#process.now()) / this.#clockRate;
   }
 
   receive(message: Message): void {
@@ -159,8 +158,7 @@ export class Member {
     if (survivors > 0 && survivors < unsynced) counts.writesTorn++;
     this.disk.crash(survivors);
     this.#note(() => `crashes; ${survivors} of ${unsynced} unsynced writes survive`);
-    this.isUp = false;
-    this.isPaused = false;
+    this.#process.kill();
     this.#waiting.clear();
     this.#forwarded.clear();
     this.reading.clear();
@@ -168,7 +166,6 @@ export class Member {
 
   restart(): void {
     if (this.isUp) return;
-    this.isUp = true;
     this.host = this.#start();
     this.#note(() => `restarts in term ${this.host.raft.term}, commit ${this.host.raft.commitIndex}`);
   }
@@ -177,13 +174,11 @@ export class Member {
   pause(): void {
     if (!this.isRunning) return;
     this.#world.coverage.counts.pauses++;
-    this.isPaused = true;
+    this.#process.pause();
   }
 
   resume(): void {
-    if (!this.isPaused) return;
-    this.isPaused = false;
-    this.#planTurn();
+    this.#process.resume();
   }
 
   stallDisk(): () => void {
@@ -197,11 +192,12 @@ export class Member {
   }
 
   #start(): Host {
-    this.#life++;
+    const { agenda, profile } = this.#world;
+    this.#process = new Process(agenda, this.#dice, { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs });
     this.#turnPlanned = false;
     this.#timerAt = Number.POSITIVE_INFINITY;
     this.#syncing = false;
-    const host = new Host(this.#options, this.disk, this.#now());
+    const host = new Host(this.#options, this.disk, this.#process.now());
     this.#resending = false;
     this.#streams = new Streams(
       host,
@@ -213,36 +209,31 @@ export class Member {
     return host;
   }
 
-  #now(): number {
-    return this.#clock.offset + this.#world.agenda.now * this.#clock.rate;
-  }
-
   #note(text: () => string): void {
     this.#world.note(() => `${this.id}  ${text()}`);
   }
 
-  /** Runs `task` later unless this process has died by then. */
+  /** Runs `task` later, even during a pause, unless this process has crashed by then. */
   #later(delay: number, task: () => void): void {
-    const life = this.#life;
+    const process = this.#process;
     this.#world.agenda.after(delay, () => {
-      if (this.isUp && life === this.#life) task();
+      if (process.isAlive) task();
     });
   }
 
   #planTurn(): void {
     if (this.#turnPlanned) return;
     this.#turnPlanned = true;
-    this.#later(this.#dice.within(this.#world.profile.turnDelayMs), () => {
+    this.#process.defer(() => {
       this.#turnPlanned = false;
-      if (!this.isPaused) this.#turn();
+      this.#turn();
     });
   }
 
   #turn(): void {
     const { host } = this;
-    const { role, commitIndex, configuration } = host.raft;
-    const before = { role, commitIndex, configuration };
-    const turn = host.turn(this.#now(), { dice: this.#world.profile.shuffled ? this.#dice : undefined });
+    const { role, configuration } = host.raft;
+    const turn = host.turn(this.#process.now(), { dice: this.#world.profile.shuffled ? this.#dice : undefined });
     const { effects } = turn;
     const { write, roleChange: change } = effects;
     if (write !== undefined) this.#note(() => `write ${write.sequence}:${describeBatch(write.batch)}`);
@@ -252,7 +243,7 @@ export class Member {
     for (const message of effects.messages) this.#world.send(message);
     this.#world.spectator?.turned(this, turn);
     this.#world.checker.turned(host, turn);
-    observeTurn(host, turn, before, this.#world.coverage);
+    observeTurn(host, turn, { role, configuration }, this.#world.coverage);
     for (const request of effects.loads) this.#load(request);
     this.#carryOut(effects);
     for (const { id, index } of effects.reads) {
@@ -298,7 +289,7 @@ export class Member {
     this.call((raft, now) => raft.changeMembership(change, now));
   }
 
-  /** Only the caller's own entry counts as success. */
+  /** Acknowledges a command only if the applied entry has the term in which it was proposed. */
   #acknowledge(applied: readonly Entry[]): void {
     for (const { index, term } of applied) {
       if (this.#waiting.get(index)?.term === term) {
@@ -329,7 +320,8 @@ export class Member {
         this.#world.coverage.counts.writesRefused++;
         this.host.refused = refused;
         this.host.persisted = Math.max(this.host.persisted, sequence);
-        if (!this.isPaused) this.#turn();
+        if (this.isRunning) this.#turn();
+        else this.#planTurn();
         return this.#sync();
       }
       this.#later(this.#dice.between(0, 0.5), () => {
@@ -351,11 +343,11 @@ export class Member {
   }
 
   #armTimer(): void {
-    const at = this.deadlineAt;
+    const at = this.host.raft.deadline;
     if (at >= this.#timerAt) return;
     this.#timerAt = at;
     const lateness = this.#dice.between(0.001, 0.5);
-    this.#later(at - this.#world.agenda.now + lateness, () => {
+    this.#process.setTimer(at + lateness, () => {
       if (this.#timerAt === at) this.#timerAt = Number.POSITIVE_INFINITY;
       this.#planTurn();
     });

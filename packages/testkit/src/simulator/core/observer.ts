@@ -3,7 +3,7 @@ import { countRejection } from '../shared/coverage.js';
 import type { CoreCoverage } from './coverage.js';
 import type { Host, Turn } from './host.js';
 
-type Before = Pick<Raft, 'role' | 'commitIndex' | 'configuration'>;
+type Before = Pick<Raft, 'role' | 'configuration'>;
 
 /** Counts the situations that occurred in a turn. */
 export function observeTurn({ raft, disk }: Host, turn: Turn, before: Before, { counts }: CoreCoverage): void {
@@ -17,9 +17,6 @@ export function observeTurn({ raft, disk }: Host, turn: Turn, before: Before, { 
     if (roleChange?.reason.startsWith('its disk') === true) counts.leadersLeftForDisk++;
     if (roleChange?.reason.startsWith('this node paused') === true) counts.lateTurns++;
     if (roleChange?.reason.startsWith('this node has no vote') === true) counts.leadersRemoved++;
-  }
-  if (raft.role === 'leader' && raft.commitIndex > before.commitIndex) {
-    if (raft.termAt(before.commitIndex + 1) !== raft.term) counts.oldTermsCommitted++;
   }
   const truncateFrom = write?.batch.truncateFrom;
   if (truncateFrom !== undefined) {

@@ -11,7 +11,7 @@ import { faultTable } from './faults.js';
 /** The cluster, network, disks, load and faults of one seed. */
 export interface Profile {
   readonly ids: readonly NodeId[];
-  /** A node that it does not name starts with an empty disk. */
+  /** The initial configuration. Other nodes start with an empty disk. */
   readonly configuration: Configuration;
   /** Whether storages have ids. */
   readonly hasStores: boolean;
@@ -19,13 +19,13 @@ export interface Profile {
   readonly snapshotGapMs: number;
   readonly changeGapMs: number;
   readonly transferGapMs: number;
-  /** All logs begin after it, as after a snapshot. With index 0 they are empty, and the configuration is the first entry. */
+  /** All logs begin after this entry, as after a snapshot. With index 0, the configuration is their first entry. */
   readonly base: TermRun;
   readonly raft: Omit<RaftOptions, 'id' | 'random'>;
   readonly network: LinkProfile;
   readonly syncMs: Range;
   readonly loadMs: Range;
-  /** From an event to the turn that handles it. */
+  /** Delay from an event to the turn that handles it. */
   readonly turnDelayMs: Range;
   /** Whether the kinds of events in a turn come in any order. */
   readonly shuffled: boolean;

@@ -61,7 +61,7 @@ class Simulation implements World, CoreScene, LoadScene {
   #silences = 0;
   /** Why the last rejected command was rejected. */
   #lastRefusal: string | undefined;
-  /** Pairs of members of which the first has a report that the second is disconnected. */
+  /** Pairs of members in which the first was told that the second is disconnected. */
   readonly #lost = new Set<string>();
 
   constructor(options: CoreOptions) {
@@ -119,6 +119,7 @@ class Simulation implements World, CoreScene, LoadScene {
     // The leader was transferring leadership, so retry on its successor.
     if (this.#lastRefusal === 'transferring') this.#askOnceMore();
     must(this.checker.reads.ackedIndex > committedIndex, () => 'the last command was not acknowledged');
+    this.coverage.counts.oldTermsCommitted = this.checker.ledger.oldTermsCommitted;
   }
 
   #askOnceMore(): void {
@@ -159,11 +160,11 @@ class Simulation implements World, CoreScene, LoadScene {
     this.#wiped.add(id);
   }
 
-  /** One at a time, and only if all possible leaders have its storage on record: they would count its votes otherwise. */
+  /** Permits one wipe at a time, and only if every possible leader has recorded the old storage: it would count the new one's votes otherwise. */
   mayWipe({ id, disk }: Member): boolean {
     this.forgetRecordedWipes();
     if (this.#wiped.size > 0 || !this.profile.hasStores || !this.#isEnough((other) => other !== id)) return false;
-    // Also after a crash, which loses unsynced writes.
+    // The record must be durable too, because a crash loses unsynced writes.
     return this.members.every(({ disk: other, host: { raft } }) => {
       const known = [other.configuration(), raft.configurationIndex === 0 ? noMembers : raft.configuration];
       return known.every((one) => one === noMembers || one.stores[id] === disk.storeId);
@@ -186,7 +187,7 @@ class Simulation implements World, CoreScene, LoadScene {
     for (const id of this.#wiped) if (this.#isBack(id)) this.#wiped.delete(id);
   }
 
-  /** It votes with its new storage, or has no vote at all, and that is committed. */
+  /** Whether a committed configuration records the member's new storage, or no longer includes the member. */
   #isBack(id: NodeId): boolean {
     const raft = this.leader?.host.raft;
     if (raft === undefined || raft.configurationIndex > raft.commitIndex) return false;
@@ -221,7 +222,7 @@ class Simulation implements World, CoreScene, LoadScene {
     return this.members[Number(id) - 1] as Member;
   }
 
-  /** The transport reports peers as disconnected or connected. */
+  /** Periodically reports disconnected and reconnected peers, as a transport does. */
   #reportConnections(): void {
     this.agenda.after(this.profile.raft.electionTimeoutMs.max, () => {
       for (const member of this.members)
@@ -272,7 +273,7 @@ class Simulation implements World, CoreScene, LoadScene {
     }
   }
 
-  /** The voters of all configurations in any log, because it is not known which is the last. */
+  /** Whether these nodes are a quorum of the configuration in every log: any of them may become the final one. */
   #isEnough(has: (id: NodeId) => boolean): boolean {
     const configurations = this.members.map(({ host }) => host.raft.configuration);
     // Wiped members are about to become voters again.
@@ -305,7 +306,7 @@ class Simulation implements World, CoreScene, LoadScene {
       fault?.undo();
       this.#converge('after the return of a lost node');
     };
-    // Without pre-votes it is in a later term by now, and says so when it is back.
+    // Without PreVote, the member has a higher term by now and deposes the leader when it returns.
     if (preVote) back();
     const { role, term: termAfter } = leader.host.raft;
     must(
@@ -315,7 +316,7 @@ class Simulation implements World, CoreScene, LoadScene {
     if (!preVote) back();
   }
 
-  /** No connection is lost, as when a process with many groups restarts one: in a quiescent group it has to ask for a leader. */
+  /** Restarts a member without a lost connection, as when a process restarts one of many groups. If the group is quiescent, it must ask for the leader. */
   #restartUnseen(): void {
     if (!this.profile.raft.quiesce) return;
     this.agenda.runUntil(this.agenda.now + 6 * this.profile.raft.electionTimeoutMs.max);
@@ -331,7 +332,7 @@ class Simulation implements World, CoreScene, LoadScene {
 
   // Convergence
 
-  /** Within a bounded time there is one leader, and all healthy nodes have applied the same log. */
+  /** Waits, for a bounded time, until a leader exists and all healthy nodes have applied the same log. */
   #converge(when: string): void {
     const { electionTimeoutMs } = this.profile.raft;
     const entries = Math.max(...this.members.map(({ host }) => host.raft.lastIndex)) - this.profile.base.index + 100;

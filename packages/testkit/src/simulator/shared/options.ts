@@ -1,13 +1,31 @@
 import type { Operation } from '../../checker/history.js';
-import type { SimulationOptions, SimulationResult } from '../node/options.js';
 import { Dice } from './dice.js';
 import type { PlannedFault } from './fault-schedule.js';
 
 /** The options that a run takes at both levels. */
-export type RunOptions = Pick<SimulationOptions, 'seed' | 'nodes' | 'log' | 'onlyFaults'>;
+export interface RunOptions {
+  /** An integer from 0 to 2^32 − 1, which determines the whole run. */
+  readonly seed: number;
+  /** Number of initial voters, from 1 to 9. Default: the seed determines it. */
+  readonly nodes?: number | undefined;
+  /** Whether to keep a log of all events, or a function that gets each line at once. Logging is slow. Default: false. */
+  readonly log?: boolean | ((line: string) => void) | undefined;
+  /** Numbers of the planned faults to inject, counted from 0. Default: all. */
+  readonly onlyFaults?: readonly number[] | undefined;
+}
 
 /** What a run reports at both levels. Only whole nodes have clients, and so a history. */
-export interface RunResult extends Omit<SimulationResult, 'counts' | 'strikes' | 'operations' | 'history'> {
+export interface RunResult {
+  readonly seed: number;
+  /** Hash of all events. It is equal for equal seeds, on every machine. */
+  readonly hash: string;
+  /** The error that ended the run; undefined if it succeeded. */
+  readonly failure: Error | undefined;
+  readonly virtualMs: number;
+  readonly steps: number;
+  readonly plannedFaults: number;
+  /** The log of all events; empty unless the option `log` is true. */
+  readonly log: readonly string[];
   readonly counts: Readonly<Record<string, number>>;
   readonly history?: readonly Operation[];
   readonly operations?: number;

@@ -1,5 +1,5 @@
 import type { LogIndex, NodeEvents, NodeId, NodeStatus, Term } from '@raft/core';
-import type { Process } from '../cluster/process.js';
+import type { Process } from '../../shared/process.js';
 import type { NodeProfile } from '../profile.js';
 import { must } from '../../shared/violation.js';
 

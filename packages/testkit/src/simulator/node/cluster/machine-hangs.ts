@@ -1,5 +1,5 @@
 import type { Machine } from './machine.js';
-import type { Process } from './process.js';
+import type { Process } from '../../shared/process.js';
 
 /** Makes a member's `apply` and `restore` hang, like those of a state machine that waits for a locked database. */
 export class MachineHangs {

@@ -11,7 +11,7 @@ import { watchMachine } from './machine.js';
 import type { Machine } from './machine.js';
 import { MachineHangs } from './machine-hangs.js';
 import type { Network } from './network.js';
-import { Process } from './process.js';
+import { Process } from '../../shared/process.js';
 import type { Profile } from '../profile.js';
 import { StateDisk } from './state-disk.js';
 import { SimulatedStorage } from './storage.js';

@@ -6,7 +6,7 @@ import type { Dice } from '../../shared/dice.js';
 import { Links } from '../../shared/links.js';
 import type { LinkProfile } from '../../shared/links.js';
 import type { Counts } from '../coverage.js';
-import type { Process } from './process.js';
+import type { Process } from '../../shared/process.js';
 
 export interface NetworkProfile extends LinkProfile {
   /** Whether each message gets its own frame, instead of one frame per peer and call. */

@@ -14,7 +14,7 @@ import type { Agenda } from '../../shared/agenda.js';
 import type { StoredSnapshot } from '../../shared/content.js';
 import type { Disk, DiskOperation } from './disk.js';
 import type { Mirror } from './mirror.js';
-import type { Process } from './process.js';
+import type { Process } from '../../shared/process.js';
 
 export interface StorageWatcher {
   /** Called before the storage accepts or refuses the batch. */
@@ -36,13 +36,13 @@ export class SimulatedStorage implements Storage {
   readonly #disk: Disk;
   readonly #process: Process;
   readonly #agenda: Agenda;
-  readonly #watcher: StorageWatcher;
+  readonly #watcher: StorageWatcher | undefined;
   #state: 'new' | 'open' | 'broken' | 'closed' = 'new';
   /** Number of rejected batches whose callers do not know yet. Later batches would leave a gap in the log, so they are rejected too. */
   #refusals = 0;
   #writer: object | undefined;
 
-  constructor(disk: Disk, process: Process, agenda: Agenda, watcher: StorageWatcher) {
+  constructor(disk: Disk, process: Process, agenda: Agenda, watcher?: StorageWatcher) {
     this.#disk = disk;
     this.#process = process;
     this.#agenda = agenda;
@@ -70,11 +70,11 @@ export class SimulatedStorage implements Storage {
   }
 
   append(batch: LogBatch): Promise<void> {
-    if (this.isOpen) this.#watcher.appending(batch);
+    if (this.isOpen) this.#watcher?.appending(batch);
     const failure = this.#errorOf('append');
     if (failure !== undefined) return this.#later(() => Promise.reject(failure));
     if (this.#lacksRoomFor(batch)) return this.#refuse(batch);
-    this.#watcher.appended(batch);
+    this.#watcher?.appended(batch);
     return new Promise((resolve) => {
       this.#disk.write({
         canTear: true,
@@ -108,7 +108,7 @@ export class SimulatedStorage implements Storage {
   }
 
   compact(through: LogIndex): Promise<void> {
-    this.#watcher.compacting();
+    this.#watcher?.compacting();
     const failure = this.#errorOf('compact');
     if (failure !== undefined) return this.#later(() => Promise.reject(failure));
     return new Promise((resolve) => {
@@ -131,7 +131,7 @@ export class SimulatedStorage implements Storage {
         chunks.push(chunk.slice());
         await this.#wait('write');
         if (!this.#disk.isFull) return;
-        this.#watcher.snapshotRefused();
+        this.#watcher?.snapshotRefused();
         throw new StorageError('RAFT_STORAGE_FULL', 'no room for a chunk of a snapshot');
       },
       commit: async () => {
@@ -182,7 +182,7 @@ export class SimulatedStorage implements Storage {
   #asRead({ rot }: StoredSnapshot, size: number, chunk: Uint8Array, at: number): Uint8Array {
     const place = rot === undefined ? -1 : Math.floor(rot.at * size) - at;
     if (rot === undefined || place < 0 || place >= chunk.length) return chunk;
-    this.#watcher.readRot();
+    this.#watcher?.readRot();
     if (rot.isSeen) throw new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot is damaged at offset ${at + place}`);
     return chunk.map((byte, i) => (i === place ? byte ^ 1 : byte));
   }
@@ -221,7 +221,7 @@ export class SimulatedStorage implements Storage {
   /** Rejects the batch after all earlier writes have settled: appends settle in the order of their calls. */
   #refuse(batch: LogBatch): Promise<void> {
     this.#refusals++;
-    this.#watcher.refused(batch);
+    this.#watcher?.refused(batch);
     return new Promise((_, reject) => {
       const settle = (): void => {
         this.#refusals--;
@@ -259,7 +259,7 @@ export class SimulatedStorage implements Storage {
     if (this.#disk.failing !== operation) return undefined;
     this.#disk.failing = undefined;
     this.#state = 'broken';
-    this.#watcher.failed(operation);
+    this.#watcher?.failed(operation);
     return new StorageError('RAFT_STORAGE_IO', `the disk failed at ${operation}`);
   }
 

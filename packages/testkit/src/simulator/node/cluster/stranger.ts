@@ -1,81 +1,46 @@
-import { createNode, EntryType } from '@raft/core';
-import type { Entry, NodeId } from '@raft/core';
+import { EntryType } from '@raft/core';
+import type { NodeId } from '@raft/core';
 import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
+import { noMembers } from '../../shared/content.js';
 import type { Content } from '../../shared/content.js';
 import type { Dice } from '../../shared/dice.js';
 import { Disk } from './disk.js';
 import type { NodeVictim } from '../faults/scene.js';
 import type { Member, World } from './member.js';
-import { Process } from './process.js';
-import { SimulatedStorage } from './storage.js';
+import { uncheckedNode } from './unchecked-node.js';
 
 const CLUSTER_UUID = '00000000-0000-4000-8000-000000000000';
 
 /**
- * A member of another cluster under the id and address of a simulated node, as if an operator had started it with the wrong data
- * directory. Its configuration names the simulated nodes. Its log and its term may be ahead of theirs, or behind.
+ * Starts a member of another cluster under the id and address of a simulated node, as if an operator had started it with the wrong data
+ * directory. Its configuration names the simulated nodes. Its log and its term may be ahead of theirs, or behind. Returns a function that ends it.
  */
-class Stranger {
-  readonly id: NodeId;
-  readonly #process: Process;
-  readonly #end: () => void;
+function startStranger({ id, address }: Member, ids: readonly NodeId[], dice: Dice, world: World): () => void {
+  const disk = new Disk(world.profile.disk, world.agenda, dice.fork());
+  const term = dice.whole(2, 40);
+  const members = { ...noMembers, voters: [...ids], addresses: world.addressesOf(ids) };
+  const configuration = { ...members, stores: { [id]: disk.storeId }, clusterUuid: CLUSTER_UUID };
+  const first = { index: 1, term, type: EntryType.configuration, data: encodeConfiguration(configuration) };
+  const empty = { term, type: EntryType.empty, data: new Uint8Array(0) };
+  const rest = Array.from({ length: dice.whole(0, 300) }, (_, offset) => ({ index: offset + 2, ...empty }));
+  const entries = [first, ...rest];
+  const hardState = { term, votedFor: undefined, commitIndex: entries.length };
+  for (const content of [disk.durable, disk.written]) content.append({ hardState, entries });
 
-  constructor({ id, address }: Member, ids: readonly NodeId[], dice: Dice, world: World) {
-    const { agenda, network, profile, application } = world;
-    this.id = id;
-    const disk = new Disk(profile.disk, agenda, dice.fork());
-    const term = dice.whole(2, 40);
-    const entry = (index: number, type: EntryType, data: Uint8Array = new Uint8Array(0)): Entry => ({
-      index,
-      term,
-      type,
-      data,
-    });
-    const members = { voters: [...ids], outgoing: [], learners: [], addresses: world.addressesOf(ids) };
-    const configuration = { ...members, stores: { [id]: disk.storeId }, returning: [], clusterUuid: CLUSTER_UUID };
-    const rest = Array.from({ length: dice.whole(0, 300) }, (_, place) => entry(place + 2, EntryType.empty));
-    const entries = [entry(1, EntryType.configuration, encodeConfiguration(configuration)), ...rest];
-    const hardState = { term, votedFor: undefined, commitIndex: entries.length };
-    for (const content of [disk.durable, disk.written]) content.append({ hardState, entries });
-
-    const { turnDelayMs } = profile;
-    this.#process = new Process(agenda, dice.fork(), { clockRate: 1, turnDelayMs }, () => {});
-    const transport = network.transport(id, address, this.#process);
-    const ignore = (): void => {};
-    const node = createNode<Uint8Array, unknown, unknown, unknown>({
-      id,
-      storage: new SimulatedStorage(disk, this.#process, agenda, {
-        appending: ignore,
-        appended: ignore,
-        refused: ignore,
-        snapshotRefused: ignore,
-        failed: ignore,
-        compacting: ignore,
-        readRot: ignore,
-      }),
-      transport,
-      stateMachine: application.createMachine(),
-      ...profile.node,
-      clock: this.#process,
-      random: dice.fork().random,
-    });
-    this.#process.run('arrival', () => {
-      void transport.start();
-      node.start().catch((error: unknown) => world.violated(error));
-    });
-    this.#end = () => void transport.close();
-  }
-
-  end(): void {
-    this.#process.kill();
-    this.#end();
-  }
+  const { node, process, transport } = uncheckedNode(world, id, address, disk, dice);
+  void transport.start();
+  node.start().catch((error: unknown) => world.violated(error));
+  return () => {
+    process.kill();
+    void transport.close();
+  };
 }
 
 /** Replaces one node at a time, and only while all others have stored the UUID of their cluster: a node without it accepts any leader. */
 export class Strangers {
   readonly #world: World;
-  #present: Stranger | undefined;
+  /** The node that is replaced at the moment. */
+  #present: NodeId | undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -86,7 +51,7 @@ export class Strangers {
   }
 
   has(id: NodeId): boolean {
-    return this.#present?.id === id;
+    return this.#present === id;
   }
 
   /** Replaces a node and returns a function that ends this. Returns undefined if it is not possible at the moment. */
@@ -98,10 +63,10 @@ export class Strangers {
     member.crash();
     member.isReplaced = true;
     const ids = members.map(({ id }) => id);
-    const stranger = new Stranger(member, ids, dice, this.#world);
-    this.#present = stranger;
+    const end = startStranger(member, ids, dice, this.#world);
+    this.#present = member.id;
     return () => {
-      stranger.end();
+      end();
       this.#present = undefined;
       member.isReplaced = false;
     };

@@ -1,12 +1,11 @@
-import { createNode, encodeRecoveryEntry, EntryType, RaftError } from '@raft/core';
+import { encodeRecoveryEntry, EntryType, RaftError } from '@raft/core';
 import type { LogIndex } from '@raft/core';
 import type { Application } from '../clients/application.js';
 import type { Content } from '../../shared/content.js';
 import { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import type { Member, SimulatedNode, World } from '../cluster/member.js';
-import { Process } from '../cluster/process.js';
-import { SimulatedStorage } from '../cluster/storage.js';
+import { uncheckedNode } from '../cluster/unchecked-node.js';
 import type { Dice } from '../../shared/dice.js';
 import { must } from '../../shared/violation.js';
 
@@ -105,28 +104,7 @@ export class Backup {
   }
 
   #start(disk: Disk): Started {
-    const { agenda, application, network, profile } = this.#scene;
-    const ignore = (): void => {};
-    const process = new Process(agenda, this.#dice.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs }, ignore);
-    const machine = application.createMachine();
-    const storage = new SimulatedStorage(disk, process, agenda, {
-      appending: ignore,
-      appended: ignore,
-      refused: ignore,
-      snapshotRefused: ignore,
-      failed: ignore,
-      compacting: ignore,
-      readRot: ignore,
-    });
-    const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
-      id: ID,
-      storage,
-      transport: network.transport(ID, ID, process),
-      stateMachine: machine,
-      ...profile.node,
-      clock: process,
-      random: this.#dice.fork().random,
-    });
+    const { node, machine, process } = uncheckedNode(this.#scene, ID, ID, disk, this.#dice);
     const kill = (): void => {
       process.kill();
       disk.crash();

@@ -1,4 +1,5 @@
 import type { Dice } from '../../shared/dice.js';
+import { isolate } from '../../shared/faults.js';
 import type { Fault } from '../../shared/faults.js';
 import type { NodeScene } from './scene.js';
 
@@ -17,20 +18,14 @@ export function shortTerms(scene: NodeScene, dice: Dice): Fault | undefined {
   const gateway = dice.pick(members);
   let isOver = false;
   let isolated: string | undefined;
-  const setLinks = (change: 'cut' | 'mend'): void => {
-    for (const { id } of members) {
-      if (isolated === undefined || id === isolated) continue;
-      network[change](id, isolated);
-      network[change](isolated, id);
-    }
-  };
+  let cut: Fault | undefined;
   const isolateLeader = (): void => {
     if (isOver) return;
     const leader = scene.leader?.id;
     if (leader !== undefined && leader !== isolated) {
-      setLinks('mend');
+      cut?.undo();
       isolated = leader;
-      setLinks('cut');
+      cut = isolate(scene, leader);
     }
     scene.after(dice.between(0, electionTimeoutMs.max), isolateLeader);
   };
@@ -47,7 +42,7 @@ export function shortTerms(scene: NodeScene, dice: Dice): Fault | undefined {
     undo() {
       isOver = true;
       network.entryBlocks--;
-      setLinks('mend');
+      cut?.undo();
     },
   };
 }

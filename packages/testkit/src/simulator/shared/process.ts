@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@raft/core';
-import type { Agenda, Appointment } from '../../shared/agenda.js';
-import type { Dice, Range } from '../../shared/dice.js';
+import type { Agenda, Appointment } from './agenda.js';
+import type { Dice, Range } from './dice.js';
 
 export interface ProcessProfile {
   /** Speed of the process's clock relative to virtual time. */
@@ -24,7 +24,7 @@ export class Process implements Clock {
   readonly #agenda: Agenda;
   readonly #dice: Dice;
   readonly #profile: ProcessProfile;
-  readonly #ran: () => void;
+  readonly #ran: (() => void) | undefined;
   readonly #alarms = new Set<Alarm>();
   /** The clock's value at virtual time 0. */
   #offset: number;
@@ -40,7 +40,7 @@ export class Process implements Clock {
   pauses = 0;
 
   /** `ran` is called after each task. */
-  constructor(agenda: Agenda, dice: Dice, profile: ProcessProfile, ran: () => void) {
+  constructor(agenda: Agenda, dice: Dice, profile: ProcessProfile, ran?: () => void) {
     this.#agenda = agenda;
     this.#dice = dice;
     this.#profile = profile;
@@ -106,7 +106,7 @@ export class Process implements Clock {
       return;
     }
     task();
-    this.#ran();
+    this.#ran?.();
   }
 
   pause(): void {

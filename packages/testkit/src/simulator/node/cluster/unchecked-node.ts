@@ -1,0 +1,33 @@
+import { createNode } from '@raft/core';
+import type { Address, NodeId, Transport } from '@raft/core';
+import type { Dice } from '../../shared/dice.js';
+import { Process } from '../../shared/process.js';
+import type { Disk } from './disk.js';
+import type { Machine } from './machine.js';
+import type { SimulatedNode, World } from './member.js';
+import { SimulatedStorage } from './storage.js';
+
+export interface UncheckedNode {
+  readonly node: SimulatedNode;
+  readonly machine: Machine;
+  readonly process: Process;
+  readonly transport: Transport;
+}
+
+/** Creates a node that is not a member of the simulated cluster, so no invariant checks its steps. The caller starts it. */
+export function uncheckedNode(world: World, id: NodeId, address: Address, disk: Disk, dice: Dice): UncheckedNode {
+  const { agenda, application, network, profile } = world;
+  const process = new Process(agenda, dice.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });
+  const transport = network.transport(id, address, process);
+  const machine = application.createMachine();
+  const node = createNode<Uint8Array, unknown, unknown, unknown>({
+    id,
+    storage: new SimulatedStorage(disk, process, agenda),
+    transport,
+    stateMachine: machine,
+    ...profile.node,
+    clock: process,
+    random: dice.fork().random,
+  });
+  return { node, machine, process, transport };
+}
