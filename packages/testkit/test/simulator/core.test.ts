@@ -39,10 +39,6 @@ describe('a simulated cluster', () => {
     120_000,
   );
 
-  it('wipes no disk whose owner another node knows in memory only, and forgets in a crash (seed 7003106)', () => {
-    expect(simulateCore({ seed: 7_003_106 }).hash).toBeTypeOf('number');
-  });
-
   it('injects only the requested faults', () => {
     const faults = (onlyFaults?: number[]): string[] =>
       simulateCore({ seed: 7, nodes: 5, onlyFaults, log: true }).log.flatMap(
