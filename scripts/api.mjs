@@ -7,10 +7,28 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { parseSync, visitorKeys } from 'oxc-parser';
 
+/**
+ * @typedef {Record<string, any>} Node A syntax node. This script probes fields across node types, so they are untyped.
+ * @typedef {{ from?: string | undefined, name: string, isType?: boolean | undefined }} Source Where a name comes from.
+ */
+
+/**
+ * @typedef {object} Module
+ * @property {string} file
+ * @property {string} text
+ * @property {import('oxc-parser').Comment[]} comments
+ * @property {Map<string, Node[]>} declared
+ * @property {Map<string, Source>} names
+ * @property {Map<string, Source>} exported
+ */
+
 const root = resolve(import.meta.dirname, '..');
 const folder = join(root, 'tests/api');
 
-/** Of every package that programs import: the specifier, and the declarations behind it. */
+/**
+ * Of every package that programs import: the specifier, and the declarations behind it.
+ * @returns {{ name: string, specifier: string, file: string, only?: string }[]}
+ */
 function entryPoints(top = root) {
   const folders = ['proto', ...readdirSync(join(top, 'packages')).map((name) => `packages/${name}`)];
   const ofPackages = folders.flatMap((folder) => {
@@ -28,16 +46,23 @@ function entryPoints(top = root) {
   return [...ofPackages, { ...status, only: 'describe' }];
 }
 
+/** @type {Map<string, Module>} */
 const modules = new Map();
 
-/** What a file declares (name to nodes: overloads are several), imports and exports (name to where it comes from). */
+/**
+ * What a file declares (name to nodes: overloads are several), imports and exports (name to where it comes from).
+ * @param {string} file
+ * @returns {Module}
+ */
 function load(file) {
-  if (modules.has(file)) return modules.get(file);
+  const cached = modules.get(file);
+  if (cached !== undefined) return cached;
   const text = readFileSync(file, 'utf8');
   const { program, comments } = parseSync(file, text);
+  /** @type {Module} */
   const module = { file, text, comments, declared: new Map(), names: new Map(), exported: new Map() };
   modules.set(file, module);
-  for (const statement of program.body) {
+  for (const statement of /** @type {Node[]} */ (program.body)) {
     const from = statement.source?.value;
     if (statement.type === 'ExportAllDeclaration') {
       // A deprecated entry point re-exports another package, whose declarations it is compared with.
@@ -54,7 +79,9 @@ function load(file) {
       else module.exported.set(one.exported.name, { ...source, isType: statement.exportKind === 'type' });
     }
     const declaration = statement.declaration ?? statement;
-    for (const { name } of declaration.declarations?.map(({ id }) => id) ?? [declaration.id ?? {}]) {
+    for (const { name } of declaration.declarations?.map((/** @type {Node} */ { id }) => id) ?? [
+      declaration.id ?? {},
+    ]) {
       if (name === undefined) continue;
       module.declared.set(name, [...(module.declared.get(name) ?? []), declaration]);
       if (statement.declaration)
@@ -64,12 +91,17 @@ function load(file) {
   return module;
 }
 
-/** Where a name is declared: in a file of the package, or in another package. */
+/**
+ * Where a name is declared: in a file of the package, or in another package.
+ * @param {Module} module
+ * @param {Source} source
+ * @returns {Source & { module?: Module }}
+ */
 function resolveName(module, { from, name }) {
-  if (from === undefined)
-    return module.declared.has(name) || !module.names.has(name)
-      ? { module, name }
-      : resolveName(module, module.names.get(name));
+  if (from === undefined) {
+    const imported = module.declared.has(name) ? undefined : module.names.get(name);
+    return imported === undefined ? { module, name } : resolveName(module, imported);
+  }
   if (!from.startsWith('.')) return { from, name };
   const target = load(join(dirname(module.file), from.replace(/\.js$/, '.d.ts')));
   const source = target.exported.get(name);
@@ -80,6 +112,10 @@ function resolveName(module, { from, name }) {
 /** What a program cannot use: members that are not public, and the constructor of a class that is only the base of an exported one. */
 const hidden = new WeakSet();
 
+/**
+ * @param {Node} declaration
+ * @param {boolean} isExported
+ */
 function hideMembers(declaration, isExported) {
   if (declaration.type !== 'ClassDeclaration') return;
   for (const member of declaration.body.body)
@@ -90,11 +126,16 @@ function hideMembers(declaration, isExported) {
 /**
  * The text of a declaration without comments and hidden members. Methods are written as properties:
  * the compiler compares only the parameters of those strictly.
+ * @param {Module} module
+ * @param {Node} declaration
  */
 function textOf({ text, comments }, declaration) {
+  /** @type {[start: number, end: number, replacement: string][]} */
   const edits = comments.map(({ start, end }) => [start, end, '']);
   visit(declaration, (node) => {
+    /** @type {Node[]} */
     const members = node.type === 'TSTypeLiteral' ? node.members : Array.isArray(node.body) ? node.body : [];
+    /** @param {Node} member */
     const nameOf = ({ key }) => key && text.slice(key.start, key.end);
     for (const member of members) {
       if (hidden.has(member)) {
@@ -118,6 +159,10 @@ function textOf({ text, comments }, declaration) {
     .replace(/^declare /, '');
 }
 
+/**
+ * @param {Node} node
+ * @param {(node: Node) => void} see
+ */
 function visit(node, see) {
   if (hidden.has(node)) return;
   see(node);
@@ -125,7 +170,10 @@ function visit(node, see) {
     for (const child of [node[key]].flat()) if (child?.type !== undefined) visit(child, see);
 }
 
-/** The names of types that a declaration mentions. */
+/**
+ * The names of types that a declaration mentions.
+ * @param {Node} declaration
+ */
 function mentioned(declaration) {
   const found = new Set();
   visit(declaration, ({ typeName, exprName, expression, superClass }) => {
@@ -136,7 +184,11 @@ function mentioned(declaration) {
   return found;
 }
 
-/** All that an entry point exports: the names, then their declarations and what those mention. */
+/**
+ * All that an entry point exports: the names, then their declarations and what those mention.
+ * @param {string} file
+ * @param {string} [only]
+ */
 function exportsOf(file, only) {
   const entry = load(file);
   const exported = [...entry.exported]
@@ -144,12 +196,13 @@ function exportsOf(file, only) {
     .sort(([a], [b]) => (a < b ? -1 : 1));
   const imports = [];
   const written = new Map();
+  /** @type {[Module, Source][]} */
   const later = exported.map(([, source]) => [entry, source]);
   for (const [module, source] of later) {
     const { module: home, name, from } = resolveName(module, source);
     if (from !== undefined) imports.push(`import type { ${name} } from '${from}';`);
     const nodes = home?.declared.get(name);
-    if (nodes === undefined) continue;
+    if (home === undefined || nodes === undefined) continue;
     if ((written.get(name)?.home ?? home) !== home) throw new Error(`${name} means two things: ${home.file}`);
     if (written.has(name)) continue;
     for (const node of nodes) hideMembers(node, entry.exported.has(name));
@@ -164,9 +217,13 @@ function exportsOf(file, only) {
   return `${[...names, ...new Set(imports.sort()), ...[...written.values()].map(({ text }) => text)].join('\n')}\n`;
 }
 
-/** The flags and exit codes of the programs, as their help tells them. */
+/**
+ * The flags and exit codes of the programs, as their help tells them.
+ * @param {string} top
+ */
 function programs(top) {
   const server = 'apps/server/dist/main.js';
+  /** @type {Record<string, string[]>} */
   const all = {
     'raft-server': [server],
     'raft-server storage': [server, 'storage'],
@@ -176,6 +233,7 @@ function programs(top) {
     'raft-client': ['apps/client/dist/main.js'],
   };
   const lines = Object.entries(all).flatMap(([name, [file, ...args]]) => {
+    /** @param {string[]} command */
     const helpOf = (...command) =>
       execFileSync(process.execPath, [join(top, file), ...args, ...command, '--help'], { encoding: 'utf8', env: {} });
     const [options, codes] = helpOf().split('Exit codes:');
@@ -184,7 +242,7 @@ function programs(top) {
     const texts = [options, ...commands.filter((command) => !all[`${name} ${command}`]).map((one) => helpOf(one))];
     const flags = texts.flatMap((text) => text.split(/^ {2}(?=--)/m).slice(1));
     return [
-      ...new Set(flags.map((flag) => `${name} ${/^\S+/.exec(flag)[0]}${flag.includes('[boolean]') ? '' : '=TEXT'}`)),
+      ...new Set(flags.map((flag) => `${name} ${flag.split(/\s/)[0]}${flag.includes('[boolean]') ? '' : '=TEXT'}`)),
       ...[...codes.matchAll(/(?:^|,)\s(\d+) /g)].map(([, code]) => `${name} exits with ${code}`),
     ];
   });
@@ -194,7 +252,7 @@ function programs(top) {
 /** What there is, by the name of its file in `tests/api`. */
 export function presentApi(top = root) {
   return new Map([
-    ...entryPoints(top).map(({ name, file, only }) => [`${name}.txt`, exportsOf(file, only)]),
+    ...entryPoints(top).map(({ name, file, only }) => /** @type {const} */ ([`${name}.txt`, exportsOf(file, only)])),
     ['programs.txt', programs(top)],
   ]);
 }
@@ -203,7 +261,11 @@ export function recordedApi() {
   return new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
 }
 
-/** The recorded text as the compiler may compare it with the present package. */
+/**
+ * The recorded text as the compiler may compare it with the present package.
+ * @param {string} text
+ * @param {string} specifier
+ */
 function comparable(text, specifier) {
   // An error may have a new code, which a program has to expect.
   let result = text.replace(/'RAFT_\w+'(?: \| 'RAFT_\w+')*/g, 'any');
@@ -220,8 +282,11 @@ function comparable(text, specifier) {
 /**
  * What programs that were written against the recorded API would miss in the present one: what the compiler says of them, and flags, exit
  * codes and error codes that are gone.
+ * @param {ReadonlyMap<string, string>} recorded
+ * @param {ReadonlyMap<string, string>} present
  */
 export function missing(recorded, present) {
+  /** @type {(texts: ReadonlyMap<string, string>, pattern: RegExp) => Set<string>} */
   const found = (texts, pattern) => new Set([...texts.values()].flatMap((text) => text.match(pattern) ?? []));
   const gone = [/^raft-.*$/gm, /'RAFT_\w+'/g].flatMap((pattern) => {
     const now = found(present, pattern);

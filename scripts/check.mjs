@@ -9,7 +9,7 @@ const steps = [
   ['packages as published', 'node scripts/check-packages.mjs'],
   ['lint', 'oxlint --type-aware --deny-warnings --report-unused-disable-directives'],
   ['types', 'tsc -p tsconfig.check.json && tsc -p apps/dashboard'],
-  ['types of scripts and benchmarks', 'tsc -p bench'],
+  ['types of scripts and benchmarks', 'tsc -p scripts && tsc -p bench'],
   ['layering and tidiness', 'vitest run --project quick --reporter=dot tests/repo'],
   ['generated code', 'pnpm --silent --filter @raft/proto run generate:check'],
   ['unused files, exports and dependencies', 'knip --no-progress'],
