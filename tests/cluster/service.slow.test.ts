@@ -38,7 +38,8 @@ it.each([
     const nodes = await Promise.all([
       start('1', { bootstrap }),
       start('2', { bootstrap }),
-      start('3', { listen: addressOf('3') }),
+      // A transport object gets the service after it was created.
+      start('3', { transport: transport({ nodeId: '3', clusterId: 'raft', listen: addressOf('3') }) }),
     ]);
     await using client = connect({ peers: bootstrap, connector: connector(), stateMachine: bank, timeoutMs: 30_000 });
     expect(await client.propose(['deposit', 'ada', 1])).toBe(1);
@@ -60,6 +61,7 @@ it.each([
       stderr: expect.stringContaining('not the key-value store'),
     });
 
+    expect(await client.status(addressOf('3'))).toMatchObject({ role: 'leader' });
     await nodes[2].stop();
     expect(await client.propose(['deposit', 'ada', 1])).toBe(2);
     expect(await client.read(['balance', 'ada'])).toBe(2);

@@ -1,4 +1,4 @@
-import { createNode } from '@raft/core';
+import { startNode } from '@raft/core';
 import { KvClient, kvService, KvStateMachine } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
@@ -7,21 +7,16 @@ const network = memoryNetwork();
 const members = { 1: 'node-1', 2: 'node-2', 3: 'node-3' };
 
 const nodes = await Promise.all(
-  Object.entries(members).map(async ([id, address]) => {
-    // The service needs the node and the node its transport: calls come only once both are there.
-    const transport = network.transport({ nodeId: id, address, onCall: (call) => serve(call) });
-    const node = createNode({
+  Object.entries(members).map(([id, address]) =>
+    startNode({
       id,
       storage: memoryStorage(),
-      transport,
+      transport: network.transport({ nodeId: id, address }),
       stateMachine: new KvStateMachine(),
+      service: kvService,
       bootstrap: members,
-    });
-    const serve = kvService(node);
-    await transport.start();
-    await node.start();
-    return { node, transport };
-  }),
+    }),
+  ),
 );
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -44,7 +39,4 @@ await client.delete('greeting');
 console.log(await client.get('greeting')); // undefined
 
 client.close();
-for (const { node, transport } of nodes) {
-  await node.stop();
-  await transport.close();
-}
+for (const node of nodes) await node.stop();

@@ -48,6 +48,10 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     });
   }
 
+  serve(handler: CallHandler): void {
+    this.inbound.serve(handler);
+  }
+
   probe(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
     return probe(this.self, address, nodeId, (hello, events) =>
       dial(this.dialer, address, hello, {

@@ -11,7 +11,7 @@ export type { ServiceOptions } from './server/options.js';
 // For clients.
 export { connect } from './client/connect.js';
 export type { Client, FunctionsClient, StateMachineClientOptions } from './client/connect.js';
-export { ClusterClient } from './client/cluster-client.js';
+export type { ClusterClient } from './client/cluster-client.js';
 export type { ClientOptions } from './client/options.js';
 export type { Peers } from './client/servers.js';
 export type { ServerStatus } from './status.js';

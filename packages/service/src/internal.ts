@@ -1,5 +1,6 @@
 /** @internal The parts from which @raft/kv builds its service and client. They are outside the compatibility promise. */
 export { checkTimeout } from './check-timeout.js';
+export { ClusterClient } from './client/cluster-client.js';
 export { Dispatcher } from './client/dispatcher.js';
 export type { PreparedRequest, Protocol } from './client/request.js';
 export { detached } from './detached.js';

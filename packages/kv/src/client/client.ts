@@ -1,6 +1,13 @@
 import { type CallOptions, InvalidArgumentError, type LogIndex, type ReadOptions } from '@raft/core';
-import { type ClientOptions, ClusterClient } from '@raft/service';
-import { detached, Dispatcher, type EncodeRequest, protoRequest, readLevelToProto } from '@raft/service/internal';
+import type { ClientOptions } from '@raft/service';
+import {
+  ClusterClient,
+  detached,
+  Dispatcher,
+  type EncodeRequest,
+  protoRequest,
+  readLevelToProto,
+} from '@raft/service/internal';
 import { type Bytes, toBytes } from '../bytes.js';
 import { checkKeyBytes, checkValueBytes, type KvLimitOptions, type KvLimits, resolveLimits } from '../limits.js';
 import type { CompareAndSetResult, DeleteResult, KvChanges, KvItem, KvPage, KvValue, SetResult } from '../types.js';

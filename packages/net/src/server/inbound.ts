@@ -38,7 +38,7 @@ export interface InboundContext extends TokenOptions {
   readonly clock: Clock;
   readonly log: ThrottledLog;
   /** Undefined if the node serves no clients. */
-  readonly onCall: CallHandler | undefined;
+  onCall: CallHandler | undefined;
   readonly peerConnected: (hello: Hello) => void;
   /** A peer's last connection has closed. */
   readonly peerLost: (peer: NodeId) => void;
@@ -66,6 +66,11 @@ export class InboundConnections {
   constructor(context: InboundContext) {
     this.#context = context;
     this.#idleClients = new IdleClients(context.limits.idleTimeoutMs, context.clock);
+  }
+
+  /** Replaces the handler for clients that connect from now on. */
+  serve(onCall: CallHandler): void {
+    this.#context.onCall = onCall;
   }
 
   opened(inbound: Inbound): void {
