@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { makeToken, tokenLine } from '../../apps/server/src/auth/tokens.js';
@@ -16,6 +16,8 @@ export interface Example {
   readonly port: number;
   /** Starts the program in a directory that all its processes share. They end with the test at the latest. */
   start(...args: string[]): RunningProgram;
+  /** Like `start`, for any program of the example, named without its extension. */
+  launch(file: string, args: readonly string[], env?: Readonly<Record<string, string>>): RunningProgram;
 }
 
 /** Prepares the program of an example, such as `counter-http/server.ts`. */
@@ -36,17 +38,13 @@ export async function prepareExample(entry: string): Promise<Example> {
     await Promise.all(started.map(({ ended }) => ended));
     await rm(cwd, { recursive: true, force: true });
   });
-  return {
-    port,
-    start(...args) {
-      const program = launch(process.execPath, [join(outDir, `${name}.js`), ...args], {
-        cwd,
-        env: { PORT: `${port}` },
-      });
-      started.push(program);
-      return program;
-    },
+  const launchProgram: Example['launch'] = (file, args, env) => {
+    const options = { cwd, env: { PORT: `${port}`, ...env } };
+    const program = launch(process.execPath, [join(outDir, dirname(name), `${file}.js`), ...args], options);
+    started.push(program);
+    return program;
   };
+  return { port, launch: launchProgram, start: (...args) => launchProgram(basename(name), args) };
 }
 
 export interface ExampleServers {
