@@ -86,12 +86,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
   });
 
   test.each<[string, string | undefined, string, string]>([
-    [
-      'no token',
-      undefined,
-      'RAFT_UNAUTHENTICATED',
-      'no token was sent, and writing needs one with the role write',
-    ],
+    ['no token', undefined, 'RAFT_UNAUTHENTICATED', 'no token was sent, and writing needs one with the role write'],
     ['a wrong token', 'a-guess', 'RAFT_UNAUTHENTICATED', 'the token is unknown here'],
     [
       'a token for reading',

@@ -56,8 +56,8 @@ export async function importMap(
 function atLine(line: number, error: unknown): unknown {
   const where = `stopped at line ${line}, go on with --from-line ${line}`;
   if (error instanceof TimeoutError) {
-return new TimeoutError(`${where}: ${error.message}`, { cause: error, reason: error.reason });
-}
+    return new TimeoutError(`${where}: ${error.message}`, { cause: error, reason: error.reason });
+  }
   if (!(error instanceof RaftError)) return error;
   return new RaftError(error.code, `${where}: ${error.message}`, { cause: error, maybeDone: error.maybeDone });
 }

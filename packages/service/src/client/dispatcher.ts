@@ -257,7 +257,9 @@ export class Dispatcher<Own extends Answer> {
     if (leftMs > 0) return leftMs;
     const limitMs = call.timeoutMs + (-leftMs >= call.overtimeMs ? call.overtimeMs : 0);
     const reason = call.lastError?.message ?? 'no server was asked';
-    throw call.finalError(new TimeoutError(`not done within ${limitMs} ms: ${reason}`, { reason, cause: call.lastError }));
+    throw call.finalError(
+      new TimeoutError(`not done within ${limitMs} ms: ${reason}`, { reason, cause: call.lastError }),
+    );
   }
 
   /** Sends the request once, for a part of the time that is left. */
