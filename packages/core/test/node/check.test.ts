@@ -175,6 +175,7 @@ test('a member that skips the marker with a snapshot is reported as failed, and 
   await cluster.clock.advance(1000);
   unblock();
   expect(statuses(await ended(outcome))).toEqual(['agrees', 'agrees', 'failed']);
+  expect(outcome.value?.members[2]?.reason).toBe('it is catching up from a snapshot');
   expect(statuses(await check())).toEqual(allAgree);
 });
 
@@ -193,7 +194,9 @@ const shelf = (codec?: Codec<unknown>, digest?: (state: Shelf) => string) =>
         // Key order, shared references and V8's internal representations all depend on the history of a state.
         delete state.items[`k${(n * 7) % 5}`];
         state.items[n % 2 === 0 ? `k${n % 5}` : `${100 - n}`] = { counts: state.counts, text: `\u4e16 ${n}`.slice(1) };
-        state.counts[0] = n === 0 ? 0.5 : n;
+        state.counts[0] = n;
+        // V8 keeps this array as doubles until it is restored from a snapshot.
+        state.items['ratios'] ??= [0.5, 1];
       },
     },
     queries: {},
