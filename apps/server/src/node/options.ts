@@ -22,7 +22,7 @@ const milliseconds = { min: 1, max: 600_000, unit: 'milliseconds' };
 const entries = { min: 0, max: 1_000_000_000_000, unit: 'entries' };
 const bytes = { min: 1, unit: 'bytes' };
 
-// The keys of these tables are those of `ServerOptions`.
+// `readOptions` copies these tables into `ServerOptions` under the same keys.
 const cluster = {
   id: text('id', 'ID of this node, one of --peers'),
   peers: text('peers', 'All nodes of a new cluster, the same on each: "1=host:port,2=host:port,3=host:port"'),

@@ -16,7 +16,7 @@ export type FlagTable = Readonly<Record<string, Flag>>;
 
 interface FlagOptions<Default> {
   readonly default?: Default;
-  /** What `--help` shows as the default, where that is not simply the value of `default`. */
+  /** The default as `--help` shows it, if it is not simply the value of `default`. */
   readonly defaultDescription?: string;
   /** The text is user data: it may be empty, and surrounding quotes and spaces are part of it. */
   readonly verbatim?: true;

@@ -10,7 +10,7 @@ export const builtInFlags: readonly Flag[] = [toggle('help', 'Show this help'), 
 
 const completion: Subcommand = { usage: 'bash|zsh', describe: 'Print a shell completion script', uses: [] };
 
-/** Returns the help of a subcommand, or that of the program if it has no subcommand of that name. */
+/** Returns the help of a subcommand, or the general help if there is no such subcommand. */
 export async function helpOf(program: Program, name: string | undefined): Promise<string> {
   const commands = commandsOf(program);
   const command = name === undefined ? undefined : commands.get(name);

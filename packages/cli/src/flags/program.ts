@@ -10,7 +10,7 @@ export interface Program {
   readonly groups: Readonly<Record<string, FlagTable>>;
   /** The prefix of the flags' environment variables. */
   readonly envPrefix: string;
-  /** Only the flags in `groups` have environment variables, not those of subcommands. */
+  /** Only the flags in `groups` have environment variables. Subcommand flags have none. */
   readonly sharedEnvOnly?: true;
   readonly epilogue: string;
   readonly commands?: Readonly<Record<string, Subcommand>>;
