@@ -8,7 +8,7 @@ import type { SentCount } from './sent-messages.js';
 import { WriteTimes } from './write-times.js';
 
 /** A registered symbol, so that tools also work with a node from another copy of this package. */
-const INSTRUMENTS = Symbol.for('@raft/core/instruments');
+const INSTRUMENTS = Symbol.for('raft.instruments');
 
 export interface InstrumentsHost {
   readonly node: Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
