@@ -28,7 +28,7 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
   };
   await Promise.all(['1', '2', '3'].map((id) => startServer(id)));
 
-  // The client is stopped part of the way, so that the leader dies while deposits are still to be made.
+  // The client is paused while the test looks for the leader, so that it cannot finish first.
   const client = example.launch('client', ['deposit', '200']);
   await client.says(/^20$/m, waitMs);
   client.kill('SIGSTOP');
@@ -44,7 +44,7 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
 
   // A membership change fails if its leader is deposed, which a stalled machine must not cause.
   await expect.poll(async () => (await get(leader, '/readyz')).status, { timeout: waitMs }).toBe(200);
-  await succeeds('configure', '--election-timeout', '20000-30000');
+  await succeeds('configure', '--all', 'election-timeout=20000-30000');
   expect(await succeeds('status')).toMatch(/leader/);
   await startServer('4');
   await succeeds('members', 'add', `4=${addressOf('4')}`);
@@ -52,7 +52,7 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
   await succeeds('members', 'replace', '3', `5=${addressOf('5')}`);
   await kill('3');
   expect(JSON.parse(await succeeds('members', 'list', '--output', 'json'))).toMatchObject({
-    voters: ['1', '2', '4', '5'],
+    membership: { voters: ['1', '2', '4', '5'] },
   });
   await succeeds('snapshot', '1');
 
@@ -63,6 +63,5 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
   await succeeds('check');
   expect(await example.launch('client', ['interest']).ended).toMatchObject({ code: 0 });
   const check = await cli('check');
-  expect(check.code).not.toBe(0);
-  expect(check.stdout + check.stderr).toMatch(/5.*differ/);
+  expect(check).toMatchObject({ code: 1, stdout: expect.stringMatching(/^state differs at index \d+ on node 5$/m) });
 });

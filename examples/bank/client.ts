@@ -1,4 +1,5 @@
 // A client in its own process: client.ts deposit [COUNT] | interest | balance
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@raft/service';
 import { tcpConnector } from '@raft/transport-tcp';
 import { founders } from './addresses.ts';
@@ -8,8 +9,12 @@ const [action = 'balance', count = '1'] = process.argv.slice(2);
 const client = connect({ peers: founders, connector: tcpConnector(), stateMachine: bank, timeoutMs: 60_000 });
 
 if (action === 'deposit') {
-  // Each deposit is retried across a failover, and applied exactly once.
-  for (let done = 0; done < Number(count); done++) console.log(await client.propose(['deposit', 'ada', 1]));
+  for (let done = 0; done < Number(count); done++) {
+    // Retried across a failover, and applied exactly once.
+    console.log(await client.propose(['deposit', 'ada', 1]));
+    // Leaves you time to kill the leader.
+    await sleep(30);
+  }
 } else if (action === 'interest') {
   await client.propose(['payInterest', 'ada']);
 }
