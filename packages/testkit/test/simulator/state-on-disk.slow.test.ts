@@ -7,7 +7,8 @@ it.each([
   ['a state machine under test', bank],
 ])('%s goes through the storms with its state on a disk', { timeout: 300_000 }, async (_, stateMachine) => {
   const counts = { snapshotsInstalled: 0, startsFromSnapshot: 0, commandsRepeated: 0 };
-  for (let seed = 1; seed <= 4; seed++) {
+  // Any change to a node maps seeds to other runs, so continue until each situation has occurred. Every run must pass.
+  for (let seed = 1; seed <= 4 || (seed <= 40 && Object.values(counts).includes(0)); seed++) {
     const result = await simulate({ seed, stateMachine, stateOnDisk: true });
     if (result.failure !== undefined) throw new Error(`seed ${seed} failed`, { cause: result.failure });
     for (const name of Object.keys(counts) as (keyof typeof counts)[]) counts[name] += result.counts[name];
