@@ -18,7 +18,7 @@ export interface MonitorOptions {
    */
   readonly tokens?: Tokens | undefined;
   /**
-   * Additional host names that requests may use, such as that of a reverse proxy. IP addresses, `localhost`, the
+   * Additional host names that requests may use, such as a reverse proxy's name. IP addresses, `localhost`, the
    * machine's name and the host of the node's own address are always allowed.
    */
   readonly hosts?: readonly string[] | undefined;

@@ -50,7 +50,7 @@ it('sends the same events to all who look, at most ten a second, and rests when 
   expect(seen.looks).toBe(looks);
 });
 
-it('shows nothing to strangers, and ends when the token is revoked', async () => {
+it('rejects unauthorized clients, and ends when the token is revoked', async () => {
   const { seen, follow } = await serve();
   expect((await follow({})).statusCode).toBe(401);
   expect((await follow({ authorization, origin: 'http://evil.example' })).statusCode).toBe(403);

@@ -107,7 +107,7 @@ describe('the status server', () => {
   it.each<[string, Record<string, string>, RegExp]>([
     ['by address', { host: '192.0.2.1:80' }, /^200/],
     ['by IPv6 address', { host: '[::1]:80' }, /^200/],
-    ['by the host of its own address', { host: 'a:80' }, /^200/],
+    ['by the host in its address', { host: 'a:80' }, /^200/],
     ['by the host of another member', { host: 'b:80' }, /^403/],
     ['on this machine', { host: 'localhost:80' }, /^200/],
     ['by its own name', { host: 'HOST-1:80' }, /^200/],
@@ -116,7 +116,7 @@ describe('the status server', () => {
       { host: 'evil.example' },
       /^403 "evil.example" is not a known name of this server: .*--http-hosts$/,
     ],
-    ['by a page of its own', { host: 'host-1', origin: 'http://host-1', 'sec-fetch-site': 'same-origin' }, /^200/],
+    ['by a same-origin page', { host: 'host-1', origin: 'http://host-1', 'sec-fetch-site': 'same-origin' }, /^200/],
     ['by a page of another origin', { host: 'host-1', origin: 'http://evil.example' }, /^403 pages of other origins/],
     ['by a page without an origin', { host: 'host-1', origin: 'null' }, /^403 pages of other origins/],
     [
