@@ -85,6 +85,8 @@ function checkTerm(id: NodeId, message: Message, durableTerm: Term): void {
   // A pre-vote is requested and granted for a term that has not begun.
   if (message.type === 'requestVote' && message.preVote) return;
   if (message.type === 'requestVoteResponse' && message.preVote && message.granted) return;
+  // Nodes exchange administrative calls directly, without waiting for their disks. These promise nothing about a vote or the log.
+  if ('admin' in message && message.admin !== undefined) return;
   must(
     message.term <= durableTerm,
     () => `${id} sends term ${message.term} (${message.type}), but its disk has ${durableTerm}`,
