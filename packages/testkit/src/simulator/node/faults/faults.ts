@@ -145,9 +145,11 @@ function diskError(dice: Dice, member: NodeVictim): Fault {
   const { id, disk } = member;
   const operation = dice.pick(diskOperations);
   // The node opens its storage only when it starts, and closes it only when it stops.
-  if (operation === 'open') member.crash();
+  // It rarely reads a snapshot while it runs, so some read errors come with a restart too.
+  const restarts = operation === 'open' || (operation === 'read' && dice.chance(0.5));
+  if (restarts) member.crash();
   disk.failing = operation;
-  if (operation === 'open') member.restart();
+  if (restarts) member.restart();
   if (operation === 'close') member.stop();
   return {
     description: `the next ${operation} of ${id} fails`,
