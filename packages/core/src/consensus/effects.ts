@@ -111,6 +111,8 @@ export interface RoleChange {
   readonly term: Term;
   readonly leaderId: NodeId | undefined;
   readonly reason: string;
+  /** Set when a leader steps down on its own. `reason` is the same in words. */
+  readonly cause?: 'noQuorum' | 'disk' | 'paused' | 'removed';
 }
 
 // Former names

@@ -2,6 +2,7 @@ import type { AppendEntries, InstallSnapshot, Message, RequestVote, RequestVoteR
 import type { NodeId, Term } from '../types.js';
 import { assert } from './assert.js';
 import { isVoter } from './configuration.js';
+import type { RoleChange } from './effects.js';
 import { isDiskHealthy } from './extensions/disk-health.js';
 import { countCampaign, recordAnswer, recordRemoval, removalOf } from './extensions/missing-votes.js';
 import { victoryReason } from './extensions/priority.js';
@@ -58,8 +59,9 @@ export function becomeFollower(state: RaftState, term: Term, leaderId: NodeId | 
 }
 
 /** Follows no leader until one sends a message. The term and the vote stay as they are. */
-export function stepDown(state: RaftState, reason: string): void {
+export function stepDown(state: RaftState, reason: string, cause?: RoleChange['cause']): void {
   becomeFollower(state, state.currentTerm, undefined, reason);
+  if (cause !== undefined) state.roleChange &&= { ...state.roleChange, cause };
 }
 
 function endLeadership(state: Leader): void {

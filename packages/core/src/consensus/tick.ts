@@ -51,7 +51,7 @@ export function campaignsItself(state: RaftState): boolean {
 
 function tickLeader(state: Leader): void {
   const { now } = state;
-  if (now >= quorumLostAt(state)) stepDown(state, 'no quorum answered within the election timeout');
+  if (now >= quorumLostAt(state)) stepDown(state, 'no quorum answered within the election timeout', 'noQuorum');
   else if (now >= diskTimeoutAt(state)) stepDownForDisk(state);
   else if (now >= state.leader.heartbeatAt) {
     releaseStuckFollowers(state);
@@ -69,7 +69,7 @@ export function startTurn(state: RaftState, now: number, wallNow: number): void 
   state.now = Math.max(state.now, now);
   state.wallNow = wallNow;
   if (!isLate) return;
-  if (state.isLeader()) stepDown(state, 'this node paused for more than an election timeout');
+  if (state.isLeader()) stepDown(state, 'this node paused for more than an election timeout', 'paused');
   // Messages that have arrived meanwhile are handled before this node campaigns.
   else state.drawElectionTimeout();
 }

@@ -98,7 +98,7 @@ export function diskTimeoutAt(state: Leader): number {
 
 export function stepDownForDisk(state: Leader): void {
   if (transferAway(state, { mustStepDown: true })) return;
-  stepDown(state, 'its disk has not answered within an election timeout');
+  stepDown(state, 'its disk has not answered within an election timeout', 'disk');
 }
 
 // The course of a transfer
@@ -128,7 +128,7 @@ export function stepDownAfterRemoval(state: Leader): void {
   const target = anySuccessor(state);
   if (target !== undefined) sendTimeoutNow(state, target);
   const lastMessages = state.messagesNow;
-  stepDown(state, 'this node has no vote in the committed configuration');
+  stepDown(state, 'this node has no vote in the committed configuration', 'removed');
   state.messagesNow = lastMessages;
 }
 
@@ -138,7 +138,7 @@ export function settleTransfer(state: RaftState): void {
   if (state.isLeader() && state.currentTerm === transfer.term) {
     if (state.now < transfer.deadline) return;
     end(state, undefined, `${transfer.target} did not take over within an election timeout`);
-    if (transfer.mustStepDown) stepDown(state, 'its disk does not answer');
+    if (transfer.mustStepDown) stepDown(state, 'its disk does not answer', 'disk');
   } else if (state.leaderId === state.id) end(state, undefined, 'this node was elected again');
   else if (state.leaderId !== undefined) {
     if (state.leaderId === transfer.target) state.attempts.priorityTransfers = 0;

@@ -12,11 +12,11 @@ export function observeTurn({ raft, disk }: Host, turn: Turn, before: Before, { 
   if (isNewLeader) counts.leaders++;
   if (before.role === 'candidate' && roleChange !== undefined && roleChange.role !== 'leader') counts.splitVotes++;
   if (before.role === 'leader' && raft.role !== 'leader') {
-    if (roleChange?.reason.startsWith('no quorum answered') === true) counts.quorumLost++;
+    if (roleChange?.cause === 'noQuorum') counts.quorumLost++;
     else counts.leadersDeposed++;
-    if (roleChange?.reason.startsWith('its disk') === true) counts.leadersLeftForDisk++;
-    if (roleChange?.reason.startsWith('this node paused') === true) counts.lateTurns++;
-    if (roleChange?.reason.startsWith('this node has no vote') === true) counts.leadersRemoved++;
+    if (roleChange?.cause === 'disk') counts.leadersLeftForDisk++;
+    if (roleChange?.cause === 'paused') counts.lateTurns++;
+    if (roleChange?.cause === 'removed') counts.leadersRemoved++;
   }
   const truncateFrom = write?.batch.truncateFrom;
   if (truncateFrom !== undefined) {
