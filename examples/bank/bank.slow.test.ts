@@ -13,7 +13,7 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
   const cli = (...args: string[]) => run('client', args, { env });
   const succeeds = async (...args: string[]) => {
     const outcome = await cli(...args);
-    expect(outcome, args.join(' ')).toMatchObject({ code: 0 });
+    if (outcome.code !== 0) throw new Error(`raft-client ${args.join(' ')} failed: ${JSON.stringify(outcome)}`);
     return outcome.stdout;
   };
   const servers = new Map<string, ReturnType<typeof example.start>>();

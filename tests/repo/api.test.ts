@@ -24,7 +24,7 @@ describe('what programs rely on', () => {
       change('kv.txt', 'set: (key: Bytes,', 'set: (key: Bytes | number,'),
       change('status.txt', 'readonly healthy: boolean;', 'readonly healthy: true;'),
       change('core.txt', "'RAFT_TIMEOUT'", "'RAFT_GONE'"),
-      change('transport-tcp.txt', 'maxRequests?: number;', 'maxRequests?: number | string;'),
+      change('transport-tcp.txt', 'maxFrameBytes?: number;', 'maxFrameBytes?: number | string;'),
       change('programs.txt', 'raft-server --id=TEXT', 'raft-server --name=TEXT'),
     ]);
     const found = missing(earlier, present).map((line) => line.replace(/\(.*/s, ''));
