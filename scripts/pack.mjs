@@ -19,6 +19,12 @@ const guide = ['core', 'storage-memory', 'transport-memory', 'storage-file', 'tr
 for (const [what, use] of Object.entries({
   'All that docs/first-state-machine.md uses': guide.map((name) => `@raft/${name}`),
   'The programs raft-cluster, raft-server and raft-client': ['raft-server', 'raft-client'],
+  'Your state machine with a remote client and the monitor': [
+    'service',
+    'monitor',
+    'storage-file',
+    'transport-tcp',
+  ].map((name) => `@raft/${name}`),
   'A library with files and TCP': ['@raft/core', '@raft/storage-file', '@raft/transport-tcp'],
   'A library with LevelDB and gRPC': ['@raft/core', '@raft/storage-level', '@raft/transport-grpc'],
   'A library in one process': ['@raft/core', '@raft/storage-memory', '@raft/transport-memory'],

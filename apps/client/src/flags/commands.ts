@@ -145,7 +145,10 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
     operands: [server],
     read: (line) => ({ command: 'snapshot', server: line.get(server) }),
   },
-  check: { describe: 'Compare the state of all members', read: () => ({ command: 'check' }) },
+  check: {
+    describe: 'Compare the state of all members; exit 1 unless all agree (default timeout: 10 minutes)',
+    read: () => ({ command: 'check' }),
+  },
   configure: {
     usage: '[ID|ADDRESS] [NAME=VALUE …]',
     describe: 'Show or change the settings of running servers',

@@ -63,6 +63,9 @@ export interface ResolvedClientOptions {
 export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
   const { timeoutMs = 5000, maxInFlight = 10_000, backoffMs = { min: 20, max: 200 } } = options;
   checkTimeout(timeoutMs);
+  if (typeof options.connector?.connect !== 'function') {
+    throw new InvalidArgumentError('invalid connector: pass the result of a call such as tcpConnector()');
+  }
   if (!Number.isSafeInteger(maxInFlight) || maxInFlight < 1) {
     throw new InvalidArgumentError(`maxInFlight is ${maxInFlight}: give a number of calls from 1`);
   }

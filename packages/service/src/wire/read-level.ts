@@ -6,6 +6,10 @@ export function readLevelToProto(level: ReadLevel | undefined): kvV1.ReadLevel.$
   if (level === undefined || level === 'linearizable') return undefined;
   if (level === 'lease') return { lease: true };
   if (level === 'local') return { local: true };
+  if (typeof level !== 'object' || level === null) {
+    const levels = "'linearizable', 'lease', 'local', { atLeast } or { boundedStalenessMs }";
+    throw new InvalidArgumentError(`invalid read level ${JSON.stringify(level)}: must be ${levels}`);
+  }
   if ('atLeast' in level) {
     if (isWhole(level.atLeast)) return { atLeast: level.atLeast };
     throw new InvalidArgumentError(`the read level is atLeast ${level.atLeast}: give the index of an entry`);
