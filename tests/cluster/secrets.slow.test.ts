@@ -93,7 +93,7 @@ test('no secret is in the errors of those who put it in the wrong place', async 
   const pem = { RAFT_TLS_CA: file('admin'), RAFT_TLS_CERT: file('admin') };
   const written = await Promise.all([
     failure('client', get, /no server answers/, { RAFT_TOKEN: secrets.admin }),
-    failure('client', [...get, '--token', secrets.admin], /would show it to others/),
+    failure('client', [...get, '--token', secrets.admin], /would show the secret/),
     failure('client', [...get, '--token-file', secrets.admin], /names a file that does not exist/),
     failure('client', [...get, '--token-file', file('two-words')], /holds no token/),
     failure('client', get, /holds no token/, { RAFT_TOKEN: `${secrets.admin} ${secrets.reader}` }),
