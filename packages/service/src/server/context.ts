@@ -72,9 +72,14 @@ export class ServiceContext {
 
   /** Calls `propose` with the log index of the client's session in place of its id. Throws like {@link throughLeader}. */
   propose<Result>(options: RouteOptions, propose: (options: ProposeOptions) => Promise<Result>): Promise<Result> {
-    const { session, forward } = options;
-    const indexed = session && { ...options, session: { ...session, id: this.history.sessionIndex(session.id) } };
-    return this.throughLeader(forward, indexed ?? options, propose);
+    // This runs for every write, and object literals cost much less than spreads.
+    const { session: given, forward, timeoutMs, waitedMs, signal } = options;
+    const session = given && {
+      id: this.history.sessionIndex(given.id),
+      sequence: given.sequence,
+      firstUnacknowledged: given.firstUnacknowledged,
+    };
+    return this.throughLeader(forward, { timeoutMs, waitedMs, signal, session }, propose);
   }
 
   /**
