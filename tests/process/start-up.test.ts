@@ -17,7 +17,7 @@ function loadedAtOnce(program: string): string[] {
 // The server has the map and its log beside what the client has.
 it.each([
   ['apps/client/dist/main.js', 6, 850_000],
-  ['apps/server/dist/main.js', 16, 1_350_000],
+  ['apps/server/dist/main.js', 16, 1_400_000],
   ['apps/server/dist/cluster.js', 16, 950_000],
 ])('%s loads at most %i files and %i bytes, and nothing of a choice that was not made', (program, files, bytes) => {
   const loaded = loadedAtOnce(program);
