@@ -28,7 +28,7 @@ it('lists every benchmark in --help and in the manual', () => {
   const modules = readdirSync(join(root, 'bench')).filter((name) => name.endsWith('.mjs') && name !== 'main.mjs');
   const listed = [...bench('--help').stdout.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name);
   expect(listed.map((name) => `${name}.mjs`).toSorted()).toEqual(modules.toSorted());
-  expect(listed.filter((name) => !read('docs/measurements.md').includes(`\`pnpm bench ${name}\``))).toEqual([]);
+  expect(listed.filter((name) => !read('docs/performance.md').includes(`\`pnpm bench ${name}\``))).toEqual([]);
 });
 
 it('shows the flags of a benchmark with their defaults', () => {
