@@ -18,13 +18,13 @@ export interface CallOptions {
 
 export interface ProposeOptions extends CallOptions {
   /**
-   * Position of the command in a session. A command proposed twice with the same position is applied once, and has the
-   * first result twice.
+   * Position of the command in a session. A command proposed twice at the same position is applied once, and both calls
+   * return the first result.
    */
   readonly session?: SessionPosition | undefined;
   /**
-   * Called when a leader has appended the command to its log at `index`, and again when another leader had to. With the
-   * events `commit` and `applied` it shows where a command spends its time.
+   * Called when a leader appends the command to its log at `index`, and again if another leader has to append it.
+   * Combine it with the `commit` and `applied` events to break down a command's latency.
    */
   readonly onAppended?: ((index: LogIndex) => void) | undefined;
   /**
@@ -35,8 +35,8 @@ export interface ProposeOptions extends CallOptions {
 }
 
 /**
- * For callers that carry sessions over a network of their own; {@link RaftNode.openSession} numbers the commands
- * itself.
+ * For callers that run sessions over their own network protocol. {@link RaftNode.openSession} assigns sequence numbers
+ * automatically.
  */
 export interface SessionPosition {
   /** The session's id, from {@link RaftNode.registerSession}. */
@@ -54,13 +54,13 @@ export interface SessionPosition {
 export interface KeepSessionOptions extends CallOptions, Pick<SessionPosition, 'firstUnacknowledged'> {}
 
 /**
- * How recent the state has to be that answers a read:
- * - `linearizable` (default): it has every write acknowledged before the call (ReadIndex; thesis, section 6.4);
- * - `lease`: the same, without a round of messages, as long as clocks drift by at most `maxClockDrift` (thesis, section
- *   6.4.1);
- * - `{ atLeast }`: it has the entry of this index, such as that of your own last write;
- * - `{ boundedStalenessMs }`: it has every write acknowledged that many milliseconds before the call;
- * - `local`: it is the state of this node, however old.
+ * The consistency level of a read:
+ * - `linearizable` (default): sees every write acknowledged before the call (ReadIndex; thesis, section 6.4);
+ * - `lease`: the same guarantee without a round trip, provided that clock drift is within `maxClockDrift` (thesis,
+ *   section 6.4.1);
+ * - `{ atLeast }`: sees the entry at this index, such as your own last write;
+ * - `{ boundedStalenessMs }`: sees every write acknowledged at least this many milliseconds before the call;
+ * - `local`: reads this node's state, which may be arbitrarily stale.
  */
 export type ReadLevel =
   | 'linearizable'
@@ -73,13 +73,13 @@ export interface ReadOptions extends CallOptions {
   readonly level?: ReadLevel | undefined;
 }
 
-/** A change of the membership. Members that it does not name stay what they are. */
+/** A membership change. Members that are not listed are unaffected. */
 export interface MembershipChange {
   /** Nodes that become voters, whether they are members or not. */
   readonly add?: readonly NodeId[] | undefined;
   /** Members that leave the cluster. */
   readonly remove?: readonly NodeId[] | undefined;
-  /** Nodes that become learners: present voters lose their vote, others join. */
+  /** Nodes that become learners. Current voters are demoted, and non-members are added. */
   readonly learners?: readonly NodeId[] | undefined;
   /** Addresses of new members, and of members that have moved. */
   readonly addresses?: Readonly<Record<NodeId, Address>> | undefined;
@@ -87,8 +87,8 @@ export interface MembershipChange {
 
 export interface MembershipOptions extends CallOptions {
   /**
-   * The `index` of the membership that the caller has seen. Another one in force rejects the change
-   * (`RAFT_CONFIGURATION_CONFLICT`).
+   * The membership `index` that the caller last saw. The change is rejected with `RAFT_CONFIGURATION_CONFLICT` if the
+   * current index differs.
    */
   readonly expected?: LogIndex | undefined;
   /**
@@ -97,15 +97,14 @@ export interface MembershipOptions extends CallOptions {
    */
   readonly failIfBehind?: boolean | undefined;
   /**
-   * Accepts addresses where the member does not answer. Default false: nothing is appended before the member has
-   * answered at its new address; if it does not within seconds, the change is rejected (`RAFT_MEMBER_UNREACHABLE`, with
-   * the reason).
+   * Skips the reachability check. Default false: nothing is appended until the member responds at its new address, and
+   * the change is rejected if it does not respond within seconds (`RAFT_MEMBER_UNREACHABLE`, with the reason).
    */
   readonly allowUnreachable?: boolean | undefined;
 }
 
 export interface Membership {
-  /** Index of the entry that put it into force; 0 before there is one. */
+  /** Index of the entry that established this membership; 0 if there is none yet. */
   readonly index: LogIndex;
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
@@ -124,13 +123,16 @@ export interface MembershipPreview {
   readonly after: { readonly voters: readonly NodeId[]; readonly learners: readonly NodeId[]; readonly quorum: number };
   /** Whether it needs a joint configuration (thesis, section 4.3). */
   readonly joint: boolean;
-  /** New voters that lack entries. `lag` is their number; undefined for a node that has never answered this leader. */
+  /**
+   * New voters that are behind. `lag` counts missing entries, and is undefined if the node has never responded to this
+   * leader.
+   */
   readonly behind: readonly { readonly id: NodeId; readonly lag: number | undefined }[];
 }
 
 /**
- * A client's session: each of its commands is applied once, whatever fails meanwhile (thesis, section 6.3). It keeps
- * itself alive until it is closed or its node stops. Made by {@link RaftNode.openSession}.
+ * A client session, in which each command is applied once despite failures and retries (thesis, section 6.3). It is
+ * kept alive automatically until it is closed or its node stops. Created by {@link RaftNode.openSession}.
  */
 export interface Session<Command, Result> {
   readonly id: LogIndex;
@@ -150,7 +152,7 @@ export interface Session<Command, Result> {
 }
 
 export interface SnapshotInfo {
-  /** The last entry whose effects the snapshot has. */
+  /** The last entry included in the snapshot. */
   readonly index: LogIndex;
   readonly term: Term;
 }
@@ -181,26 +183,28 @@ export interface MemberCheck {
   readonly reason?: string | undefined;
 }
 
-/** A member of a Raft group. Made by {@link createNode}. */
+/** A member of a Raft group. Created by {@link createNode}. */
 export interface RaftNode<Command, Result, Query, Answer> {
   readonly id: NodeId;
   /** The codecs of the node's state machine, for code that serves remote clients. */
   readonly codecs: StateMachineCodecs;
   /**
    * Opens the storage, restores the state machine and joins the group. Throws {@link StorageError},
-   * {@link InvalidArgumentError}, and {@link NodeStoppedError} if it was stopped meanwhile; then nothing runs.
+   * {@link InvalidArgumentError}, or {@link NodeStoppedError} if the node is stopped during startup. A failed start
+   * leaves nothing running.
    */
   start(): Promise<void>;
   /**
    * Replicates a command, and resolves with the state machine's result once the command is committed and applied on
-   * this node. A node that does not lead forwards it to the leader, and waits while there is none (option `forward`).
-   * Without a codec, do not write to the bytes of the command after the call.
+   * this node. A follower forwards the command to the leader, waiting for an election if necessary (option `forward`).
+   * Without a codec, do not modify the command's bytes after the call.
    *
-   * If the command was certainly not applied, throws {@link NotLeaderError} (only without `forward`),
+   * If the command was definitely not applied, throws {@link NotLeaderError} (only without `forward`),
    * {@link OverloadedError}, {@link InvalidArgumentError} (too large), {@link ProposalDroppedError},
-   * {@link TimeoutError} or {@link AbortedError}. If it may be applied, now or later, throws
-   * {@link UnknownOutcomeError}. `maybeDone` of the error says which, also of {@link NodeStoppedError}. A state machine
-   * may give {@link CommandRejectedError}; a session also {@link SessionExpiredError} and {@link ResultForgottenError}.
+   * {@link TimeoutError} or {@link AbortedError}. If it may have been applied or may still be, throws
+   * {@link UnknownOutcomeError}. The error's `maybeDone` distinguishes the two cases, including for
+   * {@link NodeStoppedError}. The state machine may cause {@link CommandRejectedError}, and a session may cause
+   * {@link SessionExpiredError} or {@link ResultForgottenError}.
    */
   propose(command: Command, options?: ProposeOptions): Promise<Result>;
   /** Opens a session, in which each command is applied once. Throws like {@link RaftNode.propose}. */
@@ -233,7 +237,7 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * leader's version does not accept forwarded calls), and like {@link RaftNode.propose}.
    */
   changeMembership(change: MembershipChange, options?: MembershipOptions): Promise<Membership>;
-  /** Returns, on the leader, what a change would do, without doing it. Throws what the change would throw at once. */
+  /** Previews a change without applying it. Leader only. Throws the errors that the change would throw immediately. */
   previewMembership(change: MembershipChange, options?: Pick<MembershipOptions, 'expected'>): MembershipPreview;
   /**
    * Transfers the leadership to `target`, or to the voter with the most entries (thesis, section 3.10). Resolves once
@@ -256,12 +260,12 @@ export interface RaftNode<Command, Result, Query, Answer> {
    */
   check(options?: CallOptions): Promise<CheckResult>;
   /**
-   * Changes settings while the node runs, and returns all that hold now; without arguments it only returns them. They
-   * are checked like the options of {@link createNode}, which hold again after a restart: throws
-   * {@link InvalidArgumentError} and changes nothing. Also throws {@link NodeStoppedError}.
+   * Changes settings at runtime and returns all current settings. Call it without arguments to read them. Changes are
+   * validated like the options of {@link createNode} and do not survive a restart. Throws {@link InvalidArgumentError},
+   * leaving all settings unchanged, or {@link NodeStoppedError}.
    */
   configure(changes?: Partial<NodeSettings>): NodeSettings;
-  /** Returns what the node knows now; also before the start and after the stop. */
+  /** Returns the node's current status. Also works before `start` and after `stop`. */
   status(): NodeStatus;
   /**
    * Calls `listener` for each event of this name. Returns the function that removes it. Errors of a listener are
@@ -277,8 +281,8 @@ export interface RaftNode<Command, Result, Query, Answer> {
 }
 
 /**
- * A node whose state machine has results that no session can keep: {@link createNode} gives it where it sees no
- * `resultCodec`.
+ * A node whose results cannot be stored in a session. {@link createNode} returns this type when the state machine's
+ * type has no `resultCodec`.
  */
 export interface RaftNodeWithoutSessions<Command, Result, Query, Answer> extends RaftNode<
   Command,
@@ -286,13 +290,16 @@ export interface RaftNodeWithoutSessions<Command, Result, Query, Answer> extends
   Query,
   Answer
 > {
-  /** Cannot be called, as `this` is no text: the result of a repeated command could not be kept. */
+  /**
+   * Not callable: without a `resultCodec`, results cannot be stored for retries. The `this` type causes a compile
+   * error.
+   */
   openSession(this: 'the state machine needs a resultCodec', options?: CallOptions): Promise<Session<Command, Result>>;
 }
 
 /**
- * The node that {@link createNode} makes of a `Machine`. Sessions keep bytes, `undefined`, and what a `resultCodec`
- * encodes.
+ * The node type that {@link createNode} returns for `Machine`. Sessions can store bytes, `undefined`, and values that a
+ * `resultCodec` encodes.
  */
 export type NodeFor<Command, Result, Query, Answer, Machine> = 'resultCodec' extends keyof Machine
   ? RaftNode<Command, Result, Query, Answer>
@@ -306,8 +313,8 @@ export interface NodeStatus {
   readonly id: NodeId;
   readonly clusterId: string;
   /**
-   * Made at random when the cluster began, so that, unlike `clusterId`, no two clusters have the same. Empty while the
-   * node knows none.
+   * Generated randomly at bootstrap, so it is unique to the cluster, unlike `clusterId`. Empty until the node learns
+   * it.
    */
   readonly clusterUuid?: string | undefined;
   readonly groupId: GroupId;
@@ -329,12 +336,13 @@ export interface NodeStatus {
   /** The last entry that the snapshot covers; 0 without one. */
   readonly snapshotIndex: LogIndex;
   /**
-   * Why no snapshot could be taken: the log grows meanwhile. Undefined once one was taken, or installed from the leader.
+   * Why the last snapshot failed. The log keeps growing until a snapshot is taken or installed from the leader, which
+   * clears this field.
    */
   readonly snapshotError?: string | undefined;
   readonly membership: Membership;
   /**
-   * The latest version of commands that can be proposed now, as every member understands it
+   * The highest command version that every member supports and that can therefore be proposed
    * ({@link RaftNodeOptions.commandVersions}). It never decreases.
    */
   readonly commandVersion?: number | undefined;
@@ -347,8 +355,9 @@ export interface NodeStatus {
    */
   readonly healthy: boolean;
   /**
-   * Milliseconds that a synced write takes on this node's disk: an average in which the latest count most; undefined
-   * before the first. On a slow disk, elections wait up to six times as long, within ten times the election timeout.
+   * Moving average of this node's synced write latency in milliseconds, weighted toward recent writes; undefined before
+   * the first write. On a slow disk, elections wait up to six times this latency, capped at ten times the election
+   * timeout.
    */
   readonly writeMs?: number | undefined;
   readonly diskFull: boolean;
@@ -371,22 +380,22 @@ export interface PeerStatus {
   readonly state: 'probe' | 'replicate' | 'snapshot';
   readonly inflightMessages: number;
   readonly inflightBytes: number;
-  /** Bytes of a snapshot that it has received; undefined when it is sent none. */
+  /** Bytes of the snapshot that the peer has received; undefined if no transfer is in progress. */
   readonly snapshotBytes?: number | undefined;
-  /** The latest version of commands that it understands; 0 until it has answered. */
+  /** The highest command version that the peer supports; 0 until it responds. */
   readonly commandVersion?: number | undefined;
 }
 
 export interface NodeEvents {
   /** This node has taken a snapshot, or installed one from the leader. */
   readonly snapshot: SnapshotInfo & { readonly source: 'taken' | 'installed' };
-  /** No snapshot could be taken, as the state machine threw or the disk is full. It is tried again, and the log grows. */
+  /** A snapshot failed because the state machine threw or the disk is full. The log grows until a retry succeeds. */
   readonly snapshotFailed: { readonly error: unknown };
   /** A committed change has removed this node from the cluster: it may be stopped. */
   readonly removed: { readonly index: LogIndex };
-  /** The storage is full, or (`false`) has room again. */
+  /** The storage became full (`true`) or has free space again (`false`). */
   readonly diskFull: { readonly full: boolean };
-  /** A member came back with another storage than before: it has lost its log and its votes. */
+  /** A member reconnected with a different storage ID, so it has lost its log and votes. */
   readonly wiped: { readonly id: NodeId };
   /**
    * The role, the term or the known leader changed. `reason` says why in a few words. The latest event always agrees with
@@ -398,11 +407,11 @@ export interface NodeEvents {
     readonly leaderId: NodeId | undefined;
     readonly reason: string;
   };
-  /** The commit index has risen. */
+  /** The commit index advanced. */
   readonly commit: { readonly index: LogIndex };
-  /** The state machine shows the entries up to `index`. */
+  /** The state machine has applied the entries up to `index`. */
   readonly applied: { readonly index: LogIndex };
-  /** Another configuration is in force: from its append on, before it is committed (thesis, section 4.1). */
+  /** The configuration changed. It takes effect when appended, before it commits (thesis, section 4.1). */
   readonly membership: Membership;
   /** The node has stopped itself after the error in `error.cause`. */
   readonly fatal: { readonly error: RaftError };

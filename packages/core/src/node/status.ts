@@ -19,7 +19,7 @@ interface Source {
   readonly isRunning: boolean;
 }
 
-/** A stopped node still shows its last term and indexes, but neither leads nor follows. */
+/** Builds the node's status. A stopped node reports its last term and indexes, but no leader or peers. */
 export function statusOf(source: Source): NodeStatus {
   const { id, options, restored, raft, appliedIndex, snapshots, incidents, isRunning } = source;
   return {

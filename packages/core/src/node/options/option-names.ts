@@ -1,9 +1,6 @@
 import type { RaftNodeOptions } from './options.js';
 
-/**
- * Every option of {@link createNode}, which the compiler holds complete, and those that {@link startNode}
- * adds.
- */
+/** All options of {@link createNode}, plus those that {@link startNode} adds. The type keeps the list complete. */
 export const optionNames: Readonly<
   Record<keyof RaftNodeOptions<never, never, never, never> | 'listen' | 'service', true>
 > = {

@@ -7,13 +7,13 @@ import type { Address, GroupId, NodeId } from '../../types.js';
 import type { CommandVersions } from '../commands/command-versions.js';
 
 /**
- * The options of {@link createNode}. Each says what it means, in which unit, and after `@defaultValue` what holds
- * without it and why. A test compares these defaults with those in force. Errors name the option as it is written here.
+ * Options for {@link createNode}. A test checks the documented defaults against the actual ones. Error messages use the
+ * option names shown here.
  */
 export interface RaftNodeOptions<Command, Result, Query, Answer> {
-  // Identity, and the parts of the node.
+  // Identity and components.
 
-  /** This node's id, 1 to 64 characters: unique in the cluster for ever, also after the member was removed. */
+  /** This node's ID, 1 to 64 characters. It must never be reused in the cluster, even after the member is removed. */
   readonly id: NodeId;
   /**
    * Name of the cluster, 1 to 64 characters. Nodes of clusters with different names reject each other.
@@ -33,10 +33,10 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /** The state machine that the cluster replicates. */
   readonly stateMachine: StateMachine<Command, Result, Query, Answer>;
   /**
-   * Voters of a new cluster, and the address of each: the same on every node, this one included. The cluster begins
-   * once all of them have answered that they belong to none, or a majority after three hundred election timeouts. Later
-   * the log knows the members and their addresses; a member that does not answer there is tried at the address given
-   * here.
+   * The initial voters and their addresses, including this node. Must be identical on every node. The cluster forms
+   * once all voters confirm that they are not in a cluster yet, or once a majority has after 300 election timeouts.
+   * From then on, members and addresses come from the log, and these addresses are only a fallback for unreachable
+   * members.
    * @defaultValue none: the node waits to be added to a cluster.
    */
   readonly bootstrap?: Readonly<Record<NodeId, Address>>;
@@ -45,14 +45,14 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
 
   /**
    * Milliseconds between the heartbeats that a leader sends to an idle follower.
-   * @defaultValue 100: the shortest election timeout has room for five, so a lost one costs no election.
+   * @defaultValue 100: five fit in the minimum election timeout, so one lost heartbeat does not trigger an election.
    */
   readonly heartbeatIntervalMs?: number;
   /**
-   * Milliseconds without a leader after which a node campaigns, drawn anew from [min, max) for each term. `min` is at
-   * least twice `heartbeatIntervalMs`.
-   * @defaultValue 500 to 1000: far more than a round trip, a synced write or a garbage collection takes (paper, section
-   * 5.6), and a failed leader is replaced in about a second.
+   * Milliseconds without a leader before a node starts an election, chosen randomly from [min, max) for each term.
+   * `min` must be at least twice `heartbeatIntervalMs`.
+   * @defaultValue 500 to 1000: well above a round trip, an fsync or a GC pause (paper, section 5.6), while failover
+   * takes about a second.
    */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
   /**
@@ -67,10 +67,10 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly checkQuorum?: boolean;
   /**
-   * Preference for this node as leader, a whole number: a leader transfers the leadership to a voter of a higher
-   * priority. A node of priority 0 campaigns only when there was no leader for four election timeouts, as it may be the
-   * only one with the latest entries.
-   * @defaultValue 1: all nodes are equal, and a single one can still be given less.
+   * Leadership priority, a non-negative integer. A leader transfers leadership to a voter with a higher priority. A
+   * node with priority 0 campaigns only after four election timeouts without a leader, in case no other node has the
+   * latest entries.
+   * @defaultValue 1: all nodes are equal, and an individual node can still be ranked lower.
    */
   readonly priority?: number;
   /**
@@ -80,34 +80,34 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxClockDrift?: number;
   /**
-   * Whether a group with nothing to do sends no heartbeats. Needs a transport that reports `peerDown`.
-   * @defaultValue false: it pays only where a process has many groups.
+   * Whether an idle group stops sending heartbeats. Requires a transport that reports `peerDown`.
+   * @defaultValue false: it only helps processes that host many groups.
    */
   readonly quiesce?: boolean;
 
   // Commands.
 
   /**
-   * Keeps new kinds of commands from members that do not know them yet: each is rejected with
-   * {@link CommandVersionError} until every member understands its version ({@link NodeStatus.commandVersion}). From
-   * then on, no node that understands less can start or join.
+   * Gates new commands during a rolling upgrade. A command is rejected with {@link CommandVersionError} until every
+   * member supports its version ({@link NodeStatus.commandVersion}). After that, nodes that only support older versions
+   * cannot start or join.
    * @defaultValue none: every command has version 0.
    */
   readonly commandVersions?: CommandVersions<Command>;
   /**
-   * Whether a node that does not lead forwards commands, membership changes and leadership transfers to the leader, and
-   * lets calls wait until there is one. Otherwise such calls reject with {@link NotLeaderError} at once.
-   * @defaultValue true: callers need not find the leader.
+   * Whether a follower forwards commands, membership changes and leadership transfers to the leader, waiting for an
+   * election if necessary. If false, these calls reject immediately with {@link NotLeaderError}.
+   * @defaultValue true: callers do not have to find the leader.
    */
   readonly forward?: boolean;
   /**
-   * Bytes of one command; larger ones are rejected.
-   * @defaultValue 4 MiB: every member holds an entry in memory as a whole, and those after it wait.
+   * Maximum size of a command in bytes. Larger commands are rejected.
+   * @defaultValue 4 MiB: every member holds the whole entry in memory, and a large entry delays later ones.
    */
   readonly maxEntryBytes?: number;
   /**
-   * Bytes of the entries in one AppendEntries message, which has at least one entry.
-   * @defaultValue 1 MiB: the cost of a message hardly counts, and a lost one is soon sent again.
+   * Maximum bytes of entries per AppendEntries message. A larger entry is sent on its own.
+   * @defaultValue 1 MiB: per-message overhead is negligible, and a lost message is quick to resend.
    */
   readonly maxMessageBytes?: number;
   /**
@@ -121,13 +121,13 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxInflightBytes?: number;
   /**
-   * Bytes of commands that are proposed and not committed yet; beyond, proposals reject with {@link OverloadedError}.
-   * @defaultValue 64 MiB: limits the memory that fills while no quorum answers.
+   * Maximum bytes of uncommitted commands. Further proposals reject with {@link OverloadedError}.
+   * @defaultValue 64 MiB: bounds memory use while there is no quorum.
    */
   readonly maxUncommittedBytes?: number;
   /**
-   * Calls that wait for their outcome; beyond, more reject with {@link OverloadedError}.
-   * @defaultValue 100,000: limits the memory of a process whose callers are faster than the cluster.
+   * Maximum number of pending calls. Further calls reject with {@link OverloadedError}.
+   * @defaultValue 100,000: bounds memory use when callers outpace the cluster.
    */
   readonly maxPending?: number;
   /**
@@ -139,19 +139,19 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   // Snapshots (paper, section 7).
 
   /**
-   * Applied entries after which the node takes a snapshot; 0: it takes none for their number. The first one, and
-   * the one after a requested or received one, comes earlier on some members, so that they write theirs in turn.
-   * @defaultValue 100,000: limits what a restart applies again.
+   * Number of applied entries that triggers a snapshot; 0 disables this trigger. To stagger snapshots across members,
+   * some take the first one early, as well as the one after a requested or received snapshot.
+   * @defaultValue 100,000: bounds log replay on restart.
    */
   readonly snapshotThresholdEntries?: number;
   /**
-   * Bytes of applied entries after which the node takes a snapshot; 0: it takes none for their size.
-   * @defaultValue 64 MiB: limits what the log takes on the disk, and what a restart reads.
+   * Bytes of applied entries that trigger a snapshot; 0 disables this trigger.
+   * @defaultValue 64 MiB: bounds the log's disk usage and the data read on restart.
    */
   readonly snapshotThresholdBytes?: number;
   /**
-   * Entries up to the snapshot that stay in the log.
-   * @defaultValue 10,000: a follower that was unreachable for a moment gets these and not the whole snapshot.
+   * Number of entries covered by the snapshot that are kept in the log.
+   * @defaultValue 10,000: a briefly unreachable follower can catch up without a snapshot.
    */
   readonly retainedEntries?: number;
   /**
@@ -161,13 +161,13 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly retainedBytes?: number;
   /**
-   * Bytes of a snapshot in one message.
-   * @defaultValue 256 KiB: whatever waits for a chunk waits for 20 ms at 100 Mbit/s.
+   * Maximum bytes of snapshot data per message.
+   * @defaultValue 256 KiB: a chunk delays other messages by 20 ms at 100 Mbit/s.
    */
   readonly snapshotChunkBytes?: number;
   /**
-   * Followers that are sent a snapshot at the same time; the others wait.
-   * @defaultValue 2: each costs reads of the disk and bandwidth that writes need too.
+   * Maximum number of concurrent snapshot transfers. Other followers wait.
+   * @defaultValue 2: each transfer competes with writes for disk and network bandwidth.
    */
   readonly maxSnapshotStreams?: number;
   /**
@@ -184,9 +184,9 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly readmitWiped?: boolean;
   /**
-   * Sessions that the cluster keeps. A session opened through this node closes the least recently used ones beyond, up
-   * to 64.
-   * @defaultValue 10,000: limits their share of memory and snapshots.
+   * Maximum number of sessions in the cluster. Opening a session through this node evicts up to 64 of the least
+   * recently used sessions over the limit.
+   * @defaultValue 10,000: bounds the space that sessions use in memory and in snapshots.
    */
   readonly maxSessions?: number;
   /**
@@ -208,8 +208,9 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly random?: Random;
   /**
-   * Receives what an operator should know.
-   * @defaultValue `silent`: a library writes nothing unasked. Only a misspelt option is reported on the console.
+   * Receives the node's log messages.
+   * @defaultValue `silent`: a library should not log unless asked to. Only misspelled options are reported on the
+   * console.
    */
   readonly logger?: Logger;
 }

@@ -11,7 +11,7 @@ import type { SnapshotOptions } from '../snapshots/snapshots.js';
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** The options with their defaults, checked. */
+/** Validated options with defaults applied. */
 export interface ResolvedOptions {
   readonly clusterId: string;
   readonly groupId: string;
@@ -30,8 +30,8 @@ export interface ResolvedOptions {
 }
 
 /**
- * Throws {@link InvalidArgumentError} for what is not the part that its option asks for, which only types would notice
- * otherwise.
+ * Throws {@link InvalidArgumentError} if a component lacks its key method. This catches mistakes in callers that are
+ * not type-checked.
  */
 export function validateParts({
   stateMachine,
@@ -43,7 +43,7 @@ export function validateParts({
     ['storage', storage, 'open'],
     ['transport', transport, 'attach'],
   ] as const) {
-    // Every function has a method `apply`.
+    // Reject functions explicitly, because they inherit an `apply` method.
     const isFunction = typeof part === 'function';
     if (!isFunction && typeof (part as Record<string, unknown> | undefined)?.[method] === 'function') continue;
     const advice = isFunction ? ': it is a function, so pass what it returns' : '';
@@ -51,7 +51,9 @@ export function validateParts({
   }
 }
 
-/** Throws {@link InvalidArgumentError} naming the option and what it may be. */
+/**
+ * Validates options and applies defaults. Throws {@link InvalidArgumentError} with the option's name and valid values.
+ */
 export function resolveOptions(
   options: Omit<RaftNodeOptions<never, never, never, never>, 'stateMachine'>,
 ): ResolvedOptions {
@@ -112,7 +114,7 @@ export function resolveOptions(
   };
 }
 
-/** 0: never. */
+/** Converts 0, which disables the threshold, to infinity. */
 function threshold(option: string, value: number): number {
   return wholeNumber(option, value) === 0 ? Number.POSITIVE_INFINITY : value;
 }

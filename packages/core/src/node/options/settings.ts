@@ -8,8 +8,8 @@ type Options = Parameters<typeof resolveOptions>[0];
 const TEN_MINUTES_MS = 600_000;
 
 /**
- * The range of each setting while a node runs. A program chooses its options once and tests them; a running node is
- * changed by hand, so a value that only a mistaken unit explains is rejected.
+ * Allowed ranges for runtime changes. Startup options are chosen once and tested, but runtime changes are typed by an
+ * operator, so values that suggest a wrong unit are rejected.
  */
 const ranges: Readonly<Record<keyof NodeSettings, readonly [min: number, max: number]>> = {
   heartbeatIntervalMs: [1, TEN_MINUTES_MS],
@@ -23,8 +23,9 @@ const ranges: Readonly<Record<keyof NodeSettings, readonly [min: number, max: nu
 };
 
 /**
- * Throws {@link InvalidArgumentError} for changes that a running node with these settings rejects;
- * {@link RaftNode.configure} checks with it. So changes of many nodes can be checked before the first one is made.
+ * Runs the validation of {@link RaftNode.configure} against the given current settings, and throws
+ * {@link InvalidArgumentError} for invalid changes. Use it to validate a change for several nodes before applying it to
+ * any.
  */
 export function checkSettings(present: NodeSettings, changes: Partial<NodeSettings>): void {
   const given = givenOf(changes);
@@ -33,7 +34,7 @@ export function checkSettings(present: NodeSettings, changes: Partial<NodeSettin
       const names = Object.keys(ranges).join(', ');
       throw new InvalidArgumentError(`${name} cannot change while the node runs: only ${names} can`);
     }
-    // An option of the start may exceed the limits for changes.
+    // Skip unchanged values, because a startup option may be outside the runtime range.
     if (JSON.stringify(value) !== JSON.stringify(present[name as keyof NodeSettings])) checkRange(name, value);
   }
   const [storage, transport] = [{}, {}] as [Options['storage'], Options['transport']];
@@ -72,8 +73,8 @@ export function settingsOf({ maxEntryBytes, maxPending, raft, snapshots }: Resol
 }
 
 /**
- * Brings the options that all parts of a node hold to those that are given. Throws like {@link resolveOptions}, and
- * changes nothing then.
+ * Updates the options object shared by the node's components in place. Throws like {@link resolveOptions}, in which
+ * case nothing changes.
  */
 export function applySettings(present: ResolvedOptions, options: Options): void {
   const { maxEntryBytes, maxPending, raft, snapshots } = resolveOptions(options);
