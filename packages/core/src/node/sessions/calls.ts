@@ -20,13 +20,14 @@ export interface SessionCallsHost<Command> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly calls: PendingCalls;
-  /** Returns the bytes of a command, or throws why it cannot be proposed. */
+  /** Encodes a command. Throws if it cannot be proposed. */
   encode(command: Command): Uint8Array;
   submit(type: EntryType, data: Uint8Array, options: CallOptions): Promise<unknown>;
 }
 
 /**
- * The calls that open, keep and close sessions. Each proposes an entry, as sessions are part of the replicated state.
+ * Implements the calls that open, keep alive and close sessions. Each proposes an entry, because sessions are part of
+ * the replicated state.
  */
 export class SessionCalls<Command, Result> {
   readonly #host: SessionCallsHost<Command>;
@@ -49,8 +50,8 @@ export class SessionCalls<Command, Result> {
   }
 
   /**
-   * Tries again when the outcome is unknown: a session that was registered twice costs little, and the unused one
-   * expires.
+   * Registers a session, retrying until the deadline if the outcome is unknown. Registering twice is harmless, because
+   * the unused session expires.
    */
   async #registerUntil({ timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions): Promise<LogIndex> {
     const { clock } = this.#host;
@@ -87,10 +88,7 @@ export class SessionCalls<Command, Result> {
     await this.#host.submit(EntryType.session, encodeSessionEntry({ kind: 'close', id }), options);
   }
 
-  /**
-   * Returns the entry for a command of a session. Throws {@link InvalidArgumentError} for a position with a number that
-   * cannot be.
-   */
+  /** Encodes the entry for a session command. Throws {@link InvalidArgumentError} if the position is invalid. */
   entryOf(command: Uint8Array, { id, sequence, firstUnacknowledged = 0 }: SessionPosition): Uint8Array {
     checkNumber('session.id', id, 1);
     checkNumber('session.sequence', sequence, 1);

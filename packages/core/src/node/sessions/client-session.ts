@@ -18,11 +18,11 @@ import { MAX_UNACKNOWLEDGED } from './table.js';
 export interface SessionHost<Command, Result> {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Milliseconds after which a command without an outcome is proposed again. A new leader is found in less. */
+  /** Milliseconds before a command with no outcome is retried. This is longer than a leader election takes. */
   readonly attemptMs: number;
-  /** Milliseconds between attempts that the cluster rejects at once. */
+  /** Milliseconds to wait before retrying an attempt that was rejected because of overload. */
   readonly retryDelayMs: number;
-  /** Milliseconds without use after which the session is kept alive. */
+  /** Milliseconds of inactivity before a keep-alive is sent. */
   readonly keepAliveMs: number;
   encode(command: Command): Uint8Array;
   propose(data: Uint8Array, position: Required<SessionPosition>, options: CallOptions): Promise<Result>;
@@ -34,16 +34,16 @@ export interface SessionHost<Command, Result> {
 }
 
 /**
- * A session as its client sees it (thesis, section 6.3): it numbers the commands, proposes them again until their
- * outcome is known, and acknowledges their results. While it is not used, it keeps the session alive.
+ * The client side of a session (thesis, section 6.3). It assigns sequence numbers to commands, retries them until their
+ * outcome is known, and acknowledges their results. It sends keep-alives while idle.
  */
 export class ClientSession<Command, Result> implements Session<Command, Result> {
   readonly id: LogIndex;
   readonly #host: SessionHost<Command, Result>;
   #nextSequence = 1;
-  /** The callers of all commands before this number have their outcome. */
+  /** All commands with a lower sequence number have settled. */
   #firstUnacknowledged = 1;
-  /** Later commands whose callers have it too. */
+  /** Sequence numbers above `#firstUnacknowledged` that settled out of order. */
   readonly #settled = new Set<number>();
   /** Whether the session was closed, or is known to have expired. */
   #hasEnded = false;
@@ -62,7 +62,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
     const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
     this.#checkOpen();
     const data = this.#host.encode(command);
-    // The cluster rejects more commands than it keeps results for.
+    // Fail early, because the cluster rejects commands beyond its limit of unacknowledged results.
     if (this.#nextSequence >= this.#firstUnacknowledged + MAX_UNACKNOWLEDGED) {
       const message = `session ${this.id} has up to ${MAX_UNACKNOWLEDGED} commands in flight: wait for some, or open another session`;
       throw new OverloadedError(message);
@@ -78,7 +78,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
     }
   }
 
-  /** Proposes the command again until the deadline, under the same number, so that it is applied once. */
+  /** Retries the command until the deadline. All attempts share a sequence number, so it is applied at most once. */
   async #proposeUntil(
     deadline: number,
     data: Uint8Array,
@@ -101,7 +101,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
     }
   }
 
-  /** Only for commands whose outcome is unknown, which it still is if the pause ends early. */
+  /** Waits before retrying a command with an unknown outcome. If interrupted, reports the outcome as unknown. */
   async #pause(deadline: number, signal: AbortSignal | undefined): Promise<void> {
     const ms = Math.min(this.#host.retryDelayMs, deadline - this.#host.clock.now());
     try {
@@ -136,7 +136,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
     return this.close();
   }
 
-  /** The node stops, and keeps the session alive no longer. */
+  /** Stops sending keep-alives. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -156,7 +156,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
     this.#timer = this.#host.clock.setTimer(this.#lastUsedAt + this.#host.keepAliveMs, () => void this.#keepUnused());
   }
 
-  /** Never rejects. */
+  /** Sends a keep-alive if the session is idle, then rearms the timer. Never rejects. */
   async #keepUnused(): Promise<void> {
     if (this.#host.clock.now() >= this.#lastUsedAt + this.#host.keepAliveMs) {
       try {
@@ -173,9 +173,10 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
 /** Whether another attempt may succeed. */
 function mayPass(error: unknown, isUnknown: boolean): boolean {
   if (error instanceof UnknownOutcomeError || error instanceof ProposalDroppedError) return true;
-  // A command that was certainly not applied is left to the caller. If it may have been, the caller needs its outcome.
+  // Report overload to the caller only if the command was definitely not applied. Otherwise, retry to learn its
+  // outcome.
   if (error instanceof OverloadedError) return isUnknown;
-  // Only this attempt ran out of time, before a leader was known.
+  // This attempt timed out before a leader was known, but the overall deadline may allow another.
   return error instanceof TimeoutError;
 }
 

@@ -4,36 +4,36 @@ import { allocateShared } from '../../shared-memory.js';
 import { VarintReader, VarintWriter } from './varints.js';
 
 /**
- * The entries of sessions (thesis, section 6.3). All numbers are varints ({@link VarintWriter}):
+ * The log entries for sessions (thesis, section 6.3). All numbers are varints ({@link VarintWriter}):
  *
- * - `EntryType.session`: version 1, kind, and by kind 1 register: `maxSessions`; 2 keep alive: id,
+ * - `EntryType.session`: version 1, kind, then the fields of that kind. 1 register: `maxSessions`; 2 keep alive: id,
  *   `firstUnacknowledged`; 3 close: id; 4 expire: id, `lastUsedIndex`.
  * - `EntryType.sessionCommand`: version 1, session id, sequence, `firstUnacknowledged`, and the command's bytes to the
  *   end.
  *
- * These bytes are on disks and wires. A replica stops at a version that it does not know: skipping what others apply
- * would make it differ.
+ * These bytes are persisted and replicated. A replica stops on an unknown version, because skipping an entry that
+ * other replicas apply would make it diverge.
  */
 export type SessionEntry =
   /**
-   * Opens a session, with the index of the entry as its id. Before that, the least recently used ones end until
-   * `maxSessions` fit.
+   * Opens a session whose id is the index of this entry. Least recently used sessions are evicted first to stay within
+   * `maxSessions`.
    */
   | { readonly kind: 'register'; readonly maxSessions: number }
   | { readonly kind: 'keepAlive'; readonly id: LogIndex; readonly firstUnacknowledged: number }
   | { readonly kind: 'close'; readonly id: LogIndex }
-  /** Proposed by the leader: ends a session that was not used since `lastUsedIndex`. */
+  /** Proposed by the leader to end a session, unless it has been used after `lastUsedIndex`. */
   | { readonly kind: 'expire'; readonly id: LogIndex; readonly lastUsedIndex: LogIndex };
 
 export interface SessionCommand {
   readonly id: LogIndex;
   readonly sequence: number;
-  /** The client has the results of all commands before this number; 0 changes nothing. */
+  /** The client has received the results of all commands below this sequence number. 0 acknowledges nothing. */
   readonly firstUnacknowledged: number;
   readonly command: Uint8Array;
 }
 
-/** Bytes of the longest header of a session's command. */
+/** Maximum size of a session command's header, in bytes. */
 export const MAX_HEADER_BYTES = 25;
 
 const headerWriter = new VarintWriter(2 * MAX_HEADER_BYTES);
@@ -55,7 +55,7 @@ export function encodeSessionEntry(entry: SessionEntry): Uint8Array {
   }
 }
 
-/** Throws if the bytes are no such entry. */
+/** Throws if `data` is not a valid session entry. */
 export function decodeSessionEntry(data: Uint8Array): SessionEntry {
   const reader = new VarintReader(data);
   checkVersion(reader);
@@ -88,7 +88,7 @@ export function encodeSessionCommand({ id, sequence, firstUnacknowledged, comman
   return data;
 }
 
-/** Returns the command as a view of `data`. Throws if the bytes are no such entry. */
+/** The returned command is a view of `data`. Throws if `data` is not a valid session command. */
 export function decodeSessionCommand(data: Uint8Array): SessionCommand {
   const reader = new VarintReader(data);
   checkVersion(reader);
@@ -107,7 +107,7 @@ function checkVersion(reader: VarintReader): void {
   }
 }
 
-/** Returns why bytes from another node are no entry of this type, or undefined if they are one. */
+/** Validates an entry received from another node. Returns the reason if it is malformed, or undefined otherwise. */
 export function validateSessionEntry(type: EntryType, data: Uint8Array): string | undefined {
   try {
     if (type === EntryType.session) decodeSessionEntry(data);

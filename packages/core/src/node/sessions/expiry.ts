@@ -6,9 +6,9 @@ import type { SessionTable } from './table.js';
 
 const none: readonly Unused[] = [];
 
-/** Samples taken within the timeout, so a session lives at most an eighth longer. */
+/** Samples per timeout period. A session outlives its timeout by at most one sampling interval. */
 const SAMPLES = 8;
-/** Sessions that expire at a time, and roughly their results; the others follow soon. */
+/** Limits on the sessions, and approximately the results, expired in one pass. The rest expire shortly afterward. */
 const MAX_EXPIRED = 250;
 const MAX_RESULTS = 10_000;
 
@@ -23,20 +23,21 @@ export interface Unused {
 }
 
 /**
- * Finds, on the leader, the sessions that were not used for the timeout, and proposes their end. The log decides: a
- * session that is used before the entry lives on. A new leader cannot know its predecessor's clock, and gives every
- * session the whole timeout.
+ * Runs on the leader and proposes expiring sessions that have been idle for the timeout. Log order resolves races: a
+ * session that is used before its expire entry stays open. A new leader does not know the previous leader's clock, so
+ * it restarts the timeout of every session.
  */
 export class SessionExpiry {
   readonly #table: SessionTable;
   readonly #timeoutMs: number;
   #term: Term = 0;
   /**
-   * The applied index at earlier times, oldest first: a session that was last used before it is unused since that time.
+   * Samples of the applied index, oldest first. A session whose last use is at or before a sample's index has been idle
+   * since that sample was taken.
    */
   readonly #samples: { readonly at: number; readonly appliedIndex: LogIndex }[] = [];
   #nextAt = Number.NEGATIVE_INFINITY;
-  /** Sessions whose end this leader has proposed: by id, with `lastUsedIndex`. */
+  /** Maps the id of each session whose expiry this leader has proposed to its `lastUsedIndex`. */
   #proposed = new Map<LogIndex, LogIndex>();
 
   constructor(table: SessionTable, timeoutMs: number) {
@@ -49,9 +50,7 @@ export class SessionExpiry {
     return role === 'leader' && this.#table.size > 0 ? this.#nextAt : Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Once in each turn. An entry that the consensus does not take, or that a new leader drops, is proposed again later.
-   */
+  /** Called once per step. If the Raft core rejects an entry or a new leader drops it, it is proposed again later. */
   propose(raft: Raft, now: number, appliedIndex: LogIndex): void {
     for (const session of this.due(raft, now, appliedIndex)) {
       const data = encodeSessionEntry({ kind: 'expire', ...session });
@@ -67,12 +66,12 @@ export class SessionExpiry {
       this.#term = term;
       this.#samples.length = 0;
       this.#nextAt = Number.NEGATIVE_INFINITY;
-      // A follower comes here in each turn, and `clear` allocates.
+      // Check the size first, because followers reach this line on every step and `clear` allocates.
       if (this.#proposed.size > 0) this.#proposed.clear();
     }
     if (!isWatching || now < this.#nextAt) return none;
     const intervalMs = this.#timeoutMs / SAMPLES;
-    // Uses of the sessions may have waited while the process stood still.
+    // Restart the timeout after a process stall, because requests that use the sessions may still be queued.
     if (now - this.#nextAt > intervalMs) this.#samples.length = 0;
     this.#nextAt = now + intervalMs;
     this.#samples.push({ at: now, appliedIndex });
@@ -83,9 +82,7 @@ export class SessionExpiry {
       : this.#unusedSince(oldest.appliedIndex, now);
   }
 
-  /**
-   * The end of a session is in this leader's log, so `due` does not return the session again before that is applied.
-   */
+  /** Records that an expire entry is in the leader's log, so that `due` does not return the session again. */
   proposed({ id, lastUsedIndex }: Unused): void {
     this.#proposed.set(id, lastUsedIndex);
   }

@@ -1,24 +1,24 @@
 import type { LogIndex } from '../../types.js';
 
-/** Items that a change copies at most, if a view shows them. */
+/** Maximum items per segment, which bounds the cost of a copy-on-write. */
 const SEGMENT_ITEMS = 128;
 
 interface Segment<T> {
   /** Ascending. */
   readonly indexes: LogIndex[];
   readonly items: T[];
-  /** Number of views that had begun when the segment was made. Later ones may show it. */
+  /** Number of views created before this segment. Any later view may reference it. */
   readonly views: number;
 }
 
 /**
- * Items by index, added at the end and removed anywhere. A view shows the items of one moment while the list goes on
- * changing: the list is cut into small segments, and a segment that a view may show is copied before it changes.
+ * A list of items ordered by log index that supports appending, removal at any position, and point-in-time views. The
+ * list is split into small copy-on-write segments: a segment that a view may reference is copied before it is modified.
  */
 export class IndexedList<T> {
   /** No segment is empty. */
   #segments: Segment<T>[] = [];
-  /** The first index that each segment had: a list of its own, so that searches are fast. */
+  /** The original first index of each segment, kept in a separate array for fast binary search. */
   readonly #starts: LogIndex[] = [];
   #views = 0;
   #size = 0;
@@ -40,7 +40,7 @@ export class IndexedList<T> {
     return segment?.items[placeOf(segment.indexes, index)];
   }
 
-  /** Throws when `index` does not follow all others. */
+  /** Throws unless `index` is greater than every index in the list. */
   add(index: LogIndex, item: T): void {
     const last = this.#segments.at(-1);
     if (last !== undefined && (last.indexes.at(-1) as LogIndex) >= index) {
@@ -58,8 +58,8 @@ export class IndexedList<T> {
   }
 
   /**
-   * Does what `delete(from)` and then `add(to, item)` do. Where one item is used again and again it only changes in its
-   * place.
+   * Equivalent to `delete(from)` followed by `add(to, item)`, but updates the last item in place, which is faster when
+   * the same item is moved repeatedly.
    */
   move(from: LogIndex, to: LogIndex, item: T): void {
     const last = this.#segments.at(-1);
@@ -92,18 +92,18 @@ export class IndexedList<T> {
     return item;
   }
 
-  /** Goes through the items in order. The list must not change meanwhile. */
+  /** Iterates over the items in order. The list must not be modified during iteration. */
   [Symbol.iterator](): Iterator<readonly [LogIndex, T]> {
     return pairsOf(this.#segments);
   }
 
-  /** Returns the present items in order, whatever changes later. */
+  /** Returns a point-in-time view of the items, in order. Later changes do not affect it. */
   view(): Iterable<readonly [LogIndex, T]> {
     this.#views++;
     return pairsOf(this.#segments.slice());
   }
 
-  /** Returns the segment itself, or in its place a copy if a view may show it. */
+  /** Returns a segment that is safe to modify, replacing it with a copy if a view may reference it. */
   #writable(number: number, segment: Segment<T>): Segment<T> {
     if (segment.views === this.#views) return segment;
     const { indexes, items } = segment;
@@ -111,15 +111,15 @@ export class IndexedList<T> {
   }
 }
 
-/** Returns the place of an index, or −1 if it is missing. */
+/** Returns the position of `index`, or −1 if it is missing. */
 function placeOf(indexes: readonly LogIndex[], index: LogIndex): number {
   const place = lastUpTo(indexes, index);
   return indexes[place] === index ? place : -1;
 }
 
-/** Returns the place of the last of ascending numbers that is at most `limit`, or −1 if there is none. */
+/** Returns the position of the last number that is at most `limit` in a sorted array, or −1 if there is none. */
 function lastUpTo(numbers: readonly number[], limit: number): number {
-  // Most items leave from the front.
+  // Fast path: most items are removed from the front.
   if (numbers[0] === limit) return 0;
   let low = 0;
   let high = numbers.length;
@@ -131,7 +131,7 @@ function lastUpTo(numbers: readonly number[], limit: number): number {
   return low - 1;
 }
 
-/** Does what `splice` does, without a list of the removed items. Most items leave from the front. */
+/** Like `splice`, but does not allocate an array of removed items. Most items are removed from the front. */
 function remove(list: unknown[], place: number): void {
   if (place === 0) return void list.shift();
   for (let next = place + 1; next < list.length; next++) list[next - 1] = list[next];

@@ -20,9 +20,9 @@ export class Rejection {
 }
 
 /**
- * Finishes the steps of a batch, and returns the outcomes of its commands and session entries, in order. `results` are
- * those of the commands that the state machine has applied. Calls `notKept` for each result that no session can return
- * again, as the state machine has no `resultCodec`.
+ * Finishes the steps of a batch and returns the outcomes of its commands and session entries, in order. `results` holds
+ * the results of the commands that the state machine applied. Calls `notKept` for each result that cannot be cached for
+ * retries because the state machine has no `resultCodec`.
  */
 export function outcomesOf<Result>(
   table: SessionTable,
@@ -70,11 +70,11 @@ function outcomeOf<Result>(
 const encodings = { none: 0, bytes: 1 } as const;
 
 /**
- * Returns a copy, as the caller gets the result itself and may write to it, or undefined for a result that cannot be
- * kept.
+ * Encodes a result for caching, or returns undefined if it cannot be encoded. Always copies, because the caller
+ * receives the original and may modify it.
  */
 function encode<Result>(codec: Codec<Result> | undefined, result: Result): Uint8Array | undefined {
-  // Not `slice`, which copies nothing of a Buffer.
+  // Avoid `slice`, which does not copy a Buffer.
   if (codec !== undefined) return new Uint8Array(codec.encode(result));
   if (result === undefined) return Uint8Array.of(encodings.none);
   if (!(result instanceof Uint8Array)) return undefined;

@@ -1,15 +1,13 @@
 import type { LogIndex } from '../../types.js';
 import { IndexedList } from './indexed-list.js';
 
-/**
- * Bytes of the results kept for all sessions together. Every replica has to have the same limit, or they would differ.
- */
+/** Maximum total bytes of cached results across all sessions. Replicas would diverge if their limits differed. */
 export const MAX_RESULT_BYTES: number = 32 * 1024 * 1024;
 
-/** Memory that a kept result takes beside its bytes, roughly, so that many small ones are limited too. */
+/** Approximate memory overhead per cached result. Counting it also bounds the number of small results. */
 const OVERHEAD_BYTES = 64;
 
-/** Results of applied commands, by the index of their entries. Beyond the limit, the oldest are dropped. */
+/** Caches the results of applied commands by log index. The oldest are evicted when the limit is exceeded. */
 export class KeptResults {
   readonly #results = new IndexedList<Uint8Array>();
   #bytes = 0;
@@ -27,7 +25,7 @@ export class KeptResults {
     return this.#bytes;
   }
 
-  /** Returns the present results in the order of the log, whatever changes later. */
+  /** Returns a point-in-time view of the results, in log order. */
   view(): Iterable<readonly [LogIndex, Uint8Array]> {
     return this.#results.view();
   }

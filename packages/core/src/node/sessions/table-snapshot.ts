@@ -3,20 +3,20 @@ import { VarintReader, VarintWriter } from './varints.js';
 import { doneOf } from './table.js';
 import type { SessionState, SessionTable, TableView } from './table.js';
 
-// The session table in a snapshot: a sequence of blocks, in which all numbers are varints.
+// In a snapshot, the session table is a sequence of blocks in which all numbers are varints.
 //
-//   The first block begins with version 2. Then follow the sessions, the least recently used first:
+//   The first block begins with version 2. The sessions follow, least recently used first:
 //     1, id, `lastUsedIndex`, `firstUnacknowledged`, number of applied commands, and for each of these sequence and
-//     index; and the kept results, in the order of the log:
-//     2, index, length, and that many bytes, which may go on in the next blocks. An empty table has no blocks.
+//     index; then the cached results, in log order:
+//     2, index, length, and that many bytes, which may continue in later blocks. An empty table has no blocks.
 
 const VERSION = 2;
 const Kind = { session: 1, result: 2 } as const;
 
-/** Bytes of a block, roughly. Encoding one takes some hundred microseconds. */
+/** Approximate block size in bytes. Encoding a block takes a few hundred microseconds. */
 export const BLOCK_BYTES: number = 64 * 1024;
 
-/** Returns the blocks of the present table, which may change while they are read. */
+/** Encodes a point-in-time view of the table as blocks. The table may be modified while they are read. */
 export function encodeSessions(table: SessionTable): Iterator<Uint8Array, undefined> {
   return table.size === 0 ? [].values() : blocksOf(table.view());
 }
@@ -51,12 +51,12 @@ function writeSession(block: VarintWriter, session: SessionState): void {
   for (const [sequence, index] of done) block.number(sequence).number(index);
 }
 
-/** Reads the blocks in order. The table keeps its content until `finish`. */
+/** Decodes blocks in order. The target table is not modified until `finish` is called. */
 export class SessionsReader {
   readonly #table: SessionTable;
   readonly #fresh: SessionTable;
   #begun = false;
-  /** A result that goes on in the next block. */
+  /** A result that continues in the next block. */
   #partial: { readonly index: LogIndex; readonly bytes: Uint8Array; filled: number } | undefined;
 
   constructor(table: SessionTable) {
@@ -64,7 +64,7 @@ export class SessionsReader {
     this.#fresh = table.emptied();
   }
 
-  /** Throws if the block cannot be read. Keeps no reference to its bytes. */
+  /** Throws if the block is malformed. Does not retain a reference to its bytes. */
   take(block: Uint8Array): void {
     const reader = new VarintReader(block);
     if (!this.#begun) checkVersion(reader.number());

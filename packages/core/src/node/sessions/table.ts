@@ -9,32 +9,32 @@ import { KeptResults, MAX_RESULT_BYTES } from './results.js';
 import { IndexedList } from './indexed-list.js';
 
 /**
- * Commands of one session whose results are not acknowledged. Every replica rejects more, so this number may change
- * only with the version of the entries.
+ * Maximum unacknowledged commands per session. Every replica must enforce the same limit, so changing it requires a new
+ * entry version.
  */
 export const MAX_UNACKNOWLEDGED = 1024;
 
-/** Sessions that a new one may end, so that a lowered limit does not end thousands at once. */
+/** Maximum sessions evicted per registration, so that lowering the limit does not evict thousands in one step. */
 export const MAX_EVICTED = 64;
 
-/** The state of a session after one entry. It does not change: the next entry makes another. */
+/** The immutable state of a session after an entry. Each entry that uses the session creates a new state. */
 export interface SessionState {
   readonly id: LogIndex;
-  /** The last entry that used it. */
+  /** Index of the last entry that used the session. */
   readonly lastUsedIndex: LogIndex;
   /** The client has acknowledged all commands before this number, and their results are dropped. */
   readonly firstUnacknowledged: number;
   /**
-   * Applied commands: the index of the entry by sequence. The map is shared with the states before and after this one,
-   * so it may also have commands before `firstUnacknowledged` and entries after `lastUsedIndex`, which do not count
-   * ({@link doneOf}).
+   * Maps the sequence number of each applied command to its log index. The map is shared with earlier and later states
+   * of the session, so it may also contain commands before `firstUnacknowledged` or after `lastUsedIndex`.
+   * {@link doneOf} filters those out.
    */
   readonly done: Map<number, LogIndex>;
   /** Number of commands in `done` before `firstUnacknowledged`. */
   readonly acknowledged: number;
 }
 
-/** Returns the applied commands that count, in the order of the log: sequence and index of each. */
+/** Returns the sequence number and index of each applied, unacknowledged command of this state, in log order. */
 export function doneOf({ done, firstUnacknowledged, lastUsedIndex }: SessionState): (readonly [number, LogIndex])[] {
   const pairs: (readonly [number, LogIndex])[] = [];
   for (const pair of done) if (pair[0] >= firstUnacknowledged && pair[1] <= lastUsedIndex) pairs.push(pair);
@@ -47,7 +47,7 @@ export type Step = {
   readonly forget: readonly LogIndex[];
 } & (
   | {
-      /** The state machine applies it. */ readonly kind: 'run';
+      /** The state machine applies the command. */ readonly kind: 'run';
       readonly index: LogIndex;
       readonly command: Uint8Array;
     }
@@ -58,14 +58,14 @@ export type Step = {
       readonly id: LogIndex;
       readonly sequence: number;
     }
-  | { /** It changed only the table. */ readonly kind: 'done'; readonly value: LogIndex | undefined }
+  | { /** Only the table changed. */ readonly kind: 'done'; readonly value: LogIndex | undefined }
   | { readonly kind: 'reject'; readonly error: RaftError }
 );
 
 export interface TableView {
-  /** By `lastUsedIndex`, the least recently used first. */
+  /** Keyed by `lastUsedIndex`, least recently used first. */
   readonly sessions: Iterable<readonly [LogIndex, SessionState]>;
-  /** In the order of the log. */
+  /** In log order. */
   readonly results: Iterable<readonly [LogIndex, Uint8Array]>;
 }
 
@@ -74,27 +74,27 @@ interface Used {
   readonly forget: readonly LogIndex[];
 }
 
-/** Acknowledged commands that always may stay in `done`. */
+/** `done` is not compacted until it holds more than this many acknowledged commands. */
 const MAX_LEFTOVERS = 16;
 
 const nothing: readonly LogIndex[] = [];
 
 /**
- * The sessions of a group and the results of their commands (thesis, section 6.3). The table is part of the replicated
- * state: after the same entry it is the same on every replica, however the entries were cut into batches.
+ * The sessions of a group and the cached results of their commands (thesis, section 6.3). The table is part of the
+ * replicated state: after a given entry it is identical on every replica, regardless of how entries were batched.
  *
- * So `begin` decides only by what does not depend on results: which sessions exist, and which of their commands were
- * applied. Then `finish` keeps, forgets and looks up results, again entry by entry.
+ * To guarantee this, `begin` uses only information that does not depend on results: which sessions exist and which of
+ * their commands have been applied. `finish` then caches, drops and looks up results, also one entry at a time.
  */
 export class SessionTable {
   #sessions = new Map<LogIndex, SessionState>();
-  /** By `lastUsedIndex`, which is unique, as an entry uses one session at most. */
+  /** Keyed by `lastUsedIndex`, which is unique because an entry uses at most one session. */
   #byUse = new IndexedList<SessionState>();
   #results: KeptResults;
   /** Number of steps that have begun and not finished. */
   #open = 0;
 
-  /** Only tests set a limit: a replica with another one would differ from the others. */
+  /** Only tests override the limit. A replica with a different limit would diverge. */
   constructor(maxResultBytes: number = MAX_RESULT_BYTES) {
     this.#results = new KeptResults(maxResultBytes);
   }
@@ -107,12 +107,12 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
-  /** Goes through the sessions, the least recently used first. The table must not change meanwhile. */
+  /** Iterates over the sessions, least recently used first. The table must not be modified during iteration. */
   sessions(): Iterable<readonly [LogIndex, SessionState]> {
     return this.#byUse;
   }
 
-  /** Returns the table of this moment, which may be read while entries are applied. Call it between two batches. */
+  /** Returns a point-in-time view that can be read while entries are applied. Must be called between batches. */
   view(): TableView {
     assert(this.#open === 0, 'a view of the session table is taken between two batches, not within one');
     return { sessions: this.#byUse.view(), results: this.#results.view() };
@@ -135,7 +135,7 @@ export class SessionTable {
     this.#results = other.#results;
   }
 
-  /** Takes the next entry of type `session` or `sessionCommand`. Throws if its bytes cannot be read. */
+  /** Processes the next `session` or `sessionCommand` entry. Throws if it is malformed. */
   begin(entry: Entry): Step {
     const step =
       entry.type === EntryType.sessionCommand
@@ -181,7 +181,7 @@ export class SessionTable {
     }
   }
 
-  /** The entry has the limit, so that nodes with different options agree. */
+  /** The limit comes from the entry, so that replicas with different options evict the same sessions. */
   #register(index: LogIndex, maxSessions: number): LogIndex[] {
     const forget: LogIndex[] = [];
     for (let evicted = 0; evicted < MAX_EVICTED; evicted++) {
@@ -211,8 +211,8 @@ export class SessionTable {
   }
 
   /**
-   * Completes a step. `result` is the encoded result of a command that the state machine has applied, or undefined if
-   * it cannot be kept. Returns the first result of a repeated command, or undefined if it is no longer kept.
+   * Completes a step. `result` is the encoded result of the applied command, or undefined if it cannot be cached. For a
+   * duplicate command, returns the original result if it is still cached.
    */
   finish(step: Step, result: Uint8Array | undefined): Uint8Array | undefined {
     this.#open--;
@@ -231,20 +231,21 @@ function use(before: SessionState, index: LogIndex, acknowledgedTo: number): Use
   const forget = entriesUpTo(before, firstUnacknowledged);
   const acknowledged = before.acknowledged + forget.length;
   const session = { id, lastUsedIndex: index, firstUnacknowledged, done, acknowledged };
-  // The map is copied without the acknowledged commands once they are most of it, so that each command costs one step
-  // on average.
+  // Compact the map only when most of its commands are acknowledged, which keeps the amortized cost per command
+  // constant.
   if (acknowledged <= MAX_LEFTOVERS || 2 * acknowledged <= done.size) return { session, forget };
   return { session: { ...session, done: new Map(doneOf(session)), acknowledged: 0 }, forget };
 }
 
-/** Returns the indexes of the commands that a rise of `firstUnacknowledged` acknowledges. */
+/** Returns the log indexes of the commands that are acknowledged by advancing `firstUnacknowledged`. */
 function entriesUpTo(
   { done, firstUnacknowledged: from }: SessionState,
   firstUnacknowledged: number,
 ): readonly LogIndex[] {
   if (firstUnacknowledged === from) return nothing;
   const entries: LogIndex[] = [];
-  // Usually one or two of many commands are acknowledged. But the number comes from a client, and may be anything.
+  // Iterate over the range or the map, whichever is smaller. The range usually covers one or two commands, but it comes
+  // from the client and can be arbitrarily large.
   if (firstUnacknowledged - from <= done.size) {
     for (let sequence = from; sequence < firstUnacknowledged; sequence++) {
       const index = done.get(sequence);

@@ -1,11 +1,9 @@
-/**
- * Writes whole numbers from 0 to 2^53 − 1 as varints (little-endian base 128, as in Protocol Buffers), and raw bytes.
- */
+/** Writes raw bytes, and integers from 0 to 2^53 − 1 as varints (little-endian base 128, as in Protocol Buffers). */
 export class VarintWriter {
   #bytes: Uint8Array;
   #length = 0;
 
-  /** `size` is the expected number of bytes; more fit too. */
+  /** `size` is the initial capacity in bytes. The buffer grows as needed. */
   constructor(size: number) {
     this.#bytes = new Uint8Array(size);
   }
@@ -14,7 +12,7 @@ export class VarintWriter {
     return this.#length;
   }
 
-  /** Begins anew in the same memory, so that what `finish` has returned is overwritten. */
+  /** Resets the writer and reuses its buffer. Later writes overwrite the bytes that `finish` returned. */
   restart(): this {
     this.#length = 0;
     return this;
@@ -43,7 +41,7 @@ export class VarintWriter {
     return this.#bytes.subarray(0, this.#length);
   }
 
-  /** For a few bytes this is quicker than a view and `set`. */
+  /** Copies in a loop, which is faster than `subarray` and `set` for a few bytes. */
   copyTo(target: Uint8Array): void {
     for (let at = 0; at < this.#length; at++) target[at] = this.#bytes[at] as number;
   }
@@ -57,9 +55,7 @@ export class VarintWriter {
   }
 }
 
-/**
- * Reads the output of {@link VarintWriter}. Throws where the bytes end too early, or a number is larger than 2^53 − 1.
- */
+/** Reads the output of {@link VarintWriter}. Throws if the input is truncated or a number exceeds 2^53 − 1. */
 export class VarintReader {
   readonly #bytes: Uint8Array;
   #offset = 0;
@@ -72,7 +68,7 @@ export class VarintReader {
     return this.#offset === this.#bytes.length;
   }
 
-  /** Number of bytes that were not read yet. */
+  /** Number of unread bytes. */
   get left(): number {
     return this.#bytes.length - this.#offset;
   }
@@ -99,7 +95,7 @@ export class VarintReader {
     return new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + this.#offset - length, length);
   }
 
-  /** Returns a view of all bytes that were not read yet. */
+  /** Returns a view of the unread bytes. */
   rest(): Uint8Array {
     return this.bytes(this.left);
   }

@@ -1,4 +1,4 @@
-/** Joins parts. A single part is returned itself, not copied. */
+/** Concatenates parts. A single part is returned without copying. */
 export function joined(parts: readonly Uint8Array[]): Uint8Array {
   if (parts.length === 1) return parts[0] as Uint8Array;
   const all = new Uint8Array(parts.reduce((bytes, part) => bytes + part.length, 0));
@@ -11,8 +11,8 @@ export function joined(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Cuts a stream into chunks of `size` bytes each, but for a smaller last one. Copies only where the given chunks are
- * smaller.
+ * Splits a stream into chunks of `size` bytes. The last may be smaller. Copies only when an output chunk spans several
+ * input chunks.
  */
 export async function* resized(chunks: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
   let parts: Uint8Array[] = [];

@@ -18,21 +18,21 @@ function makeTables(count: number): Uint32Array[] {
 
 type Checksum = (bytes: Uint8Array, previous: number) => number;
 
-// A browser has none.
+// `process` is undefined in browsers.
 const { process } = globalThis as { process?: { getBuiltinModule?(name: 'zlib'): { crc32?: Checksum } | undefined } };
 
-/** From this length on, the platform's own function is worth its call: it is some five times as fast. */
+/** Minimum length at which the native implementation, about five times as fast, outweighs its call overhead. */
 const NATIVE_FROM_BYTES = 512;
 let native: Checksum | undefined;
 
-/** CRC-32 as in zlib. Goes on from `previous`, the checksum of what came before. */
+/** Computes a zlib-compatible CRC-32, continuing from `previous`, the checksum of the preceding bytes. */
 export function crc32(bytes: Uint8Array, previous: number = 0): number {
   if (bytes.length < NATIVE_FROM_BYTES) return portableCrc32(bytes, previous);
   native ??= process?.getBuiltinModule?.('zlib')?.crc32 ?? portableCrc32;
   return native(bytes, previous >>> 0);
 }
 
-/** Takes four bytes at a step. */
+/** Processes four bytes per iteration (slicing-by-4). */
 function portableCrc32(bytes: Uint8Array, previous: number): number {
   const [t0, t1, t2, t3] = tables as [Uint32Array, Uint32Array, Uint32Array, Uint32Array];
   let crc = ~previous;

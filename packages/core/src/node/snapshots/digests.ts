@@ -15,7 +15,7 @@ import { checkedChunk } from './framing.js';
 import type { Mutex } from './mutex.js';
 import { TimeSlice } from './time-slice.js';
 
-/** Bytes that are hashed before the event loop gets to its other work. */
+/** Bytes to hash before yielding to the event loop. */
 const SLICE_BYTES = 256 * 1024;
 
 export interface Digest {
@@ -44,7 +44,7 @@ interface Hash {
 export class Digests {
   readonly #host: DigestsHost;
   readonly #lock: Mutex;
-  /** Ends the digest in progress, if there is one. */
+  /** Fails the digest in progress, if there is one. */
   #fail: ((error: unknown) => void) | undefined;
   #unlock: () => void = () => {};
 
@@ -53,7 +53,10 @@ export class Digests {
     this.#lock = lock;
   }
 
-  /** Calls `ready` once this node watches for the entry that closes the session `marker`, and digests the state there. */
+  /**
+   * Computes a digest of the state at the entry that closes session `marker`. Calls `ready` once this node is watching
+   * for that entry.
+   */
   arm(marker: number, options: CallOptions, caller: PendingCall<Digest> & { ready(): void }): void {
     if (this.#fail !== undefined) return caller.reject(new OverloadedError('another check is in progress'));
     if (!Number.isSafeInteger(marker) || marker < 1) return caller.reject(new InvalidArgumentError('invalid marker'));
@@ -73,7 +76,8 @@ export class Digests {
             waitsFor = 'the state machine';
             if (!signal.aborted) resolve(this.#compute(applier.appliedIndex, hash, signal));
           });
-          // Once the state machine has been asked, this promise follows `#compute`, which closes the stream first.
+          // Once `#compute` has started, this promise settles with it, so the stream is closed before the lock is
+          // released.
           onAbort(signal, () => {
             disarm();
             abort(signal.reason);
@@ -91,13 +95,16 @@ export class Digests {
     runTask(this.#host.calls, options, expired, work).then(caller.resolve, caller.reject);
   }
 
-  /** A snapshot from the leader may skip the marker, and must not wait for a state machine that hangs. */
+  /**
+   * Aborts the digest and releases the lock. A snapshot from the leader may skip past the marker, and must not be
+   * blocked by a hung state machine.
+   */
   interrupt(): void {
     this.#fail?.(new AbortedError('it is catching up from a snapshot'));
     this.#unlock();
   }
 
-  /** Asks the state machine before the first `await`, while it is still at `index`. */
+  /** Calls the state machine before the first `await`, while its state is still at `index`. */
   async #compute(index: LogIndex, hash: Hash, signal: AbortSignal): Promise<Digest> {
     const { clock, logger, machine } = this.#host;
     const slice = new TimeSlice(clock, SLICE_BYTES);
@@ -109,7 +116,7 @@ export class Digests {
           hash.update(part);
           await slice.worked(part.length);
         }
-        // The call has ended, so the partial hash goes nowhere.
+        // The call has already settled, so the partial hash is discarded.
         if (signal.aborted) break;
       }
     } catch (error) {

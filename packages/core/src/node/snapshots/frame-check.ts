@@ -4,19 +4,19 @@ import { CHECKSUM_BYTES, readUint32, VERSION } from './framing.js';
 
 type Part = 'version' | 'length' | 'block' | 'checksum' | 'machine';
 
-/** Checks, while a snapshot arrives in chunks of any size, that it has the bytes which `frameSnapshot` made. */
+/** Incrementally verifies the framing and checksums written by `frameSnapshot`. Accepts chunks of any size. */
 export class FrameCheck {
   #part: Part = 'version';
-  /** Bytes of the part that are still missing. */
+  /** Bytes remaining in the current part. */
   #left = 4;
   /** The number or checksum that is being read. */
   #number = 0;
   #blockBytes = 0;
   #checksum = 0;
   #isDamaged = false;
-  /** The format of a snapshot that this version cannot read, and so cannot check. */
+  /** The snapshot's format version, if it is unsupported and the snapshot therefore cannot be verified. */
   foreignVersion: number | undefined;
-  /** The latest bytes of the state machine: the checksum, if no more follow. */
+  /** The last bytes received after the session table. They are the final checksum if the stream ends here. */
   #last: Uint8Array = new Uint8Array(0);
 
   add(chunk: Uint8Array): void {
@@ -25,13 +25,13 @@ export class FrameCheck {
       const bytes = chunk.subarray(at, at + this.#left);
       at += bytes.length;
       this.#take(bytes);
-      // The block that follows may be empty, and end at once.
+      // Loop because the next block may be empty.
       while (this.#left === 0) this.#next();
     }
     if (this.#part === 'machine') this.#takeOfMachine(chunk.subarray(at));
   }
 
-  /** Whether the snapshot is complete and undamaged if no more bytes follow. */
+  /** Whether the bytes received so far form a complete, valid snapshot. */
   get isWhole(): boolean {
     return !this.#isDamaged && this.#last.length === CHECKSUM_BYTES && readUint32(this.#last, 0) === this.#checksum;
   }

@@ -2,7 +2,7 @@ import { InvalidArgumentError } from '../../errors.js';
 import { crc32 } from './crc32.js';
 import { joined } from './chunks.js';
 
-// The bytes of a snapshot:
+// Snapshot format:
 //
 //   [uint32 LE version = 2] [blocks of the session table] [chunks of the state machine] [checksum]
 //   block: [uint32 LE length] [that many bytes] [checksum]; the last block has length 0
@@ -12,8 +12,9 @@ export const VERSION = 2;
 export const CHECKSUM_BYTES = 4;
 
 /**
- * Returns the session table and the state machine's snapshot as one stream. Asks the state machine for its first chunk
- * within this call: a generator fixes its state only when it begins to run, and has to show the state of this moment.
+ * Combines the session table and the state machine's snapshot into one stream. Requests the state machine's first chunk
+ * synchronously, because a generator does not capture its state until it starts running, and the snapshot must reflect
+ * the state at the time of this call.
  */
 export function frameSnapshot(
   table: Iterator<Uint8Array, undefined>,
@@ -52,7 +53,7 @@ export function frameSnapshot(
       state = 'end';
       return { done: false, value: uint32(checksum) };
     },
-    /** Ends both parts, which may hold a copy of their state. */
+    /** Closes both iterators, since each may hold a copy of its state. */
     async return() {
       state = 'end';
       table.return?.();
@@ -64,7 +65,10 @@ export function frameSnapshot(
   return framed;
 }
 
-/** A string, for example, might be stored with a checksum that does not match, and could never be restored. */
+/**
+ * Rejects chunks that are not bytes. A string, for example, could be stored with a mismatched checksum, making the
+ * snapshot impossible to restore.
+ */
 export function checkedChunk(chunk: unknown): Uint8Array {
   if (ArrayBuffer.isView(chunk) && Reflect.get(chunk, 'BYTES_PER_ELEMENT') === 1) return chunk as Uint8Array;
   const type = Object.prototype.toString.call(chunk).slice('[object '.length, -1);

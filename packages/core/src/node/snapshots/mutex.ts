@@ -1,11 +1,8 @@
-/**
- * Lets one user in at a time, in the order of their calls. A storage writes only one snapshot at a time, whether taken
- * or received.
- */
+/** A FIFO mutex. A storage backend can write only one snapshot at a time, whether taken locally or received. */
 export class Mutex {
   #last: Promise<void> = Promise.resolve();
 
-  /** Resolves with the function that lets the next user in. */
+  /** Acquires the lock and resolves with a function that releases it. */
   lock(): Promise<() => void> {
     const before = this.#last;
     let unlock = (): void => {};

@@ -1,4 +1,4 @@
-/** Limits how many bytes of snapshots are sent in a second, to all followers together. */
+/** Limits the snapshot bytes sent per second across all followers. */
 export class RateLimit {
   readonly #bytesPerSecond: number;
   #freeAt: number = Number.NEGATIVE_INFINITY;

@@ -8,7 +8,7 @@ import type { SessionTable } from '../sessions/table.js';
 import { TimeSlice } from './time-slice.js';
 import { unframeSnapshot } from './unframing.js';
 
-/** Bytes of the session table that are restored before other work of the event loop gets its turn. */
+/** Bytes of the session table to restore before yielding to the event loop. */
 const SLICE_BYTES = 64 * 1024;
 
 export interface Restorable {
@@ -17,29 +17,26 @@ export interface Restorable {
   readonly sessions: SessionTable;
 }
 
-/**
- * Whether an error means that a snapshot is damaged, so that another can replace it. Other errors of a storage are
- * final.
- */
+/** Whether an error indicates a corrupt snapshot, which can be replaced. Other storage errors are fatal. */
 export function isDamaged(error: unknown): error is StorageError {
   return error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT';
 }
 
 /**
- * Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the snapshot of the storage is damaged, and what the state
- * machine throws.
+ * Restores the sessions and the state machine. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stored
+ * snapshot is corrupt. Errors from the state machine propagate.
  */
 export function restoreSnapshot(storage: Storage, { machine, ...rest }: Restorable): Promise<void> {
   return readSnapshot(storage, rest, async (state, index) => {
     await machine.restore(state, index);
-    // The last checksum is compared at the end of the stream, and the state machine may not have read that far.
+    // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
     for await (const chunk of state) void chunk;
   });
 }
 
 /**
- * Restores only the sessions, for a state machine that has its own state. Throws {@link StorageError}
- * `RAFT_STORAGE_CORRUPT` if they are damaged.
+ * Restores only the sessions, for a state machine that persists its own state. Throws {@link StorageError}
+ * `RAFT_STORAGE_CORRUPT` if the session table is corrupt.
  */
 export function restoreSessions(storage: Storage, restorable: Omit<Restorable, 'machine'>): Promise<void> {
   return readSnapshot(storage, restorable, async () => {});
@@ -67,9 +64,9 @@ async function readSnapshot(
 }
 
 /**
- * Drops a log that conflicts with the snapshot (paper, figure 13): a crash may have come after a leader's snapshot was
- * durable, and before the log was reset. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when entries between the
- * two are missing.
+ * Drops a log that conflicts with the snapshot (paper, figure 13). This happens if the node crashed after persisting a
+ * leader's snapshot but before resetting the log. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if there is a gap
+ * between the snapshot and the log.
  */
 export async function dropConflictingLog(storage: Storage, restored: Restored): Promise<Restored> {
   const { snapshot, firstIndex } = restored;

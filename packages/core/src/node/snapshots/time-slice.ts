@@ -1,18 +1,18 @@
 import type { Clock } from '../../clock.js';
 
-/** Interrupts work on many bytes regularly, so that the event loop gets to its other work. */
+/** Yields to the event loop periodically while a large amount of data is processed. */
 export class TimeSlice {
   readonly #clock: Clock;
   readonly #maxBytes: number;
   #bytes = 0;
 
-  /** `maxBytes` are worked on without interruption. */
+  /** `maxBytes` is the number of bytes to process between yields. */
   constructor(clock: Clock, maxBytes: number) {
     this.#clock = clock;
     this.#maxBytes = maxBytes;
   }
 
-  /** Counts the bytes, and resolves when the work may go on. */
+  /** Records processed bytes, and yields once `maxBytes` is reached. */
   async worked(bytes: number): Promise<void> {
     this.#bytes += bytes;
     if (this.#bytes < this.#maxBytes) return;

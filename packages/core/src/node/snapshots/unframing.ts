@@ -3,13 +3,13 @@ import { joined } from './chunks.js';
 import { crc32 } from './crc32.js';
 import { CHECKSUM_BYTES, readUint32, VERSION } from './framing.js';
 
-/** A longer block is damage: the session table is written in blocks of some 64 KiB. */
+/** Larger blocks indicate corruption, because the session table is written in blocks of about 64 KiB. */
 const MAX_BLOCK_BYTES = 16 * 1024 * 1024;
 
 /**
- * Reads a stream of `frameSnapshot`: hands the session table to `take`, block by block, and returns the state machine's
- * chunks. These have to be read to their end, where the last checksum is compared. Throws {@link StorageError}
- * `RAFT_STORAGE_CORRUPT` for other bytes, before `take` gets any of them, and what `take` throws.
+ * Parses the output of `frameSnapshot`. Passes each block of the session table to `take` and returns the state
+ * machine's chunks, which must be read to the end to verify the final checksum. Throws {@link StorageError}
+ * `RAFT_STORAGE_CORRUPT` for invalid data, and never passes a corrupt block to `take`. Errors from `take` propagate.
  */
 export async function unframeSnapshot(
   chunks: AsyncIterable<Uint8Array>,
@@ -76,10 +76,10 @@ async function* machineChunks(
   }
 }
 
-/** Takes given numbers of bytes from the beginning of a stream, whatever the size of its chunks. */
+/** Reads exact byte counts from the start of a stream, regardless of chunk boundaries. */
 class Beginning {
   readonly #iterator: AsyncIterator<Uint8Array>;
-  /** Bytes of the present chunk that were not taken yet. */
+  /** Unread bytes of the current chunk. */
   rest: Uint8Array = new Uint8Array(0);
 
   constructor(iterator: AsyncIterator<Uint8Array>) {

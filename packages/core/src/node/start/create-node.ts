@@ -6,9 +6,9 @@ import { optionNames } from '../options/option-names.js';
 import type { RaftNodeOptions } from '../options/options.js';
 
 /**
- * Makes a member of a group; nothing runs before its `start`. Throws {@link InvalidArgumentError} for options that
- * cannot work. `openSession` of the node can be called only if the state machine has a `resultCodec`, or results that
- * need none.
+ * Creates a member of a Raft group. The node does nothing until `start` is called. Throws {@link InvalidArgumentError}
+ * for invalid options. `openSession` is available only if the state machine has a `resultCodec` or its results do not
+ * need one.
  */
 export function createNode<
   Command = Uint8Array,

@@ -24,12 +24,13 @@ interface RecoveryOptions<Command, Result> {
 }
 
 /**
- * Makes the log of a recovered storage jump ahead (see `recovery.ts`), and returns any other startup unchanged. The node
- * applies its whole log and stores the result as a snapshot at the far index. From there on, the gap is an ordinary
- * compacted prefix, for the storage and for the other members, which receive the snapshot.
+ * Advances the log of a recovered node to the resume index (see `recovery.ts`). Any other startup is returned
+ * unchanged. The node applies its whole log and stores the result as a snapshot at the resume index. The gap then looks
+ * like an ordinary compacted prefix, both to the storage and to the other members, which receive the snapshot.
  *
- * Committing the snapshot is the atomic step. After a crash before it, the next start begins again; after a crash
- * behind it, the next start drops the log, as it does after an interrupted installation of a leader's snapshot.
+ * Committing the snapshot is the atomic step. After a crash before the commit, the next start repeats the process.
+ * After a crash following the commit, the next start drops the log, as it does when the installation of a leader's
+ * snapshot was interrupted.
  */
 export async function finishRecovery<Command, Result>(
   storage: Storage,
@@ -49,12 +50,13 @@ export async function finishRecovery<Command, Result>(
   const { term } = restored.hardState;
   const { configuration } = new ConfigurationLog(initial.configurations).latest;
   const snapshot = { index, term, configuration, configurationIndex: index };
-  // The sessions end here. Their clients may have seen results that are lost, so a retry must not look like a first try.
+  // Drop all sessions. Their clients may have seen results that were lost, so a retry must not be treated as a first
+  // attempt.
   try {
     await writeSnapshot(storage, snapshot, frameSnapshot(encodeSessions(sessions.emptied()), machine.snapshot()));
   } catch (error) {
-    // A state that can never be snapshotted must not keep the application from getting its data back. But a machine
-    // that was just told about the jump has to get it.
+    // Continue without the jump if the state cannot be snapshotted, so that the application still gets its data back.
+    // This is not possible if the state machine has already been notified of the jump.
     if (!(error instanceof InvalidArgumentError) || machine.recovered !== undefined) throw error;
     const consequence = 'the recovered log continues without a jump, so log indexes and session ids will be reused';
     logger('error', `cannot snapshot the state (${error.message}); ${consequence}: restart all clients`, { error });
@@ -80,8 +82,8 @@ function withLogApplied(startup: Startup): Startup {
 }
 
 /**
- * A release that does not know the jump ignores it, and may have run the cluster since. Then the log or the term has
- * moved on, and it is too late.
+ * Returns the resume index if the jump is still pending. A release that does not support the jump ignores it and may
+ * have run the cluster in the meantime. In that case the log or the term has advanced, and it is too late to jump.
  */
 function pendingJump({ configurations, hardState, lastIndex }: Restored): LogIndex | undefined {
   const entry = configurations.at(-1);

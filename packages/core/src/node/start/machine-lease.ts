@@ -11,10 +11,10 @@ export const STATE_TOKEN: unique symbol = Symbol('state token');
 /** The query of `RaftNode.barrier`. It waits like any other read, but never reaches the state machine. */
 export const NO_QUERY: unique symbol = Symbol('no query');
 
-/** What the nodes of one group in this process have done with one state machine. */
+/** Tracks how the nodes of one group in this process have used a state machine. */
 interface Usage {
   holder: { readonly id: NodeId } | undefined;
-  /** Whether it may have left its initial state. */
+  /** Whether the state machine may no longer be in its initial state. */
   isChanged: boolean;
   /** Calls of `apply` and `restore` that have not settled. A node may stop without waiting for them. */
   pendingCalls: number;

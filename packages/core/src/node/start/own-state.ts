@@ -5,19 +5,20 @@ import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import type { SessionTable } from '../sessions/table.js';
 
-/** Bytes of entries that are read at once. */
+/** Maximum bytes of entries per storage read. */
 const BATCH_BYTES = 1024 * 1024;
 
 /**
- * Returns the last entry that the state machine shows by itself, at the start: 0 if it keeps no state. Throws
- * {@link StorageError} `RAFT_STORAGE_IDENTITY` if the log does not go that far, as the two do not belong together then.
+ * Returns the index of the last entry reflected in the state machine's own persistent state, or 0 if it has none.
+ * Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if that index is past the end of the log, which means that the
+ * state and the log do not belong together.
  */
 export async function indexOfOwnState(
   storage: Storage,
   { firstIndex, lastIndex, snapshot }: Restored,
   machine: Pick<StateMachine, 'appliedIndex'>,
 ): Promise<LogIndex> {
-  // A machine that keeps a state and does not say which would get the whole log once more.
+  // A persistent state machine that does not implement `appliedIndex` would have the whole log applied again.
   const index = machine.appliedIndex === undefined ? 0 : await machine.appliedIndex();
   if (!Number.isSafeInteger(index) || index < 0) {
     throw new TypeError(`appliedIndex of the state machine must return the index of an entry, or 0, not ${index}`);
@@ -27,7 +28,8 @@ export async function indexOfOwnState(
     throw new StorageError('RAFT_STORAGE_IDENTITY', message);
   }
   if (snapshot === undefined || index >= snapshot.index || index < firstIndex - 1) return index;
-  // The machine gets only commands, so it does not know of other entries before the snapshot's end.
+  // The state machine only sees commands. If no command lies between its index and the snapshot's, it is as current as
+  // the snapshot.
   for await (const entry of entriesBetween(storage, index + 1, snapshot.index)) {
     if (entry.type === EntryType.command || entry.type === EntryType.sessionCommand) return index;
   }
@@ -35,8 +37,8 @@ export async function indexOfOwnState(
 }
 
 /**
- * Brings the sessions to the entry that the state machine shows. The results of its commands are not known any more: a
- * command that a client repeats is not applied again, and rejects with {@link ResultForgottenError}.
+ * Replays session entries until the session table has caught up with the state machine. Command results cannot be
+ * reconstructed, so a retried command is not applied again and rejects with {@link ResultForgottenError}.
  */
 export async function replaySessions(
   storage: Storage,

@@ -11,7 +11,7 @@ import type { Restorable } from '../snapshots/restore.js';
 export interface StartupOptions extends Restorable {
   readonly id: NodeId;
   readonly bootstrap: Readonly<Record<NodeId, Address>> | undefined;
-  /** The latest version of commands that this node understands. */
+  /** The highest command version that this node supports. */
   readonly commandVersion?: number | undefined;
   readonly logger: Logger;
 }
@@ -23,8 +23,8 @@ export interface Startup {
 }
 
 /**
- * Restores the state machine from the snapshot of an opened storage, unless it has a newer state of its own, and makes
- * the initial state of the consensus from the rest.
+ * Restores the state machine from the stored snapshot, unless its own persistent state is at least as recent, and
+ * builds the initial state of the Raft core from the opened storage.
  */
 export async function prepareStartup(storage: Storage, opened: Restored, options: StartupOptions): Promise<Startup> {
   for (const repair of opened.repairs) options.logger('warn', repair);
@@ -40,7 +40,7 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
     snapshot === undefined || (await isReadable(() => restore(storage, options), configurations, options));
   if (isRestored) await replaySessions(storage, options.sessions, snapshotIndex + 1, ownIndex);
   const appliedIndex = Math.max(snapshotIndex, ownIndex);
-  // Applied entries were committed, although the storage may not say so yet.
+  // Applied entries are committed, even if the stored commit index lags behind.
   const commitIndex = Math.max(hardState.commitIndex, appliedIndex);
   return {
     restored,
@@ -58,15 +58,12 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
   };
 }
 
-/**
- * Returns the members of the cluster that this node is to begin: only with a new storage, and only if `bootstrap` names
- * them.
- */
+/** Returns the configuration to bootstrap a new cluster with, if the storage is new and `bootstrap` is set. */
 function newClusterOf(restored: Restored, { bootstrap, logger }: StartupOptions): Configuration | undefined {
   if (restored.lastIndex > 0 || restored.snapshot !== undefined || bootstrap === undefined) return undefined;
   if (restored.hardState.term === 0) return bootstrapConfiguration(bootstrap);
-  // A repair that could save no entry leaves such a storage. Its cluster may live on, and must not get a second one
-  // beside it.
+  // An empty log with a nonzero term is left by a repair that could not salvage any entries. The original cluster may
+  // still be running, so do not bootstrap a second one.
   logger('warn', 'the log is empty, but not new: it waits for the leader of its cluster, and begins none');
   return undefined;
 }
@@ -79,8 +76,8 @@ function configurationsOf({ snapshot, configurations }: Restored): Configuration
 }
 
 /**
- * Returns false if the snapshot is damaged and the leader has to send another. Throws if there is no other member that
- * could.
+ * Returns false if the snapshot is corrupt and must be fetched from the leader. Throws if there is no other member to
+ * fetch it from.
  */
 async function isReadable(
   restore: () => Promise<void>,
