@@ -1,9 +1,9 @@
-/** Stays on in production: a consensus that finds itself in an impossible state must stop, not go on. */
+/** Enabled in production: the Raft core must stop when an invariant is violated. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) broken(message);
 }
 
-/** For checks on the way of every entry, where building the message for `assert` would cost more than the work. */
+/** Use this on hot paths, where building the message for `assert` would cost more than the work itself. */
 export function broken(message: string): never {
   throw new Error(`consensus invariant broken: ${message}`);
 }

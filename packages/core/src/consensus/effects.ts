@@ -2,40 +2,42 @@ import type { InstallSnapshot, InstallSnapshotResponse, Message, ProposeResponse
 import type { LogBatch } from '../storage.js';
 import type { LogIndex, NodeId, Term } from '../types.js';
 
-/** The work of the host after a flush, in any order. It may pass in the next events before any of it is done. */
+/** The work the host must do after a flush, in any order. It may pass in new events before this work completes. */
 export interface Effects {
   /** The batch for `Storage.append`. Once that has resolved, the host calls `persisted(sequence)`. */
   readonly write: { readonly sequence: number; readonly batch: LogBatch } | undefined;
-  /** The host sends them at once: a message that promises durability is among them only after the disk has answered. */
+  /** Messages to send immediately. Those that promise durability appear only after the write has completed. */
   readonly messages: readonly Message[];
-  /** Entries to read from the storage for `entriesLoaded`. */
+  /** Entries to read from storage and pass to `entriesLoaded`. */
   readonly loads: readonly LoadRequest[];
   readonly reads: readonly ReadOutcome[];
   readonly roleChange: RoleChange | undefined;
   /** The index for `Storage.compact`: no member needs the entries up to this one. */
   readonly compactTo: LogIndex | undefined;
-  /** Followers that need a snapshot, each once until it is installed or the host calls `snapshotFailed`. */
+  /**
+   * Followers that need a snapshot. Each is reported once, until it is installed or the host calls `snapshotFailed`.
+   */
   readonly snapshotsToSend: readonly SnapshotRequest[];
-  /** The followers' answers to chunks of snapshots, for the sender of the chunks. */
+  /** Followers' responses to snapshot chunks, to be passed to the snapshot sender. */
   readonly snapshotAcks: readonly InstallSnapshotResponse[];
-  /** Chunks of the leader's snapshot to write, in order. The host answers each with `chunkReceived`. */
+  /** Chunks of the leader's snapshot to write, in order. The host calls `chunkReceived` for each. */
   readonly chunks: readonly InstallSnapshot[];
   /** Followers for which this leader has stopped retaining entries. Each will need another snapshot. */
   readonly laggards: readonly Laggard[];
-  /** The leader's answers to commands that `forward` has sent. */
+  /** The leader's responses to commands sent with `forward`. */
   readonly forwarded: readonly ProposeResponse[];
   readonly transfer: TransferOutcome | undefined;
-  /** Members that have another storage than the one they were admitted with. A leader reports each storage once. */
+  /** Members whose storage was replaced after they joined. A leader reports each store ID once. */
   readonly wiped: readonly NodeId[];
   /** The index of a committed configuration that has removed this node; reported once. */
   readonly removed: LogIndex | undefined;
-  /** The voters whose votes are missing after many campaigns in vain; reported once until there is a leader. */
+  /** Voters whose votes are missing after many failed elections. Reported once until a leader is elected. */
   readonly missingVotes: MissingVotes | undefined;
-  /** Why this node has not founded a cluster yet, in one line for the operator. */
+  /** A one-line explanation for the operator of why this node has not bootstrapped a cluster yet. */
   readonly founding: string | undefined;
   /** Members of another cluster whose messages were dropped. */
   readonly strangers: readonly Stranger[];
-  /** True: the storage has no room for entries. False: it has room again. */
+  /** True when the disk becomes full, false when it has free space again. */
   readonly diskFull: boolean | undefined;
 }
 
@@ -55,7 +57,7 @@ export interface Laggard {
 
 export interface MissingVotes {
   readonly silent: readonly NodeId[];
-  /** Voters that have later entries or a live leader. */
+  /** Voters that have a more up-to-date log or a live leader. */
   readonly refused: readonly NodeId[];
   /** Voters that lost their storage. Their votes do not count: they may have voted for another candidate before. */
   readonly wiped: readonly NodeId[];
@@ -72,17 +74,17 @@ export interface TransferOutcome {
   readonly reason: string;
 }
 
-/** Why a command cannot be proposed now. It certainly has not entered the log. */
+/** The reason a proposal was rejected. The command is guaranteed not to be in the log. */
 export type ProposalRejection = 'notLeader' | 'overloaded' | 'transferring' | 'diskFull';
 
-/** Why a change of the membership or a transfer of the leadership has not begun. */
+/** The reason a membership change or leadership transfer was not started. */
 export type ChangeRejection =
   | { readonly why: 'notLeader' }
   /** The leader has not committed an entry of its term yet: try again in a moment. */
   | { readonly why: 'notReady' }
-  /** `index` is that of the configuration in progress. */
+  /** `index` is the index of the pending configuration. */
   | { readonly why: 'inProgress'; readonly index: LogIndex }
-  /** `index` is that of the configuration in force. */
+  /** `index` is the index of the current configuration. */
   | { readonly why: 'conflict'; readonly index: LogIndex }
   /** A leadership transfer is in progress, or the disk is full. */
   | { readonly why: 'transferring' | 'diskFull' }
@@ -91,7 +93,7 @@ export type ChangeRejection =
 
 export type ActiveRole = 'leader' | 'follower' | 'candidate' | 'preCandidate';
 
-/** Entries that a lagging follower needs and that are no longer in memory. The host answers with `entriesLoaded`. */
+/** Entries that a lagging follower needs and that are no longer cached. The host responds with `entriesLoaded`. */
 export interface LoadRequest {
   readonly peer: NodeId;
   readonly term: Term;
@@ -102,7 +104,7 @@ export interface LoadRequest {
 
 export interface ReadOutcome {
   readonly id: number;
-  /** The read may be answered once this index is applied. Undefined: there is no leader to confirm an index. */
+  /** The read can be served once this index is applied. Undefined if no leader could confirm an index. */
   readonly index: LogIndex | undefined;
 }
 
@@ -111,11 +113,11 @@ export interface RoleChange {
   readonly term: Term;
   readonly leaderId: NodeId | undefined;
   readonly reason: string;
-  /** Set when a leader steps down on its own. `reason` is the same in words. */
+  /** Set when a leader steps down voluntarily. `reason` is the human-readable equivalent. */
   readonly cause?: 'noQuorum' | 'disk' | 'paused' | 'removed';
 }
 
-// Former names
+// Deprecated aliases
 
 /** @deprecated Use `ProposalRejection`. */
 export type ProposalRefusal = ProposalRejection;

@@ -18,8 +18,8 @@ import type { Candidate, Follower, Leader, RaftState } from './state.js';
 
 /**
  * Rules for all servers (figure 2): if an RPC contains a term T > currentTerm, set currentTerm = T and convert to
- * follower. `receive` (`raft.ts`) calls this for every message of a later term, except for vote replies while a cluster
- * is founded, which `extensions/founding.ts` handles. Returns true if the message needs no further handling.
+ * follower. `receive` (`raft.ts`) calls this for every message with a higher term, except vote responses during
+ * bootstrap, which `extensions/founding.ts` handles. Returns true if the message needs no further handling.
  */
 export function followLaterTerm(state: RaftState, message: Message): boolean {
   const { from, term } = message;
@@ -38,18 +38,18 @@ export function followLaterTerm(state: RaftState, message: Message): boolean {
     case 'requestVoteResponse':
     case 'appendEntriesResponse':
     case 'installSnapshotResponse':
-      // Exception 1 again: a granted pre-vote repeats the term of its request.
+      // Exception 1 again: a granted pre-vote echoes the term of its request.
       if (message.type === 'requestVoteResponse' && message.preVote && message.granted) return false;
       becomeFollower(state, term, undefined, `${from} is in a later term`);
       return true;
     default:
-      // Exception 3: the paper has none of these. TimeoutNow and forwarded commands count in their own term only, and a
-      // forwarded read needs a heartbeat round or a lease.
+      // Exception 3: the remaining message types are not in the paper. TimeoutNow and forwarded commands are valid only
+      // in their own term, and a forwarded read is confirmed by a heartbeat round or a lease.
       return false;
   }
 }
 
-/** Follows `leaderId` (undefined: unknown) in `term`. Within the same term the vote stays as it is. */
+/** Becomes a follower of `leaderId` (undefined if unknown) in `term`. Keeps the vote if the term is unchanged. */
 export function becomeFollower(state: RaftState, term: Term, leaderId: NodeId | undefined, reason: string): void {
   if (term > state.currentTerm) state.setTermAndVote(term, undefined);
   if (state.isLeader()) endLeadership(state);
@@ -58,7 +58,7 @@ export function becomeFollower(state: RaftState, term: Term, leaderId: NodeId | 
   state.drawElectionTimeout();
 }
 
-/** Follows no leader until one sends a message. The term and the vote stay as they are. */
+/** Becomes a follower with no known leader. Keeps the term and vote. */
 export function stepDown(state: RaftState, reason: string, cause?: RoleChange['cause']): void {
   becomeFollower(state, state.currentTerm, undefined, reason);
   if (cause !== undefined) state.roleChange &&= { ...state.roleChange, cause };
@@ -98,25 +98,26 @@ export function recognizeLeader(
   followQuiescence(state, round, false);
 }
 
-/** Whether a leader was in contact within the smallest election timeout (thesis, sections 4.2.3 and 6.4.1). */
+/** Whether a leader made contact within the minimum election timeout (thesis, sections 4.2.3 and 6.4.1). */
 function hasLiveLeader(state: RaftState): boolean {
   const { leaderContactAt, leaseTimeoutMs, now, options, role } = state;
   const timeoutMs = Math.max(options.electionTimeoutMs.min, leaseTimeoutMs);
-  // A quiescent leader has announced its silence.
+  // A quiescent leader counts as live, because it announced that it would stop sending heartbeats.
   return role === 'leader' || isQuiescent(state) || now - leaderContactAt < timeoutMs;
 }
 
 // Campaigns (section 5.2)
 
-/** Whether this server may become a leader, whatever its priority. */
+/** Whether this server is eligible to become leader, regardless of its priority. */
 export function canCampaign(state: RaftState): boolean {
   if (state.founding !== undefined || state.needsSnapshot || hasLostStorage(state)) return false;
   if (state.removedBy !== undefined) return false;
-  // Until the last campaign's term and vote are durable no voter was asked, and another campaign would only start over.
+  // Vote requests are not sent until the term and vote are durable. Campaigning again before then would only restart
+  // the wait.
   return state.isHardStateDurable && isDiskHealthy(state) && countsAsVoter(state);
 }
 
-/** A voter, or one whose removal is not committed yet: it may be the only server with all committed entries. */
+/** A voter still counts until its removal is committed, because it may be the only one with all committed entries. */
 function countsAsVoter(state: RaftState): boolean {
   if (state.isVoter) return true;
   return isVoter(state.configurations.at(state.log.commitIndex).configuration, state.id);
@@ -127,7 +128,7 @@ export function campaign(state: RaftState): void {
   startCampaign(state, state.options.preVote, 'no heartbeat within the election timeout');
 }
 
-/** The leader has sent TimeoutNow (thesis, section 3.10). */
+/** Starts an election without a pre-vote, in response to TimeoutNow (thesis, section 3.10). */
 export function campaignAtOnce(state: RaftState): void {
   if (!canCampaign(state) || state.apply.isStalled) return;
   startCampaign(state, false, 'the leader has sent TimeoutNow');
@@ -149,10 +150,12 @@ function startCampaign(state: RaftState, preVote: boolean, reason: string): void
   recordVote(state, state.id, true);
 }
 
-/** `persisted` calls this once the candidate's term and its own vote are durable: it counts, and the others are asked. */
+/**
+ * Counts the candidate's own vote and requests the others. `persisted` calls this once the term and vote are durable.
+ */
 export function ownVoteDurable(state: RaftState): void {
   if (!state.isCandidate() || state.role !== 'candidate' || state.candidate.votes.has(state.id)) return;
-  // Voters with slow disks answer late, so each campaign in vain gives them twice as long as the one before.
+  // Double the timeout after each failed election, so that voters with slow disks can respond.
   state.electionDeadline = state.now + state.electionTimeoutMs * 2 ** Math.min(state.attempts.candidacies - 1, 3);
   requestVotes(state, false);
   recordVote(state, state.id, true);
@@ -177,13 +180,15 @@ export function requestVotes(state: RaftState, preVote: boolean): void {
 
 // RequestVote RPC
 
-/** The answer leaves once currentTerm and votedFor are durable, so a restarted server never votes twice in a term. */
+/**
+ * The response is held until currentTerm and votedFor are durable, so a restarted server never votes twice in a term.
+ */
 export function receiveRequestVote(state: RaftState, request: RequestVote): void {
   const { from, preVote } = request;
   const granted = preVote ? grantsPreVote(state, request) : grantsVote(state, request);
   // A candidate that is no longer a member learns it from the response.
   const removedBy = granted ? undefined : removalOf(state, request);
-  // `followLaterTerm` has not entered the term (exception 2), so the candidate gets no answer.
+  // If `followLaterTerm` did not adopt the term (exception 2), ignore the candidate.
   const isIgnored = !preVote && request.term > state.currentTerm;
   if (isIgnored && removedBy === undefined) return;
   state.messagesAfterHardState.push({
@@ -198,12 +203,12 @@ export function receiveRequestVote(state: RaftState, request: RequestVote): void
   });
 }
 
-/** Receiver implementation (figure 2), with the figure's numbers. */
+/** Receiver implementation, numbered as in figure 2. */
 function grantsVote(state: RaftState, request: RequestVote): boolean {
-  // 1. Reply false if term < currentTerm. A later term is that of an ignored candidate.
+  // 1. Reply false if term < currentTerm. The term is higher only if the candidate is being ignored.
   if (request.term !== state.currentTerm) return false;
   // 2. If votedFor is null or candidateId, and the candidate's log is at least as up-to-date as the receiver's log,
-  //    grant the vote. The term may have a leader although this server has not voted: it needs no other one.
+  //    grant the vote. Also reject if this server has not voted but already knows the leader of this term.
   const isFree = state.votedFor === request.from || (state.votedFor === undefined && state.leaderId === undefined);
   if (!isFree || !qualifiesForVote(state, request)) return false;
   if (state.votedFor === undefined) state.setTermAndVote(state.currentTerm, request.from);
@@ -211,13 +216,16 @@ function grantsVote(state: RaftState, request: RequestVote): boolean {
   return true;
 }
 
-/** The election restriction (section 5.4.1), and no vote where lost storage may have held another. */
+/** Enforces the election restriction (section 5.4.1), and prevents a second vote after a loss of storage. */
 function qualifiesForVote(state: RaftState, request: RequestVote): boolean {
   const isUpToDate = state.log.isCandidateUpToDate(request.lastLogIndex, request.lastLogTerm);
   return isUpToDate && !isVoteUnreliable(state, request);
 }
 
-/** Pre-Vote (thesis, section 9.6): it would vote, and no leader is in contact. It records nothing and resets no timer. */
+/**
+ * Pre-Vote (thesis, section 9.6): granted if this server would vote for the candidate and has no live leader. It
+ * changes no state and resets no timer.
+ */
 function grantsPreVote(state: RaftState, request: RequestVote): boolean {
   return request.term > state.currentTerm && !hasLiveLeader(state) && qualifiesForVote(state, request);
 }

@@ -19,8 +19,8 @@ const nothingRare: RareEffects = {};
 const nothingUnwritten: Unwritten = { resetTo: undefined, truncateFrom: undefined, entries: none };
 
 /**
- * Turns what all events since the last flush have changed into one write and at most a few messages for each peer.
- * `README.md` lists what each flag becomes.
+ * Batches all changes since the last flush into one write and at most a few messages per peer. `README.md` lists the
+ * output that each flag produces.
  */
 export function flush(state: RaftState): Effects {
   if (state.isLeader()) flushLeader(state);
@@ -77,7 +77,7 @@ function takeWrite(state: RaftState): Effects['write'] {
   if (disk.retryAt !== undefined && mayWrite && !writesLog) diskHasRoom(state);
   if (!state.hardStateDirty && !writesLog) return undefined;
   const sequence = ++state.writeSequence;
-  // The commit index must not reach a disk before the entries do: it may hold others in their places.
+  // Never persist a commit index ahead of its entries: the disk may still hold conflicting entries at those indexes.
   const safeCommit = mayWrite ? log.commitIndex : Math.min(log.commitIndex, log.durableIndex);
   const commitIndex = Math.max(state.writtenCommit, safeCommit);
   const writesCommit = commitIndex > state.writtenCommit;
@@ -92,7 +92,7 @@ function takeWrite(state: RaftState): Effects['write'] {
   return { sequence, batch: { hardState, resetTo, truncateFrom, entries } };
 }
 
-/** Figure 2: persistent state is on stable storage before a response leaves. `setTermAndVote` starts the wait. */
+/** Holds responses until the persistent state is on stable storage (figure 2). `setTermAndVote` starts the wait. */
 function takeMessages(state: RaftState): readonly Message[] {
   const now = state.messagesNow;
   state.messagesNow = [];

@@ -4,7 +4,7 @@ import { sendAppend } from './replication.js';
 import type { Leader } from './state.js';
 
 // Heartbeats are AppendEntries without entries (section 5.2). They prevent elections, carry the commit index, and
-// confirm the leader for reads. `startHeartbeatRound` in `leader.ts` makes them due.
+// confirm leadership for reads. `startHeartbeatRound` in `leader.ts` schedules them.
 
 const none: readonly Entry[] = [];
 
@@ -16,9 +16,9 @@ export function sendHeartbeats(state: Leader): void {
 }
 
 /**
- * Sends a heartbeat in each round. It asks whether the follower has the entries that were sent, so it must not overtake
- * them. While entries are in flight, which may take long, another heartbeat that may overtake them keeps the leader in
- * office, and the log check waits for an interval without any message.
+ * Sends one heartbeat per round. A regular heartbeat checks that the follower has all entries sent so far, so it must
+ * not overtake them. In-flight entries can take a long time to arrive, so in the meantime an unordered heartbeat
+ * maintains leadership, and the log check is deferred until no ordered message has been sent for a heartbeat interval.
  */
 function sendHeartbeat(state: Leader, to: NodeId, progress: Progress): void {
   const isDue = progress.sentRound !== state.leader.round;
@@ -27,13 +27,13 @@ function sendHeartbeat(state: Leader, to: NodeId, progress: Progress): void {
   if ((isDue && asks) || isCommitDue(state, progress)) sendAppend(state, to, progress, none);
 }
 
-/** The commit index travels with the next entries, or by itself if none follow soon. */
+/** The commit index is piggybacked on the next entries, or sent separately if none follow soon. */
 function isCommitDue({ leader: { sendCommitAt }, log, now }: Leader, progress: Progress): boolean {
   const isQuiet = log.commitIndex === log.lastIndex && progress.nextIndex > log.lastIndex && now >= sendCommitAt;
   return isQuiet && progress.state === 'replicate' && progress.sentCommit < log.commitIndex;
 }
 
-/** It compares no entry, so it may arrive before the entries that were sent earlier. */
+/** Sends a heartbeat without a log consistency check, so it can safely arrive before entries that were sent earlier. */
 function sendOvertakingHeartbeat(state: Leader, to: NodeId, progress: Progress): void {
   const { id: from, currentTerm: term } = state;
   const { round } = state.leader;

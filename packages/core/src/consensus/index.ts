@@ -1,4 +1,4 @@
-// The consensus by itself, for those who drive it without the node: simulators, scenario scripts, other shells.
+// The standalone Raft core, for code that drives it without a node: simulators, scenario scripts and custom hosts.
 export { Raft } from './raft.js';
 export { decodeConfiguration, encodeConfiguration } from './configuration.js';
 export type { Change, ChangeOutcome } from './membership.js';

@@ -10,7 +10,7 @@ import { advanceCatchUp, applyConfiguration } from './followers.js';
 import { sizeOf } from './log.js';
 import type { Leader, RaftState } from './state.js';
 
-/** The candidate has won: it begins to lead (figure 2, "Leaders"; section 5.2). */
+/** Makes the winning candidate the leader (figure 2, "Leaders"; section 5.2). */
 export function becomeLeader(state: RaftState, reason: string): void {
   state.setRole('leader', state.id, reason);
   assert(state.isLeader(), 'the role has not changed');
@@ -24,7 +24,7 @@ export function becomeLeader(state: RaftState, reason: string): void {
   startHeartbeatRound(state);
 }
 
-/** A new leader answers the reads itself that it had sent, or meant to send, to another. */
+/** Takes over the reads that this node had sent to, or queued for, the previous leader. */
 function takeOverReads({ leader, readRequests }: Leader): void {
   for (const request of Object.values(readRequests)) {
     leader.waitingReads.push(...request.sent, ...request.waiting);
@@ -42,7 +42,9 @@ export function appendEntry(state: Leader, type: EntryType, data: Uint8Array): L
   return entry.index;
 }
 
-/** Every follower gets a heartbeat with the next flush and answers at once. Returns the round's number. */
+/**
+ * Schedules a heartbeat to every follower for the next flush; followers respond immediately. Returns the round number.
+ */
 export function startHeartbeatRound(state: Leader): number {
   const { now, options } = state;
   advanceCatchUp(state);

@@ -14,23 +14,25 @@ export interface RaftOptions {
   readonly maxInflightMessages: number;
   readonly maxInflightBytes: number;
   readonly maxUncommittedBytes: number;
-  /** Size of the recent entries that stay in memory. */
+  /** Size limit of the in-memory cache of recent entries. */
   readonly cacheBytes: number;
-  /** Entries that stay in the log although a snapshot covers them, for followers that lag a little. */
+  /** Number of entries to keep behind a snapshot, so that slightly lagging followers can catch up from the log. */
   readonly retainedEntries: number;
   /** Approximate limit for the size of the retained entries. */
   readonly retainedBytes: number;
   /** How much faster one clock may run than another, as a fraction below 1. */
   readonly maxClockDrift: number;
-  /** Leaders transfer to voters of a higher priority. With priority 0, a node leads only if no other voter can. */
+  /**
+   * Leaders transfer leadership to higher-priority voters. With priority 0, a node leads only if no other voter can.
+   */
   readonly priority: number;
   /** Whether an idle group stops its heartbeats. */
   readonly quiesce: boolean;
-  /** Pause between two attempts to write entries while the disk is full. */
+  /** Interval between attempts to write entries while the disk is full. */
   readonly diskRetryMs: number;
-  /** Identity of this node's storage (`Restored.storeId`). If it is empty, a replaced storage goes undetected. */
+  /** ID of this node's storage (`Restored.storeId`). If empty, replacing the storage goes undetected. */
   readonly storeId: string;
-  /** The latest version of commands that this node understands. Default 0. */
+  /** The highest command version that this node supports. Default 0. */
   readonly commandVersion?: number | undefined;
   readonly random: Random;
 }
@@ -41,7 +43,7 @@ export type RaftSettings = Pick<
   ('heartbeatIntervalMs' | 'electionTimeoutMs' | 'commitNoticeDelayMs') | ('maxUncommittedBytes' | 'retainedEntries')
 >;
 
-/** The content of the storage at the start. */
+/** The state loaded from storage at startup. */
 export interface InitialState {
   readonly hardState: HardState;
   readonly firstIndex: LogIndex;
@@ -51,19 +53,21 @@ export interface InitialState {
   readonly configurations: readonly ConfigurationAt[];
   readonly snapshot?: SnapshotMeta | undefined;
   /**
-   * The snapshot cannot be read, so the log cannot be applied until a leader has sent another snapshot. This node still
-   * has its log and its vote: it appends entries and votes, but it does not campaign.
+   * Set if the snapshot is unreadable, so the log cannot be applied until a leader sends a new one. The node still has
+   * its log and vote, so it appends entries and votes, but does not campaign.
    */
   readonly needsSnapshot?: boolean | undefined;
-  /** The members with which a node with an empty log founds a cluster, unless one of them belongs to one already. */
+  /**
+   * The initial members. A node with an empty log bootstraps a cluster with them, unless one already belongs to one.
+   */
   readonly founding?: Configuration | undefined;
 }
 
-/** `lease` saves the round of heartbeats that `linearizable` takes, and relies on the members' clocks instead. */
+/** `lease` skips the heartbeat round that `linearizable` requires, and relies on the members' clocks instead. */
 export type ReadLevel = 'linearizable' | 'lease';
 
 export interface ConfigurationAt {
-  /** The entry that put the configuration into force. */
+  /** The index of the entry that introduced the configuration. */
   readonly index: LogIndex;
   readonly configuration: Configuration;
 }

@@ -41,18 +41,19 @@ import { startTurn, tick } from './tick.js';
 import { receiveTimeoutNow, transferAway, transferIfReady, transferLeadership } from './transfer.js';
 
 /**
- * A server of a Raft group, as a pure state machine: it does no I/O, reads no clock and draws no random number of its
- * own. This file is its API and hands each event to the file that has the rule; `README.md` says which.
+ * One server of a Raft group, implemented as a pure state machine: it performs no I/O and gets time and randomness from
+ * the host. This class is the public API. It dispatches each event to the module that implements the rule; see
+ * `README.md` for an overview.
  *
- * The host, at each turn of its event loop:
- * 1. calls `wake`, before anything else;
- * 2. hands over all that has happened: `receive`, `persisted`, `entriesLoaded`, `propose`, `read`, …, and `tick` when
- *    `deadline` has passed;
- * 3. calls `flush` once and carries out the effects;
+ * In each step, the host:
+ * 1. calls `wake` first;
+ * 2. passes in all pending events: `receive`, `persisted`, `entriesLoaded`, `propose`, `read`, and so on, plus `tick`
+ *    if `deadline` has passed;
+ * 3. calls `flush` once and executes the effects;
  * 4. applies the entries up to `applicableIndex`;
- * 5. comes back at `deadline` at the latest.
+ * 5. schedules the next step no later than `deadline`.
  *
- * `now` is in milliseconds on a monotonic clock. An exception means a broken invariant: the host must stop the node.
+ * `now` is monotonic time in milliseconds. An exception indicates an invariant violation: the host must stop the node.
  */
 export class Raft extends RaftStatus {
   constructor(options: RaftOptions, initial: InitialState, now: number) {
@@ -63,8 +64,8 @@ export class Raft extends RaftStatus {
   // Events
 
   /**
-   * Begins a turn. A turn that comes an election timeout too late ends a leadership, because the others may have
-   * elected another leader. `wallNow` is in milliseconds of the wall clock: it shows a leader's lease the time that
+   * Starts a step. If the step is more than an election timeout late, a leader steps down, because another leader may
+   * have been elected. `wallNow` is wall-clock time in milliseconds. The leader lease uses it to account for time that
    * `now` misses while the machine is suspended.
    */
   wake(now: number, wallNow: number = now): void {
@@ -72,8 +73,8 @@ export class Raft extends RaftStatus {
   }
 
   /**
-   * Changes settings of a running node. Leases go on by the smallest election timeout of the start, as other members
-   * rely on that one: a leader's lasts no longer, and a voter keeps to it no shorter.
+   * Updates the settings of a running node. Other members rely on the minimum election timeout configured at startup,
+   * so it still bounds leases: a leader's lease never lasts longer, and a voter honors a lease for at least that long.
    */
   configure(settings: RaftSettings, now: number): void {
     this.#at(now).configure(settings);
@@ -93,7 +94,7 @@ export class Raft extends RaftStatus {
     tick(this.#at(now));
   }
 
-  /** All writes up to `sequence` are durable, since `answeredAt`, which may be long before the host's turn. */
+  /** Reports that all writes up to `sequence` became durable at `answeredAt`, which may be well before this step. */
   persisted(sequence: number, now: number, answeredAt: number = now): void {
     const state = this.#at(now);
     state.persistedSequence = Math.max(state.persistedSequence, sequence);
@@ -104,8 +105,8 @@ export class Raft extends RaftStatus {
   }
 
   /**
-   * The disk is full: it has rejected the write `sequence` and all after it, which count as never issued. Their
-   * content is written again, votes and terms at once, entries every `diskRetryMs`.
+   * Reports that the disk is full and rejected write `sequence` and all later writes. They are treated as never issued
+   * and retried: the term and vote immediately, entries every `diskRetryMs`.
    */
   storageFull(sequence: number, now: number): void {
     const state = this.#at(now);
@@ -116,15 +117,15 @@ export class Raft extends RaftStatus {
     entriesLoaded(this.#at(now), request.peer, request.term, entries);
   }
 
-  /** The host has applied the entries up to `index`. Without this call they stay in memory up to `cacheBytes`. */
+  /** Reports that entries up to `index` are applied. Without this call, they stay cached up to `cacheBytes`. */
   applied(index: LogIndex): void {
     releaseApplied(this.state, index);
   }
 
   /**
-   * The host has been waiting since `since` for the state machine to finish one batch or one restore; Infinity if it is
-   * not waiting. A host whose state machine is asynchronous calls this in every turn, and runs a turn when the wait
-   * reaches the maximum election timeout.
+   * Reports when the host started waiting for the state machine to finish a batch or a restore. `since` is Infinity if
+   * it is not waiting. A host with an asynchronous state machine calls this in every step, and runs a step when the
+   * wait reaches the maximum election timeout.
    */
   applying(since: number, now: number): void {
     recordApplyWait(this.#at(now), since);
@@ -137,14 +138,14 @@ export class Raft extends RaftStatus {
 
   // Commands and reads
 
-  /** Why a command of that many bytes cannot be proposed now; undefined if it can. */
+  /** Returns the reason a command of this size cannot be proposed now, or undefined if it can. */
   validateProposal(bytes: number): ProposalRejection | undefined {
     return validateProposal(this.state, bytes);
   }
 
   /**
-   * Appends an entry, provided that `validateProposal` returns undefined. The command is committed if and only if the entry at
-   * the returned index is committed with the present `term`.
+   * Appends an entry. Call this only if `validateProposal` returns undefined. The command is committed if and only if
+   * the entry at the returned index is committed with the current `term`.
    */
   propose(data: Uint8Array, now: number, type: EntryType = EntryType.command): LogIndex {
     const state = this.#at(now);
@@ -153,18 +154,17 @@ export class Raft extends RaftStatus {
   }
 
   /**
-   * Forwards commands from a follower to its leader. Returns the number of the request, which the answer among
-   * `Effects.forwarded` carries in its `id`; the answer may never come. Undefined: no leader is known, and nothing was
-   * sent.
+   * Forwards commands from a follower to its leader. Returns the request ID, which matches the `id` of the response in
+   * `Effects.forwarded`. The response may never arrive. Returns undefined and sends nothing if no leader is known.
    */
   forward(commands: readonly ForwardedCommand[], now: number): number | undefined {
     return forward(this.#atBusy(now), commands);
   }
 
   /**
-   * Requests an index from which a read may be answered, on any node. The outcome comes among the effects; without an
-   * index if the leadership ends before. `lease` needs no round of messages while the leader's lease lasts, and is
-   * `linearizable` otherwise.
+   * Requests a read index, on any node. The result is reported in `Effects.reads`, without an index if leadership is
+   * lost first. `lease` skips the heartbeat round while the leader's lease is valid, and otherwise falls back to
+   * `linearizable`.
    */
   read(id: number, level: ReadLevel, now: number): void {
     read(this.#atBusy(now), id, level);
@@ -172,7 +172,7 @@ export class Raft extends RaftStatus {
 
   // Membership and leadership
 
-  /** Begins a change of the membership, which ends by itself. `configuration` is in force meanwhile. */
+  /** Starts a membership change, which completes automatically. `configuration` is in effect in the meantime. */
   changeMembership(change: Change, now: number): ChangeOutcome {
     return changeMembership(this.#atBusy(now), change);
   }
@@ -182,9 +182,9 @@ export class Raft extends RaftStatus {
   }
 
   /**
-   * Transfers the leadership to `target`, or to the voter with the most entries. Returns why the transfer cannot begin.
-   * Otherwise the outcome comes as `Effects.transfer`, within an election timeout or two, and proposals are refused
-   * meanwhile.
+   * Transfers leadership to `target`, or by default to the voter with the most entries. Returns a rejection if the
+   * transfer cannot start. Otherwise, the result is reported in `Effects.transfer` within an election timeout or two,
+   * and proposals are rejected until then.
    */
   transferLeadership(target: NodeId | undefined, now: number): ChangeRejection | undefined {
     return transferLeadership(this.#atBusy(now), target);
@@ -192,27 +192,27 @@ export class Raft extends RaftStatus {
 
   // Snapshots
 
-  /** A snapshot of this node's state machine is in the storage. */
+  /** Reports that a snapshot of this node's state machine has been stored. */
   snapshotTaken(meta: SnapshotMeta, now: number): void {
     snapshotTaken(this.#at(now), meta);
   }
 
   /**
-   * The leader's snapshot is in the storage, and the state machine is restored from it. The next `Effects.write` drops
-   * a log that conflicts with it. Call this before `chunkReceived` with `installed`.
+   * Reports that the leader's snapshot is stored and the state machine has been restored from it. The next
+   * `Effects.write` discards the log if it conflicts. Call this before calling `chunkReceived` with `installed`.
    */
   snapshotInstalled(meta: SnapshotMeta, now: number): void {
     snapshotInstalled(this.#at(now), meta);
   }
 
-  /** Answers a chunk among `Effects.chunks`: how much of its stream is written, or that the stream is aborted. */
+  /** Responds to a chunk from `Effects.chunks` with how much of the stream is written, or that it was aborted. */
   chunkReceived(chunk: WrittenChunk, now: number): void {
     chunkReceived(this.#at(now), chunk);
   }
 
   /**
-   * The message that carries a chunk of the present snapshot to `peer`. Undefined: the stream that
-   * `Effects.snapshotsToSend` requested in `term` has to end, because the leadership has ended or the follower no
+   * Builds the message that sends a chunk of the current snapshot to `peer`. Returns undefined if the stream that
+   * `Effects.snapshotsToSend` requested in `term` must stop, because this node lost leadership or the follower no
    * longer needs it.
    */
   snapshotChunk(peer: NodeId, term: Term, chunk: SnapshotChunk): InstallSnapshot | undefined {
@@ -220,24 +220,26 @@ export class Raft extends RaftStatus {
   }
 
   /**
-   * The host has aborted the stream to `peer`. If the peer still needs a snapshot, the effects request another after
-   * an election timeout, or after longer pauses if it is `refused` repeatedly.
+   * Reports that the host aborted the stream to `peer`. If the peer still needs a snapshot, another is requested after
+   * an election timeout, with exponential backoff if it is `refused` repeatedly.
    */
   snapshotFailed(peer: NodeId, now: number, why: 'silent' | 'refused' = 'silent'): void {
     snapshotFailed(this.#at(now), peer, why);
   }
 
-  /** The stored snapshot cannot be read: this node requests another, and does not lead until it is installed. */
+  /**
+   * Reports that the stored snapshot is unreadable. The node requests another and cannot lead until it is installed.
+   */
   snapshotDamaged(now: number): void {
     snapshotDamaged(this.#at(now));
   }
 
-  /** This leader cannot make a snapshot that a follower needs, so another voter takes over if one can at once. */
+  /** Reports that this leader cannot create a snapshot for a follower. Transfers leadership if a voter is ready. */
   snapshotUnavailable(now: number): void {
     transferIfReady(this.#atBusy(now));
   }
 
-  // Connections, and groups without anything to do
+  // Connections and idle groups
 
   /** The transport has lost the connection to `peer`, which may be the leader of a quiescent group. */
   peerDown(peer: NodeId, now: number): void {
@@ -249,35 +251,35 @@ export class Raft extends RaftStatus {
     probeSoon(this.#at(now), peer);
   }
 
-  /** Records a lost connection, also outside of a turn. Returns whether a turn has to follow that calls `peerDown`. */
+  /** Records a disconnect, even outside a step. Returns whether the host must run a step that calls `peerDown`. */
   recordPeerDown(peer: NodeId): boolean {
     return memberDisconnected(this.state, peer);
   }
 
-  /** Records a connection, also outside of a turn. Returns whether a turn has to follow that calls `peerUp`. */
+  /** Records a connection, even outside a step. Returns whether the host must run a step that calls `peerUp`. */
   recordPeerUp(peer: NodeId): boolean {
     return memberConnected(this.state, peer);
   }
 
-  /** Ends the group's quiescence, or postpones it, because a caller waits for a member. */
+  /** Ends or postpones quiescence, because a caller is waiting for a member. */
   wakeGroup(now: number): void {
     this.#atBusy(now);
   }
 
-  /** While `isHeld`, `tick` does not do what `wakesAt` announces. Hosts with many groups wake them in turn. */
+  /** While `isHeld`, `tick` defers the work due at `wakesAt`, so a host with many groups can stagger their wake-ups. */
   hold(isHeld: boolean): void {
     this.state.quiescence.isHeld = isHeld;
   }
 
   /**
-   * The last heartbeats of a leader that stops. Its followers may be quiescent already, and would not notice its end
-   * otherwise. No other method may be called afterwards.
+   * Returns the final heartbeats of a leader that is shutting down. Without them, quiescent followers would not notice
+   * that it is gone. No other method may be called afterward.
    */
   finalHeartbeats(now: number): readonly Message[] {
     return finalHeartbeats(this.#at(now));
   }
 
-  // Former names
+  // Deprecated aliases
 
   /** @deprecated Use `validateProposal`. */
   refusal(bytes: number): ProposalRejection | undefined {

@@ -6,8 +6,8 @@ import type { ReadLevel } from './options.js';
 import type { Reader } from './role-state.js';
 import type { Leader, RaftState, ReadRequest } from './state.js';
 
-// Linearizable reads without the log (thesis, section 6.4). A read gets the leader's commit index once a quorum has
-// confirmed the leader; the host answers it when that index is applied.
+// Linearizable reads that bypass the log (thesis, section 6.4). A read is assigned the leader's commit index once a
+// quorum has confirmed its leadership. The host serves the read when that index is applied.
 
 const levels: readonly ReadLevel[] = ['linearizable', 'lease'];
 
@@ -18,7 +18,7 @@ export function read(state: RaftState, reader: Reader, level: ReadLevel): void {
   else answer(state, reader, undefined);
 }
 
-/** Without an index, the read has failed: this node does not lead. */
+/** Completes a read. An undefined index means that the read failed because this node is not the leader. */
 function answer(state: RaftState, reader: Reader, index: LogIndex | undefined): void {
   if (typeof reader === 'number') state.readOutcomes.push({ id: reader, index });
   else {
@@ -31,13 +31,13 @@ function answer(state: RaftState, reader: Reader, index: LogIndex | undefined): 
 // Leader
 
 /**
- * Steps 1 to 3 of ReadIndex: the commit index is the read's index once a round of heartbeats has confirmed the leader.
- * All reads that arrive during a round share the next one, because an answer to an earlier round proves nothing for a
- * later read.
+ * Steps 1 to 3 of ReadIndex: record the commit index, then confirm leadership with a heartbeat round. Reads that arrive
+ * during a round are batched into the next one, because a round that started before a read cannot prove that this node
+ * was still the leader when the read arrived.
  */
 export function startReads(state: Leader): void {
   const { leader, log } = state;
-  // 1. Until an entry of its own term is committed, a leader does not know which entries are.
+  // 1. A new leader does not know the latest commit index until it has committed an entry in its own term.
   if (leader.waitingReads.length === 0 || leader.readBatch !== undefined || log.commitIndex < leader.emptyEntryIndex)
     return;
   leader.readBatch = { round: startHeartbeatRound(state), index: log.commitIndex, readers: leader.waitingReads };
@@ -55,8 +55,8 @@ export function completeReads(state: Leader): void {
 const answeredRound = (state: Leader): number => quorumOf(state, state.leader.round, (progress) => progress.ackedRound);
 
 /**
- * The leader's lease (thesis, section 6.4.1): after a heartbeat a voter refuses its vote to others for the smallest
- * election timeout, by its own clock. That holds with Check Quorum only, and not after a TimeoutNow.
+ * Checks the leader lease (thesis, section 6.4.1). After a heartbeat, a voter rejects other candidates for the minimum
+ * election timeout, measured on its own clock. This holds only with Check Quorum, and not after TimeoutNow.
  */
 export function holdsLease(state: Leader): boolean {
   const { checkQuorum, electionTimeoutMs, maxClockDrift } = state.options;
@@ -66,7 +66,7 @@ export function holdsLease(state: Leader): boolean {
   return age < timeoutMs * (1 - maxClockDrift);
 }
 
-/** The leadership has ended, so the waiting reads get no index from this node. */
+/** Fails all pending reads when this node loses leadership. */
 export function failReads(state: Leader): void {
   const { readBatch, waitingReads } = state.leader;
   const readers = [...(readBatch?.readers ?? []), ...waitingReads];
@@ -74,7 +74,7 @@ export function failReads(state: Leader): void {
 }
 
 export function receiveReadIndex(state: RaftState, { from, id, lease }: ReadIndex): void {
-  // A repeated request is in the queue already.
+  // Ignore a retry of a request that is already queued.
   const isQueued = state.leader?.waitingReads.some(
     (one) => typeof one !== 'number' && one.from === from && one.id === id,
   );
@@ -83,7 +83,7 @@ export function receiveReadIndex(state: RaftState, { from, id, lease }: ReadInde
 
 // Other nodes
 
-/** The leader has changed: reads that were sent to the old one are sent again. */
+/** Requeues reads that were sent to the previous leader. */
 export function retryReads({ readRequests }: RaftState): void {
   for (const request of Object.values(readRequests)) {
     if (request.sent.length === 0) continue;
@@ -92,7 +92,7 @@ export function retryReads({ readRequests }: RaftState): void {
   }
 }
 
-/** Sends a follower's reads to its leader; elsewhere they fail. */
+/** Sends a follower's reads to its leader, or fails them if no leader is known. */
 export function requestReads(state: RaftState): void {
   for (const level of levels) {
     const request = state.readRequests[level];
@@ -106,7 +106,10 @@ export function requestReads(state: RaftState): void {
   }
 }
 
-/** A request covers all reads of a level that wait, and only one is in flight. It is repeated, because it or its answer may be lost. */
+/**
+ * Batches all waiting reads of one level into a single in-flight request, and retries it in case the request or its
+ * response is lost.
+ */
 function send(state: RaftState, request: ReadRequest, to: string, level: ReadLevel): void {
   if (request.sent.length === 0) {
     request.sent = request.waiting;
@@ -126,7 +129,7 @@ export function receiveReadIndexResponse(state: RaftState, { id, index }: ReadIn
   }
 }
 
-/** When a request has to be repeated; Infinity if none is in flight. */
+/** When the next retry is due, or Infinity if no request is in flight. */
 export function readRetryAt({ readRequests }: RaftState): number {
   const { linearizable, lease } = readRequests;
   const first = linearizable.sent.length > 0 ? linearizable.retryAt : Number.POSITIVE_INFINITY;

@@ -18,7 +18,7 @@ const none: readonly Entry[] = [];
 
 // AppendEntries RPC, receiver implementation (figure 2)
 
-/** With the figure's numbers. `replyToLeader` replies with the next flush in which the entries are durable. */
+/** The steps are numbered as in figure 2. `replyToLeader` responds in the first flush after the entries are durable. */
 export function receiveAppendEntries(state: RaftState, message: AppendEntries): void {
   const { log } = state;
   const { entries, from, leaderCommit, prevLogIndex } = message;
@@ -32,13 +32,14 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
     return;
   }
   const lastNewIndex = prevLogIndex + entries.length;
-  // The reply to a repeated message cannot wait for a write, because there is none: the first reply may be lost.
+  // A duplicate causes no write that would trigger a response. Respond anyway, because the first response may be lost.
   if (entries.length > 0 && lastNewIndex <= state.follower.agreedIndex) state.follower.mustReply = true;
   for (const entry of entries) {
     if (entry.index <= log.commitIndex) assertCommitted(log, from, entry.index, entry.term);
     else if (log.termAt(entry.index) !== entry.term) {
       // 3. If an existing entry conflicts with a new one (same index but different terms), delete it and all that
-      //    follow it. An entry that agrees stays, and so do those after it: this message may be older than they are.
+      //    follow it. Never truncate at a matching entry: this message may be delayed, and later entries may be newer
+      //    than it.
       if (entry.index <= log.lastIndex) deleteConflictingEntries(state, entry.index);
       // 4. Append any new entries not already in the log.
       state.appendToLog(entry);
@@ -60,7 +61,7 @@ function hasPrevious(log: RaftLog, { from, prevLogIndex, prevLogTerm }: AppendEn
   return true;
 }
 
-/** A leader without a committed entry was elected by nodes that lost their data: this node must not follow it. */
+/** A leader that lacks a committed entry was elected by nodes that lost their data. This node must not follow it. */
 function assertCommitted(log: RaftLog, leader: NodeId, index: LogIndex, term: Term): void {
   const own = log.termAt(index);
   if (own === undefined || own === term) return;
@@ -75,7 +76,7 @@ function deleteConflictingEntries(state: Follower, from: LogIndex): void {
   state.configurations.truncate(from);
 }
 
-/** Replies once to all messages of a turn: how far this disk agrees with the leader, and the latest heartbeat round. */
+/** Sends one response for all messages in a step, with the durable match index and the latest heartbeat round. */
 export function replyToLeader(state: RaftState): void {
   if (!state.isFollower() || state.leaderId === undefined || !state.isHardStateDurable) return;
   const matchIndex = Math.min(state.follower.agreedIndex, state.log.durableIndex);
@@ -86,7 +87,7 @@ export function replyToLeader(state: RaftState): void {
   state.follower.repliedMatchIndex = Math.max(state.follower.repliedMatchIndex, matchIndex);
 }
 
-/** Where the logs may agree, a whole term at a time (section 5.3, the optimization of nextIndex). */
+/** Builds a hint that lets the leader skip a whole term at a time when it decrements nextIndex (section 5.3). */
 function rejectionOf({ log, follower: { rejectedAppend } }: Follower): Rejection | undefined {
   if (rejectedAppend === undefined) return undefined;
   const { prevLogIndex, prevLogTerm } = rejectedAppend;
@@ -94,7 +95,7 @@ function rejectionOf({ log, follower: { rejectedAppend } }: Follower): Rejection
   return { prevLogIndex, hintIndex, hintTerm: log.termAt(hintIndex) ?? 0 };
 }
 
-/** Shows an old leader that there is a later term, and a quiescent leader that a member needs its heartbeats. */
+/** Tells a stale leader about the higher term, or a quiescent leader that a member needs heartbeats. */
 export function replyWithTerm(state: RaftState, leader: NodeId): void {
   reply(state, leader, 0, 0, undefined);
 }
@@ -160,14 +161,14 @@ function requestLoad(state: Leader, peer: NodeId, progress: Progress): void {
   });
 }
 
-/** Entries for another term or place are dropped: the next flush requests what is still missing. */
+/** Sends loaded entries. If the term or nextIndex has changed, drops them; the next flush requests what is missing. */
 export function entriesLoaded(state: RaftState, peer: NodeId, term: Term, entries: readonly Entry[]): void {
   const progress = state.leader?.progress.get(peer);
   if (!state.isLeader() || term !== state.currentTerm || progress === undefined) return;
   progress.loadingFrom = undefined;
   const first = entries[0];
   if (first?.index !== progress.nextIndex || progress.nextIndex < state.log.firstIndex || !progress.hasRoom) return;
-  // The storage counts only the data, so it may return more small entries than fit in a message.
+  // Storage counts only payload bytes, so it may return more small entries than fit in a message.
   const end = endOfFitting(entries, 0, entries.length, state.options.maxMessageBytes);
   sendAppend(state, peer, progress, entries.slice(0, end));
 }
@@ -196,7 +197,7 @@ export function sendAppend(state: Leader, to: NodeId, progress: Progress, entrie
     ...(inOrder ? { inOrder } : {}),
   });
   if (entries.length === 0 && !inOrder) progress.signOfLifeAt = state.now;
-  // Entries may be in flight for long: they replace a heartbeat only if one that may overtake them is recent.
+  // Entries can be slow to arrive, so they replace this round's heartbeat only if an unordered one was sent recently.
   if (state.now - progress.signOfLifeAt < state.options.heartbeatIntervalMs) progress.sentRound = state.leader.round;
   progress.sentInOrderAt = state.now;
   progress.sentCommit = state.log.commitIndex;
@@ -208,7 +209,7 @@ export function sendAppend(state: Leader, to: NodeId, progress: Progress, entrie
     );
 }
 
-/** Applied entries stay in memory only for the followers that lack them. */
+/** Evicts applied entries from the cache, except those that a follower still needs. */
 export function releaseApplied({ leader, log }: RaftState, appliedIndex: LogIndex): void {
   let index = appliedIndex;
   for (const { matchIndex } of leader?.progress.values() ?? []) index = Math.min(index, matchIndex);
@@ -232,7 +233,7 @@ export function receiveAppendEntriesResponse(state: RaftState, message: AppendEn
   completeReads(state);
 }
 
-/** If successful: update nextIndex and matchIndex. The follower's disk holds this leader's log up to there. */
+/** If successful: update nextIndex and matchIndex. The follower has durably stored the log up to `matchIndex`. */
 export function updateMatchIndex(state: Leader, progress: Progress, matchIndex: LogIndex): void {
   if (!progress.acknowledged(matchIndex)) return;
   progress.matchedRound = state.leader.round;
@@ -253,15 +254,15 @@ function decrementNextIndex(
   progress.probe(Math.min(agreeAt + 1, prevLogIndex));
 }
 
-/** A follower that lacks what it had acknowledged has lost entries. They no longer count, and it gets the log again. */
+/** Resets matchIndex if the follower has lost entries that it acknowledged, so that they are replicated again. */
 function forgetLostEntries(progress: Progress, round: number, { prevLogIndex }: Rejection): void {
   if (prevLogIndex <= progress.matchIndex && round > progress.matchedRound) progress.matchIndex = 0;
 }
 
 /**
  * If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm: set
- * commitIndex = N (figure 2). An entry of an earlier term is never committed by counting, only together with a later
- * one: another leader could still replace it (section 5.4.2, figure 8).
+ * commitIndex = N (figure 2). Entries from earlier terms are never committed by counting replicas, because another
+ * leader could still overwrite them. They commit together with a later entry (section 5.4.2, figure 8).
  */
 export function advanceCommitIndex(state: Leader): void {
   const { log } = state;
@@ -269,19 +270,19 @@ export function advanceCommitIndex(state: Leader): void {
     quorumOf(state, log.durableIndex, (progress) => progress.matchIndex),
     log.lastIndex,
   );
-  // Terms never fall along the log: if this entry is of an earlier term, so are all before it.
+  // Terms never decrease along the log, so if this entry is from an earlier term, all preceding entries are too.
   if (index <= log.commitIndex || log.termAt(index) !== state.currentTerm) return;
   commit(state, index);
 }
 
-/** Sets commitIndex. Unlike the paper's leader, this one limits what is uncommitted, and notifies followers soon. */
+/** Advances commitIndex, updates the uncommitted byte count, and schedules a notification to the followers. */
 function commit(state: Leader, index: LogIndex): void {
   const { log } = state;
   const previous = log.commitIndex;
   const own = log.cached(Math.max(previous + 1, state.leader.emptyEntryIndex), index, Number.POSITIVE_INFINITY);
   for (const entry of own ?? []) state.leader.uncommittedBytes -= sizeOf(entry);
   log.commitTo(index);
-  // A message of its own costs as much as a write, and the next proposal may make it superfluous.
+  // Delay the notification: a separate message costs as much as a write, and the next proposal may carry the index.
   state.leader.sendCommitAt = state.now + state.options.commitNoticeDelayMs;
   // A new leader may find a joint configuration that was committed before its election.
   const isNew = state.configurationIndex > previous || previous < state.leader.emptyEntryIndex;

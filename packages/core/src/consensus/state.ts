@@ -15,13 +15,13 @@ import type { CandidateState, FollowerState, LeaderState } from './role-state.js
 export class RaftState {
   readonly options: RaftOptions;
   /**
-   * The smallest election timeout of the start, which the members' options have in common: leases rely on it, whatever
-   * is configured later.
+   * The minimum election timeout at startup, which all members share. Leases rely on it even if the timeout is
+   * reconfigured later.
    */
   readonly leaseTimeoutMs: number;
   readonly id: NodeId;
 
-  // Figure 2. Persistent state on all servers: `flush.ts` writes it before any message leaves that depends on it.
+  // Figure 2. Persistent state on all servers: `flush.ts` persists it before sending any message that depends on it.
   currentTerm: Term;
   votedFor: NodeId | undefined;
   readonly log: RaftLog;
@@ -38,19 +38,21 @@ export class RaftState {
   candidate: CandidateState | undefined;
   electionTimeoutMs: number = 0;
   electionDeadline: number;
-  /** When a leader last sent something. It may have lost its term since, but still rely on its lease. */
+  /** Time of the last contact with a leader. That leader may have been deposed since, yet still rely on its lease. */
   leaderContactAt: number = Number.NEGATIVE_INFINITY;
   /** Consecutive failed attempts, which determine how long this node waits before the next one. */
   readonly attempts: Attempts = { candidacies: 0, campaigns: 0, leaderQueries: 0, priorityTransfers: 0 };
 
-  /** Milliseconds of the host's monotonic clock at the present event. */
+  /** Monotonic time of the current event, in milliseconds. */
   now: number;
-  /** Milliseconds of the wall clock at the present turn; without one, those of `now`. */
+  /** Wall-clock time of the current step, in milliseconds. Equals `now` if the host provides no wall clock. */
   wallNow: number;
 
   // Membership (section 6).
   readonly configurations: ConfigurationLog;
-  /** The entry that removed this node, by a voter's word. Until a leader writes to it, the node does not campaign. */
+  /**
+   * The entry that removed this node, as reported by a voter. The node does not campaign until a leader contacts it.
+   */
   removedBy: LogIndex | undefined;
   /** The committed configuration that was last checked for this node's own removal. */
   removalCheckedAt: LogIndex = 0;
@@ -76,15 +78,15 @@ export class RaftState {
   /** The term at the start of this process. An earlier process of this node may have led in any term up to it. */
   readonly startTerm: Term;
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
-  /** The other voters' answers to the last campaign. */
+  /** The other voters' responses in the last campaign. */
   readonly voteAnswers: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
 
-  // Output: what leaves with the next flush.
+  // Output of the next flush.
   /** Messages that promise nothing about this node's disk. */
   messagesNow: Message[] = [];
-  /** Messages that reveal a term or a vote: they wait until the hard state is durable. */
+  /** Messages that depend on the term or vote. They are held until the hard state is durable. */
   messagesAfterHardState: Message[] = [];
   loads: LoadRequest[] = [];
   readOutcomes: ReadOutcome[] = [];
@@ -93,7 +95,7 @@ export class RaftState {
 
   // Writes have sequence numbers. Messages wait for the hard state's term and vote, not for its commit index.
   hardStateDirty = false;
-  /** The last write of the hard state, the last write of all, and the last durable one. */
+  /** Sequence numbers of the last hard state write, the last write of any kind, and the last durable write. */
   hardStateSequence = 0;
   writeSequence = 0;
   persistedSequence = 0;
@@ -128,12 +130,12 @@ export class RaftState {
     this.now = now;
     this.wallNow = now;
     this.electionDeadline = now;
-    // A restarted node cannot know whether it supports a leader's lease, so it assumes that. A new node does not.
+    // A restarted node may have acknowledged a lease that is still valid, so assume it did. A new node cannot have.
     if (this.currentTerm > 1 || initial.lastIndex > 1) this.leaderContactAt = now;
     this.drawElectionTimeout();
   }
 
-  /** Enters a term or gives the vote. Both are durable before a message reveals them. */
+  /** Updates the term and vote. Both are persisted before any message that depends on them is sent. */
   setTermAndVote(term: Term, votedFor: NodeId | undefined): void {
     this.currentTerm = term;
     this.votedFor = votedFor;
@@ -168,30 +170,30 @@ export class RaftState {
     return this.candidate !== undefined;
   }
 
-  /** The options stay the same object, as the followers' windows refer to it. */
+  /** Updates the options in place, because each follower's `Progress` holds a reference to the object. */
   configure({ heartbeatIntervalMs, electionTimeoutMs, commitNoticeDelayMs, ...limits }: RaftSettings): void {
     const { maxUncommittedBytes, retainedEntries } = limits;
     const times = { heartbeatIntervalMs, electionTimeoutMs, commitNoticeDelayMs };
     Object.assign(this.options, times, { maxUncommittedBytes, retainedEntries });
     if (this.leader === undefined) return this.drawElectionTimeout();
     this.leader.heartbeatAt = Math.min(this.leader.heartbeatAt, this.now + heartbeatIntervalMs);
-    // The followers answered at the former interval, so the new timeout begins now.
+    // Restart the timeout, because the last contact times reflect the previous heartbeat interval.
     for (const progress of this.leader.progress.values()) progress.contactAt = this.now;
   }
 
-  /** Drawn anew for each term and campaign (paper, section 5.2). */
+  /** Picks a new random timeout for each term and campaign (paper, section 5.2). */
   drawElectionTimeout(): void {
     const { min, max } = this.electionTimeoutsMs;
     this.electionTimeoutMs = min + this.options.random() * (max - min);
     this.electionDeadline = this.now + this.electionTimeoutMs;
   }
 
-  /** The range of the option, or a later one while disks are slow. */
+  /** The configured range, or an extended one while disks are slow. */
   get electionTimeoutsMs(): RaftOptions['electionTimeoutMs'] {
     return this.disk.writeTimes.electionTimeoutsMs;
   }
 
-  /** The configuration in force is the latest in the log, committed or not (section 6). */
+  /** The latest configuration in the log is in effect, whether or not it is committed (section 6). */
   get configuration(): Configuration {
     return this.founding?.configuration ?? this.configurations.latest.configuration;
   }
@@ -209,7 +211,7 @@ export class RaftState {
     return this.configurations.at(this.log.commitIndex).configuration.clusterUuid ?? '';
   }
 
-  /** All entries enter the log here, so that a configuration is in force at once. Returns whether it was one. */
+  /** All appends go through here, so configurations take effect immediately. Returns true for a configuration entry. */
   appendToLog(entry: Entry): boolean {
     this.log.append(entry);
     this.founding = undefined;
@@ -218,14 +220,17 @@ export class RaftState {
     return true;
   }
 
-  /** Returns the first of `count` numbers. They start at random: replies to a former process may still arrive. */
+  /**
+   * Reserves `count` request IDs and returns the first. IDs start at a random value, because responses to requests from
+   * before a restart may still arrive.
+   */
   takeRequestIds(count: number): number {
     const first = this.forwarding.nextRequestId ?? Math.floor(this.options.random() * 2 ** 40);
     this.forwarding.nextRequestId = first + count;
     return first;
   }
 
-  /** The effects that most flushes lack; created when first used. */
+  /** Effects that most flushes do not have, allocated on first use. */
   get rareEffects(): RareEffects {
     return (this.rare ??= {});
   }
@@ -255,7 +260,7 @@ type RareName = Exclude<keyof Effects, 'write' | 'messages' | 'loads' | 'reads' 
 /** A follower's reads of one level that need an index from the leader. */
 export interface ReadRequest {
   waiting: number[];
-  /** Reads of the request in flight, the request's number, and when it is repeated. */
+  /** The reads covered by the in-flight request, followed by its ID and retry time. */
   sent: number[];
   id: number;
   retryAt: number;

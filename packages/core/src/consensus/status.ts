@@ -12,7 +12,7 @@ import { campaignsItself, nextDeadline, nextWakeAt } from './tick.js';
 
 const noProgress: ReadonlyMap<NodeId, Progress> = new Map();
 
-/** The state of a server that the host may read at any time. */
+/** A read-only view of the server's state, which the host may access at any time. */
 export class RaftStatus {
   protected readonly state: RaftState;
 
@@ -22,14 +22,14 @@ export class RaftStatus {
 
   // Deadlines
 
-  /** When `tick` has to be called next, in milliseconds; Infinity: never. */
+  /** When `tick` must be called next, in milliseconds, or Infinity if no timer is pending. */
   get deadline(): number {
     return nextDeadline(this.state);
   }
 
   /**
-   * When `tick` gives the whole group something to do: without a leader this node campaigns or asks for one, and a
-   * quiescent leader probes an unreachable member. Infinity: never.
+   * When `tick` will next wake the group, or Infinity if never. At that time, a node without a leader campaigns or asks
+   * for the leader, and a quiescent leader probes an unreachable member.
    */
   get wakesAt(): number {
     return nextWakeAt(this.state);
@@ -61,7 +61,7 @@ export class RaftStatus {
     return this.state.log.commitIndex;
   }
 
-  /** Committed, and durable on this node: a restart finds at least these entries again. */
+  /** The last index that is both committed and durable on this node, and therefore survives a restart. */
   get applicableIndex(): LogIndex {
     return Math.min(this.state.log.commitIndex, this.state.log.durableIndex);
   }
@@ -82,7 +82,7 @@ export class RaftStatus {
     return this.state.log.termAt(index);
   }
 
-  /** Recent entries from memory; undefined if `from` must be read from the storage. */
+  /** Returns recent entries from the cache, or undefined if `from` must be read from storage. */
   cachedEntries(from: LogIndex, to: LogIndex, maxBytes: number): readonly Entry[] | undefined {
     return this.state.log.cached(from, to, maxBytes);
   }
@@ -91,12 +91,12 @@ export class RaftStatus {
     return this.state.configuration;
   }
 
-  /** The entry that put the configuration into force; 0 before there is one. */
+  /** The index of the current configuration's entry, or 0 if there is none. */
   get configurationIndex(): LogIndex {
     return this.state.configurationIndex;
   }
 
-  /** The configuration in force at `index`, for a snapshot's metadata. `index` is not before the latest snapshot. */
+  /** The configuration in effect at `index`, for snapshot metadata. `index` must not precede the latest snapshot. */
   configurationAt(index: LogIndex): ConfigurationAt {
     return this.state.configurations.at(index);
   }
@@ -115,17 +115,17 @@ export class RaftStatus {
     return this.state.leader?.progress ?? noProgress;
   }
 
-  /** On the leader: whether the member gets what is written in less than an election timeout. */
+  /** Leader only: whether the member's replication lag is less than an election timeout. */
   hasCaughtUp(id: NodeId): boolean {
     return this.state.isLeader() && hasCaughtUp(this.state, id);
   }
 
-  /** On the leader: members that have another storage than the one they were admitted with. */
+  /** Leader only: members whose storage was replaced after they joined. */
   get wipedMembers(): readonly NodeId[] {
     return this.state.isLeader() ? wipedMembers(this.state) : [];
   }
 
-  /** The next change that restores wiped members, if any: to be handed to `changeMembership`. */
+  /** The next change that readmits wiped members, if any. Pass it to `changeMembership`. */
   get readmission(): Change | undefined {
     return this.state.isLeader() ? readmission(this.state) : undefined;
   }
@@ -135,7 +135,7 @@ export class RaftStatus {
     return this.state.quiescence.isQuiescent;
   }
 
-  /** This node has campaigned in vain for so long that another campaign is no news. */
+  /** Whether this node has failed so many elections that further ones are not worth reporting. */
   get isLongUnelected(): boolean {
     return this.state.attempts.campaigns > CAMPAIGNS_UNTIL_NOTICE;
   }
@@ -150,17 +150,17 @@ export class RaftStatus {
     return this.state.apply.isStalled;
   }
 
-  /** Milliseconds that a durable write takes on this node, the latest counting most; undefined before the first. */
+  /** Moving average of this node's durable write latency in milliseconds, or undefined before the first write. */
   get writeMs(): number | undefined {
     return this.state.disk.writeTimes.averageMs;
   }
 
-  /** The largest election timeout while the disk is too slow for that of the options; undefined otherwise. */
+  /** The extended maximum election timeout while the disk is too slow for the configured one; otherwise undefined. */
   get stretchedTimeoutMs(): number | undefined {
     return isDiskSlow(this.state) ? this.state.electionTimeoutsMs.max : undefined;
   }
 
-  // Former names
+  // Deprecated aliases
 
   /** @deprecated Use `hasCaughtUp`. */
   keepsUp(id: NodeId): boolean {
