@@ -11,17 +11,18 @@ import type { ResolvedLimits } from './limits.js';
 import { RequestProgress } from './request-progress.js';
 
 /**
- * Timeouts of silence for which a write may wait. The system accepts more only when a third of its buffer of up to 4 MiB
- * is free, which takes 45 s at 256 kbit/s.
+ * How long a write may stay blocked, in multiples of `silenceTimeoutMs`. The kernel accepts more data only once a third
+ * of its send buffer (up to 4 MiB) is free, which takes 45 s at 256 kbit/s.
  */
 const blockedTimeouts = 12;
 
-/** Bytes of requests and answers that the anonymous calls of one connection may hold together. */
+/** Maximum total bytes of requests and responses buffered for the anonymous calls on one connection. */
 const maxAnonymousBytes = 1024 * 1024;
 
 /**
- * `isSending`: the other side has accepted bytes since the last check, or may be taking them from the system's buffer. `now` is in milliseconds of the clock. Returns
- * whether the connection is in use, and so has to be checked again.
+ * A periodic check. `isSending` is true if the other side has accepted data since the last check, or may still be
+ * draining the kernel's send buffer. `now` is the clock time in milliseconds. Returns whether the connection is in use
+ * and must be checked again.
  */
 export type SendingCheck = (isSending: boolean, now: number) => boolean;
 
@@ -31,7 +32,7 @@ export interface ConnectionContext {
   readonly log: ThrottledLog;
   /** Milliseconds between two checks. */
   readonly stepMs: number;
-  /** The connections that are checked. An idle one leaves this set, so that thousands of them take no time. */
+  /** The connections to check. Idle connections are removed, so that they cost no CPU time. */
   readonly inUse: Set<AcceptedConnection>;
 }
 
@@ -41,19 +42,19 @@ interface OpenStream {
   /** See `AnonymousCalls`. */
   readonly isAnonymous: boolean;
   readonly progress: RequestProgress;
-  /** Bytes of requests that grpc-js or a unary handler holds. */
+  /** Request bytes buffered by grpc-js or held by a unary handler. */
   heldBytes: number;
-  /** The first check since which the stream has waited for the other side without progress. */
+  /** When a check first found the stream waiting for the other side without making progress. */
   stalledSince: number | undefined;
-  /** The first check since which it has waited for the rest of one message, in either direction. */
+  /** When a check first found the stream waiting for the current message to complete, in either direction. */
   incompleteSince?: number | undefined;
-  /** The first check that has found that it {@link holdsStatus}. */
+  /** When a check first found {@link holdsStatus} to be true. */
   statusHeldSince?: number;
-  /** An earlier check has found it {@link isLeftOver}. */
+  /** Whether an earlier check found {@link isLeftOver} to be true. */
   wasLeftOver?: boolean;
 }
 
-/** Holds a connection that another process has opened, and all its streams, to the limits of time and size. */
+/** Enforces time and size limits on an inbound connection and all of its streams. */
 export class AcceptedConnection {
   readonly socket: Socket;
   /** Whether it has carried a node's stream, or a call that was not anonymous. */
@@ -65,9 +66,9 @@ export class AcceptedConnection {
   readonly #activity: Activity;
   readonly #streams = new Set<OpenStream>();
   readonly #checks = new Set<SendingCheck>();
-  /** Set once the other side has begun HTTP/2. */
+  /** Set once the other side has sent its HTTP/2 settings. */
   #session: ServerHttp2Session | undefined;
-  /** When it was accepted, later when it was last checked. */
+  /** The time of the last check, or initially the time the connection was accepted. */
   #usedAt: number;
   #heldBytes = 0;
   #hadStream = false;
@@ -89,7 +90,7 @@ export class AcceptedConnection {
     return this.#context.inUse.has(this) ? 0 : this.#context.clock.now() - this.#usedAt;
   }
 
-  /** Bytes of answers that the other side has not accepted yet. */
+  /** Response bytes that the other side has not accepted yet. */
   get unsentBytes(): number {
     let bytes = 0;
     for (const { stream } of this.#streams) bytes += stream.writableLength;
@@ -100,7 +101,7 @@ export class AcceptedConnection {
     this.#session = session;
   }
 
-  /** Takes a stream that grpc-js has just begun to serve. */
+  /** Starts tracking a stream that grpc-js has just begun to serve. */
   opened(stream: ServerHttp2Stream, kind: MethodKind, isAnonymous: boolean): void {
     const progress = new RequestProgress();
     const open: OpenStream = { stream, kind, isAnonymous, progress, heldBytes: 0, stalledSince: undefined };
@@ -108,9 +109,10 @@ export class AcceptedConnection {
     this.#streams.add(open);
     this.#wake();
     stream.on('data', (chunk: Buffer) => this.#onData(open, chunk));
-    // The answer is another message, with its own time.
+    // The response is a separate message, so it gets its own timeout.
     stream.on('end', () => (open.incompleteSince = undefined));
-    // It may be left over from now on. The other kinds keep their connection in use until they have ended.
+    // Resume checks in case the stream lingers after this side ends it. Other kinds of stream keep the connection in
+    // use until they end.
     if (kind === 'bidi') stream.on('finish', () => this.#wake());
     stream.on('close', () => {
       this.#streams.delete(open);
@@ -134,26 +136,26 @@ export class AcceptedConnection {
   }
 
   /**
-   * This side has rejected or ended a stream. The connection is closed after that status unless it has other streams:
-   * it would keep a place that no limit of clients counts.
+   * Called after this side rejects or ends a stream. Unless it has other streams, the connection is closed after the
+   * status is sent. Otherwise it would stay open without counting toward any client limit.
    */
   dismiss(): void {
     this.#isDismissed = true;
     this.#wake();
   }
 
-  /** Closes at once, with a line in the log. */
+  /** Logs the reason and closes the connection immediately. */
   fail(reason: string): void {
     if (this.socket.destroyed) return;
     this.#context.log('socket', 10, 'warn', `closed the connection from ${this.#name}: ${reason}`);
     this.socket.destroy();
   }
 
-  /** `isLate`: this process was blocked, so bytes may have arrived that it has not read. */
+  /** Enforces the timeouts. `isLate` means that the event loop was blocked, so received data may still be unread. */
   check(now: number, isLate: boolean): void {
     const { limits, stepMs } = this.#context;
     if (this.#session === undefined) {
-      // A handshake of TLS has the same deadline and a more exact line in the log, so it gets a step's lead.
+      // Wait one extra interval so that the TLS handshake timeout, which logs a more specific message, fires first.
       const isOver = !isLate && now - this.#usedAt >= limits.handshakeTimeoutMs + stepMs;
       if (isOver) this.fail(`no handshake within ${limits.handshakeTimeoutMs} ms`);
       return;
@@ -169,14 +171,14 @@ export class AcceptedConnection {
     isServed = this.#checkAnonymous() || isServed;
     let isAwaited = false;
     for (const open of this.#streams) {
-      // On a slow link a stream may wait for the bytes of the others.
+      // Progress on any stream counts, because on a slow link one stream can be queued behind the others.
       isAwaited = this.#checkStream(open, now, isReceiving || isSending || isLate) || isAwaited;
       if (!isLate && now - (open.incompleteSince ?? now) > limits.frameTimeoutMs) {
         return this.fail(`a message was not complete within ${limits.frameTimeoutMs} ms`);
       }
       isServed ||= open.kind === 'unary' && !open.stream.writableEnded;
     }
-    // A stream that waits for the other side has a deadline of its own.
+    // A stream that is waiting for the other side has its own deadline.
     if (isAwaited) return;
     if (!isServed) this.#onIdle(this.#session, now);
     else if (this.#isPinging && !isPatient && silentMs > limits.silenceTimeoutMs - stepMs) this.socket.destroy();
@@ -184,15 +186,16 @@ export class AcceptedConnection {
   }
 
   /**
-   * A paused stream takes a whole window of flow control, which is made for the entries of peers, and what arrives for
-   * it wakes no check. Returns whether an anonymous stream is paused.
+   * Limits the memory used by anonymous calls. A paused stream can buffer a full flow-control window, which is sized
+   * for replication, and its incoming data does not trigger a check. Returns whether any anonymous stream is paused, in
+   * which case checks must continue.
    */
   #checkAnonymous(): boolean {
     const anonymous = [...this.#streams].filter(({ isAnonymous }) => isAnonymous);
     let bytes = 0;
     for (const { stream, heldBytes } of anonymous) bytes += heldBytes + stream.readableLength + stream.writableLength;
     if (bytes <= maxAnonymousBytes) {
-      // After its status, grpc-js discards what a stream brings.
+      // Drain streams that have ended. grpc-js discards data that arrives after it has sent the status.
       for (const { stream } of anonymous) if (stream.writableEnded) stream.resume();
       return anonymous.some(({ stream }) => stream.isPaused() && !stream.readableEnded);
     }
@@ -207,7 +210,7 @@ export class AcceptedConnection {
     if (!this.#isDismissed) {
       this.#context.inUse.delete(this);
     } else if (this.#closesAt === undefined) {
-      // The other side gets a moment to read its status and to close by itself.
+      // Give the other side one interval to read the status and close the connection.
       this.#closesAt = now + this.#context.stepMs;
       session.close();
     } else if (now >= this.#closesAt) {
@@ -215,13 +218,13 @@ export class AcceptedConnection {
     }
   }
 
-  /** Returns whether the stream waits for the other side: for the rest of a request, or for an answer to be read. */
+  /** Returns whether the stream is waiting for the other side to finish a request or to read a response. */
   #checkStream(open: OpenStream, now: number, isMoving: boolean): boolean {
     const { stream, kind, progress } = open;
     if (isLeftOver(open)) return this.#release(open, now);
     const isIncomplete = kind === 'bidi' ? progress.partialBytes > 0 : !stream.readableEnded;
     const lacksRequest = isIncomplete && !stream.isPaused() && !stream.writableEnded;
-    // A pipelined stream has its own check for the answers.
+    // Pipelined streams have a separate check for unread responses.
     const isUnread = kind !== 'bidi' && stream.writableLength > 0;
     const isAwaited = lacksRequest || isUnread;
     open.stalledSince = isAwaited && !isMoving ? (open.stalledSince ?? now) : undefined;
@@ -234,7 +237,10 @@ export class AcceptedConnection {
     return true;
   }
 
-  /** Resets a left-over stream at the second check, so that its status can leave first. Returns whether it waits for that. */
+  /**
+   * Resets a lingering stream on the second check, so that its status can be sent first. Returns whether the reset is
+   * still pending.
+   */
   #release(open: OpenStream, now: number): boolean {
     if (holdsStatus(open.stream)) {
       open.statusHeldSince ??= now;
@@ -266,7 +272,7 @@ export class AcceptedConnection {
     log('socket', 10, 'warn', `refused a request from ${this.#name}: more than ${maxBytes} bytes are in flight`);
     this.#heldBytes -= heldBytes;
     open.heldBytes = 0;
-    // Clients of gRPC report this code as RESOURCE_EXHAUSTED.
+    // gRPC clients report this code as RESOURCE_EXHAUSTED.
     reset(open.stream, constants.NGHTTP2_ENHANCE_YOUR_CALM);
   }
 
@@ -282,21 +288,22 @@ export class AcceptedConnection {
 }
 
 /**
- * Whether this side has ended a stream that stays open, as at its deadline or for a bad message. grpc-js keeps its
- * requests, and the answers of a pipelined client, though no limit counts them any more.
+ * Whether a stream is still open after this side ended it, for example at its deadline or after a malformed message.
+ * grpc-js keeps buffering its requests, and a pipelined client's responses, although they no longer count toward any
+ * limit.
  */
 function isLeftOver({ stream, kind }: OpenStream): boolean {
   if (!stream.writableEnded) return false;
   return stream.writableLength > 0 ? kind === 'bidi' : !stream.readableEnded;
 }
 
-/** Whether only the status is still to be sent. On a slow link it waits for flow control, or behind other streams. */
+/** Whether only the status remains to be sent. On a slow link, flow control or other streams can delay it. */
 function holdsStatus(stream: ServerHttp2Stream): boolean {
   if (stream.closed || !stream.headersSent || stream.writableLength > 0) return false;
   return stream.sentTrailers === undefined && stream.sentHeaders['grpc-status'] === undefined;
 }
 
-/** Ends a stream whose request must not reach its handler, even if the last bytes have arrived. */
+/** Resets a stream so that its request never reaches the handler, even if it has been fully received. */
 function reset(stream: ServerHttp2Stream, code: number): void {
   stream.close(code);
   stream.destroy();

@@ -1,15 +1,15 @@
 import type { Socket } from 'node:net';
 
-/** Pings and their acknowledgments take fewer bytes than this between two checks. */
+/** The minimum traffic between two checks that counts as activity. Pings and their acknowledgments stay below it. */
 export const minActiveBytes = 1024;
 
-/** Disables a keepalive timer of grpc-js, because this transport decides for itself whether a connection is alive. */
+/** A duration that effectively disables a grpc-js keepalive timer. This transport does its own liveness checks. */
 export const neverMs: number = 2 ** 31 - 1;
 
 /**
- * Measures how long a connection has been silent. Every received byte counts, and every byte that the system accepts
- * for sending. grpc-js counts only the answers to its pings, which may be behind megabytes on a slow link, and would
- * close a busy connection.
+ * Measures how long a connection has been silent. Any byte received, or accepted by the operating system for sending,
+ * counts as activity. The grpc-js keepalive counts only ping acknowledgments, which can be queued behind megabytes of
+ * data on a slow link, so it would close busy connections.
  */
 export class Activity {
   readonly #socket: Socket;
@@ -23,8 +23,8 @@ export class Activity {
   }
 
   /**
-   * Returns the milliseconds since the last check that found progress, and whether much has arrived or was accepted
-   * since the last check. `isLate`: this process was blocked, so the silence starts anew.
+   * Returns the milliseconds since a check last saw progress, and whether at least {@link minActiveBytes} were received
+   * or sent since the previous check. `isLate` means that the event loop was blocked, and resets the silent period.
    */
   check(
     now: number,
@@ -41,7 +41,7 @@ export class Activity {
   }
 }
 
-/** Whether a write waits for the operating system. Node's HTTP/2 reads nothing meanwhile, not even signs of life. */
+/** Whether a write is blocked in the operating system. Node.js HTTP/2 reads nothing meanwhile, not even pings. */
 export function isWriteBlocked(socket: Socket): boolean {
   return (handleOf(socket)?.writeQueueSize ?? 0) > 0;
 }

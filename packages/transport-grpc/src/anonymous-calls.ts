@@ -10,13 +10,19 @@ import { peerPath } from './method.js';
 import { healthService } from './services/health.js';
 import { reflectionServices } from './services/reflection.js';
 
-/** A compressed message may unpack to a thousand times its size, and grpc-js unpacks all that have arrived at once. */
+/**
+ * Limits on compressed messages. One can expand a thousandfold, and grpc-js decompresses all received messages
+ * concurrently.
+ */
 const maxUnpackedBytes = 4096;
 const maxCompressedMessages = 8;
 
 const publicPrefixes = [healthService, ...reflectionServices].map((service) => `/${service}/`);
 
-/** The calls that any program can make: health checks, reflection, and those of strangers. Their messages are short. */
+/**
+ * Tracks the calls that anyone can make and limits their message size: health checks, reflection, and calls from
+ * unauthenticated clients.
+ */
 export class AnonymousCalls {
   readonly #options: TokenOptions;
   readonly #streams = new WeakSet<ServerHttp2Stream>();
@@ -29,11 +35,11 @@ export class AnonymousCalls {
     return this.#streams.has(stream);
   }
 
-  /** Has to be the server's only interceptor. */
+  /** Must be the server's only interceptor. */
   readonly intercept: ServerInterceptor = ({ path }, call) => {
     const base = baseCallOf(call);
     const isPublic = publicPrefixes.some((prefix) => path.startsWith(prefix));
-    // A peer proves who it is in its handshake, before any message is read.
+    // Peers are exempt because they authenticate in the handshake, before any message is read.
     if (isPublic || (path !== peerPath && isStranger(this.#options, tokenFrom(base.metadata)))) {
       this.#streams.add(base.stream);
       restrict(base);
@@ -50,7 +56,7 @@ function restrict(call: BaseCall): void {
   call.decompressMessage = (message, encoding) => {
     if (encoding === 'identity' || ++compressed <= maxCompressedMessages) return decompress(message, encoding);
     const details = `more than ${maxCompressedMessages} compressed messages: send them without compression`;
-    // grpc-js sends what is thrown as the status of the call.
+    // grpc-js sends the thrown error as the call's status.
     throw Object.assign(new Error(details), { code: Status.RESOURCE_EXHAUSTED, details });
   };
 }

@@ -9,13 +9,13 @@ import { GrpcOutbound } from './outbound.js';
 export interface GrpcConnectorOptions extends NetworkConnectorOptions {
   /** The method of the servers' pipelined stream. Default `/kv.v1.KV/Pipeline`. */
   readonly callPath?: string;
-  /** Limits of each channel: `maxMessageBytes`, `maxQueuedBytes`, the timeouts and the backoff apply. */
+  /** Per-channel limits. `maxMessageBytes`, `maxQueuedBytes`, the timeouts and the backoff apply. */
   readonly limits?: GrpcLimits;
 }
 
 /**
- * Opens channels to servers that listen with {@link grpcTransport}. A channel connects at its first request, and again
- * at the first request after a lost connection. During the backoff after a failed attempt, requests reject immediately
+ * Opens channels to servers that use {@link grpcTransport}. A channel connects on its first request, and reconnects on
+ * the next request after losing its connection. During the backoff after a failed attempt, requests reject immediately
  * with that attempt's error and `delivered: 'no'`. Throws {@link InvalidArgumentError}.
  */
 export function grpcConnector(options: GrpcConnectorOptions = {}): Connector {
@@ -25,7 +25,7 @@ export function grpcConnector(options: GrpcConnectorOptions = {}): Connector {
     limits: withDefaults(options.limits),
     connect: (dialOptions) => new GrpcOutbound(dialOptions, callPath),
     headerBytes: callOverheadBytes,
-    // A grpc-js message costs about as much as copying 100 KiB, whatever its size.
+    // Send bursts as one message: each grpc-js message has a fixed cost comparable to copying 100 KiB.
     splitsBursts: false,
   });
 }

@@ -2,13 +2,13 @@ import type { Socket } from 'node:net';
 
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const frameHeaderBytes = 9;
-/** No more than this is held back, as a long request may end on no frame's end for a while. */
+/** Maximum bytes to buffer. During a large request, many reads in a row may end in the middle of a frame. */
 const maxHeldBytes = 16_384;
 
 /**
- * Calls `ready` once the first frames of a connection are complete, with their bytes still to be read. A session of
- * HTTP/2 takes several times the time and memory of a socket, so a connection that says nothing or breaks off gets none.
- * No client waits for the server within a frame.
+ * Calls `ready` once a connection's first frames are complete, leaving their bytes unread. An HTTP/2 session costs
+ * several times the CPU time and memory of a socket, so none is created for a connection that stays silent or stops
+ * mid-frame. This cannot deadlock, because clients never wait for the server in the middle of a frame.
  */
 export function afterFirstFrames(socket: Socket, ready: () => void): void {
   let held: Buffer | undefined;
@@ -23,7 +23,7 @@ export function afterFirstFrames(socket: Socket, ready: () => void): void {
   });
 }
 
-/** False for another protocol, which HTTP/2 rejects with its reason. */
+/** Returns false for other protocols, so that the HTTP/2 server rejects them with a specific error. */
 function endsWithinFrame(bytes: Buffer): boolean {
   if (!bytes.subarray(0, preface.length).equals(preface.subarray(0, bytes.length))) return false;
   let at = preface.length;

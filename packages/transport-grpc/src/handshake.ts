@@ -13,10 +13,10 @@ import { authorization, bearerToken } from '@raft/net/internal';
 import type { VersionedHello } from '@raft/net/internal';
 import { asBuffer } from './bytes.js';
 
-/** Keys of binary metadata in a stream's request and answer. They are part of the protocol: see raft.proto. */
+/** Binary metadata keys for a stream's request and response. They are part of the protocol: see raft.proto. */
 const helloKey = 'raft-hello-bin';
 const replyKey = 'raft-hello-reply-bin';
-/** `Bearer` and the client's token, as any gRPC client can send it. */
+/** Carries `Bearer <token>`, a standard header that any gRPC client can send. */
 const tokenKey = 'authorization';
 
 /** Throws {@link InvalidArgumentError} for a token that cannot be sent. */
@@ -37,7 +37,10 @@ export function replyMetadata(reply: HelloReply): Metadata {
   return metadata;
 }
 
-/** Returns the Hello of a stream, with its token. Generic gRPC tools send none and count as clients. Throws `DecodeError`. */
+/**
+ * Returns a stream's Hello, including its token. Generic gRPC tools send no Hello and are treated as clients. Throws
+ * `DecodeError`.
+ */
 export function helloFrom(metadata: Metadata, kind: Hello['kind']): VersionedHello {
   const [bytes] = metadata.get(helloKey);
   const token = tokenFrom(metadata);
@@ -51,7 +54,7 @@ export function tokenFrom(metadata: Metadata): string | undefined {
   return bearerToken(metadata.get(tokenKey)[0]);
 }
 
-/** Returns the reply in an answer's metadata, or undefined if it has none. Throws `DecodeError`. */
+/** Returns the HelloReply in the response metadata, or undefined if there is none. Throws `DecodeError`. */
 export function replyFrom(metadata: Metadata): HelloReply | undefined {
   const [bytes] = metadata.get(replyKey);
   return bytes instanceof Buffer ? decodeHelloReply(bytes) : undefined;

@@ -1,5 +1,5 @@
-// What grpc-js keeps private and the limits of connections need. Its version is pinned, and the tests of the limits
-// fail if these fields change.
+// Access to private grpc-js fields that are needed to enforce connection limits. The grpc-js version is pinned, and the
+// limit tests fail if these fields change.
 import type { Http2Server, ServerHttp2Stream } from 'node:http2';
 import type { Readable } from 'node:stream';
 import type { Metadata, Server, ServerInterceptingCallInterface } from '@grpc/grpc-js';
@@ -15,18 +15,18 @@ export function methodKind(server: Server, path: string): MethodKind | undefined
   return (Reflect.get(server, 'handlers') as ReadonlyMap<string, { readonly type: MethodKind }>).get(path)?.type;
 }
 
-/** Lets a paused stream of grpc-js hold one message instead of sixteen, each of which may have the largest size. */
+/** Makes a paused grpc-js stream buffer one message instead of 16, since each can be of the maximum size. */
 export function readOneAhead(stream: Readable): void {
   (Reflect.get(stream, '_readableState') as { highWaterMark: number }).highWaterMark = 1;
 }
 
-/** A call as the first interceptor gets it. */
+/** The call object that the first interceptor receives. */
 export interface BaseCall {
   readonly stream: ServerHttp2Stream;
   readonly metadata: Metadata;
-  /** Has the limit of a message as it arrives, in bytes. */
+  /** Holds the maximum size of a message on the wire, in bytes. */
   readonly decoder: { maxReadMessageLength: number };
-  /** The limit of a compressed message when it is unpacked, in bytes. */
+  /** The maximum size of a message after decompression, in bytes. */
   maxReceiveMessageSize: number;
   decompressMessage(message: Buffer, encoding: string): Buffer | Promise<Buffer>;
 }

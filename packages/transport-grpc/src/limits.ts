@@ -3,15 +3,19 @@ import type { ConnectionLimits } from '@raft/net';
 import { resolveLimits } from '@raft/net/internal';
 import type { Limits } from '@raft/net/internal';
 
-/** Sizes in bytes, times in milliseconds. */
+/** Sizes are in bytes and times are in milliseconds. */
 export interface GrpcLimits extends ConnectionLimits {
   /**
-   * One gRPC message: an envelope of peers, a batch of requests or answers, a unary request or answer. Default 64 MiB.
+   * Maximum size of a gRPC message: a peer envelope, a batch of requests or responses, or a unary request or response.
+   * Default 64 MiB.
    */
   readonly maxMessageBytes?: number;
-  /** Names and values of the headers of one call; beyond this the connection is closed. Default and most 65,535. */
+  /**
+   * Maximum total size of a call's header names and values. Exceeding it closes the connection. The default and the
+   * maximum are 65,535.
+   */
   readonly maxHeaderBytes?: number;
-  /** Bytes of answers that one client has not read; beyond this its connection is closed. Default 64 MiB. */
+  /** Maximum bytes of unread responses per client. Exceeding it closes the connection. Default 64 MiB. */
   readonly maxClientReplyBytes?: number;
 }
 
@@ -23,7 +27,7 @@ const MiB = 1024 * 1024;
 export function withDefaults(limits: GrpcLimits = {}): ResolvedLimits {
   const own = { maxMessageBytes: 64 * MiB, maxHeaderBytes: 65_535, maxClientReplyBytes: 64 * MiB };
   const all = resolveLimits({ ...own, ...limits }, 'maxMessageBytes');
-  // The length in a gRPC message's header has 32 bits, and Node.js has no larger buffer.
+  // The gRPC length prefix is 32 bits wide, and Node.js limits buffer sizes as well.
   if (all.maxMessageBytes > 0x7fff_ffff) throw new InvalidArgumentError('maxMessageBytes is beyond 2 GiB: give less');
   return all;
 }

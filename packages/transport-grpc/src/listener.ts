@@ -17,16 +17,16 @@ import { http2ServerOf, methodKind } from './internals.js';
 import { peerPath } from './method.js';
 import type { ResolvedLimits } from './limits.js';
 
-/** Connections beyond those of pipelining clients and of handshakes: for peers, and for callers of unary methods. */
+/** Connections for peers and unary callers, in addition to those for pipelining clients and pending handshakes. */
 const spareConnections = 1024;
-/** The part of {@link spareConnections} that clients cannot take. */
+/** The portion of {@link spareConnections} that is reserved for peers. */
 const peerConnections = 256;
-/** Concurrent streams of one connection; unary calls count too. */
+/** Maximum concurrent streams per connection, including unary calls. */
 const maxStreams = 1024;
-/** Connections that are checked in one turn of the event loop, so that thousands do not hold up the others. */
+/** Connections checked per event-loop iteration, so that checking thousands does not block other work. */
 const checksPerTurn = 32;
 
-/** A gRPC server behind a port that this class listens on itself, so that every socket is known and can be closed. */
+/** Accepts connections and injects them into a gRPC server, so that every socket can be tracked and closed. */
 export class Listener {
   readonly server: Server;
   readonly #injector: ConnectionInjector;
@@ -79,7 +79,7 @@ export class Listener {
     });
   }
 
-  /** Returns the connection from `remote`, as `getPeer()` of a call returns it, unless it has closed. */
+  /** Returns the open connection from `remote`, which is the result of a call's `getPeer()`. */
   connection(remote: string): AcceptedConnection | undefined {
     return this.#byName.get(remote);
   }
@@ -92,7 +92,7 @@ export class Listener {
     return rejection;
   }
 
-  /** Called when the connection from `remote` has proven to be a peer's. */
+  /** Called once the connection from `remote` has completed a peer handshake. */
   admitPeer(remote: string): void {
     this.#admission.completed(remote);
     const connection = this.#byName.get(remote);
@@ -117,7 +117,7 @@ export class Listener {
       if (this.#byName.get(name) === connection) this.#byName.delete(name);
     });
     socket.on('error', (error: NodeJS.ErrnoException) => {
-      // A client that ends before it has read everything resets its connection, which is no problem.
+      // Resets are harmless: they occur whenever a client exits with unread data.
       const level = error.code === 'ECONNRESET' ? 'debug' : 'warn';
       this.#context.log('socket', 10, level, `closed the connection from ${name}: ${describe(error)}`);
     });
@@ -163,7 +163,7 @@ export class Listener {
     connection.dismiss();
   }
 
-  /** Checks the connections that are in use regularly, as long as any is open. */
+  /** Schedules the next check of the active connections. Checks repeat as long as any connection is open. */
   #scheduleCheck(): void {
     const { clock, stepMs } = this.#context;
     const dueAt = clock.now() + stepMs;
@@ -172,10 +172,10 @@ export class Listener {
 
   async #checkAll(dueAt: number): Promise<void> {
     const { clock, inUse, stepMs } = this.#context;
-    // This process was blocked: what has arrived in the meantime is read first.
+    // A late timer means that the event loop was blocked. Read pending data before treating a connection as silent.
     const isLate = clock.now() - dueAt > stepMs;
     let checked = 0;
-    // A busy connection may leave the set and join it again during the pauses, and is checked once all the same.
+    // Iterate over a copy, so that a connection that leaves and rejoins the set while we yield is checked only once.
     for (const connection of Array.from(inUse)) {
       if (!connection.socket.destroyed) connection.check(clock.now(), isLate);
       if (++checked % checksPerTurn === 0) await setImmediate();

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 
-/** The method of clients' pipelined streams in this project. */
+/** The default method for pipelined client streams. */
 export const defaultCallPath = '/kv.v1.KV/Pipeline';
 
 /** Returns the service of a method such as `/kv.v1.KV/Pipeline`. Throws {@link InvalidArgumentError}. */
@@ -12,5 +12,5 @@ export function serviceOf(path: string): string {
   return service;
 }
 
-/** The method of peers' streams. It is part of the protocol: see raft.proto. */
+/** The method for peer streams. It is part of the protocol: see raft.proto. */
 export const peerPath = '/raft.v1.Peer/Stream';

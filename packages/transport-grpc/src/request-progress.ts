@@ -1,15 +1,15 @@
-/** A gRPC message begins with one byte for its compression and four for its length. */
+/** A gRPC message starts with a one-byte compression flag and a four-byte length. */
 const prefixBytes = 5;
 
 /**
- * Follows the bytes of a stream to know whether it has stopped within a message. grpc-js does not say so, and keeps the
- * part that has arrived for as long as the connection lives.
+ * Tracks message boundaries to detect a stream that stalls mid-message. grpc-js does not expose this, and keeps the
+ * partial message in memory for the lifetime of the connection.
  */
 export class RequestProgress {
   #arrivedBytes = 0;
   #length = 0;
 
-  /** Bytes of the incomplete message; 0 between two messages. */
+  /** Bytes received of the incomplete message, or 0 between messages. */
   get partialBytes(): number {
     return this.#arrivedBytes;
   }

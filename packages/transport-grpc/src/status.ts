@@ -5,18 +5,18 @@ import type { RaftErrorCode } from '@raft/core';
 
 export type ServerStream = ServerDuplexStream<Uint8Array, Uint8Array>;
 
-/** The status of a call without an answer. */
+/** The status of a call that ends without a response. */
 export interface CallStatus {
   readonly code: Status;
   readonly details: string;
   readonly metadata: Metadata;
 }
 
-/** Keys of a status's metadata: the stable error code, and the leader. They are part of the client API. */
+/** Status metadata keys for the stable error code and the leader. They are part of the client API. */
 const codeKey = 'raft-code';
 const leaderIdKey = 'raft-leader-id';
 const leaderAddressKey = 'raft-leader-address';
-/** `true` if the command may be done all the same. */
+/** Set to `true` if the command may have been applied despite the error. */
 const maybeDoneKey = 'raft-maybe-done';
 
 const statusOf: Readonly<Record<RaftErrorCode, Status>> = {
@@ -56,14 +56,14 @@ const statusOf: Readonly<Record<RaftErrorCode, Status>> = {
   RAFT_CHANNEL_BUSY: Status.RESOURCE_EXHAUSTED,
 };
 
-/** Most characters of a message or a metadata value: an HTTP/2 header must fit in one frame. */
+/** Maximum length of a status message or metadata value, so that the HTTP/2 headers fit in one frame. */
 const maxTextLength = 1024;
 
-/** Returns the status for an error of a handler. A {@link RaftError} keeps its code; any other error is INTERNAL. */
+/** Converts a handler's error to a status. A {@link RaftError} keeps its code, and any other error is INTERNAL. */
 export function statusFrom(error: unknown): CallStatus {
   const metadata = new Metadata();
   const message = error instanceof Error ? error.message : String(error);
-  // An unexpected error may come after the request has taken effect.
+  // An unexpected error can occur after the request has taken effect.
   if (!(error instanceof RaftError) || error.maybeDone || error.code === 'RAFT_UNKNOWN_OUTCOME')
     metadata.set(maybeDoneKey, 'true');
   if (!(error instanceof RaftError)) return { code: Status.INTERNAL, details: headerText(message), metadata };
@@ -72,12 +72,12 @@ export function statusFrom(error: unknown): CallStatus {
     if (error.leaderId !== undefined) metadata.set(leaderIdKey, asciiText(error.leaderId));
     if (error.leaderAddress !== undefined) metadata.set(leaderAddressKey, asciiText(error.leaderAddress));
   }
-  // gRPC clients retry on UNAVAILABLE, which is the usual status of a stopped node.
+  // A stopped node normally maps to UNAVAILABLE, which gRPC clients retry. Use UNKNOWN if a retry could be a duplicate.
   const isUnknown = error instanceof NodeStoppedError && error.maybeDone;
   return { code: isUnknown ? Status.UNKNOWN : statusOf[error.code], details: headerText(message), metadata };
 }
 
-/** Returns the status of an interrupted call, whose request may be done all the same. */
+/** Returns the status for an interrupted call, whose request may still have taken effect. */
 export function interruptedStatus(reason: string): CallStatus {
   const status = plainStatus(Status.UNAVAILABLE, reason);
   status.metadata.set(maybeDoneKey, 'true');
@@ -93,7 +93,7 @@ export function endStream(stream: ServerStream, status: CallStatus): void {
   if (!stream.destroyed) stream.emit('error', status);
 }
 
-/** Replaces what UTF-8 cannot encode, which makes grpc-js throw. */
+/** Truncates the text and replaces lone surrogates, which UTF-8 cannot encode and which make grpc-js throw. */
 function headerText(text: string): string {
   return text.slice(0, maxTextLength).replace(/\p{Surrogate}/gu, '\ufffd');
 }

@@ -7,7 +7,7 @@ import type { TlsIdentity } from '@raft/net/internal';
 
 export interface Server {
   readonly host: string;
-  /** The expected id of the other side, empty for any. */
+  /** The expected node ID of the server, or an empty string to accept any node. */
   readonly nodeId: string;
 }
 
@@ -15,8 +15,8 @@ type SecureConnector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 type Target = Parameters<ChannelCredentials['_createSecureConnector']>[0];
 
 /**
- * Credentials of one client, with TLS if there is an identity. They keep its sockets, so that these can be closed at
- * once: grpc-js closes a connection gracefully, which takes for ever if the other side does not answer.
+ * Channel credentials for one client, using TLS if an identity is given. They track the client's sockets so that these
+ * can be destroyed immediately. grpc-js only closes connections gracefully, which hangs if the server does not respond.
  */
 export class OwnedCredentials extends ChannelCredentials {
   readonly #identity: TlsIdentity | undefined;
@@ -60,13 +60,13 @@ export class OwnedCredentials extends ChannelCredentials {
     };
   }
 
-  /** Closes the sockets, and later ones as they are made. */
+  /** Destroys all current sockets and any that are created later. */
   destroy(): void {
     this.#destroyed = true;
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Rejects if the server does not prove who it is. */
+  /** Performs the TLS handshake. Rejects if the server's identity cannot be verified. */
   async #secure(socket: Socket, identity: TlsIdentity): Promise<Socket> {
     const { host, nodeId } = this.#server;
     const name = identity.serverName ?? host;
@@ -75,7 +75,7 @@ export class OwnedCredentials extends ChannelCredentials {
       socket,
       secureContext: identity.material.context,
       ALPNProtocols: ['h2'],
-      // TLS has no field for an address.
+      // SNI does not allow IP addresses.
       ...(isIP(name) === 0 ? { servername: name } : {}),
       checkServerIdentity: (_, certificate) => check(name, certificate),
     });

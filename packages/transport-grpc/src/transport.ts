@@ -23,37 +23,37 @@ import type { ServerStream } from './status.js';
 
 export interface GrpcTransportOptions extends NetworkTransportOptions, TokenOptions {
   /**
-   * Serves clients' requests on the pipelined stream. The payload of a call shares memory with the other requests of
-   * its batch: copy what you keep for long. Without a handler that stream is rejected.
+   * Handles client requests on the pipelined stream. A call's payload shares memory with the other requests in its
+   * batch, so copy any data that you retain. Without a handler, the stream is rejected.
    */
   readonly onCall?: CallHandler;
   /** The method of the pipelined stream, whose messages are CallBatch and ReplyBatch. Default `/kv.v1.KV/Pipeline`. */
   readonly callPath?: string;
   /** Unary services for clients. */
   readonly services?: readonly UnaryService[];
-  /** Serves reflection for the server's own .proto files and these. Default: no reflection. */
+  /** Enables reflection for the built-in .proto files and the ones listed here. Default: no reflection. */
   readonly reflection?: readonly FileDescriptor[];
-  /** Mutual TLS, for peers and clients alike. Default: none. */
+  /** Mutual TLS for both peers and clients. Default: none. */
   readonly tls?: MutualTls;
   readonly limits?: GrpcLimits;
 }
 
 export interface GrpcTransport extends Transport {
-  /** The address that it listens on, with the actual port once it has started. */
+  /** The listen address. Contains the actual port once the transport has started. */
   readonly address: Address;
   /**
-   * Sets what the health service reports for a service, or without a name for the whole server. From the start every
-   * service is reported as serving.
+   * Sets the health status of a service, or of the whole server if `service` is omitted. Initially, every service is
+   * reported as serving.
    */
   setServing(serving: boolean, service?: string): void;
   stats(): TransportStats;
 }
 
 /**
- * Carries messages and clients' requests over gRPC, on one port. Every node opens two streams to every peer that a
- * group names or that it has to answer, each on a connection of its own: one for small messages and one for large ones.
- * It reads what a peer sends from the streams that the peer has opened. The standard health service is served too.
- * Throws {@link InvalidArgumentError}.
+ * Creates a transport that carries Raft messages and client requests over gRPC on a single port. A node opens two
+ * streams, one for small messages and one for large ones, to each peer that a group refers to or that it must respond
+ * to. Each stream has a dedicated connection. A node receives messages on the streams that the peer opened. The
+ * transport also serves the standard health service. Throws {@link InvalidArgumentError}.
  */
 export function grpcTransport(options: GrpcTransportOptions): GrpcTransport {
   return new Grpc(options);

@@ -8,17 +8,17 @@ import type { FrameKind } from './frame.js';
 import { FrameReader } from './frame-reader.js';
 
 /**
- * Up to this size header and payload are copied into one buffer; above it, two writes in one system call are cheaper.
+ * Payloads up to this size are copied into one buffer with the header. For larger ones, a vectored write is cheaper.
  */
 const copiedPayloadBytes = 4096;
 
 const noBytes = new Uint8Array(0);
 
-/** Milliseconds in which the other side must close after `finish`. */
+/** How long the other side has to close the connection after `finish`, in milliseconds. */
 const finishTimeoutMs = 500;
 
 export interface ConnectionEvents {
-  /** The payload may be a view on a chunk that it shares with other frames. */
+  /** The payload may be a view of a chunk that also contains other frames. */
   frame(kind: number, payload: Uint8Array): void;
   /** Called once, as the last event. */
   closed(end: ConnectionEnd): void;
@@ -26,26 +26,26 @@ export interface ConnectionEvents {
 
 export type ConnectionEnd = Pick<LinkEnd, 'reason' | 'fault' | 'failure'>;
 
-/** A socket that carries frames. An error closes it and appears in `closed`. */
+/** A socket that carries frames. Any error closes the socket and is reported through `closed`. */
 export class Connection {
   readonly #socket: Socket;
   readonly #reader: FrameReader;
   #end: ConnectionEnd | undefined;
   #reading = true;
   /**
-   * After so many bytes, reading goes on in the next turn of the event loop. Node.js reads up to 2 MiB at once from each
-   * connection, which may be thousands of requests, and whatever else is ready would wait behind all of them.
+   * After this many bytes, reading pauses until the next event-loop iteration. Node.js reads up to 2 MiB at a time from
+   * each connection, which can be thousands of requests, and all other I/O would wait behind them.
    */
   maxBytesPerTurn: number = Infinity;
   #bytesInTurn = 0;
-  /** Reading goes on in the next turn. */
+  /** Whether reading is paused until the next event-loop iteration. */
   #isResting = false;
   #isPaused = false;
-  /** The connection is closed when a frame takes longer to arrive, or unsent bytes do not move for longer. */
+  /** Closes the connection if receiving one frame, or a write that makes no progress, takes longer than this. */
   frameTime: { readonly timeoutMs: number; readonly clock: Clock } | undefined;
-  /** Since when the incomplete frame has been read. */
+  /** When reading of the incomplete frame started. */
   #frameSince: number | undefined;
-  /** Since when unsent bytes have stood at this {@link progress}. */
+  /** The last observed {@link progress} while bytes were unsent, and when it was first observed. */
   #standstill: { readonly progress: number; readonly since: number } | undefined;
   #pauseCheck: Timer | undefined;
   #report: (() => void) | undefined;
@@ -69,15 +69,17 @@ export class Connection {
     return this.#socket.writableLength;
   }
 
-  /** Changes when the operating system accepts more bytes. While some are unsent it changes for no other reason. */
+  /**
+   * A counter that changes when the operating system accepts bytes. While bytes are unsent, nothing else changes it.
+   */
   get progress(): number {
-    // Node uses the same number for its idle timeout, to tell a slow write from a stalled one: a single write may be
-    // megabytes.
+    // A single write can be several megabytes, so the handle's queue size is needed to distinguish a slow write from a
+    // stalled one. Node.js uses the same value for its idle timeout.
     const handle = Reflect.get(this.#socket, '_handle') as { writeQueueSize?: number } | null | undefined;
     return this.#socket.bytesWritten - this.#socket.writableLength - (handle?.writeQueueSize ?? 0);
   }
 
-  /** The last received frame is incomplete. */
+  /** Whether a frame has been partially received. */
   get isReceiving(): boolean {
     return this.#reader.isPartial;
   }
@@ -87,15 +89,15 @@ export class Connection {
   }
 
   /**
-   * Sends a frame. The payload must not change afterwards. `taken` runs once the operating system has accepted it, if
-   * ever.
+   * Sends a frame. The payload must not be modified afterward. `taken` is called once the operating system has accepted
+   * the frame, which may never happen.
    */
   write(kind: FrameKind, payload: Uint8Array = noBytes, taken?: () => void): void {
     if (payload.length > copiedPayloadBytes) this.writeParts(kind, noBytes, payload, taken);
     else if (this.#isWritable) this.#socket.write(withHeader(kind, payload), taken);
   }
 
-  /** Like {@link write}, for a payload that is a short `head`, and a long `rest` that is not copied. */
+  /** Like {@link write}, but the payload is a short `head` followed by a large `rest`, which is not copied. */
   writeParts(kind: FrameKind, head: Uint8Array, rest: Uint8Array, taken?: () => void): void {
     if (!this.#isWritable) return;
     this.#socket.cork();
@@ -104,7 +106,7 @@ export class Connection {
     this.#socket.uncork();
   }
 
-  /** Sends the frames that `write` writes in one system call. */
+  /** Sends all frames written by the callback in one system call. */
   batch(write: () => void): void {
     this.#socket.cork();
     write();
@@ -120,7 +122,7 @@ export class Connection {
   resume(): void {
     this.#isPaused = false;
     this.#frameSince = undefined;
-    // What arrived before the pause may be the last that ever comes.
+    // Restart the stall timeout, because no more data may arrive to restart it.
     this.#socket.setTimeout(this.#socket.timeout ?? 0);
     if (!this.#isResting) this.#socket.resume();
   }
@@ -138,20 +140,20 @@ export class Connection {
     };
   }
 
-  /** Runs `task` each time when all unsent bytes have been accepted. */
+  /** Runs `task` whenever the write buffer drains. */
   onDrain(task: () => void): void {
     this.#socket.on('drain', task);
   }
 
   /**
-   * Runs `task` when unsent bytes have made no progress for `timeoutMs`, or when nothing has followed the beginning of a
-   * frame. An idle connection does not count, nor one that this side does not read from.
+   * Runs `task` when a write or a partially received frame has made no progress for `timeoutMs`. An idle connection is
+   * not considered stalled, and neither is a partial frame while reading is paused.
    */
   onStall(timeoutMs: number, task: () => void): void {
     this.#socket.setTimeout(timeoutMs, () => {
       if (this.#socket.writableLength > 0) return task();
       if (!this.isReceiving || this.#socket.isPaused()) return;
-      // After this process was blocked, the rest may be there but unread: it is read before the next immediate.
+      // If the event loop was blocked, the rest of the frame may be waiting in the socket. Check again after I/O.
       const { bytesRead } = this.#socket;
       setImmediate(() => {
         if (this.#socket.bytesRead === bytesRead && !this.#socket.destroyed) task();
@@ -159,19 +161,19 @@ export class Connection {
     });
   }
 
-  /** Sends what was written and closes, by force after a moment. Later frames of the other side are ignored. */
+  /** Flushes pending writes and closes the connection, forcibly after a timeout. Further frames are ignored. */
   finish(end: ConnectionEnd): void {
     this.#end ??= end;
     this.#stopReading();
-    // Received bytes are read and discarded: the system would reset a connection with unread bytes, and lose what was
-    // just written.
+    // Keep reading and discard the data. Closing a socket with unread data resets the connection, which could lose the
+    // frames that were just written.
     this.#socket.resume();
     this.#socket.end();
     const timer = setTimeout(() => this.#socket.destroy(), finishTimeoutMs);
     this.#socket.once('close', () => clearTimeout(timer));
   }
 
-  /** Closes at once. */
+  /** Closes the connection immediately. */
   destroy(end: ConnectionEnd): void {
     this.#end ??= end;
     this.#stopReading();
@@ -207,8 +209,8 @@ export class Connection {
   }
 
   /**
-   * Arriving bytes put off {@link onStall}: on a slow link they may be the only sign that the other side reads. They
-   * must not do so for ever.
+   * Closes the connection if writes have been stalled for too long. Incoming data postpones {@link onStall}, because on
+   * a slow link it may be the only evidence that the other side is reading. This check bounds that delay.
    */
   #checkStandstill(): void {
     if (this.frameTime === undefined || this.unsentBytes === 0) return;
@@ -219,7 +221,10 @@ export class Connection {
     this.destroy({ reason: `it has read nothing for ${timeoutMs} ms: ${this.unsentBytes} bytes wait`, fault: true });
   }
 
-  /** A paused socket emits no data, but the bytes that it buffers put off {@link onStall} all the same. */
+  /**
+   * Checks for stalled writes on a timer. A paused socket emits no data events, but the bytes it buffers still postpone
+   * {@link onStall}.
+   */
   #checkWhilePaused(): void {
     if (this.frameTime === undefined || this.#pauseCheck !== undefined || !this.#reading) return;
     const { timeoutMs, clock } = this.frameTime;

@@ -6,13 +6,13 @@ import type { TcpLimits } from './limits.js';
 import { TcpOutbound } from './outbound.js';
 
 export interface TcpConnectorOptions extends NetworkConnectorOptions {
-  /** Limits of each channel: `maxFrameBytes`, `maxQueuedBytes`, the timeouts and the backoff apply. */
+  /** Per-channel limits. `maxFrameBytes`, `maxQueuedBytes`, the timeouts and the backoff apply. */
   readonly limits?: TcpLimits;
 }
 
 /**
- * Opens channels to servers that listen with {@link tcpTransport}. A channel connects at its first request, and again
- * at the first request after a lost connection. During the backoff after a failed attempt, requests reject immediately
+ * Opens channels to servers that use {@link tcpTransport}. A channel connects on its first request, and reconnects on
+ * the next request after losing its connection. During the backoff after a failed attempt, requests reject immediately
  * with that attempt's error and `delivered: 'no'`. Throws {@link InvalidArgumentError}.
  */
 export function tcpConnector(options: TcpConnectorOptions = {}): Connector {

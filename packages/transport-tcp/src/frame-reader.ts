@@ -1,15 +1,15 @@
 import { FrameError, frameChecksum, frameHeaderBytes, readUint32 } from './frame.js';
 
-/** Memory that is allocated for the first chunk of a frame, and then for the second; more only as its bytes arrive. */
+/** The first two buffer sizes for a frame that spans chunks. After that, the buffer grows only as data arrives. */
 const firstCapacityBytes = 64 * 1024;
 const secondCapacityBytes = 1024 * 1024;
 
 /**
- * Splits a stream of bytes into frames, whatever the chunks. A frame within one chunk is a view on it; the payload of a
- * frame that spans chunks is assembled once.
+ * Splits a byte stream into frames, regardless of chunk boundaries. A frame contained in one chunk is emitted as a view
+ * of that chunk. A frame that spans chunks is assembled in a separate buffer.
  */
 export class FrameReader {
-  /** Most bytes of a payload; a longer frame is an error. It may change between frames. */
+  /** Maximum payload size. A larger frame is an error. The limit may change between frames. */
   maxFrameBytes: number;
   readonly #onFrame: (kind: number, payload: Uint8Array) => void;
   /** The header of the incomplete frame. */
@@ -24,12 +24,12 @@ export class FrameReader {
     this.#onFrame = onFrame;
   }
 
-  /** The last bytes belong to an incomplete frame. */
+  /** Whether a frame has been partially received. */
   get isPartial(): boolean {
     return this.#headerReceived > 0;
   }
 
-  /** Takes the next bytes, which must not change afterwards. Throws {@link FrameError} and what `onFrame` throws. */
+  /** Consumes a chunk, which must not be modified afterward. Throws {@link FrameError} or any error from `onFrame`. */
   push(chunk: Uint8Array): void {
     let at = 0;
     while (at < chunk.length && !this.#stopped) {
@@ -43,7 +43,7 @@ export class FrameReader {
     this.#payload = new Uint8Array(0);
   }
 
-  /** Emits the frames that are complete in the chunk, and keeps the start of the next header. */
+  /** Emits the complete frames in the chunk and buffers any part of the next header. */
   #readWhole(chunk: Uint8Array, from: number): number {
     let at = from;
     while (chunk.length - at >= frameHeaderBytes) {
@@ -57,7 +57,7 @@ export class FrameReader {
     return this.#fillHeader(chunk, at);
   }
 
-  /** Adds to the incomplete frame, and emits it if it is complete now. */
+  /** Appends to the incomplete frame and emits it once it is complete. */
   #readRest(chunk: Uint8Array, from: number): number {
     let at = this.#fillHeader(chunk, from);
     if (this.#headerReceived < frameHeaderBytes) return at;
@@ -74,14 +74,14 @@ export class FrameReader {
   #fillHeader(chunk: Uint8Array, from: number): number {
     const end = Math.min(chunk.length, from + frameHeaderBytes - this.#headerReceived);
     for (let at = from; at < end; at += 1) this.#header[this.#headerReceived++] = chunk[at] as number;
-    // A frame without a payload is complete now.
+    // A frame without a payload is complete as soon as its header is.
     if (this.#headerReceived === frameHeaderBytes && this.#lengthOf(this.#header, 0) === 0) this.#emitAssembled();
     return end;
   }
 
   /**
-   * Makes room for `needed` bytes of a payload of `length`. The buffer grows with the received bytes, so an announced
-   * frame that never comes costs little.
+   * Grows the buffer to hold `needed` bytes of a `length`-byte payload. Allocation follows the bytes actually received,
+   * so a header that announces a huge frame costs little memory.
    */
   #reserve(needed: number, length: number): void {
     if (needed <= this.#payload.length) return;

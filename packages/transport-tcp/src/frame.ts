@@ -1,13 +1,13 @@
 import { crc32 } from 'node:zlib';
 
 /**
- * A frame: uint32 length of the payload, uint8 kind, uint32 CRC-32 of kind and payload, payload; integers big-endian.
- * The numbers of the kinds are part of the protocol: never reuse one.
+ * A frame consists of the payload length (uint32), the kind (uint8), a CRC-32 of the kind and payload (uint32), and the
+ * payload. Integers are big-endian. The kind numbers are part of the protocol: never reuse one.
  */
 export const FrameKind = {
   /** The first frame of a connection, from the side that connected: `raft.v1.Hello`. */
   hello: 1,
-  /** The answer to the hello: `raft.v1.HelloReply`. */
+  /** The response to the hello: `raft.v1.HelloReply`. */
   helloReply: 2,
   /** From peer to peer: `raft.v1.Envelope`. */
   envelope: 3,
@@ -15,25 +15,25 @@ export const FrameKind = {
   calls: 4,
   /** From server to client: `raft.v1.ReplyBatch`. */
   replies: 5,
-  /** Requests a pong, without a payload. */
+  /** Requests a pong. Has no payload. */
   ping: 6,
-  /** Answers a ping, or shows without one that something long is arriving. It has no payload. */
+  /** Responds to a ping. Also sent unsolicited while a large frame is arriving. Has no payload. */
   pong: 7,
 } as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
 export const frameHeaderBytes = 9;
 
-/** Most bytes of a Hello or its reply, since the other side is not known yet. */
+/** Maximum size of a Hello or its reply. It is small because the other side has not been identified yet. */
 export const maxHelloBytes = 4096;
 
 /** The checksum covers the kind as well as the payload. */
 export function frameChecksum(kind: number, payload: Uint8Array): number {
-  // For an empty array zlib may return 0 instead of the value to go on from, depending on where its memory is.
+  // For an empty array, zlib may return 0 instead of the initial value, depending on how the array was allocated.
   return payload.length === 0 ? kind : crc32(payload, kind);
 }
 
-/** Writes the header of a frame at the start of `out`. A payload in two parts continues with `rest`. */
+/** Writes a frame header at the start of `out`. If the payload has two parts, `rest` is the second. */
 export function writeFrameHeader(out: Uint8Array, kind: FrameKind, payload: Uint8Array, rest?: Uint8Array): void {
   const checksum = frameChecksum(kind, payload);
   writeUint32(out, 0, payload.length + (rest?.length ?? 0));
@@ -58,7 +58,7 @@ export function readUint32(bytes: Uint8Array, at: number): number {
   );
 }
 
-/** The other side does not speak this protocol, or the bytes were damaged: the connection must be closed. */
+/** The other side does not speak this protocol, or the data is corrupt. The connection must be closed. */
 export class FrameError extends Error {
   override readonly name = 'FrameError';
 }

@@ -19,13 +19,13 @@ export interface TcpInboundContext {
   readonly tls: TlsIdentity | undefined;
 }
 
-/** The first byte of a TLS connection. No hello is long enough for its frame to begin with it. */
+/** The first byte of a TLS connection. A hello frame is never large enough for its length to start with this byte. */
 const tlsHandshake = 22;
 
-/** With more unsent bytes than this, a ping gets no pong: the other side is not reading. */
+/** Pings are ignored when more than this many bytes are unsent, because the other side is not reading. */
 const maxUnsentBeforePongBytes = 65_536;
 
-/** An accepted connection: first the handshake, then a peer's envelopes or a client's calls. */
+/** An accepted connection. It carries a handshake, followed by a peer's envelopes or a client's calls. */
 export class TcpInbound implements Inbound {
   readonly noun = 'connection';
   readonly remote: string;
@@ -84,7 +84,7 @@ export class TcpInbound implements Inbound {
 
   admitClient(mayEvict: boolean, replaces: boolean): string | undefined {
     const name = remoteName(this.#socket);
-    // The client takes over the file descriptor of the one that it replaces.
+    // A client that replaces another one does not increase the number of open file descriptors.
     if (replaces) this.#context.admission.completed(name);
     return this.#context.admission.admitClient(name, mayEvict);
   }

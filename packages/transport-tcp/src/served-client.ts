@@ -6,12 +6,12 @@ import { FrameKind } from './frame.js';
 import { FrameWriter } from './writer.js';
 
 /**
- * A response this large gets its own frame and is not copied into it: V8 starts a full garbage collection for about
- * every 40 MB of such copies.
+ * Responses of at least this size get their own frame and are written without copying, because V8 runs a full garbage
+ * collection for about every 40 MB of such copies.
  */
 const ownFrameBytes = 32 * 1024;
 
-/** A response this small is always sent: an error in its place would be as large, and would hide a result. */
+/** Responses up to this size are always sent. An error would save little space and would hide the result. */
 const smallResponseBytes = 4096;
 
 /** Requests are not read while this many bytes of responses are pending. */
@@ -28,7 +28,7 @@ export class TcpServedClient extends ServedClient {
     this.#connection = connection;
     this.#maxReplyBytes = maxReplyBytes;
     this.#writer = new FrameWriter(connection, () => this.flush(targetEnvelopeBytes));
-    // This includes a node without a token, which only requests a status.
+    // The lower limit also applies to a node without a token, which only sends status requests.
     if (!context.hasValidToken) connection.maxFrameBytes = Math.min(this.limits.maxEnvelopeBytes, maxStrangerBytes);
     connection.maxBytesPerTurn = maxBytesPerIteration;
     connection.onStall(this.limits.silenceTimeoutMs, () => this.#onStall());

@@ -10,28 +10,29 @@ import { TcpOutbound } from './outbound.js';
 
 export interface TcpTransportOptions extends NetworkTransportOptions, TokenOptions {
   /**
-   * Serves clients' requests. The payload of a call shares memory with the other requests of its frame: copy what you
-   * keep for long. Without a handler requests are rejected.
+   * Handles client requests. A call's payload shares memory with the other requests in its frame, so copy any data that
+   * you retain. Without a handler, requests are rejected.
    */
   readonly onCall?: CallHandler;
-  /** Mutual TLS, for peers and clients alike. Default: none. */
+  /** Mutual TLS for both peers and clients. Default: none. */
   readonly tls?: MutualTls;
   readonly limits?: TcpLimits;
 }
 
 export interface TcpTransport extends Transport {
-  /** The address that it listens on, with the actual port once it has started. */
+  /** The listen address. Contains the actual port once the transport has started. */
   readonly address: Address;
   stats(): TransportStats;
 }
 
-/** Connections beyond those of clients and of handshakes in progress: for peers. */
+/** Connections reserved for peers, in addition to those for clients and pending handshakes. */
 const spareConnections = 256;
 
 /**
- * Carries messages and clients' requests in frames over TCP, on one port. Every node connects to every peer that a
- * group names or that it has to answer, once for small messages and once for large ones, and only writes there; it
- * reads what a peer sends from the connections that the peer has opened. Throws {@link InvalidArgumentError}.
+ * Creates a transport that carries Raft messages and client requests as TCP frames on a single port. A node opens two
+ * connections, one for small messages and one for large ones, to each peer that a group refers to or that it must
+ * respond to. It sends messages only on the connections it opened, and receives them on those the peer opened. Throws
+ * {@link InvalidArgumentError}.
  */
 export function tcpTransport(options: TcpTransportOptions): TcpTransport {
   return new Tcp(options);

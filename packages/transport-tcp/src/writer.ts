@@ -50,7 +50,7 @@ export function envelopeWriter(connection: Connection, source: EnvelopeSource): 
   const writer: PeerWriter = new FrameWriter(connection, () => {
     if (source.bytes === 0) return;
     const first = source.take();
-    // With few callers there is rarely more than one envelope, and corking would cost more than encoding it.
+    // Skip corking for a single envelope, the usual case at low concurrency. It would cost more than the encoding.
     if (first !== undefined && source.bytes === 0) return connection.write(FrameKind.envelope, first);
     connection.batch(() => {
       for (let envelope = first; envelope !== undefined; envelope = source.take()) {

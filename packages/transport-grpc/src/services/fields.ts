@@ -1,7 +1,7 @@
 import { DecodeError } from '@raft/proto';
 import { bytesFieldBytes, stringBytes, WireReader, WireType, writeString, writeVarint } from '@raft/proto/wire';
 
-// The part of the Protocol Buffers encoding that the small messages of the standard services need.
+// The subset of the Protocol Buffers encoding that the health and reflection services need.
 
 /**
  * Encodes a field of bytes, a string or a message. The field number must be below 16, so that the tag takes one byte.
@@ -28,7 +28,7 @@ export function message(...fields: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat(fields);
 }
 
-/** Returns the fields of bytes, strings and messages in order, without the others. Throws `DecodeError`. */
+/** Returns the length-delimited fields in order, skipping all others. Throws `DecodeError`. */
 export function bytesFields(bytes: Uint8Array): { readonly field: number; readonly value: Uint8Array }[] {
   const reader = new WireReader(bytes);
   const fields = [];

@@ -10,7 +10,7 @@ export const healthService = 'grpc.health.v1.Health';
 const ServingStatus = { serving: 1, notServing: 2, serviceUnknown: 3 } as const;
 type ServingStatus = (typeof ServingStatus)[keyof typeof ServingStatus];
 
-/** The request is an object, because grpc-js takes an empty string for a missing request. */
+/** The name is wrapped in an object because grpc-js treats an empty string as a missing request. */
 interface HealthRequest {
   readonly service: string;
 }

@@ -8,7 +8,7 @@ import { bytesField, bytesFields, message, smallField, stringField, text } from 
 import { endStream, plainStatus } from '../status.js';
 import type { ServerStream } from '../status.js';
 
-/** One protocol under two names; older tools know only the second. */
+/** Both names refer to the same protocol. Older tools support only v1alpha. */
 export const reflectionServices: readonly string[] = [
   'grpc.reflection.v1.ServerReflection',
   'grpc.reflection.v1alpha.ServerReflection',
@@ -52,7 +52,7 @@ export class Reflection {
         if (!(error instanceof DecodeError)) throw error;
         return endStream(stream, plainStatus(Status.INVALID_ARGUMENT, error.message));
       }
-      // One answer at a time, so that unread answers do not pile up.
+      // Pause until the response is written, so that unread responses do not accumulate.
       stream.pause();
       stream.write(response, () => stream.resume());
     });
@@ -62,7 +62,7 @@ export class Reflection {
   #answer(request: Uint8Array): Uint8Array {
     const fields = bytesFields(request);
     const host = fields.findLast(({ field }) => field === Request.host)?.value ?? new Uint8Array(0);
-    // The last field of a oneof counts.
+    // If several fields of a oneof are present, the last one wins.
     const query = fields.findLast(({ field }) => field >= Request.fileByFilename && field <= Request.listServices);
     return message(
       bytesField(Response.validHost, host),

@@ -9,14 +9,14 @@ import { tokenFrom } from '../handshake.js';
 import { interruptedStatus, statusFrom } from '../status.js';
 
 /**
- * Takes a serialized request and resolves with the serialized answer. `signal` aborts when the caller has stopped
- * waiting. A rejection becomes the status of the call: a `RaftError` by its code, which is in the metadata `raft-code`;
- * any other error is INTERNAL.
+ * Takes a serialized request and resolves with the serialized response. `signal` aborts when the caller stops waiting.
+ * A rejection becomes the call's status: a `RaftError` is mapped by its code, which is also sent in the `raft-code`
+ * metadata, and any other error becomes INTERNAL.
  */
 export type UnaryMethod = (payload: Uint8Array, signal: AbortSignal, caller: Caller) => Promise<Uint8Array>;
 
 export interface UnaryService {
-  /** The name with its package: `kv.v1.KV`. */
+  /** The fully qualified service name, such as `kv.v1.KV`. */
   readonly name: string;
   readonly methods: Readonly<Record<string, UnaryMethod>>;
 }
@@ -25,12 +25,12 @@ type Callback = sendUnaryData<Uint8Array>;
 
 type FindConnection = (remote: string) => AcceptedConnection | undefined;
 
-/** Answers up to this size are not counted: the limit of streams bounds them. */
+/** Responses up to this size skip the check for unread bytes. The concurrent stream limit already bounds them. */
 const shortAnswerBytes = 4096;
 
 /** The unary calls in flight. */
 export class UnaryCalls {
-  /** Functions that end one call each. */
+  /** One function per in-flight call, which ends that call. */
   readonly #inFlight = new Set<(reason: string) => void>();
   readonly #log: ThrottledLog;
   readonly #maxReplyBytes: number;
