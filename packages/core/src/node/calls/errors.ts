@@ -3,8 +3,8 @@ import { NotLeaderError, OverloadedError } from '../../errors.js';
 import type { Transport } from '../../transport.js';
 
 /**
- * Names the leader, if this node knows one, and its address: where the transport reached it, or else where the
- * membership says.
+ * Creates an error with the leader's ID and address, if known. Prefers the address at which the transport reached the
+ * leader over the one in the configuration.
  */
 export function notLeaderError({ leaderId, configuration }: Raft, transport: Transport): NotLeaderError {
   if (leaderId === undefined) return new NotLeaderError(undefined, undefined);

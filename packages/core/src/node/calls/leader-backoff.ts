@@ -5,7 +5,7 @@ interface Leadership {
   readonly term: Term;
 }
 
-/** Gives a leader that has rejected a request some time before the next one. Another leader may be asked at once. */
+/** Delays requests to a leader that has just rejected one. A new leader can be contacted immediately. */
 export class LeaderBackoff {
   readonly #delayMs: number;
   #rejectedBy: Leadership | undefined;
@@ -15,7 +15,7 @@ export class LeaderBackoff {
     this.#delayMs = delayMs;
   }
 
-  /** Time of the next attempt, in milliseconds; Infinity while nothing is held back. */
+  /** Time of the next attempt, in milliseconds; Infinity when not backing off. */
   get retryAt(): number {
     return this.#retryAt;
   }

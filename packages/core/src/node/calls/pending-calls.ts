@@ -7,16 +7,16 @@ import { PriorityQueue } from './priority-queue.js';
 import type { Cancellable } from './priority-queue.js';
 
 export const DEFAULT_TIMEOUT_MS = 5000;
-/** Calls that may expire before other work of the event loop gets its turn. */
+/** Maximum number of calls to expire before yielding to the event loop. */
 const MAX_EXPIRED = 1000;
 
-/** The two ends of a caller's promise. */
+/** The functions that settle a caller's promise. */
 export interface PendingCall<T> {
   resolve(value: T): void;
   reject(error: unknown): void;
 }
 
-/** A caller with a deadline, on the clock of the node. */
+/** A pending call with a deadline, measured on the node's clock. */
 export interface TimedCall<T> extends PendingCall<T> {
   readonly deadline: number;
   /** Records that the call may take effect from now on, so that the error of a stopped node says so. */
@@ -26,16 +26,14 @@ export interface TimedCall<T> extends PendingCall<T> {
 /** Why a call ends before its outcome is known. */
 export type Expiry = 'deadline' | 'abort';
 
-/**
- * All calls of a node that have no outcome yet. Each has a deadline; one timer, set for the earliest, serves them all.
- */
+/** Tracks all of a node's unsettled calls and their deadlines, using a single timer for the earliest deadline. */
 export class PendingCalls {
   readonly clock: Clock;
   readonly #byDeadline = new PriorityQueue<Pending>(({ deadline }) => deadline);
   #size = 0;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
-  /** Makes the error for calls that come after `stop`. */
+  /** Creates the error for calls added after `stop`. */
   #stopError: (() => RaftError) | undefined;
 
   constructor(clock: Clock) {
@@ -46,10 +44,7 @@ export class PendingCalls {
     return this.#size;
   }
 
-  /**
-   * Returns a call that settles `caller` once and ignores what comes later. `expired` makes the error for a call that
-   * expires.
-   */
+  /** Registers a call that settles `caller` at most once. `expired` creates the error for a timeout or an abort. */
   add<T>(
     caller: PendingCall<T>,
     { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions,
@@ -75,7 +70,7 @@ export class PendingCalls {
     });
   }
 
-  /** Rejects every call that is left, and those that still come. */
+  /** Rejects all pending calls and any that are added later. */
   stop(error: (maybeDone: boolean) => RaftError): void {
     this.#stopError = () => error(false);
     this.#timer?.cancel();
@@ -104,7 +99,7 @@ export class PendingCalls {
 
   #takeUpTo(deadline: number): Pending | undefined {
     const call = this.#byDeadline.take(deadline);
-    // It has left the queue, so it must not be counted there as cancelled.
+    // Mark the call so that `#ended` does not cancel it in the queue, which no longer contains it.
     if (call !== undefined) call.isCancelled = true;
     return call;
   }
@@ -115,7 +110,7 @@ export class PendingCalls {
   };
 }
 
-/** Each call has a single object, as there are very many calls. Its methods need their `this`. */
+/** Holds all of a call's state in one object, to reduce allocations on the hot path. Its methods are not bound. */
 class Pending implements TimedCall<unknown>, Cancellable {
   readonly deadline: number;
   isCancelled = false;
@@ -155,7 +150,7 @@ class Pending implements TimedCall<unknown>, Cancellable {
     if (caller !== undefined) caller.reject(this.#expired(why));
   }
 
-  /** Returns the caller the first time. */
+  /** Ends the call and returns its caller, or undefined if it has already ended. */
   #end(): PendingCall<unknown> | undefined {
     const caller = this.#caller;
     if (caller === undefined) return undefined;

@@ -3,26 +3,25 @@ export interface Cancellable {
 }
 
 /**
- * Items that each wait for a time, or for an index to be applied: a binary heap with the lowest number first. Most
- * calls end before their deadline, so cancelled items only go once they are more than half of the heap: cancelling
- * costs next to nothing.
+ * A binary min-heap of items that wait for a time or a log index. Most calls end before their deadline, so cancellation
+ * must be cheap: canceled items stay in the heap until they make up more than half of it.
  */
 export class PriorityQueue<T extends Cancellable> {
   readonly #numberOf: (item: T) => number;
   #heap: T[] = [];
   #cancelled = 0;
 
-  /** `numberOf` gives what an item waits for, which must not change while it is in the queue. */
+  /** `numberOf` returns an item's key, which must not change while the item is queued. */
   constructor(numberOf: (item: T) => number) {
     this.#numberOf = numberOf;
   }
 
-  /** Counts cancelled items that are still in the heap, too. */
+  /** Includes canceled items that are still in the heap. */
   get size(): number {
     return this.#heap.length;
   }
 
-  /** The lowest number in the heap, perhaps of a cancelled item; Infinity when it is empty. */
+  /** The lowest key, which may belong to a canceled item; Infinity if the heap is empty. */
   get next(): number {
     return this.#at(0);
   }
@@ -44,7 +43,7 @@ export class PriorityQueue<T extends Cancellable> {
     this.#removeCancelled();
   }
 
-  /** Removes and returns the first item with a number of at most `limit`; undefined when there is none. */
+  /** Removes and returns the first item whose key is at most `limit`, or undefined if there is none. */
   take(limit: number): T | undefined {
     for (let first = this.#heap[0]; first !== undefined && this.next <= limit; first = this.#heap[0]) {
       this.#removeFirst();

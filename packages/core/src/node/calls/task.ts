@@ -2,7 +2,7 @@ import type { RaftError } from '../../errors.js';
 import type { CallOptions } from '../api.js';
 import type { Expiry, PendingCalls } from './pending-calls.js';
 
-/** What asynchronous work knows about the call that it serves. */
+/** Gives asynchronous work access to the call that it runs for. */
 export interface Task {
   readonly deadline: number;
   /** Fires when the call ends, for whatever reason. */
@@ -10,11 +10,11 @@ export interface Task {
   readonly markStarted: () => void;
   /** Ends the call without waiting for the work. */
   readonly reject: (error: unknown) => void;
-  /** Rejects as soon as the call has ended. */
+  /** Waits for `ms` milliseconds. Rejects as soon as the call ends. */
   readonly sleep: (ms: number) => Promise<void>;
 }
 
-/** Runs `work` as one call, which ends at its deadline, on abort, or when the node stops, even if `work` has not. */
+/** Runs `work` as a call that ends on timeout, abort or node shutdown, even if `work` is still running. */
 export function runTask<T>(
   calls: PendingCalls,
   options: CallOptions,

@@ -6,19 +6,19 @@ import { outcomesOf } from '../sessions/outcomes.js';
 import type { Outcome } from '../sessions/outcomes.js';
 import type { SessionTable, Step } from '../sessions/table.js';
 
-/** Limits of a batch, so that other work of the event loop gets its turn between two. */
+/** Batch size limits, so that applying yields to the event loop regularly. */
 const MAX_BATCH_ENTRIES = 1024;
 const MAX_BATCH_BYTES = 1024 * 1024;
-/** Small entries are fetched for several batches at once, as each read of a storage takes trips to its disk. */
+/** Small entries are prefetched for several batches, because every storage read costs disk I/O. */
 const MAX_FETCHED_ENTRIES = 8 * MAX_BATCH_ENTRIES;
 
 export interface ApplierHost<Result> {
   readonly clock: Clock;
-  /** Returns entries from memory, or a promise where they have to be read from the storage. */
+  /** Returns cached entries synchronously, or a promise if they must be read from storage. */
   entries(from: LogIndex, to: LogIndex, maxBytes: number): readonly Entry[] | Promise<readonly Entry[]>;
-  /** `outcomes` are those of commands and session entries among `entries`, in order. */
+  /** `outcomes` has one element for each command or session entry in `entries`, in order. */
   applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void;
-  /** A session cannot keep a result, as the state machine has no `resultCodec`. */
+  /** Called when a session cannot cache a result because the state machine has no `resultCodec`. */
   resultNotKept(): void;
   /** {@link Applier.waitingSince} has changed. */
   waitChanged(): void;
@@ -26,27 +26,27 @@ export interface ApplierHost<Result> {
   failed(error: unknown, where: string): void;
 }
 
-/** Hands committed entries to the state machine, each once and in order, one batch at a time. */
+/** Applies committed entries to the state machine exactly once and in order, one batch at a time. */
 export class Applier<Command, Result> {
   readonly #machine: StateMachine<Command, Result, never, unknown>;
   readonly #sessions: SessionTable;
   readonly #host: ApplierHost<Result>;
   /** The last entry that may be applied. */
   #target: LogIndex;
-  /** Whether the next step follows by itself: a promise is awaited, or a step is deferred. */
+  /** Whether the next `#step` is already scheduled, either deferred or waiting on a promise. */
   #isBusy = false;
   #isStopped = false;
-  /** Whether the state machine has a batch. Then `#afterBatch` runs when it has finished. */
+  /** Whether the state machine is applying a batch. The `#afterBatch` tasks run when it finishes. */
   #isApplying = false;
   #afterBatch: (() => void)[] = [];
-  /** The latest batch that the state machine did not finish at once. */
+  /** The most recent batch that the state machine applied asynchronously. */
   #batch: Promise<unknown> | undefined;
-  /** Entries that were fetched with an earlier batch. They are committed, and so stay valid. */
+  /** Entries prefetched with an earlier batch. They are committed, so they cannot become stale. */
   #fetched: readonly Entry[] = [];
   /** When the pending batch or read began, and when the pause began; Infinity if there is none. */
   #awaitedSince: number = Number.POSITIVE_INFINITY;
   #pausedSince: number = Number.POSITIVE_INFINITY;
-  /** The first and last entry that an error can come from now; 0 outside of a batch. */
+  /** The index range to report if applying fails now; 0 outside of a batch. */
   #suspectFrom: LogIndex = 0;
   #suspectTo: LogIndex = 0;
   #marker: { readonly data: Uint8Array; readonly task: () => void } | undefined;
@@ -74,35 +74,35 @@ export class Applier<Command, Result> {
     return this.#pausedSince < Number.POSITIVE_INFINITY;
   }
 
-  /** Lets entries up to `index` be applied. */
+  /** Allows entries up to `index` to be applied. */
   advance(index: LogIndex): void {
     if (index > this.#target) this.#target = index;
     if (!this.#isBusy && this.appliedIndex < this.#target) this.#step();
   }
 
-  /** Runs `task` while the state machine has no batch: at once, or before the next one. */
+  /** Runs `task` immediately if no batch is being applied, and otherwise when the current batch ends. */
   betweenBatches(task: () => void): void {
     if (this.#isApplying) this.#afterBatch.push(task);
     else task();
   }
 
   /**
-   * Runs `task` when the next session entry with these bytes is applied, and before any later entry is. There is one
-   * marker at a time. Returns the function that removes it.
+   * Runs `task` after the next session entry that equals `data` is applied, and before any later entry. Only one marker
+   * can be set at a time. Returns a function that removes it.
    */
   afterMarker(data: Uint8Array, task: () => void): () => void {
     this.#marker = { data, task };
     return () => (this.#marker = undefined);
   }
 
-  /** Resolves once the state machine has no batch. It gets none until `resume`. */
+  /** Stops applying until `resume` is called. Resolves when the current batch, if any, has finished. */
   pause(): Promise<void> {
     this.#pausedSince = Math.min(this.#pausedSince, this.#host.clock.now());
     this.#host.waitChanged();
     return new Promise((resolve) => this.betweenBatches(resolve));
   }
 
-  /** The state machine was restored to its state at `appliedIndex`, unless it is further already. */
+  /** Resumes after a snapshot was restored at `appliedIndex`. The applied index never moves backward. */
   resume(appliedIndex: LogIndex): void {
     this.#pausedSince = Number.POSITIVE_INFINITY;
     this.#host.waitChanged();
@@ -110,7 +110,7 @@ export class Applier<Command, Result> {
     this.advance(this.appliedIndex);
   }
 
-  /** Resolves once the state machine has finished its batch, if it has files that may be closed then. */
+  /** Stops applying. For a persistent state machine, waits for the current batch so that its files can be closed. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#endBatch();
@@ -122,7 +122,7 @@ export class Applier<Command, Result> {
     for (const task of this.#afterBatch.splice(0)) task();
   }
 
-  /** Uses a promise only where the storage or the state machine gives one. */
+  /** Applies the next batch. Stays synchronous unless the storage or the state machine returns a promise. */
   #step(): void {
     if (this.#isStopped || this.#isPaused) return;
     try {
@@ -142,7 +142,10 @@ export class Applier<Command, Result> {
     }
   }
 
-  /** A state machine gets a whole batch, so only it can tell which command failed: by `logIndex` on the error. */
+  /**
+   * Reports a failure with its log position. The state machine receives whole batches, so the exact index is known only
+   * if it sets `logIndex` on the error or the batch has a single command.
+   */
   #fail(error: unknown): void {
     const [from, to] = [this.#suspectFrom, this.#suspectTo];
     if (from === 0) return this.#host.failed(error, `after index ${this.appliedIndex}`);
@@ -196,7 +199,7 @@ export class Applier<Command, Result> {
     return batch.slice(0, position + 1);
   }
 
-  /** A storage that returns other entries than it was asked for would make this replica differ from the others. */
+  /** Verifies that the storage returned the requested entries. Applying any others would make this replica diverge. */
   #check(entries: readonly Entry[]): void {
     const from = this.appliedIndex + 1;
     const inOrder = entries.every((entry, i) => entry.index === from + i);

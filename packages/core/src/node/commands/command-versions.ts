@@ -1,20 +1,20 @@
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { Configuration, NodeId } from '../../types.js';
 
-/** The versions of commands, for a cluster that is upgraded member by member. */
+/** Versions the application's commands, to support rolling upgrades. */
 export interface CommandVersions<Command> {
   /**
-   * The latest version that this program understands; it understands all earlier ones too. Raise it with each new kind
-   * of command.
+   * The highest command version that this application supports, along with all lower ones. Increment it for each new
+   * kind of command.
    */
   readonly latest: number;
-  /** Returns the version that brought this kind of command; 0 for those that were always there. */
+  /** Returns the version that introduced this kind of command, or 0 for the original commands. */
   of(command: Command): number;
 }
 
 /**
- * Throws {@link CommandVersionError} for a command that some member may not understand. `inUse` is the latest version
- * that all do.
+ * Throws {@link CommandVersionError} if some member may not support the command. `inUse` is the highest version that
+ * all members support.
  */
 export function checkCommandVersion<Command>(
   command: Command,
@@ -35,7 +35,7 @@ export function checkCommandVersion<Command>(
   throw new CommandVersionError(`the command has version ${version}, and ${why}`);
 }
 
-/** Returns why a node cannot be a member; undefined if it understands every command that may be in the log. */
+/** Returns an error if the node does not support every command version that may be in the log. */
 export function validateMemberVersion(
   { id, commandVersion = 0 }: { readonly id: NodeId; readonly commandVersion?: number | undefined },
   { commandVersion: inUse = 0 }: Pick<Configuration, 'commandVersion'>,

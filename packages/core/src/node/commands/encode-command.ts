@@ -2,8 +2,8 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { Codec } from '../../state-machine.js';
 
 /**
- * Returns the bytes of a command for the log. Throws {@link InvalidArgumentError} if it has no codec and is no bytes,
- * or is too large.
+ * Encodes a command for the log. Throws {@link InvalidArgumentError} if the result is not a `Uint8Array` or exceeds
+ * `maxEntryBytes`.
  */
 export function encodeCommand<Command>(
   command: Command,

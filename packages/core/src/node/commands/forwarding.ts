@@ -8,17 +8,17 @@ import { validateSessionEntry } from '../sessions/entries.js';
 import type { Proposal, ProposalBatch } from './proposal.js';
 
 export interface ForwardingOptions {
-  /** Bytes of the commands in one message, which has at least one command. */
+  /** Maximum command bytes per message. A message always carries at least one command. */
   readonly maxMessageBytes: number;
-  /** Bytes of the commands that the leader has not answered yet; beyond, commands wait in the queue. */
+  /** Maximum command bytes awaiting the leader's response. Further commands stay queued. */
   readonly maxInflightBytes: number;
-  /** Milliseconds until a leader that rejected commands is sent any again. */
+  /** Backoff after the leader rejects commands, in milliseconds. */
   readonly retryDelayMs: number;
 }
 
 /**
- * Sends a follower's commands to the leader. The answer says where they are in the leader's log, or that they are not
- * in it. No command is sent twice: when an answer is lost, the command may have been applied.
+ * Forwards a follower's commands to the leader, which responds with their log position or a rejection. A command is
+ * never resent after a lost response, because it may already have been applied.
  */
 export class Forwarding {
   readonly #options: ForwardingOptions;
@@ -31,7 +31,7 @@ export class Forwarding {
     this.#backoff = new LeaderBackoff(options.retryDelayMs);
   }
 
-  /** Number of messages whose answer a caller waits for. */
+  /** Number of forwarded messages whose response a caller is waiting for. */
   get inflight(): number {
     return this.#batches.size;
   }
@@ -40,14 +40,14 @@ export class Forwarding {
     return this.#backoff.retryAt;
   }
 
-  /** The leader rejected commands: it is sent none for a while, unless another node takes over. */
+  /** Backs off after a rejection. The backoff ends early if the leader changes. */
   rejected(raft: Raft, now: number): void {
     this.#backoff.rejected(raft, now);
   }
 
   /**
-   * Sends commands of `queue` in order, as many as the limits allow, and returns them; none while there is no leader to
-   * send them to.
+   * Sends commands from `queue` in order, up to the limits, and returns the ones sent. Sends nothing while no leader is
+   * available.
    */
   send(raft: Raft, queue: Iterable<Proposal>, now: number): readonly Proposal[] {
     if (!this.#backoff.maySend(raft, now)) return [];
@@ -84,8 +84,8 @@ export class Forwarding {
   }
 
   /**
-   * Returns the commands that a response answers, in the order in which they were sent; none when it is late or not for
-   * this node.
+   * Removes and returns the proposals that a response refers to, in send order. Returns an empty list if the response
+   * is stale or does not match a request from this node.
    */
   take({ id, term, accepted }: ProposeResponse): readonly Proposal[] {
     const batch = this.#batches.get(id);
@@ -96,7 +96,7 @@ export class Forwarding {
     return batch.proposals;
   }
 
-  /** The caller no longer waits. A batch without callers is dropped, as its answer may never come. */
+  /** Abandons a proposal. A batch is dropped with its last waiting caller, because the response may never arrive. */
   drop(proposal: Proposal): void {
     this.#release(proposal);
     proposal.state = 'ended';
@@ -104,7 +104,7 @@ export class Forwarding {
     if (batch !== undefined && --batch.pending === 0) this.#batches.delete(batch.id);
   }
 
-  /** A leader of an earlier term leads no more and may never answer. */
+  /** Fails batches sent in earlier terms, because a deposed leader may never respond. */
   failEarlierTerms(term: Term): void {
     for (const batch of this.#batches.values()) {
       if (batch.term === term) continue;
@@ -133,8 +133,8 @@ export class Forwarding {
 const commandOf = ({ type, data }: Proposal): ForwardedCommand => ({ type, data });
 
 /**
- * Returns what is wrong with the commands that another node forwards, if anything. An entry that replicas cannot read
- * would stop them all, so it must not reach the log.
+ * Returns the reason if a forwarded command is malformed. Such an entry must not reach the log, because every replica
+ * would stop when it failed to decode it.
  */
 export function validateForwarded(message: Message): string | undefined {
   if (message.type !== 'propose') return undefined;

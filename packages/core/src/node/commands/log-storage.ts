@@ -6,19 +6,19 @@ import type { Entry } from '../../types.js';
 export interface LogStorageHost {
   readonly storage: Storage;
   persisted(sequence: number): void;
-  /** The disk is full: neither this write nor any after it was done. */
+  /** Called when the disk is full. This write and all later pending writes were discarded. */
   full(sequence: number): void;
   loaded(request: LoadRequest, entries: readonly Entry[]): void;
   failed(error: unknown): void;
 }
 
-/** Does what the consensus asks of the log on disk: writes, and reads of old entries for followers that lag. */
+/** Performs log I/O for the Raft core: appends entries, and loads old entries for lagging followers. */
 export class LogStorage {
   readonly #host: LogStorageHost;
   #written = 0;
   /**
-   * The last write that is known to have met the full disk. Each of them rejects, and the consensus must be notified
-   * once.
+   * Sequence number of the last write known to be lost to a full disk. Every pending write rejects, but the Raft core
+   * must be notified only once.
    */
   #lost = 0;
 
@@ -45,7 +45,7 @@ export class LogStorage {
     this.#host.storage.entries(request.from, request.to, request.maxBytes).then(
       (entries) => this.#host.loaded(request, entries),
       (error: unknown) => {
-        // The entries were compacted since: without any, the consensus sends a snapshot.
+        // The entries were compacted in the meantime. An empty result makes the Raft core send a snapshot.
         if (hasCode(error, 'RAFT_STORAGE_COMPACTED')) this.#host.loaded(request, []);
         else this.#host.failed(error);
       },

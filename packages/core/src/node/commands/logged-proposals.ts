@@ -7,8 +7,8 @@ import { Rejection } from '../sessions/outcomes.js';
 import type { Proposal } from './proposal.js';
 
 /**
- * Commands of this node's callers that are in a log, here or on the leader, and not applied yet. An index alone does
- * not make an entry the caller's: another leader may have replaced it, which its term shows (paper, section 5.3).
+ * Tracks this node's proposals that were appended, locally or on the leader, but not yet applied. Entries are matched
+ * by both index and term, because another leader may have replaced the entry at an index (paper, section 5.3).
  *
  * A proposal is reported as dropped only after a conflicting entry was applied, and is therefore committed. It is not
  * enough that a later leader uses the same index: that leader can fail before it replicates its entry, and a node that
@@ -29,7 +29,7 @@ export class LoggedProposals {
     proposal.term = term;
     this.#byIndex.set(index, proposal);
     const { onAppended } = proposal;
-    // An error of the caller's function is the caller's, and ends no turn of the node.
+    // Run the callback in a microtask, so that an exception in it cannot abort the current step.
     if (onAppended !== undefined) queueMicrotask(() => onAppended(index));
   }
 
@@ -57,8 +57,8 @@ export class LoggedProposals {
   }
 
   /**
-   * An entry of this term was applied, so entries of earlier terms that follow it in an old leader's log will never be
-   * committed.
+   * Drops proposals from earlier terms that follow the applied entry. Terms never decrease along the log, so these can
+   * no longer be committed.
    */
   appliedTerm({ index: applied, term }: Entry): void {
     if (term <= this.#appliedTerm) return;
@@ -70,7 +70,7 @@ export class LoggedProposals {
     }
   }
 
-  /** A snapshot has replaced the entries up to `appliedIndex`, so this node does not see their outcomes. */
+  /** Fails proposals up to `appliedIndex`. A snapshot replaced their entries, so their outcomes are unknown here. */
   skippedTo(appliedIndex: LogIndex): void {
     for (const proposal of this.#all()) {
       if (proposal.index > appliedIndex) continue;
@@ -80,8 +80,8 @@ export class LoggedProposals {
   }
 
   /**
-   * This node may have lost the leadership: the next leader decides what becomes of the entries that it appended and
-   * did not commit.
+   * Fails the uncommitted proposals that this node appended, if it has lost leadership since. Their outcome depends on
+   * the next leader.
    */
   failDeposed(raft: Raft): void {
     for (const proposal of this.#all()) {

@@ -2,27 +2,30 @@ import type { EntryType, LogIndex, Term } from '../../types.js';
 import type { TimedCall } from '../calls/pending-calls.js';
 
 /**
- * A command on its way into the log and out of it. It is a class because V8 may decide in a burst that the objects of a
- * literal live long, and then keeps all later ones, with what they refer to, until a full collection.
+ * A command that is waiting to be appended or applied.
+ *
+ * This is a class rather than an object literal to avoid V8's allocation-site pretenuring. After a burst, V8 may
+ * allocate all later objects of a literal in the old generation, which retains them and everything they reference until
+ * a full garbage collection.
  */
 export class Proposal {
   readonly type: EntryType;
   readonly data: Uint8Array;
   readonly onAppended: ((index: LogIndex) => void) | undefined;
-  /** Set as soon as the proposal is made. */
+  /** Assigned right after construction. */
   call!: TimedCall<unknown>;
   /**
-   * - `queued`: it waits on this node;
-   * - `forwarded`: it was sent to the leader, which has not answered;
-   * - `logged`: it is in a log, at `index` in `term`;
-   * - `ended`: its caller waits no more, and the leader may still answer.
+   * - `queued`: waiting on this node;
+   * - `forwarded`: sent to the leader, which has not responded;
+   * - `logged`: appended at `index` in `term`;
+   * - `ended`: the caller has stopped waiting, but the leader may still respond.
    */
   state: 'queued' | 'forwarded' | 'logged' | 'ended' = 'queued';
   index: LogIndex = 0;
   term: Term = 0;
   /** Whether this node appended it, as the leader of `term`. */
   isOwn = false;
-  /** The message that last carried it to a leader. */
+  /** The batch in which it was most recently forwarded. */
   batch: ProposalBatch | undefined;
 
   constructor(type: EntryType, data: Uint8Array, onAppended: Proposal['onAppended']) {
@@ -34,10 +37,10 @@ export class Proposal {
 
 /** Commands that were forwarded in one message. */
 export interface ProposalBatch {
-  /** Number of the message, which its answer repeats. */
+  /** The message ID, which the response echoes. */
   readonly id: number;
   readonly term: Term;
   readonly proposals: readonly Proposal[];
-  /** How many of the proposals have a caller that still waits. */
+  /** Number of proposals whose callers are still waiting. */
   pending: number;
 }

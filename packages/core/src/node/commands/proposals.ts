@@ -23,14 +23,14 @@ export interface ProposalsOptions extends ForwardingOptions {
   readonly forward: boolean;
   readonly maxUncommittedBytes: number;
   isDiskFull(): boolean;
-  /** Why no leader is known; undefined while one is. */
+  /** Explains why no leader is known, or returns undefined if one is. */
   noLeader(): string | undefined;
   notLeader(): NotLeaderError;
 }
 
 /**
- * Commands from the call to the outcome. They wait in a queue until the next turn appends them here, or forwards them
- * to the leader.
+ * Tracks proposals from the call to the outcome. They are queued until the next step appends them to the local log or
+ * forwards them to the leader.
  */
 export class Proposals {
   readonly #calls: PendingCalls;
@@ -48,7 +48,7 @@ export class Proposals {
     this.#shedder = new LoadShedder(calls.clock);
   }
 
-  /** Time of the next attempt for commands that the leader rejected, in milliseconds; Infinity when there is none. */
+  /** When to retry commands that the leader rejected, in milliseconds; Infinity if no retry is pending. */
   get retryAt(): number {
     return this.#queue.size === 0 ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
   }
@@ -67,8 +67,8 @@ export class Proposals {
   }
 
   /**
-   * Once in each turn: appends or forwards the queue. It stays while no leader is known, or while the leadership is
-   * transferred.
+   * Appends or forwards the queued proposals; called once per step. They stay queued while there is no leader to
+   * forward to, or during a leadership transfer.
    */
   propose(raft: Raft, now: number): void {
     this.#shedder.step();
@@ -101,7 +101,7 @@ export class Proposals {
     }
   }
 
-  /** Handles the leader's answers to forwarded commands. */
+  /** Handles the leader's responses to forwarded commands. */
   forwarded(responses: readonly ProposeResponse[], raft: Raft, now: number, appliedIndex: LogIndex): void {
     for (const response of responses) {
       const rejected: Proposal[] = [];
@@ -118,7 +118,7 @@ export class Proposals {
     }
   }
 
-  /** The command is certainly in no log. */
+  /** Fails or requeues a proposal that is known not to have been appended. */
   #rejected(proposal: Proposal, reason: NonNullable<ProposeResponse['refusal']>): void {
     switch (reason) {
       case 'overloaded':
@@ -129,7 +129,7 @@ export class Proposals {
         return proposal.call.reject(diskFullError());
       case 'notLeader':
       case 'transferring':
-        // Another leader is about to take over, and gets the command.
+        // Requeue the command for the next leader.
         proposal.state = 'queued';
         this.#queue.add(proposal);
         this.#queuedBytes += proposal.data.length;
@@ -167,8 +167,8 @@ export class Proposals {
   }
 
   /**
-   * Settles the calls whose entries were applied. `outcomes` are those of commands and session entries among `entries`,
-   * in order.
+   * Settles the calls whose entries were applied. `outcomes` has one element for each command or session entry in
+   * `entries`, in order.
    */
   applied(entries: readonly Entry[], outcomes: readonly unknown[], now: number): void {
     let next = 0;
@@ -202,7 +202,7 @@ export class Proposals {
   }
 }
 
-/** The leader's answer came after this node had applied `index`, so the outcome of the entry is lost. */
+/** Returns the error for a response that arrived after `index` was applied here, when the result is already gone. */
 function lateAnswer(index: LogIndex, term: Term, appliedTerm: Term | undefined): RaftError {
   // The term is undefined when the entry was compacted since.
   return appliedTerm === undefined || appliedTerm === term

@@ -45,13 +45,14 @@ export interface DriverHost<Command, Result, Query, Answer> {
   readonly incidents: Incidents;
   status(): NodeStatus;
   closeSession(id: LogIndex, options: CallOptions): Promise<void>;
-  /** Stops the node after an error that is final. `what` says in a few words what failed. */
+  /** Stops the node after a fatal error. `what` briefly describes the failure. */
   failed(what: string, error: unknown): void;
 }
 
 /**
- * Drives the consensus of a running node. In each turn it delivers what has arrived and what callers request, and
- * carries out the effects. Each way through the node begins and ends in a part of its own; the turn is where they meet.
+ * Drives the Raft core of a running node. Each step (`turn`) delivers incoming messages and caller requests to the
+ * core, then executes the resulting effects. Proposals, reads, membership changes and snapshots each have a dedicated
+ * component, which the driver connects to the core.
  */
 export class Driver<Command, Result, Query, Answer> {
   readonly raft: Raft;
@@ -68,7 +69,7 @@ export class Driver<Command, Result, Query, Answer> {
   readonly #sessionExpiry: SessionExpiry;
   readonly #wakeThrottle: WakeThrottle;
   #configuration: Configuration | undefined;
-  /** What listeners know: the last `role` event, or the status before the first one. */
+  /** The state last reported to listeners: the last `role` event, or the initial status. */
   #announced: Omit<NodeEvents['role'], 'reason'>;
   #isStopped = false;
 
@@ -179,7 +180,7 @@ export class Driver<Command, Result, Query, Answer> {
     return this.#applier.appliedIndex;
   }
 
-  /** Lets messages in. Throws what the transport throws when another node has the group. */
+  /** Starts receiving messages. The transport throws if another node is already attached for this group. */
   attach(storeId: string): void {
     const { options, transport } = this.#host;
     const identity = { storeId, commandVersion: options.raft.commandVersion };
@@ -211,7 +212,7 @@ export class Driver<Command, Result, Query, Answer> {
     }
   }
 
-  /** Gives the consensus what has arrived since the last turn, and then the requests of callers. */
+  /** Passes the Raft core the messages and inputs received since the last step, followed by caller requests. */
   #deliver(now: number): void {
     const { raft } = this;
     for (const message of this.turns.takeMessages()) if (!this.admin.receive(message)) raft.receive(message, now);
@@ -227,8 +228,7 @@ export class Driver<Command, Result, Query, Answer> {
   }
 
   /**
-   * Carries out what the consensus has decided: first the write and the messages, so that disk and network work at the
-   * same time.
+   * Executes the Raft core's effects. The log write and the messages go first, so that disk and network I/O overlap.
    */
   #execute(effects: Effects): void {
     const { raft } = this;
@@ -260,7 +260,7 @@ export class Driver<Command, Result, Query, Answer> {
     );
   }
 
-  /** An idle or quiescent node may have no other reason to run a turn that notices the stall. */
+  /** When a blocked apply counts as stalled. An idle or quiescent node needs this deadline to notice the stall. */
   get #applyStallsAt(): number {
     if (this.raft.isApplyStalled) return Number.POSITIVE_INFINITY;
     return this.#applier.waitingSince + this.#host.options.raft.electionTimeoutMs.max;
@@ -274,7 +274,7 @@ export class Driver<Command, Result, Query, Answer> {
   #configurationChanged(configuration: Configuration): void {
     const { options, transport, incidents, events, status } = this.#host;
     this.#configuration = configuration;
-    // Commands of a version that this node does not know follow in the log.
+    // Stop if the log may contain commands from here on that this node does not support.
     const tooOld = this.#validateVersion(configuration);
     if (tooOld !== undefined) return this.#host.failed('its program is too old', tooOld);
     incidents.configurationChanged(configuration);
@@ -298,7 +298,7 @@ export class Driver<Command, Result, Query, Answer> {
     const { options, status } = this.#host;
     const { role, term, leaderId, membership } = status();
     this.proposals.failDeposed(this.raft);
-    // A node that campaigns in vain for long would fill the log.
+    // Log at debug level after prolonged failed elections, to avoid flooding the log.
     const level = this.raft.isLongUnelected ? 'debug' : 'info';
     options.logger(level, `${role} in term ${term}: ${reason}`, { event: 'role', leaderId, voters: membership.voters });
     this.announceRole(reason);
@@ -331,7 +331,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.turns.planBy(this.#sessionExpiry.deadline(this.raft));
   }
 
-  /** A query waits while a snapshot replaces the state of the machine. */
+  /** Runs a query, first waiting for any snapshot restore in progress. */
   #query(query: Query): Answer | Promise<Answer> {
     const { machine } = this.#host;
     const { restoring } = this.snapshots;
@@ -339,8 +339,8 @@ export class Driver<Command, Result, Query, Answer> {
   }
 
   /**
-   * Tells quiescent followers that this node stops. They get no heartbeats, so they would not notice while the process
-   * lives on.
+   * Notifies quiescent followers that this node is stopping, then detaches from the transport. They do not expect
+   * heartbeats, so they would not otherwise notice as long as the process keeps running.
    */
   detach(): void {
     const { options, transport } = this.#host;
@@ -349,15 +349,15 @@ export class Driver<Command, Result, Query, Answer> {
       const messages: readonly Message[] = this.raft.finalHeartbeats(clock.now());
       if (messages.length > 0) transport.send(groupId, messages);
     } catch (error) {
-      // The consensus itself may be what failed.
+      // The node may be stopping because the Raft core failed, so this call can fail too.
       logger('error', 'quiescent followers could not be notified that this node stops', { error });
     }
     transport.detach(groupId);
   }
 
   /**
-   * Rejects the calls whose requests may be in a log. Resolves once nothing uses the storage, nor the files of the
-   * state machine.
+   * Rejects the calls whose requests may be in a log. Resolves once the storage and the state machine's files are no
+   * longer in use.
    */
   async stop(error: () => RaftError): Promise<void> {
     this.#isStopped = true;

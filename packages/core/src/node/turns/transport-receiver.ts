@@ -12,8 +12,8 @@ interface OwnIdentity {
 }
 
 /**
- * Makes what the transport calls for this group. It has to be cheap for thousands of groups at once, as when a peer is
- * lost.
+ * Creates the transport callbacks for this group. They must be cheap, because an event such as a peer disconnect
+ * invokes them for thousands of groups at the same time.
  */
 export function transportReceiver(
   raft: Raft,
@@ -30,7 +30,7 @@ export function transportReceiver(
       ...(commandVersion === 0 ? {} : { commandVersion }),
     }),
     receive: (messages) => turns.receive(messages.filter((message) => isValid(message, logger))),
-    // Most groups only have to remember that a peer was lost or found, and need no turn for it.
+    // Most groups only need to record the peer's connection state, which does not require a step.
     peerDown(peer) {
       if (turns.isPlanned || raft.recordPeerDown(peer)) turns.enqueue((now) => raft.peerDown(peer, now));
     },

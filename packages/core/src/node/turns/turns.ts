@@ -1,12 +1,12 @@
 import type { Clock, Timer } from '../../clock.js';
 import type { Message } from '../../messages.js';
 
-/** Something that happened outside the consensus, to be handed to it in the next turn. */
+/** An external event to pass to the Raft core in the next step. */
 type Input = (now: number) => void;
 
 /**
- * Runs the consensus in turns. Everything that arrives in one pass of the event loop belongs to one turn, so that it
- * costs one write and one message to each follower. A single timer starts a turn when nothing arrives.
+ * Schedules the steps of the Raft core. Everything that arrives in one event-loop iteration is batched into one step,
+ * so it costs one log write and one message per follower. A single timer triggers steps when there is no input.
  */
 export class Turns {
   readonly #clock: Clock;
@@ -49,7 +49,7 @@ export class Turns {
     return inputs;
   }
 
-  /** Has a turn begin after everything that is ready now. */
+  /** Schedules a step after pending I/O callbacks. */
   plan(): void {
     if (this.#isPlanned || this.#isStopped) return;
     this.#isPlanned = true;
@@ -61,7 +61,7 @@ export class Turns {
     if (!this.#isStopped) this.#run();
   };
 
-  /** Has a turn begin at `at` (milliseconds) at the latest. */
+  /** Schedules a step no later than `at`, in milliseconds. */
   planBy(at: number): void {
     if (at >= this.#timerAt || this.#isStopped) return;
     this.#timer?.cancel();

@@ -1,26 +1,24 @@
 import type { Raft } from '../../consensus/raft.js';
 import type { Transport } from '../../transport.js';
 
-// A process may have thousands of groups. When all start, or lose a peer, at the same moment, their elections would
-// take longer than their timeouts, and none would succeed. So the groups that share a transport take turns to wake
-// themselves.
+// A process may host thousands of groups. If they all started elections together, at startup or after losing a peer,
+// the elections would outlast their timeouts and none would succeed. Groups that share a transport therefore queue for
+// a limited number of slots before they wake up.
 
-/** Elections of a process in progress at a time. */
+/** Maximum concurrent elections per process. */
 const MAX_CAMPAIGNS = 64;
-/** Groups of a process that an election has woken and that are not quiescent again. */
+/** Maximum groups per process that woke for an election and are not yet quiescent again. */
 const MAX_AWAKE = 256;
-/**
- * Quiescent groups that probe for lost members, or ask who leads, at a time. They do not take the place of elections.
- */
+/** Maximum quiescent groups that concurrently probe for lost members or the leader. Separate from election slots. */
 const MAX_PROBES = 64;
 
-/** Places for groups that wake, and the groups that wait for one. */
+/** A pool of wake-up slots and the groups queued for them. */
 class Places {
   campaigns = 0;
   awake = 0;
   readonly #maxCampaigns: number;
   readonly #maxAwake: number;
-  /** Groups with a caller that waits, which go first. */
+  /** Groups with a waiting caller, which have priority. */
   readonly #urgent = new Set<WakeThrottle>();
   readonly #waiting = new Set<WakeThrottle>();
 
@@ -79,9 +77,8 @@ function placesOf(transport: Transport): ProcessPlaces {
 type State = 'idle' | 'waiting' | 'granted' | 'campaigning' | 'awake';
 
 /**
- * Holds a group back (`Raft.hold`) until it has a place to wake itself. It campaigns, or probes, until there is a
- * leader, then counts as awake until it is quiescent again. After an election timeout it gives its place up in any
- * case.
+ * Holds a group (`Raft.hold`) until it gets a wake-up slot. The group then campaigns or probes until there is a leader,
+ * and counts as awake until it is quiescent again. It always releases the slot after an election timeout.
  */
 export class WakeThrottle {
   readonly #process: ProcessPlaces;
@@ -98,17 +95,17 @@ export class WakeThrottle {
     this.#planTurn = planTurn;
   }
 
-  /** Time at which `turn` has something to do, in milliseconds. */
+  /** When `turn` must next be called, in milliseconds. */
   get deadline(): number {
     return this.#until;
   }
 
-  /** Once in each turn, after the events and before the tick. `isUrgent` says whether a caller waits for the group. */
+  /** Called once per step, after the inputs and before the tick. `isUrgent` is true if a caller is waiting. */
   turn(raft: Raft, now: number, isUrgent: boolean): void {
     const isDue = now >= raft.wakesAt;
     const isLed = raft.role === 'leader' ? !raft.isQuiescent : raft.leaderId !== undefined;
     if (this.#state === 'campaigning' && isLed) this.#setState('awake');
-    // A second campaign waits until after those of other groups.
+    // Release the slot before campaigning again, so that the retry queues behind other groups.
     if (isDue || now >= this.#until) this.#giveUpPlace();
     if (this.#state === 'awake' && raft.isQuiescent) this.#setState('idle');
     if (!isDue) {
@@ -138,8 +135,8 @@ export class WakeThrottle {
   }
 
   /**
-   * Keeps the counts of the places: a group that campaigns counts for both limits, one that is only awake for the
-   * second.
+   * Changes state and updates the slot counts. A campaigning group counts toward both `campaigns` and `awake`; an awake
+   * group counts only toward `awake`.
    */
   #setState(state: Exclude<State, 'granted'>, until: number = this.#until): void {
     const before = this.#state;
