@@ -5,10 +5,7 @@ import { validateMemberVersion } from '../commands/command-versions.js';
 import type { MemberIdentity, Transport } from '../../transport.js';
 import type { Address, Configuration, GroupId, NodeId } from '../../types.js';
 
-/**
- * A node that is just being started may take this long until it listens. The check takes at most half of the caller's
- * time.
- */
+/** How long to wait for a starting node to listen. The wait is also capped at half of the caller's timeout. */
 const PATIENCE_MS = 5000;
 const PAUSE_MS = 200;
 const NOT_ASKED = 'it was not asked yet';
@@ -17,18 +14,18 @@ const UPGRADE = 'start it with the version of the cluster';
 export interface AddressCheckHost {
   readonly transport: Transport;
   readonly groupId: GroupId;
-  /** Has `turn` called soon, as a member has answered or failed. */
+  /** Schedules a step after a probe succeeds or fails. */
   planTurn(): void;
 }
 
 /**
- * Waits until members answer at their new addresses. Only then do these enter the log, as a mistyped one would cost a
- * vote.
+ * Waits until members respond at their new addresses. Addresses are checked before they are appended to the log,
+ * because a typo would make a voter unreachable.
  */
 export class AddressCheck {
-  /** Time of the next attempt, in milliseconds; Infinity while answers are awaited. */
+  /** Time of the next attempt, in milliseconds; Infinity while probes are in flight. */
   retryAt: number = Number.POSITIVE_INFINITY;
-  /** Members that have not answered, each with the latest reason. */
+  /** Members that have not responded, with the latest failure reason for each. */
   readonly #missing: Map<NodeId, string>;
   readonly #addresses: Readonly<Record<NodeId, Address>>;
   readonly #configuration: Configuration;
@@ -39,8 +36,8 @@ export class AddressCheck {
   #rejection: RaftError | undefined;
 
   /**
-   * Checks those of `addresses` that differ from the ones in `configuration`. `isPresent` returns whether a member
-   * takes part now, with its storage.
+   * Probes the `addresses` that differ from those in `configuration`. `isPresent` returns whether a member is currently
+   * active with its recorded storage.
    */
   constructor(
     addresses: Readonly<Record<NodeId, Address>>,
@@ -63,12 +60,12 @@ export class AddressCheck {
     else this.#missing.clear();
   }
 
-  /** Names the members that have not answered, and why, for a message. */
+  /** Describes the members that have not responded and why, for error messages. */
   get waitsFor(): string {
     return [...this.#missing].map(([id, reason]) => `node ${id} to answer (${reason})`).join(', ');
   }
 
-  /** Returns true once all have answered, an error when they will not, and undefined until that is known. */
+  /** Returns true once all members have responded, an error if the check failed, or undefined while it is pending. */
   turn(now: number): true | RaftError | undefined {
     if (this.#missing.size === 0) return true;
     if (this.#rejection !== undefined) return this.#rejection;
@@ -110,8 +107,8 @@ export class AddressCheck {
   }
 
   /**
-   * Rejects a new member whose log has no cluster UUID: it may belong to another cluster, and agree with this one by
-   * index and term alone. The handshake rejects a node whose cluster has another UUID.
+   * Rejects a new member that has a log but no cluster UUID. The log may come from another cluster and still match this
+   * one by index and term. Nodes with a different UUID are already rejected by the handshake.
    */
   #foreignData(id: NodeId, address: Address, identity: MemberIdentity | undefined): string | undefined {
     const isMember = membersOf(this.#configuration).has(id);
@@ -121,15 +118,15 @@ export class AddressCheck {
   }
 
   /**
-   * Whether a new member does not report its identity: it is still starting, or of a version that may hold another
-   * cluster's data without saying so. Members of such a version stay, so that a cluster can be upgraded node by node.
+   * Whether a new member failed to report its identity. It is either still starting, or runs a version that cannot
+   * report whose data it holds. Existing members are exempt, to allow rolling upgrades.
    */
   #isUnknown(id: NodeId, identity: MemberIdentity | undefined): boolean {
     const { clusterUuid } = this.#configuration;
     return identity === undefined && clusterUuid !== undefined && !membersOf(this.#configuration).has(id);
   }
 
-  /** Rejects a node that has a member's id and another storage while the member itself is connected. */
+  /** Rejects a node that has a member's ID but a different store ID, while the real member is still connected. */
   #otherStorage(id: NodeId, address: Address, identity: MemberIdentity | undefined): string | undefined {
     const [recorded = '', found = ''] = [this.#configuration.stores[id], identity?.storeId];
     const place = this.#host.transport.reachedAt?.(id);
@@ -145,7 +142,7 @@ export class AddressCheck {
   }
 
   #unreachable(): MembershipError {
-    // A single rejection ends the change before the others have answered.
+    // Omit members whose first probe is still in flight, because one rejection fails the change immediately.
     const known = [...this.#missing].filter(([, reason]) => reason !== NOT_ASKED);
     const all = known.map(([id, reason]) => `node ${id} cannot be reached: ${reason}`);
     return new MembershipError('RAFT_MEMBER_UNREACHABLE', `${all.join('; ')}; nothing was changed`);

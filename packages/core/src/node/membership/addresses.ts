@@ -2,8 +2,8 @@ import { membersOf } from '../../consensus/configuration.js';
 import type { Address, Configuration, NodeId } from '../../types.js';
 import type { MembershipChange } from '../api.js';
 
-// The membership says where each member is. A member that does not answer there is also tried at the address in
-// `bootstrap`, and at the address that it gives of itself; a leader that reaches it there corrects the membership (see
+// The configuration records each member's address. If a member does not respond there, its `bootstrap` address and its
+// advertised address are tried too. A leader that reaches it at one of those updates the configuration (see
 // relocations.ts).
 
 type AddressBook = Readonly<Record<NodeId, Address>>;
@@ -16,7 +16,7 @@ export interface PeerAddresses {
 
 export function peerAddresses(configuration: Configuration, bootstrap: AddressBook = {}): PeerAddresses {
   const members = membersOf(configuration);
-  // A node that has lost its log knows no member, and shows the others where it is by connecting to those in `bootstrap`.
+  // A node that lost its log knows no members, so it announces its address by connecting to all `bootstrap` peers.
   const given = Object.entries(bootstrap).filter(([id]) => members.size === 0 || members.has(id));
   return {
     addresses: new Map([...given, ...Object.entries(configuration.addresses)]),
@@ -24,7 +24,7 @@ export function peerAddresses(configuration: Configuration, bootstrap: AddressBo
   };
 }
 
-/** Returns why members could not be reached after the change, for a transport whose addresses are `host:port`. */
+/** Returns the reason if the change has a missing, invalid or duplicate address. For `host:port` transports only. */
 export function validateAddresses(change: MembershipChange, configuration: Configuration): string | undefined {
   const { add = [], learners = [], addresses = {}, remove = [] } = change;
   const members = membersOf(configuration);
@@ -42,11 +42,11 @@ export function validateAddresses(change: MembershipChange, configuration: Confi
   return undefined;
 }
 
-/** These mean all addresses of a machine: it can listen on them, but others cannot dial them. */
+/** Wildcard hosts, which a node can listen on but peers cannot dial. */
 const wildcards: ReadonlySet<string> = new Set(['0.0.0.0', '::', '0:0:0:0:0:0:0:0']);
 const loopback: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1']);
 
-/** Returns the same text for different spellings of an address, and undefined for one that cannot be dialled. */
+/** Returns a canonical form of the address for comparison, or undefined if it cannot be dialed. */
 function normalized(address: Address): string | undefined {
   const [, ipv6, name, digits] = /^(?:\[([0-9a-f:.%]+)\]|([^\s:[\]/@,=]+)):(\d{1,5})$/i.exec(address) ?? [];
   const host = (ipv6 ?? name)?.toLowerCase();

@@ -4,21 +4,19 @@ import { ProposalDroppedError, UnknownOutcomeError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
 import type { LogIndex, Term } from '../../types.js';
 
-/**
- * A configuration entry that this node has appended as leader. The next leader finishes the change if this one cannot.
- */
+/** Tracks a configuration entry that this node appended as leader. The next leader may complete the change. */
 export class AppendedChange {
   readonly index: LogIndex;
   readonly #term: Term;
   readonly #joint: boolean;
-  /** Whether the entry was seen in the log and committed. A compaction may remove it from then on. */
+  /** Whether the entry was observed as committed. This is remembered because compaction may remove the entry. */
   #isCommitted: boolean;
 
   constructor({ index, joint }: Extract<ChangeOutcome, { refusal: undefined }>, raft: Raft) {
     this.index = index;
     this.#joint = joint;
     this.#term = raft.termAt(index) ?? raft.term;
-    // A change that changes nothing appends no entry: its index is that of the configuration in force.
+    // A no-op change does not append an entry. Its index is that of the current configuration.
     this.#isCommitted = index <= raft.commitIndex;
   }
 

@@ -4,10 +4,10 @@ import { InvalidArgumentError, MembershipError } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import { diskFullError } from '../calls/errors.js';
 
-/** A new voter may lack this many entries although its caller does not want to wait: they arrive in a moment. */
+/** Lag allowed for a new voter even with `failIfBehind`, because this many entries replicate quickly. */
 const MAX_LAG_ENTRIES = 1000;
 
-/** Makes the caller's error of the reason for which the consensus rejects a change. */
+/** Converts the Raft core's rejection of a change into an error for the caller. */
 export function rejectedChange(reason: ChangeRejection, notLeader: () => NotLeaderError): RaftError {
   switch (reason.why) {
     case 'notLeader':
@@ -34,7 +34,7 @@ export function inProgress(what: string): MembershipError {
   return new MembershipError('RAFT_CHANGE_IN_PROGRESS', `${what}: try again when that is done`);
 }
 
-/** Returns an error that names the new voters which lack many entries, if there are any. */
+/** Returns an error that lists the new voters that are too far behind, if any. */
 export function laggingVoters({ behind }: ChangePreview): MembershipError | undefined {
   const lagging = behind.filter(({ lag }) => lag === undefined || lag > MAX_LAG_ENTRIES);
   if (lagging.length === 0) return undefined;

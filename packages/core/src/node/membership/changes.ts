@@ -22,7 +22,7 @@ import type { RelocationsOptions } from './relocations.js';
 import { validateChange } from './validate-change.js';
 
 export interface MembershipChangesOptions extends RelocationsOptions {
-  /** Whether members that lost their storage are made voters again without a request. */
+  /** Whether members that lost their storage are automatically promoted back to voters. */
   readonly readmitWiped: boolean;
   notLeader(): NotLeaderError;
 }
@@ -32,28 +32,28 @@ interface Job {
   readonly options: MembershipOptions;
   call: PendingCall<Membership>;
   hasEnded: boolean;
-  /** Set while members have to answer at their new addresses. */
+  /** Probes the new addresses in the change. */
   addressCheck: AddressCheck | undefined;
   isReachable: boolean;
-  /** The entry that makes new voters learners first, so that they catch up. */
+  /** The entry that first adds new voters as learners, so that they can catch up. */
   learning: AppendedChange | undefined;
   appended: AppendedChange | undefined;
-  /** Named in errors: the condition that the job waits for. */
+  /** Describes what the job is waiting for, for error messages. */
   waitsFor: string;
   /** Whether it has waited for new voters to catch up. */
   hasLearners: boolean;
 }
 
 /**
- * Changes of the membership, one at a time. A requested change takes these steps: members answer at new addresses, new
- * voters catch up as learners, the consensus appends the change, and it is committed. Without a request, members that
- * lost their storage are readmitted, and the addresses of those that have moved are corrected.
+ * Runs membership changes one at a time. A requested change has four stages: probe the new addresses, let new voters
+ * catch up as learners, append the change, and wait for it to commit. When idle, the leader also readmits members that
+ * lost their storage and updates the addresses of members that moved.
  */
 export class MembershipChanges {
   readonly #calls: PendingCalls;
   readonly #options: MembershipChangesOptions;
   readonly #relocations: Relocations;
-  /** Time at which `turn` has something to do, in milliseconds. */
+  /** When `turn` must next be called, in milliseconds. */
   deadline: number = Number.POSITIVE_INFINITY;
   #queue: Job[] = [];
   #job: Job | undefined;
@@ -85,7 +85,7 @@ export class MembershipChanges {
     this.#queue.push(job);
   }
 
-  /** Returns what the change would do, or throws what it would reject with. */
+  /** Returns the effect that the change would have, or throws the error that it would fail with. */
   preview(raft: Raft, change: MembershipChange, expected: LogIndex | undefined): MembershipPreview {
     const invalid = validateChange(change);
     if (invalid !== undefined) throw new InvalidArgumentError(invalid);
@@ -98,7 +98,7 @@ export class MembershipChanges {
     return { before, after, joint, behind };
   }
 
-  /** Once in each turn: starts a requested change, or takes the present one a step further. */
+  /** Starts a requested change or advances the current one. Called once per step. */
   turn(raft: Raft, now: number): void {
     const queue = this.#queue;
     this.#queue = [];
@@ -132,7 +132,8 @@ export class MembershipChanges {
     const change = { ...job.change, expected: job.learning === undefined ? expected : undefined };
     const preview = raft.previewMembership(change);
     if (preview.refusal !== undefined) {
-      // A change that another caller requested ends this one. A change that the consensus makes by itself is soon done.
+      // Fail on a conflict with another caller's change, but wait for the Raft core's automatic changes, which are
+      // brief.
       const { why } = preview.refusal;
       const isShort = why === 'notReady' || (why === 'inProgress' && raft.configuration.outgoing.length === 0);
       if (!isShort) return end(job, rejectedChange(preview.refusal, notLeader));
@@ -152,7 +153,7 @@ export class MembershipChanges {
     settle(job, job.appended, raft);
   }
 
-  /** Whether the members with new addresses have answered there. Nothing is appended before. */
+  /** Whether all members have responded at their new addresses. Nothing is appended until they have. */
   #areReachable(job: Job, raft: Raft, now: number): boolean {
     if (job.addressCheck === undefined) {
       const invalid = this.#validateAddresses(job.change, raft);
@@ -171,7 +172,7 @@ export class MembershipChanges {
     return false;
   }
 
-  /** Whether the member has answered lately, with the storage that is on record for it. */
+  /** Whether the member has responded recently with its recorded store ID. */
   #isPresent(id: NodeId, raft: Raft, now: number): boolean {
     const progress = raft.progress.get(id);
     // Only the leader itself is a member without progress.
@@ -179,7 +180,7 @@ export class MembershipChanges {
     return !progress.hasOtherStorage && progress.hasAnswered && now - progress.contactAt <= this.#options.settleMs;
   }
 
-  /** Only a transport that can probe has addresses that it dials. */
+  /** Validates addresses only if the transport can probe, because other transports do not dial them. */
   #validateAddresses(change: MembershipChange, raft: Raft): string | undefined {
     if (this.#options.transport.probe === undefined) return undefined;
     return validateAddresses(change, raft.configuration);
@@ -195,7 +196,7 @@ export class MembershipChanges {
     job.hasLearners = true;
     const { learners, voters, outgoing } = raft.configuration;
     const added = lagging.filter((id) => ![...learners, ...voters, ...outgoing].includes(id));
-    // A quiescent group has to resume, or members that lack nothing would never answer.
+    // Wake a quiescent group, or members that are already up to date would never respond.
     if (added.length === 0) return raft.wakeGroup(now);
     const addresses = Object.entries(job.change.addresses ?? {}).filter(([id]) => added.includes(id));
     const { expected } = job.options;
@@ -231,7 +232,7 @@ function expired({ appended, hasLearners, waitsFor }: Job, why: Expiry): RaftErr
     : new TimeoutError(`${what} before anything was changed: the change waited for ${waitsFor}`);
 }
 
-/** A change that is rejected is tried again in the next turn, if it is still needed. */
+/** Readmits members that lost their storage. A rejected change is retried in the next step if still needed. */
 function readmit(raft: Raft, now: number): void {
   const change = raft.readmission;
   if (change !== undefined) raft.changeMembership(change, now);

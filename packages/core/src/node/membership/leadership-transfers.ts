@@ -12,7 +12,7 @@ interface Transfer {
   hasEnded: boolean;
 }
 
-/** Transfers of the leadership that callers have requested, one at a time (thesis, section 3.10). */
+/** Runs requested leadership transfers, one at a time (thesis, section 3.10). */
 export class LeadershipTransfers {
   readonly #calls: PendingCalls;
   readonly #notLeader: () => NotLeaderError;
@@ -37,7 +37,7 @@ export class LeadershipTransfers {
     this.#queue.push(transfer);
   }
 
-  /** Once in each turn: starts what was requested since. */
+  /** Starts the queued transfers. Called once per step. */
   turn(raft: Raft, now: number): void {
     const queue = this.#queue;
     this.#queue = [];

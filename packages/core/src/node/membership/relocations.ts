@@ -9,22 +9,19 @@ const nowhere: AddressBook = {};
 
 export interface RelocationsOptions extends AddressCheckHost {
   /**
-   * Milliseconds that a member must be connected from another address before it may have moved: connections lag after a
-   * change.
+   * How long a member must be connected from a different address before it may count as moved, in milliseconds.
+   * Connections take time to follow an address change.
    */
   readonly settleMs: number;
   readonly logger: Logger;
 }
 
-/**
- * Corrects the addresses of members that have moved, so that nodes which know them only from the membership reach them
- * too.
- */
+/** Updates the addresses of members that have moved, so that nodes that rely on the configuration can reach them. */
 export class Relocations {
   readonly #options: RelocationsOptions;
-  /** Members connected from other addresses than the membership has, as JSON, to notice a change. */
+  /** Members connected from an address other than the configured one, as JSON for change detection. */
   #elsewhere = '{}';
-  /** Since when that is so; Infinity when there are none, or when their old addresses have been probed. */
+  /** Start of the settling period; Infinity if `#elsewhere` is empty or the old addresses have been probed. */
   #since = Number.POSITIVE_INFINITY;
   #moved: readonly NodeId[] = [];
 
@@ -33,8 +30,8 @@ export class Relocations {
   }
 
   /**
-   * Once in each turn. `mayChange` says whether this node leads and no change is requested. Returns the time of the
-   * next call.
+   * Called once per step. `mayChange` is true if this node is the leader and no requested change is in progress.
+   * Returns when it must next be called.
    */
   turn(raft: Raft, now: number, mayChange: boolean): number {
     const { settleMs } = this.#options;
@@ -57,7 +54,7 @@ export class Relocations {
     const { addresses } = raft.configuration;
     const moved = Object.fromEntries(Object.entries(found).filter(([id]) => this.#moved.includes(id)));
     this.#moved = [];
-    // A change that is rejected is tried again after this time.
+    // Restart the settling period, so that a rejected change is retried after it.
     this.#since = now;
     if (raft.changeMembership({ addresses: moved }, now).refusal !== undefined) return;
     for (const [id, address] of Object.entries(moved)) {
@@ -65,7 +62,7 @@ export class Relocations {
     }
   }
 
-  /** A member that still answers at its old address has not moved: it was only unreachable there for a moment. */
+  /** Probes the old addresses. A member that still responds there was only briefly unreachable and has not moved. */
   async #probeOldAddresses({ addresses, stores }: Configuration, ids: readonly NodeId[]): Promise<void> {
     const { transport, groupId, planTurn } = this.#options;
     const elsewhere = this.#elsewhere;
@@ -91,7 +88,7 @@ export class Relocations {
     for (const id of Object.keys(addresses)) {
       const found = transport.reachedAt(id);
       if (found === undefined || found === addresses[id] || (stores[id] ?? '') === '') continue;
-      // Another process may use the member's id, but not its storage. The leader has no progress of itself.
+      // Compare store IDs, because another process may be using the member's ID. The leader has no progress for itself.
       const progress = raft.progress.get(id);
       if (progress === undefined || (progress.hasAnswered && progress.storeId === stores[id]))
         (elsewhere ??= {})[id] = found;

@@ -1,6 +1,6 @@
 import type { MembershipChange } from '../api.js';
 
-/** Returns what is wrong with the shape of a change: callers over a network, or without types, may pass anything. */
+/** Returns the reason if a change is malformed. Remote and untyped callers can pass any value. */
 export function validateChange(change: MembershipChange): string | undefined {
   for (const key of ['add', 'remove', 'learners'] as const) {
     const ids: unknown = change[key] ?? [];

@@ -1,10 +1,7 @@
 import type { Clock } from '../../clock.js';
 import type { LogIndex } from '../../types.js';
 
-/**
- * Confirmations kept until their index is applied. Only a state machine that is stuck has more, and needs no later
- * ones.
- */
+/** Maximum confirmations kept while their indexes are unapplied. Only a stalled state machine reaches this limit. */
 const MAX_UNAPPLIED = 100;
 
 /** An instant on the monotonic clock and on the wall clock, in milliseconds. */
@@ -13,7 +10,7 @@ export interface Moment {
   readonly wallNow: number;
 }
 
-/** Before every other moment. */
+/** A moment earlier than any other. */
 export const never: Moment = { now: Number.NEGATIVE_INFINITY, wallNow: Number.NEGATIVE_INFINITY };
 
 export function momentOf(clock: Clock): Moment {
@@ -24,13 +21,13 @@ export function momentOf(clock: Clock): Moment {
 export const before = ({ now, wallNow }: Moment, ms: number): Moment => ({ now: now - ms, wallNow: wallNow - ms });
 
 /**
- * Asks both clocks: the monotonic one may stand still while the machine is suspended, and the wall clock may be set
- * back.
+ * Compares both clocks, because the monotonic clock may pause while the machine is suspended and the wall clock may be
+ * set back.
  */
 export const isAfter = (one: Moment, other: Moment): boolean => one.now > other.now && one.wallNow > other.wallNow;
 
 interface Confirmation {
-  /** When the read index was requested: every write acknowledged before is at `index` or earlier. */
+  /** When the read index was requested. Every write acknowledged before then is at or below `index`. */
   readonly requestedAt: Moment;
   readonly index: LogIndex;
 }
@@ -58,8 +55,8 @@ export class Freshness {
   }
 
   /**
-   * Returns the index from which a state holds every write acknowledged up to `since`, or undefined when none is known.
-   * A request made at that very moment does not count, as the acknowledgement may have followed it.
+   * Returns an index that covers every write acknowledged up to `since`, or undefined if none is known. A request made
+   * exactly at `since` does not count, because a write may have been acknowledged just after it.
    */
   indexSince(since: Moment): LogIndex | undefined {
     if (isAfter(this.#appliedSince, since)) return 0;

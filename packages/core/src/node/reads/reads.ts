@@ -10,7 +10,7 @@ import { PriorityQueue } from '../calls/priority-queue.js';
 import { before, Freshness, isAfter, never } from './freshness.js';
 import type { Moment } from './freshness.js';
 
-/** Requests of one level in flight; more reads share the next one. */
+/** Maximum in-flight read index requests per level. Further reads are batched into the next request. */
 const MAX_REQUESTS = 16;
 
 export interface ReadsHost<Query, Answer> {
@@ -18,20 +18,20 @@ export interface ReadsHost<Query, Answer> {
   appliedIndex(): LogIndex;
   query(query: Query): Answer | Promise<Answer>;
   notLeader(): NotLeaderError;
-  /** Why no leader is known; undefined while one is. */
+  /** Explains why no leader is known, or returns undefined if one is. */
   noLeader(): string | undefined;
 }
 
 export interface ReadsOptions {
-  /** Whether reads that no leader confirms wait for one that does. */
+  /** Whether unconfirmed reads wait for a leader and retry, instead of failing. */
   readonly forward: boolean;
   readonly retryDelayMs: number;
 }
 
-/** A class for the same reason as a proposal is. */
+/** A class rather than an object literal, to avoid V8 pretenuring (see `Proposal`). */
 class Read<Query, Answer> {
   readonly query: Query;
-  /** Set as soon as the read is made. */
+  /** Assigned right after construction. */
   call!: PendingCall<Answer>;
   /** The request whose confirmation it waits for; undefined once it waits for its index, or for the state machine. */
   request: ReadRequest<Query, Answer> | undefined;
@@ -50,13 +50,13 @@ type ConfirmedLevel = 'linearizable' | 'lease';
 interface ReadRequest<Query, Answer> {
   readonly level: ConfirmedLevel;
   readonly reads: Set<Read<Query, Answer>>;
-  /** When the consensus got the request: after every one of its reads was called. */
+  /** When the request was passed to the Raft core. */
   requestedAt: Moment;
 }
 
 /**
- * Reads from the call to the answer: the consensus confirms an index, if the level needs one; the read waits until that
- * is applied; then the state machine answers.
+ * Tracks reads from the call to the result. The Raft core confirms a read index if the level requires one, the read
+ * waits until that index is applied, and then the state machine runs the query.
  */
 export class Reads<Query, Answer> {
   readonly #calls: PendingCalls;
@@ -64,9 +64,9 @@ export class Reads<Query, Answer> {
   readonly #forward: boolean;
   readonly #backoff: LeaderBackoff;
   readonly #freshness = new Freshness();
-  /** Requests that the next turn sends. */
+  /** Requests to send in the next step. */
   readonly #next = new Map<ConfirmedLevel, ReadRequest<Query, Answer>>();
-  /** Requests in flight, by the id that the consensus has for them. */
+  /** In-flight requests, by the ID passed to the Raft core. */
   readonly #inflight = new Map<number, ReadRequest<Query, Answer>>();
   readonly #confirmed = new PriorityQueue<Read<Query, Answer>>(({ index }) => index);
   #nextId = 1;
@@ -78,7 +78,7 @@ export class Reads<Query, Answer> {
     this.#backoff = new LeaderBackoff(retryDelayMs);
   }
 
-  /** Time of the next attempt for reads that no leader has confirmed, in milliseconds; Infinity when there is none. */
+  /** When to retry unconfirmed reads, in milliseconds; Infinity if no retry is pending. */
   get retryAt(): number {
     return this.#next.size === 0 ? Number.POSITIVE_INFINITY : this.#backoff.retryAt;
   }
@@ -92,7 +92,7 @@ export class Reads<Query, Answer> {
     else this.#addBounded(read, before(this.#host.moment(), level.boundedStalenessMs));
   }
 
-  /** A state is fresh enough if it holds an index that was requested after `since`. */
+  /** Serves a bounded-staleness read from any read index requested after `since`, requesting one only if necessary. */
   #addBounded(read: Read<Query, Answer>, since: Moment): void {
     const index = this.#freshness.indexSince(since);
     if (index !== undefined) return this.#answerAt(read, index);
@@ -108,7 +108,7 @@ export class Reads<Query, Answer> {
     return request;
   }
 
-  /** Once in each turn: sends one request for all reads of a level that have come since. */
+  /** Sends one request per level for all queued reads. Called once per step. */
   request(raft: Raft, now: number): void {
     for (const request of this.#next.values()) {
       if (request.reads.size === 0) this.#next.delete(request.level);
@@ -143,7 +143,7 @@ export class Reads<Query, Answer> {
   }
 
   #confirm({ level, reads, requestedAt }: ReadRequest<Query, Answer>, index: LogIndex): void {
-    // A lease trusts the clocks of other nodes, and a bounded staleness promises not to.
+    // Ignore lease confirmations: they depend on other nodes' clocks, which bounded-staleness reads must not.
     if (level === 'linearizable') this.#freshness.confirmed({ requestedAt, index });
     for (const read of reads) this.#answerAt(read, index);
   }

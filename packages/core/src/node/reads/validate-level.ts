@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { ReadLevel } from '../api.js';
 
-/** Returns the error for a level that is none; callers without types may pass anything. */
+/** Returns an error if the read level is invalid. Untyped callers can pass any value. */
 export function validateLevel(level: ReadLevel): InvalidArgumentError | undefined {
   if (level === 'linearizable' || level === 'lease' || level === 'local') return undefined;
   if (typeof level === 'object' && level !== null) {
