@@ -16,7 +16,7 @@ export class AppendedChange {
     this.index = index;
     this.#joint = joint;
     this.#term = raft.termAt(index) ?? raft.term;
-    // A no-op change does not append an entry. Its index is that of the current configuration.
+    // A no-op change does not append an entry. It reports the current configuration index.
     this.#isCommitted = index <= raft.commitIndex;
   }
 
