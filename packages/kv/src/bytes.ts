@@ -1,6 +1,5 @@
-// The map holds keys and values as binary strings (latin1), one character for each byte. A million values of 256 bytes
-// take 0.6 of the memory that they take as byte arrays, and a full garbage collection a seventh of the time. Their
-// order is that of the bytes.
+// Keys and values are stored as binary strings (latin1, one character per byte), which sort in byte order. For a
+// million 256-byte values, strings need 60% of the memory of byte arrays, and a full GC takes a seventh of the time.
 
 /** Bytes, or a string that is taken as UTF-8. */
 export type Bytes = Uint8Array | string;
@@ -11,7 +10,7 @@ export function toBytes(value: Bytes): Uint8Array {
   return typeof value === 'string' ? encoder.encode(value) : value;
 }
 
-// Node's Buffer converts many times as fast as a loop does. A browser has none.
+// Node's Buffer converts much faster than a loop, but is not available in browsers.
 const { Buffer } = globalThis as Partial<Pick<typeof globalThis, 'Buffer'>>;
 
 /** Returns a Buffer on the same memory in Node, and the bytes themselves in a browser. */
@@ -20,7 +19,10 @@ export function asBuffer(bytes: Uint8Array): Uint8Array {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** What `toString('latin1')` calls. It takes any Uint8Array, and making a Buffer of one costs more than the conversion. */
+/**
+ * The method behind `toString('latin1')`. It accepts any Uint8Array, which avoids creating a Buffer: that would cost
+ * more than the conversion.
+ */
 const { latin1Slice } = (Buffer?.prototype ?? {}) as {
   latin1Slice?: (this: Uint8Array, start: number, end: number) => string;
 };
@@ -29,7 +31,7 @@ const { latin1Slice } = (Buffer?.prototype ?? {}) as {
 export function toBinary(bytes: Uint8Array, start: number = 0, end: number = bytes.length): string {
   if (latin1Slice !== undefined) return latin1Slice.call(bytes, start, end);
   let binary = '';
-  // A call takes some ten thousand arguments at most.
+  // Convert in chunks, because engines limit the number of arguments per call.
   for (let at = start; at < end; at += 4096) {
     binary += String.fromCharCode(...bytes.subarray(at, Math.min(at + 4096, end)));
   }

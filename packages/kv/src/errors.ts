@@ -1,8 +1,8 @@
 import { type LogIndex, RaftError } from '@raft/core';
 
-/** A watch cannot continue without a gap: the servers have dropped changes since its revision. */
+/** A watch cannot continue without a gap, because the servers have discarded changes that it has not seen. */
 export class HistoryGoneError extends RaftError {
-  /** The first revision from which a watch can continue. List the keys before, since changes before it were missed. */
+  /** The oldest revision that a watch can resume from. List the keys first, because earlier changes were missed. */
   readonly oldest: LogIndex;
 
   constructor(from: LogIndex, oldest: LogIndex) {

@@ -1,6 +1,6 @@
-// A request goes from client/ through wire/, which encodes it, to server/, which reads the map or proposes a command; every replica
-// applies that in state-machine/. A watch goes from client/watch.ts to server/watches.ts, which reads state-machine/history.ts.
-// Retries, sessions, access control and administration come from @raft/service.
+// Requests start in client/, are encoded by wire/, and are handled in server/, which reads the store or proposes a
+// command. Every replica applies commands in state-machine/. Watches (client/watch.ts) poll server/watches.ts, which
+// reads state-machine/history.ts. Retries, sessions, access control and administration come from @raft/service.
 
 // For clients.
 export { KvClient } from './client/client.js';
@@ -37,6 +37,6 @@ export type { KvServiceOptions } from './server/options.js';
 export { defaultLimits } from './limits.js';
 export type { KvLimitOptions, KvLimits } from './limits.js';
 
-// For a state machine with a node of your own.
+// For running the state machine on a custom node.
 export { encodeCompareAndSet, encodeDelete, encodeSet } from './wire/command.js';
 export type { KvAnswer, KvQuery, KvResult } from './types.js';

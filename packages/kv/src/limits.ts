@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from '@raft/core';
 
-/** Sizes of keys and values. The service rejects what is larger before it is appended to the log. */
+/** Size limits for keys and values. The service rejects oversized writes before appending them to the log. */
 export interface KvLimits {
-  /** Bytes of a key, from 1. Default 4 KiB. */
+  /** Maximum key size in bytes. Keys cannot be empty. Default 4 KiB. */
   readonly maxKeyBytes: number;
-  /** Bytes of a value, from 0. Default 1 MiB. */
+  /** Maximum value size in bytes. Values can be empty. Default 1 MiB. */
   readonly maxValueBytes: number;
 }
 

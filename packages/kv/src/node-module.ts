@@ -1,4 +1,4 @@
 const { process } = globalThis as Partial<Pick<typeof globalThis, 'process'>>;
 
-/** Returns a module of Node. Undefined in a browser: an import would keep this package out of the bundles for pages. */
+/** Loads a Node.js built-in module; undefined in browsers. A static import would break browser bundles. */
 export const nodeModule: NodeJS.Process['getBuiltinModule'] | undefined = process?.getBuiltinModule;

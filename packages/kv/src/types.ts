@@ -19,7 +19,7 @@ export interface StoredChange {
   readonly value: string | undefined;
 }
 
-/** The map, sorted by the bytes of the keys. */
+/** The contents of the store, sorted by key in byte order. */
 export type Tree = BTree<string, Stored>;
 
 /** The value of a key. */
@@ -33,7 +33,7 @@ export interface KvItem extends KvValue {
   readonly key: Uint8Array;
 }
 
-/** One page of a listing, in the order of the keys' bytes. */
+/** One page of a listing, sorted by key in byte order. */
 export interface KvPage {
   readonly items: readonly KvItem[];
   /** Whether more keys follow the last one. */
@@ -45,7 +45,7 @@ export interface SetResult {
 }
 
 export interface DeleteResult {
-  /** Whether the key was there. */
+  /** Whether the key existed. */
   readonly existed: boolean;
   /** Log index of the deletion. */
   readonly revision: LogIndex;
@@ -67,7 +67,7 @@ export type KvChange =
 /** Changes in order, without a gap from the requested revision to `next`. */
 export interface KvChanges {
   readonly changes: readonly KvChange[];
-  /** The revision to request next: every change below it is in this answer or an earlier one. */
+  /** The revision to request next. Every earlier change is in this response or a previous one. */
   readonly next: LogIndex;
 }
 
@@ -76,24 +76,27 @@ export type KvResult =
   | ({ readonly type: 'set' } & SetResult)
   | ({ readonly type: 'delete' } & DeleteResult)
   | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
-  /** The entry holds no valid command, and nothing was changed. */
+  /** The entry is not a valid command. Nothing was changed. */
   | { readonly type: 'malformed' };
 
 export type KvQuery =
   | {
       readonly type: 'get';
       readonly key: Uint8Array;
-      /** Leaves a longer value out of the answer, which gives its length. Default: no limit. */
+      /** Longer values are omitted from the result, which reports their length instead. Default: no limit. */
       readonly maxBytes?: number | undefined;
-      /** Receives the value instead of the answer, as a binary string (latin1); not called for an absent key. */
+      /**
+       * If set, the value is passed to this callback as a latin1 string instead of being returned. Not called for a
+       * missing key.
+       */
       readonly visit?: ((value: string, revision: LogIndex) => void) | undefined;
     }
   | {
       readonly type: 'list';
       readonly prefix: Uint8Array;
-      /** Gives only keys after this one. */
+      /** Returns only keys after this one. */
       readonly after?: Uint8Array | undefined;
-      /** Most keys in the page. Default and maximum: 1000. */
+      /** Maximum number of keys in the page. Default and upper bound: 1000. */
       readonly limit?: number | undefined;
     }
   | {
@@ -101,13 +104,13 @@ export type KvQuery =
       /** Default: all keys. */
       readonly select?: KvSelection | undefined;
       /**
-       * The first revision of interest. With 0 the answer has no changes, and its `next` is the revision after the
-       * latest change.
+       * The first revision to return. With 0, the result has no changes and `next` is the revision after the latest
+       * change.
        */
       readonly from: LogIndex;
       /**
-       * Receives each change, whatever its key, instead of the answer. When it returns false the query stops after this
-       * revision, and the answer says `more`.
+       * If set, every change is passed to this callback, regardless of its key, instead of being returned. If it
+       * returns false, the query stops after the current revision and sets `more` in the result.
        */
       readonly visit?: ((change: StoredChange) => boolean) | undefined;
     };
@@ -116,11 +119,11 @@ export type KvAnswer =
   | {
       readonly type: 'get';
       readonly found: KvValue | undefined;
-      /** Length of the value that `maxBytes` has left out, in bytes; `found` is undefined then. */
+      /** Length in bytes of a value that was omitted because of `maxBytes`. If set, `found` is undefined. */
       readonly leftOutBytes?: number;
     }
   | ({ readonly type: 'list' } & KvPage)
-  /** `more`: the history has further changes that did not fit in the answer. */
+  /** `more` is true if the history has more changes than fit in the result. */
   | ({ readonly type: 'changes'; readonly more: boolean } & KvChanges)
   /** The history has dropped changes since the requested revision; it is complete from `oldest` on. */
   | { readonly type: 'forgotten'; readonly oldest: LogIndex };

@@ -22,7 +22,7 @@ export interface KvClientOptions extends ClientOptions, KvLimitOptions {}
 export interface ListOptions extends ReadOptions {
   /** Yields only keys after this one. */
   readonly after?: Bytes | undefined;
-  /** The most keys to yield. Default: all. */
+  /** Maximum number of keys to yield. Default: all. */
   readonly limit?: number | undefined;
 }
 
@@ -34,7 +34,7 @@ export class KvClient extends ClusterClient {
   readonly #dispatcher: Dispatcher<KeyValueAnswer>;
   readonly #limits: KvLimits;
 
-  /** Connects with the first call. Throws `RAFT_INVALID_ARGUMENT` for invalid options. */
+  /** Connects lazily on the first call. Throws `RAFT_INVALID_ARGUMENT` for invalid options. */
   constructor(options: KvClientOptions) {
     const dispatcher = new Dispatcher(options, kvProtocol);
     super(dispatcher);
@@ -49,7 +49,7 @@ export class KvClient extends ClusterClient {
   async get(key: Bytes, options: ReadOptions = {}): Promise<KvValue | undefined> {
     const bytes = this.#key(key);
     const level = readLevelToProto(options.level);
-    // The usual request is on the hot path and needs no generated encoder.
+    // A get at the default level is on the hot path, so it bypasses the generated encoder.
     const request =
       level === undefined ? keyValueRequest(BodyTag.get, bytes) : protoRequest({ get: { key: bytes, level } });
     const { found } = await this.#read(
@@ -114,8 +114,8 @@ export class KvClient extends ClusterClient {
   }
 
   /**
-   * Resolves with the keys that fit in one answer: at most 1000, and about a mebibyte unless a single key is larger. A
-   * limit of 0 means no limit.
+   * Resolves with one page: at most 1000 keys and about 1 MiB, unless a single item is larger. A limit of 0 means no
+   * limit.
    */
   async listPage(prefix: Bytes, options: ListOptions = {}): Promise<KvPage> {
     return this.#listPage(prefix, options, this.#dispatcher.history.epochOfLevel(options.level));
@@ -138,10 +138,12 @@ export class KvClient extends ClusterClient {
   }
 
   /**
-   * Yields the changes of a key, or of all keys with a prefix, in order and without gaps, from a revision or from now
-   * on. A watch continues at another server after a failure. It fails with `RAFT_HISTORY_GONE` (a {@link
-   * HistoryGoneError}) if no server has the next changes any more, with `RAFT_ABORTED`, or with `RAFT_TIMEOUT` if no
-   * server answers for `timeoutMs`; another watch can then continue from its `next`.
+   * Yields the changes to a key or prefix, in order and without gaps, starting at a given revision or now. A watch
+   * fails over to another server automatically.
+   *
+   * It fails with `RAFT_HISTORY_GONE` ({@link HistoryGoneError}) if no server still has the next changes, with
+   * `RAFT_ABORTED`, or with `RAFT_TIMEOUT` if no server responds for `timeoutMs`. After a timeout, a new watch can
+   * resume from `next`.
    */
   watch(select: WatchSelection, options: WatchOptions = {}): KvWatch {
     return this.#watch(select, options);
@@ -153,9 +155,9 @@ export class KvClient extends ClusterClient {
   }
 
   /**
-   * Resolves with the changes that a watch from this revision would yield at once; the next call goes on at `next`. From
-   * revision 0 there are none, and `next` comes after every change that was acknowledged before the call. It rejects like
-   * {@link watch}.
+   * Resolves with the changes that a watch from this revision would yield immediately. Pass `next` to the following
+   * call to continue. Revision 0 returns no changes, and a `next` after every change acknowledged before the call.
+   * Rejects with the same errors as {@link watch}.
    */
   async changes(select: WatchSelection, from: LogIndex, options: CallOptions = {}): Promise<KvChanges> {
     const { timeoutMs = this.#dispatcher.options.timeoutMs, signal } = options;

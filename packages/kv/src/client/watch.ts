@@ -16,23 +16,21 @@ import type { KeyValueAnswer } from '../wire/response.js';
 export type WatchSelection = { readonly key: Bytes } | { readonly prefix: Bytes };
 
 export interface WatchOptions {
-  /** The first revision of interest. Default: the next change after the watch has begun. */
+  /** The first revision to yield. Default: the first change after the watch starts. */
   readonly from?: LogIndex | undefined;
-  /** Milliseconds without an answer from any server after which the watch fails. Default 60,000. */
+  /** The watch fails if no server responds for this many milliseconds. Default 60,000. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Yields changes as they happen. It can be iterated once. */
 export interface KvWatch extends AsyncIterable<KvChange> {
-  /**
-   * The revision from which another watch goes on without missing or repeating a change; 0 before the watch has begun.
-   */
+  /** The revision from which a new watch can resume without missed or duplicate changes; 0 until the watch starts. */
   readonly next: LogIndex;
 }
 
 /**
- * Milliseconds that a server waits for a change before it sends an empty answer; less if the watch's timeout is short.
+ * How long a server waits for a change before sending an empty response, in milliseconds. Reduced for short timeouts.
  */
 const waitMs = 10_000;
 
@@ -63,7 +61,7 @@ export class Watch implements KvWatch {
   async *[Symbol.asyncIterator](): AsyncGenerator<KvChange, void, void> {
     const options = { timeoutMs: this.#timeoutMs, signal: this.#signal };
     for (;;) {
-      // A read goes to another server after half of its time, so this one must have answered by then.
+      // Reads fail over to another server after half their timeout, so the long poll must end before then.
       const { changes, next } = await this.#poll(Math.floor(Math.min(waitMs, this.#timeoutMs / 4)), options);
       for (const [at, change] of changes.entries()) {
         // Another watch that starts at `next` must see a whole revision, so `next` moves on only after its last change.
@@ -74,7 +72,7 @@ export class Watch implements KvWatch {
     }
   }
 
-  /** Fetches the changes that are there, without waiting for later ones. */
+  /** Fetches the available changes without waiting for new ones. */
   async present(options: CallOptions): Promise<KvChanges> {
     const { changes, next } = await this.#poll(0, options);
     return { changes: changes.map(detachedChange), next };
@@ -101,7 +99,7 @@ export class Watch implements KvWatch {
     return new HistoryGoneError(this.#next, next);
   }
 
-  /** Looks for a server that still has the changes: a server that was restarted has only later ones. */
+  /** Tries the other servers. One that has restarted may have lost changes that another still has. */
   async #pollElsewhere(asked: string, gone: HistoryGoneError): Promise<KvChanges> {
     let best = gone;
     const request = this.#request(0);

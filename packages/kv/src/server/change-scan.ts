@@ -2,10 +2,10 @@ import type { LogIndex } from '@raft/core';
 import { toBinary } from '../bytes.js';
 import type { KvSelection, StoredChange } from '../types.js';
 
-/** Most bytes of the keys and values in one answer. All changes of a revision go together, so an answer may be longer. */
+/** Soft limit on key and value bytes per response. A revision is never split, so a response may exceed it. */
 const maxAnswerBytes = 1024 * 1024;
 
-/** Comparisons of changes with watches in one turn of the event loop: about a millisecond. */
+/** Change-to-watch comparisons per event-loop iteration: about 1 ms of work. */
 const stepsPerTurn = 10_000;
 
 /** A watch that waits for its changes. */
@@ -19,7 +19,7 @@ export interface PendingWatch {
   bytes: number;
 }
 
-/** Ends a watch with what it has found. Every change below `next` that it selects is among that. */
+/** Completes a watch. Its `found` list has every matching change below `next`. */
 type Finish = (watch: PendingWatch, next: LogIndex) => void;
 
 /** Watches by the key or prefix that they select. */
@@ -27,7 +27,7 @@ type WatchesByText = Map<string, Set<PendingWatch>>;
 
 /** Finds the changes of many watches in one pass through the history: each change looks up the watches that select it. */
 export class ChangeScan {
-  /** The scan goes on at this revision: its watches have seen every change below it. */
+  /** The revision at which the scan resumes. Its watches have seen every earlier change. */
   next: LogIndex = 0;
   readonly #finish: Finish;
   readonly #maxChanges: (matched: number) => number;
@@ -39,7 +39,7 @@ export class ChangeScan {
   readonly #matched = new Set<PendingWatch>();
   #steps = 0;
 
-  /** `maxChanges` returns how many changes an answer may have while so many watches of this scan have found some. */
+  /** `maxChanges` returns the limit on changes per response, given the number of watches with matches. */
   constructor(finish: Finish, maxChanges: (matched: number) => number) {
     this.#finish = finish;
     this.#maxChanges = maxChanges;
@@ -78,7 +78,7 @@ export class ChangeScan {
     return { byText, text };
   }
 
-  /** Takes the next change of the history. Returns false when this turn of the event loop has done enough. */
+  /** Processes the next change. Returns false when the budget for this event-loop iteration is used up. */
   readonly visit = (change: StoredChange): boolean => {
     const { key } = change;
     this.#steps += 1 + this.#byPrefix.size;
@@ -111,7 +111,7 @@ export class ChangeScan {
     }
   }
 
-  /** Ends the watches that have found something. To be called at the end of the history. */
+  /** Completes the watches that have matches. Call this at the end of the history. */
   finishMatched(): void {
     for (const watch of this.#matched) {
       this.delete(watch);

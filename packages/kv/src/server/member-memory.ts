@@ -4,21 +4,21 @@ import type { KvMemory } from '../state-machine/memory.js';
 import { decodeResponse } from '../wire/response.js';
 import type { KvNode } from './node.js';
 
-/** Milliseconds between two rounds: a member may restart with another heap. */
+/** Polling interval in milliseconds. A member may restart with a different heap size. */
 const refreshMs = 30_000;
 const timeoutMs = 2000;
 
-/** A map that has grown by so many bytes causes a round sooner, but not within so many milliseconds of the last. */
+/** Poll early when the store has grown by `growthBytes`, but at most once every `minPauseMs`. */
 const growthBytes = 4 * 1024 * 1024;
 const minPauseMs = 100;
 
 /**
- * Keeps `memory` informed of the other members' memory limits: asks their servers regularly, while the map grows, and when the membership
- * changes. Returns the function that stops it.
+ * Keeps `memory` updated with the other members' memory limits. Polls them periodically, as the store grows, and on
+ * membership changes. Returns a function that stops polling.
  */
 export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory): () => void {
   const limits = new Map<string, number>();
-  /** The addresses whose answers are awaited. */
+  /** Addresses with a request in flight. */
   const inFlight = new Set<Address>();
   let last = { at: 0, usedBytes: 0 };
   const learn = async (other: string, address: Address): Promise<void> => {

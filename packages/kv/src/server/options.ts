@@ -3,11 +3,11 @@ import type { KvLimitOptions } from '../limits.js';
 import type { KvMemory } from '../state-machine/memory.js';
 
 export interface KvServiceOptions extends ServiceOptions, KvLimitOptions {
-  /** Watches that may wait for changes; the service rejects more with `RAFT_OVERLOADED`. Default 10,000. */
+  /** Maximum number of waiting watches. Additional ones are rejected with `RAFT_OVERLOADED`. Default 10,000. */
   readonly maxWatches?: number | undefined;
   /**
-   * The one that the state machine has. Writes that do not fit are rejected with `RAFT_MEMORY_FULL`; reads and deletions go on. Default: no
-   * limit.
+   * The same instance that was passed to the state machine. Writes that do not fit are rejected with
+   * `RAFT_MEMORY_FULL`; reads and deletes still work. Default: no limit.
    */
   readonly memory?: KvMemory | undefined;
 }

@@ -8,13 +8,13 @@ import { parseGet } from '../wire/request.js';
 import { answerBody, type Body, encodedValueBody } from '../wire/response.js';
 import type { KvNode } from './node.js';
 
-/** Pages of listings that are read in one turn of the event loop; each takes some milliseconds. */
+/** Maximum list pages read per event-loop iteration. Each takes a few milliseconds. */
 const pagesPerTurn = 4;
 
-/** A longer value is left out of the first read, because reading copies it, and is read when its answer can be sent. */
+/** Reading copies the value, so larger values are skipped at first and read once the response can be sent. */
 const longValueBytes = 4096;
 
-/** Answers gets and listings from the local state, after the node has confirmed that it is recent enough for their level. */
+/** Serves gets and lists from local state, once the node confirms that the state satisfies the read level. */
 export class KvReads {
   readonly #node: KvNode;
   readonly #context: ServiceContext;
@@ -43,14 +43,14 @@ export class KvReads {
     await new Promise<void>((resolve) => this.#context.answers.schedule(call, bytes, resolve));
     let found: Body | undefined;
     const visit = (value: string, revision: LogIndex): void => {
-      // Without a connection, the client gets these very bytes and may change them.
+      // Do not share the buffer with an in-process client, which receives it directly and may modify it.
       found = call?.whenRoom === undefined ? encodedValueBody(value, revision) : this.#sharedBody(value, revision);
     };
     const answer = await this.#read({ type: 'get', key, visit }, 'local', options);
     return found ?? answerBody(answer);
   }
 
-  /** Many clients often ask for one value at the same time, such as a configuration that has just changed. */
+  /** Caches the last encoded value. Many clients often read the same one, such as a newly changed configuration. */
   #sharedBody(value: string, revision: LogIndex): Body {
     if (this.#lastLong?.revision !== revision || this.#lastLong.value !== value) {
       this.#lastLong = { value, revision, body: encodedValueBody(value, revision) };
@@ -68,10 +68,13 @@ export class KvReads {
     return this.#listPage(limit === 0 ? query : { ...query, limit }, level, options, call);
   }
 
-  /** Confirms the level first and reads the page later: all reads that one ReadIndex round confirms would otherwise run in one turn. */
+  /**
+   * Confirms the read level first and reads the page later. Otherwise, all reads confirmed by one ReadIndex round would
+   * run in a single event-loop iteration.
+   */
   async #listPage(query: KvQuery, level: ReadLevel, options: CallOptions, call: Call | undefined): Promise<Body> {
     if (level !== 'local') await this.#read({ type: 'changes', from: 0 }, level, options);
-    // A page takes memory from the moment that it is read.
+    // Wait for capacity on the connection first, because a page uses memory as soon as it is read.
     await new Promise<void>((resolve) => whenRoom(call, maxPageBytes, resolve));
     await this.#pages.next();
     return answerBody(await this.#read(query, 'local', options));

@@ -18,7 +18,7 @@ import type { KvServiceOptions } from './options.js';
 import { KvReads } from './reads.js';
 import { Watches } from './watches.js';
 
-/** The cheapest query. Its answer has no changes, only the next revision. */
+/** The cheapest query: it returns only the next revision. */
 const nextRevision = { type: 'changes', from: 0 } as const;
 
 /** The routes of a key-value server, and their context. Throws {@link InvalidArgumentError} for invalid options. */
@@ -50,7 +50,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
   }
 
   function propose(command: Uint8Array, request: RouteOptions): Promise<KvResult> {
-    // The entry of a command in a session has a copy anyway.
+    // A command in a session is copied into its log entry anyway.
     const own = request.session === undefined ? detached(command) : command;
     return context.propose(request, (proposeOptions) => node.propose(own, proposeOptions));
   }
@@ -62,7 +62,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     else if (select !== undefined) checkStartKey(select.prefix.length, limits);
     const { fromRevision: from, waitMs } = request;
     if (!context.history.has(from - 1)) {
-      // Waiting for the log to get there would silently skip every change on the way.
+      // This revision is ahead of the log. Waiting for it would silently skip all changes in between.
       context.role.checkHasLeader('linearizable');
       context.role.checkMember();
       const answer = await node.read(nextRevision, { timeoutMs, signal, level: 'linearizable' });
@@ -93,7 +93,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     perform,
     encode: encodeBody,
   });
-  // Gets and watches need no `bytesOf`: they wait for room in the connection before they copy their values.
+  // Gets and watches need no `bytesOf`, because they wait for connection capacity before copying values.
   const routes: Routes = {
     ...clusterRoutes(context),
     set: writeRoute(BodyTag.set),

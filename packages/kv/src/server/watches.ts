@@ -8,29 +8,32 @@ import type { KvNode } from './node.js';
 
 export interface WatchRequest {
   readonly select: KvSelection | undefined;
-  /** The first revision of interest. 0 asks where to begin: the answer has no changes, and a `next` after every acknowledged write. */
+  /** The first revision to return. With 0, the response has no changes and a `next` after every acknowledged write. */
   readonly from: LogIndex;
-  /** Milliseconds to wait for a change before the answer is empty. */
+  /** Milliseconds to wait for a change before returning an empty response. */
   readonly waitMs: number;
 }
 
-/** The longest wait, in milliseconds: a watch whose client is gone is dropped by then. */
+/** Maximum wait in milliseconds. Limits how long a watch can outlive its client. */
 const maxWaitMs = 60_000;
 
-/** Bytes of answers that are made in one turn of the event loop, and what an answer and a change count beside their content. */
+/** Response bytes built per event-loop iteration, and the overhead charged per response and per change. */
 const answerBytesPerTurn = 512 * 1024;
 const answerOverheadBytes = 4096;
 const changeOverheadBytes = 256;
 
-/** Watches that end without changes in one turn of the event loop: some ten milliseconds of work, with their answers. */
+/** Maximum watches ended without changes per event-loop iteration: roughly 10 ms of work, including responses. */
 const endsPerTurn = 512;
 
-/** Most changes in one answer, and about as many as all watches hold together: if many find some, each gets fewer at a time. */
+/**
+ * Maximum changes per response, and the approximate total across all watches. When many watches match, each gets a
+ * smaller batch.
+ */
 const maxAnswerChanges = 1000;
 const maxFoundChanges = 1_000_000;
 
 interface WatchOptions extends CallOptions {
-  /** The client's call, whose connection sets the pace of answers. */
+  /** The client's call. Its connection applies backpressure to responses. */
   readonly call?: Call | undefined;
 }
 
@@ -47,8 +50,8 @@ interface WaitingWatch extends PendingWatch {
 type ChangesAnswer = KvAnswer & { type: 'changes' };
 
 /**
- * Answers watches from this node's recent changes, whether it leads or not. All watches share the reading of the history: one scan follows it as
- * it grows, and a second one brings the watches that start further back up to it.
+ * Serves watches from this node's recent changes, on leaders and followers alike. Watches share two scans of the
+ * history: one follows new changes, and the other catches up watches that start at older revisions.
  */
 export class Watches {
   readonly #node: KvNode;
@@ -56,16 +59,16 @@ export class Watches {
   /** The watches that have seen every change and wait for new ones. */
   readonly #caughtUp: ChangeScan = this.#newScan();
   #catchingUp: ChangeScan = this.#newScan();
-  /** The watches that came while the others catch up, and do so after them. */
+  /** Watches that arrived during the current catch-up scan. They form the next one. */
   #next: ChangeScan = this.#newScan();
   /** The node has applied something that `#caughtUp` may not have seen. */
   #hasNews = false;
   #isReading = false;
   #isListening = false;
   readonly #answers = new AnswerTurns(answerBytesPerTurn);
-  /** Each end counts as 1. They have turns of their own, so that they do not wait behind long answers. */
+  /** Each ending watch has weight 1. A separate queue keeps them from waiting behind large responses. */
   readonly #ends = new AnswerTurns(endsPerTurn);
-  /** The watches of all scans, and those whose answers wait. */
+  /** Number of watches in all scans, plus those with a queued response. */
   #size = 0;
 
   constructor(node: KvNode, maxWaiting: number) {
@@ -124,12 +127,15 @@ export class Watches {
     }
   }
 
-  /** Aborts the signal of a watch, perhaps in a later turn: a connection that closes may have thousands, and each abort makes an error. */
+  /**
+   * Aborts a watch, possibly in a later event-loop iteration. A closing connection may have thousands of watches, and
+   * each abort creates an error object.
+   */
   cancel(abort: AbortController): void {
     this.#ends.schedule(undefined, 1, () => abort.abort());
   }
 
-  /** Throws {@link NotLeaderError} on a node that receives no changes: its watches would wait for ever. */
+  /** Throws {@link NotLeaderError} if this node is not receiving changes, since its watches would wait forever. */
   #checkFollows(): void {
     const { leaderId, removed } = this.#node.status();
     if (leaderId === undefined || removed) throw new NotLeaderError(undefined, undefined);
@@ -145,7 +151,7 @@ export class Watches {
     this.#next.add(watch);
   }
 
-  /** Takes a watch out of its scan at once. `settle` may run in a later turn, as thousands may end for one reason. */
+  /** Removes a watch from its scan immediately. `settle` may be deferred, because thousands can end together. */
   #end(watch: WaitingWatch, settle: () => void): void {
     for (const scan of [this.#caughtUp, this.#catchingUp, this.#next]) scan.delete(watch);
     clearTimeout(watch.timer);
@@ -172,7 +178,7 @@ export class Watches {
 
   /** Reads the history in parts until every watch has seen all of it. */
   async #readAll(): Promise<void> {
-    // The watches of one turn share the first scan.
+    // Yield so that watches added together share the first scan.
     await Promise.resolve();
     for (;;) {
       let hasMore = false;
@@ -191,7 +197,7 @@ export class Watches {
       }
       const isDone = this.#catchingUp.size + this.#next.size === 0 && !(this.#hasNews && this.#caughtUp.size > 0);
       if (isDone) {
-        // In the same instant as the check: a change that is applied a microtask later starts the next reading.
+        // Clear the flag synchronously with the check, so a change applied in the next microtask starts a new read.
         this.#isReading = false;
         return;
       }
@@ -199,7 +205,7 @@ export class Watches {
     }
   }
 
-  /** Lets a scan read as much as one turn allows. Returns whether there is more to read. */
+  /** Advances a scan by one event-loop iteration's budget. Returns whether there is more to read. */
   async #readPart(scan: ChangeScan): Promise<boolean> {
     try {
       const query = { type: 'changes', from: scan.next, visit: scan.visit } as const;
@@ -218,7 +224,7 @@ export class Watches {
     }
   }
 
-  /** Ends the watches whose next changes the history has dropped, and lets the others go on at its oldest revision. */
+  /** Rejects watches that need discarded changes. The rest continue from the oldest available revision. */
   #rejectForgotten(scan: ChangeScan, oldest: LogIndex): void {
     scan.finishMatched();
     for (const watch of scan as Iterable<WaitingWatch>) {
@@ -237,7 +243,7 @@ export class Watches {
       watch.from = Math.max(watch.from, next);
       const leftMs = watch.until - performance.now();
       if (leftMs <= 0) this.#expire(watch);
-      // The other scan has gone further in the meantime: this watch has to catch up again.
+      // The live scan has advanced in the meantime, so this watch must catch up again.
       else if (this.#caughtUp.next > next) this.#add(watch);
       else if (this.#caughtUp.size >= this.#maxWaiting) this.#end(watch, () => watch.reject(this.#overloaded()));
       else {
@@ -250,10 +256,10 @@ export class Watches {
   }
 
   #expire(watch: WaitingWatch): void {
-    // Until the answer has its turn, the scan goes on without this watch.
+    // Capture the position now: the scan continues without this watch while the response is queued.
     const next = Math.max(watch.from, watch.timer ? this.#caughtUp.next : 0);
     this.#end(watch, () => {
-      // The scan may be between two of its parts, and beyond changes that it has found for this watch.
+      // A scan paused between batches may already have passed changes that it found for this watch. Deliver them.
       const last = watch.found.at(-1);
       if (last !== undefined) return this.#answer(watch, last.revision + 1);
       try {
@@ -265,7 +271,7 @@ export class Watches {
     });
   }
 
-  /** An answer takes many times the memory of what was found, so it is made only when it can be sent. */
+  /** Builds the response only once it can be sent, because it uses far more memory than the matched changes. */
   #answer({ call, found, bytes, timer, resolve }: WaitingWatch, next: LogIndex): void {
     clearTimeout(timer);
     const weight = answerOverheadBytes + found.length * changeOverheadBytes + bytes;

@@ -6,13 +6,13 @@ export interface BTree<K, V> {
   get(key: K): V | undefined;
   set(key: K, value: V): boolean;
   delete(key: K): boolean;
-  /** From `lowestKey` on, in order. All pairs are in `reusedArray`, if there is one. */
+  /** Iterates in order from `lowestKey`. If `reusedArray` is given, it is reused for every pair. */
   entries(lowestKey?: K, reusedArray?: (K | V)[]): IterableIterator<[K, V]>;
-  /** Free until one of the two copies is written to. */
+  /** Returns a copy-on-write clone. */
   clone(): BTree<K, V>;
 }
 
-// The package is CommonJS with an ES default export: Node returns the module, other loaders return the class itself. So do its types, which
-// therefore stay out of the declarations of this package.
+// The package is CommonJS with an ES default export: Node returns the module, while other loaders return the class. Its
+// types have the same ambiguity, so they are kept out of this package's declarations.
 export const BTree: new <K, V>(entries: undefined, compare: (a: K, b: K) => number) => BTree<K, V> =
   typeof sorted === 'function' ? sorted : sorted.default;

@@ -14,17 +14,14 @@ export const defaultHistoryLimits: HistoryLimits = { maxChanges: 100_000, maxByt
 /** Bytes for the elements of the arrays and the headers of the strings. */
 const overheadBytes = 100;
 
-/**
- * The latest changes of the map, in order. The history drops the oldest ones beyond its limits, always a whole revision
- * at a time.
- */
+/** The store's most recent changes, in order. When over a limit, evicts the oldest, one whole revision at a time. */
 export class History {
-  /** Of the keys and values, also those that are still in the map. */
+  /** Covers all keys and values, including those still in the store. */
   readonly unreported: Unreported = new Unreported();
   readonly #limits: HistoryLimits;
   /**
-   * A change has one position in these arrays, from {@link #first} on: those before it are dropped already. An object for
-   * each would live just long enough for the garbage collector to copy it twice.
+   * Parallel arrays with one index per change; those before {@link #first} are evicted. An object per change would live
+   * just long enough for the garbage collector to copy it twice.
    */
   #revisions: LogIndex[] = [];
   #keys: string[] = [];

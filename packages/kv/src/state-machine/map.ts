@@ -4,25 +4,25 @@ import type { Stored, Tree } from '../types.js';
 import { BTree } from './btree.js';
 import { Unreported } from './unreported.js';
 
-/** Bytes of heap for each key beside the key and its value: two strings, an object, and a place in the tree. */
+/** Heap overhead per key in bytes: two string headers, an object, and a tree slot. */
 const overheadBytes = 123;
 
-/** The cache grows with the map up to so many slots, which take less than a MiB. */
+/** Maximum number of cache slots (under 1 MiB). The cache grows with the map. */
 const maxSlots = 2 ** 16;
 
 /**
- * The keys and their values: a B-tree, for order and for snapshots, behind a cache of the keys that were used last. A hit
- * saves making a string of the key and searching the tree. A hash table of all keys would take more memory for each, and
- * stop the event loop whenever it grows.
+ * Stores keys and values in a B-tree, for ordering and snapshots, behind a cache of recently used keys. A hit avoids
+ * creating a key string and searching the tree. A full hash table would use more memory per key and block the event
+ * loop on every resize.
  */
 export class KvMap {
   readonly unreported: Unreported = new Unreported();
-  /** What the map has dropped since the latest {@link view}, which still holds it. */
+  /** Data removed from the map but still retained by the latest {@link view}. */
   dropped: { bytes: number; readonly unreported: Unreported } = { bytes: 0, unreported: new Unreported() };
   readonly #tree: Tree = new BTree<string, Stored>(undefined, (a, b) => (a < b ? -1 : a > b ? 1 : 0));
-  /** Holds only what the tree holds. Each key has one slot, and takes it from any other key with the same. */
+  /** A direct-mapped cache of items in the tree. A key evicts any other key in its slot. */
   #cache = emptySlots(16);
-  /** A miss shows here, without a look at the item in the slot, which in a large map lies in cold memory. */
+  /** Detects misses without loading the cached item, which in a large map is unlikely to be in the CPU cache. */
   #hashes = new Int32Array(16);
   #bytes = 0;
   /** Items up to this revision may be shared with a snapshot that is being read. */
@@ -94,7 +94,7 @@ export class KvMap {
     return this.#tree.entries(lowestKey);
   }
 
-  /** Returns the present content, whose latest revision is `latest`. Later changes copy the pages and items that they touch. */
+  /** Returns a copy-on-write view of the current contents, whose latest revision is `latest`. */
   view(latest: LogIndex): Tree {
     this.#sharedThrough = latest;
     this.dropped = { bytes: 0, unreported: new Unreported() };
@@ -117,7 +117,7 @@ function emptySlots(count: number): (Stored | undefined)[] {
   return Array<undefined>(count).fill(undefined);
 }
 
-/** One step of a multiplicative hash. Keys that are chosen to collide only miss the cache. */
+/** One step of a multiplicative hash. Deliberate collisions cause only cache misses. */
 function mix(hash: number, byte: number): number {
   return Math.imul(hash ^ byte, 0x9e3779b1);
 }

@@ -15,7 +15,7 @@ export interface KvMemoryOptions {
   readonly logger?: Logger | undefined;
 }
 
-/** Shares of the limit. Beyond the last one V8 collects garbage most of the time, and the process soon fails. */
+/** Fractions of the limit. Above `failAt`, V8 spends most of its time in GC and the process soon crashes. */
 const warnAt = 0.75;
 const rejectAt = 0.85;
 const failAt = 0.95;
@@ -27,10 +27,10 @@ const MiB = 1024 * 1024;
 const youngBytes = (): number => (Number.parseInt(process.versions.node) < 24 ? 48 : 192) * MiB;
 
 /**
- * Keeps the map from outgrowing the heap. The state machine reports how much it holds; the services reject a command
- * that does not fit before it is appended to the log, because every replica has to apply what the log has.
+ * Keeps the store from outgrowing the heap. The state machine reports its size, and the services reject a command that
+ * does not fit before appending it to the log, because every replica must apply every committed entry.
  *
- * It sets flags of V8 for the whole process, so that a heap which is nearly full does not end it.
+ * Sets process-wide V8 flags so that a nearly full heap does not crash the process.
  */
 export class KvMemory {
   readonly limitBytes: number;
@@ -41,7 +41,7 @@ export class KvMemory {
   readonly #logger: Logger;
   /** Bytes of the map and its history, approximately. */
   #heldBytes = 0;
-  /** The most that they were since the last full garbage collection. */
+  /** Peak of `#heldBytes` since the last full GC. */
   #peakHeldBytes = 0;
   #unreported = nothingUnreported;
   /** Bytes of the commands that are not applied yet. */
@@ -69,7 +69,7 @@ export class KvMemory {
     this.#remedy = options.remedy ?? 'node --max-old-space-size=MiB';
     this.#logger = options.logger ?? silent;
     this.#otherBytes = this.#heapBytes();
-    // Otherwise V8 ends a process that still has room: as soon as four collections in a row free little in a heap that is 80 % full.
+    // Otherwise V8 aborts with memory still free, after four consecutive ineffective GCs on a heap that is 80% full.
     v8.setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
     this.#observer = new hooks.PerformanceObserver((list) => {
       const isFull = list.getEntries().some((entry) => {
@@ -82,8 +82,8 @@ export class KvMemory {
   }
 
   /**
-   * After a full collection the heap holds no garbage, except what was deleted while it ran. That must not count as
-   * needed: while writes are rejected, no further collection may come to correct it.
+   * Corrects the estimate after a full GC. The only garbage left is data deleted during the GC. It must not count as
+   * live, because while writes are rejected there may be no further GC to correct the error.
    */
   #collected(): void {
     const heapBytes = this.#heapBytes();
@@ -107,8 +107,8 @@ export class KvMemory {
   }
 
   /**
-   * Takes the bytes that the state machine holds now, and what they cost beyond. Throws {@link OverloadedError} when the
-   * process is about to run out of memory.
+   * Records the state machine's current size and unreported overhead. Throws {@link OverloadedError} when the process
+   * is about to run out of memory.
    */
   hold(bytes: number, unreported: UnreportedBytes = nothingUnreported): void {
     this.#unreported = unreported;
@@ -116,13 +116,13 @@ export class KvMemory {
     this.#heldBytes = bytes;
     this.#peakHeldBytes = Math.max(this.#peakHeldBytes, bytes);
     const share = this.usedBytes / this.limitBytes;
-    // Every log that an earlier release has accepted must open, so what V8 does not report stops no node.
+    // Exclude memory that V8 does not report, so that a node can always open a log that was previously accepted.
     const unreportedBytes = unreported.gapBytes + (this.#addsExternal ? unreported.externalBytes : 0);
     if (share - unreportedBytes / this.limitBytes > failAt) {
       throw this.#full('the map does not fit the memory of this node', this.limitBytes, 'start it');
     }
     if (share > warnAt === this.#isWarned) return;
-    // Usage may go up and down around the threshold.
+    // Apply hysteresis, since usage may fluctuate around the threshold.
     if (this.#isWarned && share > warnAt - 0.05) return;
     this.#isWarned = !this.#isWarned;
     if (!this.#isWarned) return;
@@ -131,8 +131,8 @@ export class KvMemory {
   }
 
   /**
-   * Reserves room for a command of `bytes` and returns the function that releases it. Throws {@link OverloadedError}
-   * `RAFT_MEMORY_FULL` if there is no room, here or on another member.
+   * Reserves memory for a command of `bytes` and returns a function that releases it. Throws {@link OverloadedError}
+   * `RAFT_MEMORY_FULL` if it does not fit on this node or another member.
    */
   admit(bytes: number): () => void {
     const limitBytes = this.#clusterLimit;
@@ -147,7 +147,7 @@ export class KvMemory {
     };
   }
 
-  /** Takes the memory limits of the other members, each of which has to apply what this node appends to the log. */
+  /** Sets the memory limits of the other members, which must all apply the entries that this node appends. */
   others(limits: ReadonlyMap<string, number>): void {
     this.#lowest = undefined;
     for (const [id, limitBytes] of limits) {

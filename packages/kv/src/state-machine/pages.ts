@@ -1,11 +1,12 @@
 import type * as V8 from 'node:v8';
 
-/** Share of V8's limit. Writes are rejected well below it, so pages beyond it hold garbage or holes. */
+/** Fraction of V8's heap limit. Writes are rejected well below it, so any excess is garbage or fragmentation. */
 const compactAt = 0.95;
 
 /**
- * Has V8 close the holes in its pages when these near its limit. Deleted values leave holes in which larger ones do not
- * fit, and by itself V8 moves only a few MiB in each collection: it ends a process whose heap is a quarter empty.
+ * Forces V8 to compact the heap when its pages approach the limit. Deleted values leave holes too small for larger
+ * values, and by default V8 moves only a few MiB per GC, so a process can run out of memory with a quarter of its heap
+ * free.
  */
 export class Pages {
   readonly #v8: typeof V8;
@@ -19,13 +20,13 @@ export class Pages {
     this.#limitBytes = limitBytes;
   }
 
-  /** Takes the bytes by which the map has grown or shrunk, and measures now and then. */
+  /** Records a change in the store's size, and measures the heap once enough has changed. */
   change(bytes: number): void {
     this.#changedBytes += Math.abs(bytes);
     if (this.#changedBytes > this.#limitBytes / 256) this.measure();
   }
 
-  /** Looks at what the pages take once the young objects have moved there, garbage included. */
+  /** Estimates page usage after young objects are promoted, including garbage, and toggles compaction. */
   measure(): void {
     let bytes = 0;
     for (const space of this.#v8.getHeapSpaceStatistics()) {
@@ -39,7 +40,7 @@ export class Pages {
     this.#compact(false);
   }
 
-  /** Such a collection takes long, as it moves all objects. */
+  /** Toggles compaction on every full GC. It is slow, because it moves all objects. */
   #compact(isWanted: boolean): void {
     if (isWanted === this.#isCompacting) return;
     this.#isCompacting = isWanted;

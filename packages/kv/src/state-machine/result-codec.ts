@@ -15,7 +15,7 @@ export const resultCodec: Codec<KvResult> = {
       case 'delete':
         return response;
       case 'compareAndSet':
-        // The bytes are a view on the session table, which must not stay in memory because of a value.
+        // Copy the value. It is a view of the session table and would otherwise keep the whole table in memory.
         if (response.swapped || response.current === undefined) return response;
         return { ...response, current: { ...response.current, value: detached(response.current.value) } };
       default:

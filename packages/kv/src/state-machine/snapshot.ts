@@ -23,10 +23,10 @@ const twoTo32 = 0x1_0000_0000;
 
 /** Bytes of records in a block, unless a single record is larger: some hundred microseconds of work. */
 const blockBytes = 64 * 1024;
-/** No record is larger, so a greater length is damage: the reader does not wait for its bytes. */
+/** No record is this large, so a greater length indicates corruption and the reader fails immediately. */
 const maxBodyBytes = 256 * 1024 * 1024;
 
-/** Yields the blocks of a tree that no longer changes, and lets the event loop turn after each. */
+/** Yields the blocks of an immutable tree, returning to the event loop after each. */
 export async function* writeSnapshot(tree: Tree, latest: LogIndex): AsyncGenerator<Uint8Array> {
   const seal = sealer();
   const header = newBlock(Kind.header, magic.length + 1);
@@ -86,9 +86,9 @@ function sealer(): (block: Uint8Array, end: number) => Uint8Array {
 type Take = (key: string, value: string, revision: number) => void;
 
 /**
- * Calls `take` for each record, in order, and returns the revision of the latest change. Lets the event loop turn after
- * each block. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stream is truncated, damaged, continues after
- * its end, or has another format; the caller then discards the records that it has taken.
+ * Calls `take` for each record in order, yielding to the event loop after each block, and returns the latest revision.
+ * Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stream is truncated, corrupt, has trailing data, or has an
+ * unknown format. The caller must then discard the records it received.
  */
 export async function readSnapshot(chunks: AsyncIterable<Uint8Array>, take: Take): Promise<LogIndex> {
   const reader = new BlockReader();

@@ -20,10 +20,7 @@ import type {
   StoredChange,
 } from '../types.js';
 
-/**
- * Most keys in one page of a listing, and most bytes of their keys and values; one key at least. The same limits apply
- * to changes.
- */
+/** Maximum items, and key and value bytes, per page of keys or changes. A page can always hold at least one item. */
 const maxPageItems = 1000;
 export const maxPageBytes: number = 1024 * 1024;
 
@@ -32,14 +29,13 @@ export interface KvStateMachineOptions {
   readonly maxHistoryChanges?: number | undefined;
   /** Bytes of memory that the history may take, values that are still in the map included. Default 64 MiB. */
   readonly maxHistoryBytes?: number | undefined;
-  /** Learns how much the map holds, and fails the node before its process runs out of memory. Default: none. */
+  /** Tracks the store's size and fails the node before the process runs out of memory. Default: none. */
   readonly memory?: KvMemory | undefined;
 }
 
 /**
- * The replicated map. Commands are bytes (kv.proto's Command, made by `encodeSet`, `encodeDelete`,
- * `encodeCompareAndSet`). The whole map lives in the JavaScript heap, so Node needs a heap (`--max-old-space-size`)
- * that is larger than its keys and values.
+ * The replicated key-value store. Commands are serialized kv.proto Command messages from `encodeSet`, `encodeDelete` or
+ * `encodeCompareAndSet`. All data lives in the JavaScript heap, so `--max-old-space-size` must exceed its total size.
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
   readonly resultCodec: Codec<KvResult> = resultCodec;
@@ -82,22 +78,18 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     return { type: 'get', found: undefined };
   }
 
-  /**
-   * Yields the state at the time of the call. This copies nothing at first: each page of the tree is copied when it is
-   * next written to.
-   */
+  /** Yields the state as of this call. Tree pages are copied on write, so nothing is copied up front. */
   snapshot(): AsyncIterable<Uint8Array> {
     const { latest } = this.#history;
     return this.#read(writeSnapshot(this.#map.view(latest), latest));
   }
 
   /**
-   * Replaces the state. The history is empty afterwards, so watches continue with later changes. Throws {@link
-   * StorageError} `RAFT_STORAGE_CORRUPT` for an incomplete or damaged stream; the map is empty then.
+   * Replaces the state and clears the history, so watches see only later changes. If the stream is truncated or
+   * corrupt, throws {@link StorageError} `RAFT_STORAGE_CORRUPT` and leaves the store empty.
    */
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    // The old map is dropped first: there may be no memory for two, and the node reads neither before this has
-    // succeeded.
+    // Release the old map first, since two may not fit in memory. The node does not read until the restore succeeds.
     this.#map = new KvMap();
     this.#history = new History(0, this.#historyLimits);
     const map = new KvMap();
@@ -125,10 +117,10 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     } finally {
       this.#readers--;
       try {
-        // While writes are rejected, no command may come to report the room.
+        // Report the freed memory now. While writes are rejected, there may be no next command to do it.
         this.#hold(this.#map);
       } catch {
-        // The snapshot is good even if the map is too large, which the next command reports.
+        // The snapshot is valid even if the store is too large. The next command reports that error.
       }
     }
   }

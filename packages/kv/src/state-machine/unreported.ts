@@ -7,20 +7,20 @@ const minLength = 2048;
 const minExternalLength = 1_031_913;
 
 /**
- * Bytes that a string may leave empty at the ends of pages: only two of 88,000 bytes fit in one. It is taken to lie in a
- * page whose rest is just too small for another, as strings of other sizes in between can bring that about.
+ * Estimates the bytes that a string wastes at the end of a page; for example, only two 88,000-byte strings fit in one.
+ * Assumes the worst case, which mixed sizes can cause: the remaining space is just too small for another such string.
  */
 function gapOf(length: number): number {
   if (length < minLength || length > pageBytes / 2) return 0;
   return Math.ceil((length * pageBytes) / (usableBytes - length)) - length;
 }
 
-/** The gap that a command of so many bytes may cause. Its value may share a page though the whole would not. */
+/** The gap that a command of this size may cause. Its value may fit in a shared page even if the command does not. */
 export function gapOfCommand(bytes: number): number {
   return bytes > pageBytes ? 0 : gapOf(Math.min(bytes, pageBytes / 2));
 }
 
-/** What strings cost beyond the bytes that V8 reports as used. */
+/** Memory used by strings in addition to what V8 reports. */
 export interface UnreportedBytes {
   /** Bytes at the ends of pages, in a bad case. V8's limit counts whole pages. */
   readonly gapBytes: number;

@@ -68,7 +68,7 @@ export function encodeKeyValue(
   const valueBytes = value === undefined || value.length === 0 ? 0 : bytesFieldBytes(value.length);
   const bodyBytes = keyBytes + valueBytes;
   const length = before + bytesFieldBytes(bodyBytes);
-  // A request is sent at once; a command alone is its caller's, who may keep it.
+  // Requests are sent immediately and can use the pool. A bare command cannot, because the caller may keep it.
   const out = before === 0 ? new Uint8Array(length) : allocatePooled(length);
   out[before] = tag;
   let at = writeVarint(out, before + 1, bodyBytes);

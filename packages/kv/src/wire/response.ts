@@ -48,7 +48,7 @@ export type KeyValueAnswer =
 
 export type KvResponse = KeyValueAnswer | ClusterAnswer | ErrorResponse;
 
-/** Bytes of an answer, or of an item in it, beside keys and values; approximate. */
+/** Approximate overhead in bytes of a response or item, excluding keys and values. */
 const smallBytes = 16;
 
 export function resultBody(result: AppliedResult): Body {
@@ -70,14 +70,14 @@ function foundBody(found: KvValue | undefined): kvV1.GetResponse.$Properties {
   return found === undefined ? {} : { found: true, value: found.value, revision: found.revision };
 }
 
-/** Takes the answer to a get or a list. */
+/** Converts the result of a get or list query. */
 export function answerBody(answer: KvAnswer): Body {
   if (answer.type === 'get') return { get: foundBody(answer.found) };
   if (answer.type === 'list') return { list: { items: [...answer.items], more: answer.more } };
   throw new Error(`an answer with ${answer.type} goes to watches`);
 }
 
-/** The answer to a get, from a value as the map holds it. The value is copied once, to its place in the Response. */
+/** Builds a get response from a stored binary string, copying the value only once. */
 export function encodedValueBody(binary: string, revision: LogIndex): Body {
   const encoded = encodeFound(true, binary, revision);
   const end = encoded.length - varintFieldBytes(revision);
@@ -93,7 +93,7 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
   return change.type === 'delete' ? { key, revision, deleted: true } : { key, revision, value: change.value };
 }
 
-/** Throws {@link InvalidArgumentError} if the entry was not a command: a server of another version let it into the log. */
+/** Throws {@link InvalidArgumentError} for a malformed command, which another server version may have accepted. */
 export function encodeResult(result: KvResult): Uint8Array {
   if (result.type === 'set') return encodeSetResult(result.revision);
   if (result.type === 'malformed') throw new InvalidArgumentError('the command is malformed: nothing was changed');
@@ -106,7 +106,7 @@ export function encodeBody(body: Body): Uint8Array {
   return encodeResponse(body);
 }
 
-/** The approximate size of an answer in bytes. */
+/** Returns the approximate size of a response in bytes. */
 export function bodyBytes({ get, list, watch, compareAndSet }: Body): number {
   if (get) return smallBytes + (get.value?.length ?? 0);
   let bytes = smallBytes + (compareAndSet?.current?.value?.length ?? 0);
@@ -125,7 +125,7 @@ const revisionTag = 0x08;
 const GetTag = { found: 0x08, value: 0x12, revision: 0x18 } as const;
 const nothing = new Uint8Array(0);
 
-/** Encodes the answer to a get by hand, because it is on the hot path. */
+/** Encodes a get response without the generated encoder, because it is on the hot path. */
 function encodeFound(found: boolean, value: Uint8Array | string, revision: LogIndex): Uint8Array {
   const bodyBytes =
     (found ? 2 : 0) + (value.length === 0 ? 0 : bytesFieldBytes(value.length)) + varintFieldBytes(revision);
@@ -159,7 +159,7 @@ function decodeFound(bytes: Uint8Array): KvResponse {
   return { type: 'get', found: found ? { value, revision } : undefined };
 }
 
-/** Encodes the answer to a set by hand, because it is on the hot path. */
+/** Encodes a set response without the generated encoder, because it is on the hot path. */
 function encodeSetResult(revision: number): Uint8Array {
   const bodyBytes = varintFieldBytes(revision);
   const out = new Uint8Array(bytesFieldBytes(bodyBytes));
@@ -168,7 +168,7 @@ function encodeSetResult(revision: number): Uint8Array {
   return out;
 }
 
-/** Decodes an answer, whose byte fields are views on `bytes`. Throws {@link DecodeError}. */
+/** Decodes a response. Its byte fields are views of `bytes`. Throws {@link DecodeError}. */
 export function decodeResponse(bytes: Uint8Array): KvResponse {
   if (bytes[0] === BodyTag.set) return decodeSetResult(bytes);
   if (bytes[0] === BodyTag.get) return decodeFound(bytes);

@@ -23,21 +23,21 @@ import { statusRequest } from './request.js';
 const endSessionTimeoutMs = 1000;
 
 /**
- * The methods that all clients have, whatever the state machine. A client finds the leader and follows it. Any number of
- * calls may be in flight, over one connection.
+ * Methods shared by all clients, regardless of the state machine. A client discovers and follows the leader, and
+ * multiplexes concurrent calls over one connection.
  *
- * Commands are sent in a session, which opens with the first one. A command whose outcome is unknown is retried until the
- * deadline, and is applied once. Close the client after use.
+ * Commands are sent in a session, which opens on the first command. A command with an unknown outcome is retried until
+ * its deadline and applied at most once. Close the client after use.
  *
- * Every call ends by its deadline, with its result or with an error:
- * - `RAFT_UNKNOWN_OUTCOME`: a change may or may not be applied, because of the deadline, an abort, or a session that the
- *   cluster has dropped. Reads never fail with it.
- * - These codes mean that the change was certainly not applied: `RAFT_TIMEOUT` (no leader responded in time; the message
- *   has the last reason), `RAFT_INVALID_ARGUMENT`, `RAFT_OVERLOADED` (too many calls in flight here), `RAFT_ABORTED` (the
- *   signal, or the client was closed), and codes of the server, such as `RAFT_STORAGE_FULL`.
+ * Every call resolves or rejects by its deadline:
+ * - `RAFT_UNKNOWN_OUTCOME`: the write may or may not have been applied, because of the deadline, an abort, or an
+ *   expired session. Reads never fail with this code.
+ * - The write was definitely not applied: `RAFT_TIMEOUT` (no leader responded in time; the message includes the last
+ *   error), `RAFT_INVALID_ARGUMENT`, `RAFT_OVERLOADED` (too many calls in flight on this client), `RAFT_ABORTED` (the
+ *   signal aborted or the client was closed), and server codes such as `RAFT_STORAGE_FULL`.
  *
- * After the cluster was restored from a backup or restarted empty, the client opens a new session. A call with a log index
- * from before rejects with `RAFT_HISTORY_CHANGED`: read the current state again.
+ * If the cluster is restored from a backup or restarted empty, the client opens a new session. Calls that use an
+ * earlier log index reject with `RAFT_HISTORY_CHANGED`; read the current state again.
  */
 export class ClusterClient {
   readonly #dispatcher: Dispatcher<never>;
@@ -62,8 +62,8 @@ export class ClusterClient {
   }
 
   /**
-   * Takes a snapshot on one server, which is given as for {@link status}; it rejects like that too. A snapshot may take
-   * longer than the default timeout.
+   * Takes a snapshot on one server. Addressing and errors are as for {@link status}. May take longer than the default
+   * timeout.
    */
   async snapshot(server: NodeId, options: CallOptions = {}): Promise<SnapshotInfo> {
     const request = { type: 'snapshot', encode: protoRequest({ snapshot: {} }), kind: 'read' } as const;
@@ -76,8 +76,8 @@ export class ClusterClient {
   }
 
   /**
-   * Changes settings of one server until it stops, and resolves with all that hold now; without changes it only asks for them. The server is given
-   * as for {@link status}; it rejects like that too, and with `RAFT_INVALID_ARGUMENT` for settings with which it could not start.
+   * Changes one server's settings until it stops, and resolves with all current settings. Omit `changes` to only read
+   * them. Addressing and errors are as for {@link status}; invalid settings reject with `RAFT_INVALID_ARGUMENT`.
    */
   async configure(
     server: NodeId,
@@ -96,7 +96,7 @@ export class ClusterClient {
     return membership;
   }
 
-  /** Describes what a change of members would do, or rejects with the error of that change. */
+  /** Previews a membership change, or rejects with the error that the change would cause. */
   async previewMembers(
     change: MembershipChange,
     options: CallOptions & Pick<MembershipOptions, 'expected'> = {},
@@ -107,9 +107,9 @@ export class ClusterClient {
   }
 
   /**
-   * Changes the members in one joint change. New voters catch up first, which may take longer than the default timeout.
-   * With `expected`, the index of the membership that the change starts from, it can be repeated safely. Rejects also
-   * with `RAFT_CHANGE_IN_PROGRESS`, `RAFT_CONFIGURATION_CONFLICT`, `RAFT_LEARNER_BEHIND`, `RAFT_MEMBER_UNREACHABLE`.
+   * Changes the membership in one joint consensus change. New voters catch up first, which may exceed the default
+   * timeout. Set `expected` to the index of the starting membership to make retries safe. Can also reject with
+   * `RAFT_CHANGE_IN_PROGRESS`, `RAFT_CONFIGURATION_CONFLICT`, `RAFT_LEARNER_BEHIND` or `RAFT_MEMBER_UNREACHABLE`.
    */
   async changeMembers(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
     const body = {
@@ -154,17 +154,17 @@ export class ClusterClient {
     return this.#dispatcher.sessionId;
   }
 
-  /** Ends the calls in flight: with `RAFT_UNKNOWN_OUTCOME` if a change may be done, otherwise with `RAFT_ABORTED`. */
+  /** Rejects in-flight calls with `RAFT_UNKNOWN_OUTCOME` if a write may have been applied, or else `RAFT_ABORTED`. */
   close(): void {
     this.#dispatcher.close();
   }
 
-  /** Lets the cluster drop the session, for at most a second, and then closes the client. */
+  /** Ends the session, waiting at most one second, and then closes the client. */
   async [Symbol.asyncDispose](): Promise<void> {
     try {
       await this.#dispatcher.endSession(endSessionTimeoutMs);
     } catch (error) {
-      // Without this the session expires in time.
+      // Failure is harmless, because the session eventually expires.
       if (!(error instanceof RaftError)) throw error;
     } finally {
       this.close();

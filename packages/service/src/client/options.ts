@@ -4,41 +4,39 @@ import { checkTimeout } from '../check-timeout.js';
 import type { Peers } from './servers.js';
 
 export interface ClientOptions {
-  /** Servers to start with: their addresses, or their addresses by node id. The client learns the others from them. */
+  /** Seed servers, as addresses or addresses by node id. The client discovers the others from them. */
   readonly peers: Peers;
   /** Opens channels to the servers. The package of each network transport provides one. */
   readonly connector: Connector;
   /**
-   * Shows the servers what this client may do, where they ask for that. It travels as it is: only TLS hides it. Read it from a file or the
-   * environment, not from the source. Default: none.
+   * Access token, for servers that require one. It is sent in plaintext unless TLS is used. Load it from a file or the
+   * environment instead of hard-coding it. Default: none.
    */
   readonly token?: string | undefined;
   /**
-   * Milliseconds until a call fails. Default 5000, and up to 60,000 while its long request or answer is still moving. A
-   * timeout that is given, here or to the call, is never extended.
+   * Call timeout in milliseconds. Default 5000, extended up to 60,000 while a large request or response is still being
+   * transferred. An explicit timeout, set here or per call, is never extended.
    */
   readonly timeoutMs?: number | undefined;
-  /** Calls in flight; the client rejects more with `RAFT_OVERLOADED`. Default 10,000. */
+  /** Maximum calls in flight. Additional calls are rejected with `RAFT_OVERLOADED`. Default 10,000. */
   readonly maxInFlight?: number | undefined;
   /**
-   * Milliseconds before a call is repeated once all servers were tried: doubled from `min` up to `max`, of which a
-   * random part from a half to the whole is waited. Default 20 to 200.
+   * Retry backoff in milliseconds, applied after all servers have been tried. Doubles from `min` to `max`; with jitter,
+   * the actual delay is 50-100% of that. Default 20 to 200.
    */
   readonly backoffMs?: { readonly min: number; readonly max: number } | undefined;
   /**
-   * Makes changes in a session, which opens with the first one: a change whose outcome is unknown is repeated until the
-   * deadline, and done once. Without sessions a change is repeated only if it was certainly not done. Default true.
+   * Sends writes in a session, which opens on the first write. A write with an unknown outcome is retried until its
+   * deadline and applied at most once. Without sessions, a write is retried only if it was definitely not applied.
+   * Default true.
    */
   readonly sessions?: boolean | undefined;
   /**
-   * Milliseconds without a change after which the client keeps its session from expiring. It must be shorter than the
-   * servers' session timeout. Default 300,000.
+   * Milliseconds without a write before the client sends a session keep-alive. Must be shorter than the servers'
+   * session timeout. Default 300,000.
    */
   readonly keepAliveMs?: number | undefined;
-  /**
-   * Milliseconds between two requests for the current members, which the client sends along with calls; 0: never.
-   * Default 5000.
-   */
+  /** Milliseconds between membership refreshes, which are sent alongside calls. 0 disables them. Default 5000. */
   readonly refreshMs?: number | undefined;
   /** Default `Math.random`. */
   readonly random?: Random | undefined;
@@ -48,7 +46,7 @@ export interface ClientOptions {
 
 export interface ResolvedClientOptions {
   readonly timeoutMs: number;
-  /** Takes the place of `timeoutMs` while a long request or answer is moving. */
+  /** Replaces `timeoutMs` while a large request or response is being transferred. */
   readonly movingTimeoutMs: number;
   readonly maxInFlight: number;
   readonly backoffMs: { readonly min: number; readonly max: number };
