@@ -1,19 +1,28 @@
 import type { HardState, LogBatch, SnapshotMeta, Storage, StorageIdentity, TermRun } from '@raft/core';
 import { memoryStorage } from './memory-storage.js';
 
-/** Where {@link journaledStorage} keeps its records. Each is an object that `structuredClone` can copy, and has to come back alike. */
+/**
+ * The record store behind {@link journaledStorage}. Each record is an object that `structuredClone` can copy, and must
+ * be read back unchanged.
+ */
 export interface Journal {
   /** Resolves with all records, in order. Rejects while another process has the journal open. */
   open(): Promise<readonly unknown[]>;
-  /** Adds a record, and resolves once it is durable. A crash before may leave it out, but nothing in its place. */
+  /**
+   * Appends a record and resolves once it is durable. A crash before then may lose the record, but must not leave a
+   * partial one.
+   */
   append(record: unknown): Promise<void>;
-  /** Puts a single record in the place of all, and resolves once it is durable. After a crash there is one or the other. */
+  /**
+   * Atomically replaces all records with a single one, and resolves once it is durable. After a crash, the journal
+   * contains either the old records or the new one.
+   */
   replace(record: unknown): Promise<void>;
-  /** Safe to call twice, and after an `open` that has rejected. */
+  /** Idempotent, and safe to call after `open` has failed. */
   close(): Promise<void>;
 }
 
-/** The first record of a journal: all that there was when it began. Each further record is a {@link LogBatch}. */
+/** The first record of a journal: a checkpoint of the full state. Every later record is a {@link LogBatch}. */
 interface Beginning {
   readonly owner: StorageIdentity;
   readonly storeId: string;
@@ -22,8 +31,9 @@ interface Beginning {
 }
 
 /**
- * Makes a durable storage of a journal: everything is in memory, and in records from which the next `open` makes the same again. For a log and a
- * snapshot of some megabytes, in a place that has no storage of its own, such as the database of a browser.
+ * Creates a durable storage backend from a journal. All data is kept in memory and also written to the journal, which
+ * the next `open` replays. Use it for logs and snapshots of a few megabytes, on platforms without a dedicated backend,
+ * such as a browser's database.
  */
 export function journaledStorage(journal: Journal): Storage {
   let memory = memoryStorage();
@@ -32,14 +42,14 @@ export function journaledStorage(journal: Journal): Storage {
   let base: TermRun = { index: 0, term: 0 };
   let last: Promise<unknown> = Promise.resolve();
 
-  /** Calls run one after the other, so that none sees what is not durable yet. */
+  /** Serializes calls, so that no call observes data that is not durable yet. */
   function inTurn<T>(call: () => Promise<T>): Promise<T> {
     const result = last.then(call);
     last = result.catch(() => {});
     return result;
   }
 
-  /** After a failed write the content of the journal is unknown, so nothing more is accepted. */
+  /** Closes the storage if the write fails, because the contents of the journal are then unknown. */
   async function durably(write: Promise<void>): Promise<void> {
     try {
       await write;

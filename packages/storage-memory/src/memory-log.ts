@@ -1,7 +1,7 @@
 import { InvalidArgumentError, StorageError } from '@raft/core';
 import type { Entry, LogBatch, LogIndex, TermRun } from '@raft/core';
 
-/** The log as an array, which begins with the entry after `#base`. */
+/** An array-backed log. The first element is the entry after `#base`. */
 export class MemoryLog {
   #base: TermRun = { index: 0, term: 0 };
   #entries: Entry[] = [];
@@ -21,8 +21,8 @@ export class MemoryLog {
   }
 
   /**
-   * Throws {@link InvalidArgumentError} when the batch does not fit the log, and {@link StorageError} `RAFT_STORAGE_FULL` when it
-   * would make the log too large. Then nothing changes.
+   * Throws {@link InvalidArgumentError} if the batch is inconsistent with the log, and {@link StorageError}
+   * `RAFT_STORAGE_FULL` if the log would exceed its size limit. In both cases the log is unchanged.
    */
   apply(batch: LogBatch): void {
     this.#check(batch);
@@ -96,7 +96,7 @@ export class MemoryLog {
   }
 }
 
-/** Adds some 64 bytes for the entry object itself. */
+/** Estimates memory use, allowing 64 bytes of overhead per entry object. */
 function bytesOf(entries: readonly Entry[]): number {
   return entries.reduce((sum, { data }) => sum + data.length + 64, 0);
 }

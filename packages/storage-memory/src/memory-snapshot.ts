@@ -22,7 +22,7 @@ export function memorySnapshotWriter(
   return {
     async write(chunk) {
       use();
-      // The caller may reuse its buffer, and `slice` copies nothing of a Buffer.
+      // Copy the chunk, because the caller may reuse its buffer. `slice` would not copy a Buffer.
       chunks.push(new Uint8Array(chunk));
       size += chunk.length;
     },

@@ -17,19 +17,20 @@ import type { MemorySnapshot } from './memory-snapshot.js';
 
 export interface MemoryStorageOptions {
   /**
-   * The largest size of the log in bytes, at least 1. Entries that exceed it are rejected with `RAFT_STORAGE_FULL` until the log is
-   * compacted; terms and votes are not. The snapshot does not count. Default 1 GiB.
+   * The maximum log size in bytes, at least 1. Appends that would exceed it fail with `RAFT_STORAGE_FULL` until the log
+   * is compacted, but terms and votes can still be written. The snapshot does not count toward the limit. Default: 1
+   * GiB.
    */
   readonly maxBytes?: number;
 }
 
 /**
- * A storage that keeps everything in memory: for tests, trials and clusters that may lose their data. Throws
+ * Creates an in-memory storage backend for tests, experiments and clusters that can afford to lose their data. Throws
  * {@link InvalidArgumentError} for invalid options.
  *
- * The data end with the process. They survive `close` and a later `open` of the same object, so that a test can restart a node. Each
- * new object has a store id of its own, by which a cluster recognises a restarted process that has lost its log and its votes: the
- * node receives the log like a learner, and has no vote until it is readmitted.
+ * The data is lost when the process exits. It survives closing and reopening the same object, so a test can restart a
+ * node. Each new object has a unique store ID, which lets the cluster detect that a restarted process has lost its log
+ * and its vote. Such a node receives the log like a learner and cannot vote until it is readmitted.
  */
 export function memoryStorage(options: MemoryStorageOptions = {}): Storage {
   warnOfMisspeltOptions(options, { maxBytes: true });
@@ -48,7 +49,7 @@ class MemoryStorage implements Storage {
   #snapshot: MemorySnapshot | undefined;
   #writing: SnapshotWriter | undefined;
   #open = false;
-  /** Counts the calls of `open`. Snapshot readers from an earlier session are closed. */
+  /** Incremented by each `open`, which invalidates snapshot readers from earlier sessions. */
   #session = 0;
 
   constructor(maxBytes: number) {

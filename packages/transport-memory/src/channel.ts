@@ -7,11 +7,11 @@ import type { Hub } from './hub.js';
 export interface MemoryConnectorOptions {
   /** The client's name for `cut` and `partition`. Default `client`. */
   readonly id?: string;
-  /** Bytes of requests in flight on one channel; the channel rejects more. Default 64 MiB. */
+  /** The maximum bytes of in-flight requests per channel. Further requests are rejected. Default: 64 MiB. */
   readonly maxPendingBytes?: number;
 }
 
-/** `nodeId` identifies the connector's clients as that member. */
+/** If `nodeId` is set, servers see the connector's requests as coming from that member. */
 export function createConnector(hub: Hub, options: MemoryConnectorOptions = {}, nodeId?: NodeId): Connector {
   const { id = 'client', maxPendingBytes = 64 * 1024 * 1024 } = options;
   return {

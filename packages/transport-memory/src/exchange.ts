@@ -2,7 +2,7 @@ import { ChannelError, onAbort } from '@raft/core';
 import type { Address, Call, Caller, ChannelErrorCode, RequestOptions } from '@raft/core';
 import type { Endpoint, Hub } from './hub.js';
 
-/** A request and its answer. */
+/** A request and its response. */
 export interface Exchange {
   readonly answer: Promise<Uint8Array>;
   /** Fails the request at the client, and cancels the server's call. */
@@ -12,7 +12,8 @@ export interface Exchange {
 const defaultTimeoutMs = 5000;
 
 /**
- * Sends a request after this turn. Client and server end separately: a server may answer after the client has failed.
+ * Sends a request after the current event-loop iteration. The client and server sides finish independently, so the
+ * server may respond after the request has already failed on the client.
  */
 export function exchange(
   hub: Hub,
@@ -61,7 +62,7 @@ export function exchange(
     cancelled?.oncancel?.();
   }
 
-  /** Returns the server's call unless it has ended before. */
+  /** Ends the server's call and returns it, or returns undefined if no call is active. */
   function endCall(): Call | undefined {
     const ended = server?.call;
     server?.endpoint.release(onServerClosed);
@@ -80,7 +81,7 @@ export function exchange(
     if (endpoint === undefined) return fail('RAFT_CHANNEL_LOST', `nobody listens at ${address}`);
     arrived = true;
     if (!hub.clientConnected(client, endpoint.nodeId)) return;
-    /** Only the first end of a call counts. Its answer is lost if the way back is cut. */
+    /** Completes the call at most once. The response is lost if the link from the server to the client is cut. */
     const end = (report: () => void): void => {
       if (endCall() === undefined) return;
       clock.defer(() => {

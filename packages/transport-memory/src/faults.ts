@@ -1,18 +1,18 @@
 import { InvalidArgumentError } from '@raft/core';
 
-/** Faults of messages between nodes. Rates are probabilities in [0, 1], drawn for each message. */
+/** Faults to inject into messages between nodes. Rates are per-message probabilities in [0, 1]. */
 export interface Faults {
-  /** The message is lost. */
+  /** The probability that a message is lost. */
   readonly dropRate?: number;
-  /** The message arrives twice, the second time with a delay of its own. */
+  /** The probability that a message is delivered twice. The duplicate is delayed independently. */
   readonly duplicateRate?: number;
-  /** The message may overtake earlier ones; needs a `delayMs` that varies. */
+  /** The probability that a message may overtake earlier ones. Requires `delayMs.min < delayMs.max`. */
   readonly reorderRate?: number;
-  /** Milliseconds until the message arrives, drawn uniformly. The order is kept except for `reorderRate`. */
+  /** The delivery delay in milliseconds, uniformly distributed. Order is preserved unless `reorderRate` is set. */
   readonly delayMs?: { readonly min: number; readonly max: number };
 }
 
-/** Throws {@link InvalidArgumentError} for rates and delays out of range. */
+/** Throws {@link InvalidArgumentError} if a rate or delay is out of range. */
 export function checkFaults(faults: Faults): Faults {
   for (const name of ['dropRate', 'duplicateRate', 'reorderRate'] as const) {
     const rate = faults[name] ?? 0;

@@ -18,7 +18,7 @@ export interface Hub {
   leave(endpoint: Endpoint): void;
 }
 
-/** A started transport, as the network uses it. */
+/** The network's view of a started transport. */
 export interface Endpoint {
   readonly nodeId: NodeId;
   receiver(group: GroupId): Receiver | undefined;

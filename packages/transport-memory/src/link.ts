@@ -25,12 +25,12 @@ interface Delayed {
 
 export function createLink(options: LinkOptions): Link {
   const { clock, random, deliver } = options;
-  /** Messages that arrive together after this turn of the event loop. */
+  /** Messages to deliver as one batch after the current event-loop iteration. */
   let ready: Message[] = [];
-  /** Sorted by time of arrival; for equal times, in the order of sending. */
+  /** Sorted by arrival time, then by send order. */
   const delayed: Delayed[] = [];
   let timer: { readonly at: number; readonly handle: Timer } | undefined;
-  /** The latest arrival so far. Messages that keep their order do not arrive before it. */
+  /** The latest arrival time scheduled so far. A message that is not reordered never arrives earlier than this. */
   let lastAt = 0;
   let queuedBytes = 0;
 

@@ -10,52 +10,59 @@ import { createTransport } from './transport.js';
 import type { MemoryTransportOptions } from './transport.js';
 
 export interface MemoryNetworkOptions {
-  /** Clock for delays and turns. Default {@link systemClock}. */
+  /** The clock that schedules message delivery. Default: {@link systemClock}. */
   readonly clock?: Clock;
-  /** Draws the faults. Default `seededRandom(1)`, so that a single-threaded test is repeatable. */
+  /** The random source for faults. Default: `seededRandom(1)`, so that single-threaded tests are reproducible. */
   readonly random?: Random;
-  /** Initial faults. Default none: every message arrives once, in order, after the turn in which it was sent. */
+  /**
+   * The initial faults. Default: none, so every message is delivered once and in order, after the event-loop iteration
+   * in which it was sent.
+   */
   readonly faults?: Faults;
-  /** Bytes in flight from one node to another in one group; newer messages are dropped. Default 64 MiB. */
+  /** The maximum bytes in flight from one node to another, per group. Further messages are dropped. Default: 64 MiB. */
   readonly maxQueuedBytes?: number;
 }
 
-/** Returns true for a message that the network drops. */
+/** Returns true if the network should drop the message. */
 export type Block = (message: Message, group: GroupId) => boolean;
 
 /**
- * A network within one process that connects all started nodes. Cutting a connection also drops its messages in flight.
- * Cuts add up until they are healed, and survive a restart of the node. A receiver's `peerDown` is called after the
- * turn in which a peer was closed or cut off, even in one direction, and `peerUp` after the turn in which it was
- * started or healed.
+ * An in-process network that connects all started nodes. Cutting a connection also drops its in-flight messages. Cuts
+ * accumulate until they are healed, and survive node restarts.
+ *
+ * A receiver's `peerDown` is called when a peer is closed or cut off, even in only one direction, and `peerUp` when a
+ * peer is started or reconnected. Both calls are deferred until after the current event-loop iteration.
  */
 export interface MemoryNetwork {
   /**
-   * Makes the transport of a node. Its `start` throws {@link TransportError} `RAFT_ADDRESS_IN_USE` while another
-   * transport of that id or address is started. Nodes find each other by id, so `setPeers` has no effect.
+   * Creates a transport for a node. Its `start` throws {@link TransportError} `RAFT_ADDRESS_IN_USE` if another running
+   * transport has the same ID or address. Messages are routed by node ID, so `setPeers` has no effect.
    */
   transport(options: MemoryTransportOptions): Transport;
-  /** Makes a connector for the nodes' `onCall`. An address is a node's `address` or id. */
+  /** Creates a client connector that sends requests to a node's `onCall`. Connect to the node's `address` or ID. */
   connector(options?: MemoryConnectorOptions): Connector;
-  /** Cuts two nodes, or a client and a node, in both directions. */
+  /** Disconnects two nodes, or a client and a node, in both directions. */
   cut(a: string, b: string): void;
-  /** Drops what `from` sends to `to`. */
+  /** Drops all messages from `from` to `to`. */
   cutOneWay(from: string, to: string): void;
   /**
-   * Separates the nodes of different groups. Nodes that are not named form one more group. Replaces an earlier
-   * partition. Only clients that are named are separated too.
+   * Partitions the network into the given groups, replacing any previous partition. Unlisted nodes form one additional
+   * group. Clients are affected only if they are listed.
    */
   partition(...groups: readonly (readonly string[])[]): void;
-  /** Separates a node from all other nodes, but not from clients. */
+  /** Disconnects a node from all other nodes, but not from clients. */
   isolate(node: NodeId): void;
-  /** Ends the isolation of a node. */
+  /** Reverses `isolate`. */
   rejoin(node: NodeId): void;
-  /** Heals the cut between two; without arguments all cuts, isolations and partitions. Faults stay. */
+  /**
+   * Heals the cut between `a` and `b`. Without arguments, heals all cuts, isolations and partitions. Does not reset the
+   * faults.
+   */
   heal(): void;
   heal(a: string, b: string): void;
   /** Replaces the faults; `{}` or undefined removes them. Throws {@link InvalidArgumentError}. */
   setFaults(faults: Faults | undefined): void;
-  /** Drops every message for which `block` returns true at its arrival. Returns the function that removes the block. */
+  /** Drops every message for which `block` returns true on arrival. Returns a function that removes the block. */
   block(block: Block): () => void;
   /** Counts messages between nodes. `delivered` may exceed `sent` because of duplicates. */
   readonly stats: { readonly sent: number; readonly delivered: number; readonly dropped: number };
@@ -104,7 +111,7 @@ export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork
     return topology.connected(a.nodeId, b.nodeId) && topology.connected(b.nodeId, a.nodeId);
   }
 
-  /** Applies a change of the network and notifies the nodes whose connections it affects. */
+  /** Applies a change to the network and notifies the nodes whose connections it affects. */
   function notifying(change: () => void): void {
     const before = links();
     change();
@@ -140,7 +147,7 @@ export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork
       faults = none ? undefined : checkFaults(next);
     },
     block(block) {
-      // Giving the same function twice adds two blocks.
+      // Wrap the function, so that passing the same one twice adds two independent blocks.
       const own: Block = (message, group) => block(message, group);
       blocks.add(own);
       return () => void blocks.delete(own);

@@ -1,8 +1,8 @@
 import type { NodeId } from '@raft/core';
 
 /**
- * Tracks which nodes and clients are connected: cuts of directed pairs, isolated nodes and one partition, all until
- * healed.
+ * Tracks connectivity between nodes and clients: one-way cuts, isolated nodes and at most one partition. Each stays in
+ * effect until it is healed.
  */
 export interface Topology {
   cutOneWay(from: string, to: string): void;
@@ -51,7 +51,7 @@ export function createTopology(): Topology {
       !isCut(from, to) && !isolated.has(from) && !isolated.has(to) && sides.get(from) === sides.get(to),
     clientConnected(from, to) {
       if (isCut(from, to)) return false;
-      // A client that no partition names reaches all sides, so that tests can use both.
+      // A client that is not listed in the partition can reach every side, so that a test can talk to all of them.
       const [a, b] = [sides.get(from), sides.get(to)];
       return a === undefined || b === undefined || a === b;
     },

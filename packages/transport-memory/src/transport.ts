@@ -7,9 +7,9 @@ import type { Link } from './link.js';
 
 export interface MemoryTransportOptions {
   readonly nodeId: NodeId;
-  /** Another name for clients, beside the id. Default none. */
+  /** An address that clients can use in addition to the node ID. Default: none. */
   readonly address?: Address;
-  /** Serves clients' requests. Without a handler they are rejected. */
+  /** Handles client requests. Without a handler, they are rejected. */
   readonly onCall?: CallHandler;
 }
 

@@ -6,7 +6,10 @@ import { copyThrown, isFlatError } from './deep-copy.js';
 import { formatOf } from './format.js';
 import type { Format } from './format.js';
 
-/** Functions by name. Each gets the state and whatever else the caller gives; by default all of that is JSON. */
+/**
+ * Functions by name. Each receives the state, followed by the caller's arguments. By default, all of these values must
+ * be JSON.
+ */
 // eslint-disable-next-line typescript/no-explicit-any -- `any` lets each function say what it takes.
 export type StateFunctions<State> = Readonly<Record<string, (state: State, ...args: any[]) => unknown>>;
 
@@ -15,47 +18,55 @@ export type ArgumentsOf<Function> = Function extends (state: never, ...args: inf
   : never;
 type ResultOf<Function> = Function extends (...args: never) => infer Result ? Result : never;
 
-/** A call of one of the functions: its name, then its arguments after the state. */
+/** A function call as a tuple: the function's name, followed by its arguments without the state. */
 export type FunctionCall<Functions> = {
   readonly [Name in keyof Functions]: readonly [Name, ...ArgumentsOf<Functions[Name]>];
 }[keyof Functions];
 
-/** The result of a call of `Functions[Name]`. */
+/** The return type of `Functions[Name]`. */
 export type FunctionResult<Functions, Name extends keyof Functions = keyof Functions> = ResultOf<Functions[Name]>;
 
-/** A state machine whose commands and queries are calls of functions. */
+/** A state machine whose commands and queries are function calls. */
 export interface FunctionsStateMachine<Commands, Queries> extends StateMachine<
   FunctionCall<Commands>,
   FunctionResult<Commands>,
   FunctionCall<Queries>,
   FunctionResult<Queries>
 > {
-  /** Only for the compiler: which functions these are, so that each call has the type of its own result. */
+  /** Exists only at the type level, so that the compiler can infer the result type of each call. */
   readonly functions?: { readonly commands: Commands; readonly queries: Queries };
 }
 
 export interface StateMachineDefinition<State, Commands, Queries> {
   /**
-   * The state before the first command: an object or array of plain JSON, which commands change in place.
-   * Never change it once a cluster has started, not even by a new field: nodes with a snapshot
-   * go on without the field, others replay the log with it, and their states differ without any error. Make the field optional, and let a new
-   * command create it: `state.bids ??= []`.
+   * The state before the first command: a plain JSON object or array, which commands mutate in place.
+   *
+   * Never change this value after a cluster has started, not even to add a field. Nodes that restore a snapshot would
+   * lack the field while nodes that replay the log would have it, so the replicas would silently diverge. Instead, make
+   * the field optional and create it in a new command: `state.bids ??= []`.
    */
   readonly initial: State;
   /**
-   * Each changes the state that it is given and returns what the caller gets. They are deterministic: the same state and arguments lead to
-   * the same on every node, so clocks and random numbers come in as arguments. An error that one throws reaches the caller as
-   * {@link CommandRejectedError}; what it had changed before stays, so check first, then change.
-   * Without a codec, they put only plain objects, arrays, strings, numbers, booleans, null and undefined into the state: no snapshot can be taken of
-   * anything else ({@link NodeStatus.snapshotError}).
+   * Functions that mutate the state and return a result to the caller. They must be deterministic: the same state and
+   * arguments must have the same effect on every node, so pass timestamps and random numbers as arguments.
+   *
+   * If a command throws, the caller receives a {@link CommandRejectedError}. Changes made before the throw are not
+   * rolled back, so validate before you mutate.
+   *
+   * Without a codec, the state may contain only plain objects, arrays, strings, numbers, booleans, null and undefined.
+   * Any other value makes snapshots fail (see {@link NodeStatus.snapshotError}).
    */
   readonly commands: Commands;
-  /** Each answers from the state. One that would change it fails with {@link InvalidArgumentError}: only one node runs it. */
+  /**
+   * Functions that read the state. A query runs on only one node, so one that tries to mutate the state fails with
+   * {@link InvalidArgumentError}.
+   */
   readonly queries: Queries;
   /**
-   * Encodes commands, results and the state in place of JSON. Use {@link structuredCodec} for `Map`, `Set`, `Date`, `bigint` and
-   * `Uint8Array`. With any other codec, each snapshot is decoded and compared with the state before it is stored, and nothing checks
-   * that queries leave the state alone. A codec must always decode what the cluster has stored.
+   * Encodes commands, results and the state instead of JSON. Use {@link structuredCodec} for `Map`, `Set`, `Date`,
+   * `bigint` and `Uint8Array`. With any other codec, each snapshot is decoded and compared with the state before it is
+   * stored, and queries are not checked for mutations. The codec must remain able to decode all data that the cluster
+   * has stored.
    */
   readonly codec?: Codec<unknown>;
   /**
@@ -65,9 +76,11 @@ export interface StateMachineDefinition<State, Commands, Queries> {
 }
 
 /**
- * Defines a state machine by functions, with JSON for commands, results and snapshots. Returns a function that makes one: each node needs a new
- * one each time it starts. Write a {@link StateMachine} instead when the state is large, since a snapshot writes it in one go. Throws {@link InvalidArgumentError}
- * for an initial state that JSON cannot hold.
+ * Defines a state machine from plain functions. By default, commands, results and snapshots are encoded as JSON.
+ * Returns a factory, because a node needs a new instance each time it starts.
+ *
+ * A snapshot serializes the whole state in one step, so implement {@link StateMachine} directly if the state is large.
+ * Throws {@link InvalidArgumentError} if the initial state cannot be encoded.
  */
 export function defineStateMachine<
   State,
@@ -101,7 +114,8 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
 
   // Results and thrown values are copied, so that a caller cannot change the state through them.
   function execute([name, ...args]: readonly unknown[]): unknown {
-    // A node that does not know what the others execute must stop, not skip it.
+    // Look up the command outside the try block. A node that does not know a command must stop, because skipping it
+    // would make this replica diverge from the others.
     const command = functionOf(commands, name);
     try {
       return format.copy(command(state, ...args), `the result of ${String(name)}`);
@@ -116,7 +130,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
       const result = format.runQuery(state, (view) => query(view, ...args));
       return format.copy(result, `the result of ${String(name)}`);
     } catch (error) {
-      // A copy would lose its identity and its private fields.
+      // Rethrow a flat error unchanged, because a copy would lose its identity and its private fields.
       throw isFlatError(error) ? error : copyThrown(error);
     }
   }
@@ -158,7 +172,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
         try {
           return execute(command) as FunctionResult<Commands>;
         } catch (error) {
-          // The node knows only the range of the batch unless the error names the entry.
+          // Attach the entry's index. Otherwise the node could report only the index range of the batch.
           throw Object.assign(error as Error, { logIndex: index });
         }
       }),
@@ -189,7 +203,7 @@ function digestOf<State>(format: Format, state: State, digest: (state: State) =>
   return result as string | Uint8Array;
 }
 
-/** A string would be taken apart into its letters. */
+/** Requires an array, because destructuring would silently split a string into characters. */
 function asCall(call: unknown): readonly unknown[] {
   if (Array.isArray(call)) return call;
   throw new InvalidArgumentError(`a command or query must be an array, not ${typeof call}: ['name', ...arguments]`);

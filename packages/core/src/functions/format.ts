@@ -6,7 +6,7 @@ import { copyJson, decodeJson, encodeJson } from './json.js';
 import { runReadOnly } from './read-only.js';
 import { structuredCodec } from './structured-codec.js';
 
-/** How a state machine of functions stores and copies its values. `what` names the value in an error. */
+/** How a state machine from `defineStateMachine` encodes and copies values. `what` names the value in errors. */
 export interface Format {
   encode(value: unknown, what: string): Uint8Array;
   encodeInitial(initial: unknown): Uint8Array;

@@ -42,7 +42,7 @@ export class Marker {
   readonly #what: string;
   readonly #extent: Extent;
   readonly #allowsStructured: boolean;
-  /** The objects so far and their numbers; in a call only those that hold the present value. */
+  /** The objects visited so far and their numbers. For a `call`, only the ancestors of the current value. */
   readonly #seen = new Map<object, number>();
   readonly #byteArrays: { readonly bytes: Uint8Array; readonly path: Path }[] = [];
   #isStructured = false;
@@ -147,7 +147,7 @@ export class Marker {
       if (this.#extent === 'call' && property === undefined) continue;
       const one = this.#mark(property, at);
       if (one === property) continue;
-      // A copy by spreading has a key `__proto__` as its own, so that the next line writes that one.
+      // Spreading keeps `__proto__` as an own property, so the assignment below sets that and not the prototype.
       if (marked === value) marked = { ...value };
       marked[key] = one;
     }

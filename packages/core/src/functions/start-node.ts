@@ -11,16 +11,16 @@ import type { CallHandler, Transport } from '../transport.js';
 import type { Address, NodeId } from '../types.js';
 import type { ArgumentsOf, FunctionCall, FunctionResult, FunctionsStateMachine } from './define-state-machine.js';
 
-/** The facts of its node that a transport needs. */
+/** The node settings that {@link startNode} passes to a transport factory. */
 export interface TransportOptions {
   readonly nodeId: NodeId;
   readonly clusterId: string;
-  /** Where this node is reached. */
+  /** The address to listen on. */
   readonly listen: Address;
   readonly logger: Logger;
   readonly clock: Clock;
   readonly random: Random;
-  /** Serves clients. Present if the node has a `service`. */
+  /** Handles client requests. Present if the node has a `service`. */
   readonly onCall?: CallHandler;
 }
 
@@ -28,9 +28,9 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
   RaftNodeOptions<Command, Result, Query, Answer>,
   'transport'
 > {
-  /** A transport, or the function that makes one, such as `tcpTransport`. The node starts it, and closes it when it stops. */
+  /** A transport, or a factory such as `tcpTransport`. The node starts the transport and closes it on shutdown. */
   readonly transport: Transport | ((options: TransportOptions) => Transport);
-  /** Where this node is reached. Default: its address in `bootstrap`. */
+  /** The address to listen on. Default: this node's address in `bootstrap`. */
   readonly listen?: Address;
   /**
    * Creates the handler for requests from remote clients, such as `nodeService` of `@raft/service` or `kvService` of
@@ -39,12 +39,15 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
   readonly service?: ((node: NoInfer<RaftNode<Command, Result, Query, Answer>>) => CallHandler) | undefined;
 }
 
-/** A node whose commands and queries are calls of functions: each gives what its function returns. */
+/** A node whose commands and queries are function calls. Each call resolves with its function's return value. */
 export interface FunctionsNode<Commands, Queries> extends Omit<
   RaftNode<FunctionCall<Commands>, unknown, FunctionCall<Queries>, unknown>,
   'propose' | 'read' | 'openSession'
 > {
-  /** {@link RaftNode.propose}; throws {@link CommandRejectedError} besides, with what the function threw. */
+  /**
+   * Like {@link RaftNode.propose}. If the function throws, rejects with a {@link CommandRejectedError} that wraps the
+   * thrown value.
+   */
   propose<Name extends keyof Commands>(
     command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
     options?: ProposeOptions,
@@ -66,8 +69,11 @@ export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Co
 }
 
 /**
- * Starts a node together with its transport, and stops both together. Use {@link createNode} where several groups share a transport.
- * Throws what {@link createNode}, {@link Transport.start} and {@link RaftNode.start} throw; then nothing runs.
+ * Starts a node and its transport. Stopping the node also closes the transport, so use {@link createNode} if several
+ * groups share one.
+ *
+ * Throws the errors of {@link createNode}, {@link Transport.start} and {@link RaftNode.start}. Nothing is left running
+ * after a failure.
  */
 export function startNode<Commands, Queries>(
   options: StartNodeOptions<
@@ -83,7 +89,8 @@ export function startNode<Command, Result, Query, Answer, Machine = StateMachine
 export async function startNode<Command, Result, Query, Answer>(
   options: StartNodeOptions<Command, Result, Query, Answer>,
 ): Promise<RaftNode<Command, Result, Query, Answer>> {
-  // The service needs the node, which needs the transport. No call arrives before the transport has started.
+  // Bind the handler late, because the service needs the node and the node needs the transport. This is safe because no
+  // call arrives before the transport has started.
   let handler: CallHandler | undefined;
   const transport = transportOf(options, options.service && ((call) => handler?.(call)));
   const node: RaftNode<Command, Result, Query, Answer> = createNode({ ...options, transport });
@@ -97,7 +104,7 @@ export async function startNode<Command, Result, Query, Answer>(
   };
   const closeTransport = (): Promise<void> =>
     transport.close().catch((error: unknown) => options.logger?.('error', 'closing the transport failed', { error }));
-  // A node that has stopped itself must not keep its process alive by an unused transport.
+  // Close the transport after a fatal error, so that it does not keep the process alive.
   node.on('fatal', () => void closeTransport());
   try {
     handler = options.service?.(node);
@@ -122,7 +129,7 @@ function transportOf<Command, Result, Query, Answer>(
     );
   }
   const transport = typeof given === 'function' ? given({ ...forTransport(options), onCall }) : given;
-  // A function may pick only some of its options.
+  // Register the handler explicitly, because a factory may ignore the `onCall` option.
   transport.serve?.(onCall);
   return transport;
 }

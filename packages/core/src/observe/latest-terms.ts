@@ -1,10 +1,10 @@
 import type { Raft } from '../consensus/raft.js';
 import type { TermRun } from '../types.js';
 
-/** A status stays small, however many elections the log has seen. */
+/** Keeps the status small, no matter how many terms the log contains. */
 const maxRuns = 16;
 
-/** Finds where the latest terms begin in a log, by bisection, as terms never decrease. */
+/** Finds the first index of each of the latest terms. Binary search works because terms never decrease. */
 export function latestTerms(log: Pick<Raft, 'firstIndex' | 'lastIndex' | 'termAt'>): TermRun[] {
   const runs: TermRun[] = [];
   for (let index = log.lastIndex; index >= log.firstIndex && runs.length < maxRuns; index--) {

@@ -9,22 +9,22 @@ import type { Receiver, Transport } from '../transport.js';
 import type { GroupId, LogIndex, NodeId } from '../types.js';
 import { RoundTrips } from './round-trips.js';
 
-/** Each is called within the work of the node, so it should be quick. Times are in milliseconds. */
+/** Listeners run synchronously on the node's hot path, so they should be fast. Times are in milliseconds. */
 export interface ObserverListeners {
-  /** A write to the log is durable. */
+  /** Called when a log write is durable, with its latency. */
   readonly synced?: ((ms: number) => void) | undefined;
-  /** The state machine shows entries, the first of which was committed so long ago. */
+  /** Called when entries have been applied to the state machine, with the time since the first was committed. */
   readonly applied?: ((ms: number) => void) | undefined;
-  /** A peer has answered a heartbeat of this leader. */
+  /** Called on a leader when a peer responds to a heartbeat, with the round-trip time. */
   readonly roundTrip?: ((peer: NodeId, ms: number) => void) | undefined;
-  /** The node has given messages to its transport, which may lose them. Do not change them. */
+  /** Called when the node passes messages to its transport, which may still drop them. Do not modify them. */
   readonly sent?: ((messages: readonly Message[]) => void) | undefined;
 }
 
 export interface ObserverOptions {
-  /** Default: that of the system. */
+  /** Default: the system clock. */
   readonly clock?: Clock | undefined;
-  /** Receives the errors that listeners throw, which never reach a node. Default: none. */
+  /** Logs errors thrown by listeners. These errors never propagate to the node. Default: no logging. */
   readonly logger?: Logger | undefined;
 }
 
@@ -38,8 +38,8 @@ interface Watch extends Pick<ObserverListeners, 'synced' | 'sent'> {
 const none: readonly Watch[] = [];
 
 /**
- * Measures what the status and the events of a node do not show. Give a node its storage and its transport through the
- * observer, and watch it at any time. One observer serves any nodes and groups of a cluster.
+ * Collects measurements that a node's status and events do not provide. Wrap the node's storage and transport with the
+ * observer, then call `watch` at any time. One observer can serve any number of nodes and groups in a cluster.
  */
 export class Observer {
   readonly #watches = new Map<GroupId | undefined, readonly Watch[]>();
@@ -51,7 +51,7 @@ export class Observer {
     this.#logger = logger;
   }
 
-  /** Measures what the listeners ask for, until the returned function is called. */
+  /** Starts the measurements that the given listeners need. Returns a function that stops them. */
   watch(node: ObservedNode, { synced, applied, roundTrip, sent }: ObserverListeners): () => void {
     const { id, groupId } = node.status();
     const watch: Watch = {
@@ -70,7 +70,7 @@ export class Observer {
     };
   }
 
-  /** Returns the storage to give to a node, for `synced`. */
+  /** Wraps a storage backend. Pass the result to the node to enable `synced`. */
   storage(storage: Storage): Storage {
     let owner: StorageIdentity | undefined;
     return {
@@ -95,7 +95,10 @@ export class Observer {
     };
   }
 
-  /** Returns the transport to give to a node, for `roundTrip` and `sent`. Groups that share a transport share this too. */
+  /**
+   * Wraps a transport. Pass the result to the node to enable `roundTrip` and `sent`. Groups that share a transport can
+   * share the wrapper.
+   */
   transport(transport: Transport): Transport {
     return {
       send: (group, messages) => {

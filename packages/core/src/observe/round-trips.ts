@@ -8,7 +8,10 @@ interface Trip {
   isAnswered: boolean;
 }
 
-/** Times one heartbeat round at a time for each peer. A follower answers a new round at once, without its disk. */
+/**
+ * Measures round-trip time to each peer, one heartbeat round at a time. A follower responds to a new round immediately,
+ * so the result does not include disk latency.
+ */
 export class RoundTrips {
   readonly #trips = new Map<NodeId, Trip>();
   readonly #measured: (peer: NodeId, ms: number) => void;
@@ -33,7 +36,7 @@ export class RoundTrips {
       const trip = this.#trips.get(message.from);
       if (trip?.term !== message.term || trip.isAnswered || message.round < trip.round) continue;
       trip.isAnswered = true;
-      // An answer to a later round may follow an outage, whose length is no round trip.
+      // Ignore responses to later rounds. They may follow an outage, whose duration would distort the measurement.
       if (message.round === trip.round) this.#measured(message.from, now - trip.sentAt);
     }
   }

@@ -1,7 +1,7 @@
 import type { ProposeOptions, RaftNode } from '../node/api.js';
 import type { LogIndex } from '../types.js';
 
-/** The part of a `Tracer` of `@opentelemetry/api` that {@link proposeTraced} uses. */
+/** The subset of the `@opentelemetry/api` `Tracer` that {@link proposeTraced} uses. */
 export interface Tracer {
   startSpan(name: string): {
     setAttribute(key: string, value: string): unknown;
@@ -12,12 +12,13 @@ export interface Tracer {
   };
 }
 
-/** `SpanStatusCode.ERROR` of OpenTelemetry. */
+/** OpenTelemetry's `SpanStatusCode.ERROR`. */
 const errorStatus = 2;
 
 /**
- * Like {@link RaftNode.propose}, within a span `propose` that has the events `appended` and `committed`, and ends when
- * the command is applied. After a change of the leader, `committed` may be that of an entry that replaced the command.
+ * Calls {@link RaftNode.propose} inside a `propose` span. The span records `appended` and `committed` events, and ends
+ * when the command is applied. After a leader change, `committed` may refer to another entry that overwrote the
+ * command.
  */
 export async function proposeTraced<Command, Result>(
   tracer: Tracer,

@@ -2,13 +2,13 @@ import type { Random } from '../../clock.js';
 import type { Message } from '../../messages.js';
 import type { RaftState } from '../state.js';
 
-// Logs of two clusters may hold different entries under the same index and term, and the clusters' nodes may have the
-// same ids and addresses. So the first leader of a cluster makes a UUID, the configuration keeps it, and every message
-// carries it.
+// Two clusters may use the same node IDs and addresses, while their logs hold different entries at the same index and
+// term. To keep them apart, the first leader of a cluster generates a UUID, which is stored in the configuration and
+// included in every message.
 
 type Stamped = { clusterUuid?: string | undefined; recordedStoreId?: string | undefined };
 
-/** Messages of another cluster are dropped and reported. */
+/** Returns true, and reports the sender, if the message is from another cluster and must be dropped. */
 export function isFromOtherCluster(state: RaftState, message: Message): boolean {
   const { clusterUuid, from: id } = message;
   if (clusterUuid === undefined || clusterUuid === '' || clusterUuid === state.clusterUuid) return false;
@@ -18,8 +18,8 @@ export function isFromOtherCluster(state: RaftState, message: Message): boolean 
 }
 
 /**
- * Whether this node's log is that of a cluster without a UUID, which an earlier version began, and the sender leads
- * another cluster: a leader of the same one has recorded the same storage for this node.
+ * Whether this node belongs to a cluster that has no UUID, and the sender leads a different cluster. A leader of the
+ * same cluster would have recorded this node's actual store ID.
  */
 function isUnnamedMember({ configuration, id, options }: RaftState, message: Message): boolean {
   if (message.type !== 'appendEntries' || message.recordedStoreId === undefined) return false;
@@ -28,9 +28,9 @@ function isUnnamedMember({ configuration, id, options }: RaftState, message: Mes
 }
 
 /**
- * Marks messages with the cluster's UUID. Candidates and leaders send the one in their log, because a node that has it
- * committed follows no leader without it. Responses carry a committed UUID only, or a leader could not correct a
- * follower whose log has a UUID that was never committed.
+ * Adds the cluster UUID to messages. Requests carry the UUID in the sender's log even if it is uncommitted, because a
+ * node that has committed the UUID will not follow a leader without it. Responses carry only a committed UUID.
+ * Otherwise, a leader could not repair a follower whose log contains a UUID that was never committed.
  */
 export function stamp(state: RaftState, messages: readonly Message[]): readonly Message[] {
   const { configuration, leader } = state;

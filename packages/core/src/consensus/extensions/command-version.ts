@@ -4,11 +4,11 @@ import { appendEntry } from '../leader.js';
 import type { Leader } from '../state.js';
 import { isSettled } from './readmission.js';
 
-// Members of different versions apply the same log during an upgrade. Each reports the latest version of commands that
-// its state machine understands. Once all understand a later one, the configuration says so, and commands of that
-// version follow it in the log: a member that has not read the one never meets the others.
+// During a rolling upgrade, members that run different versions apply the same log. Each member reports the highest
+// command version that its state machine supports. Once all of them support a newer version, the leader records it in a
+// configuration entry. Commands of that version come later in the log, so a member always sees the entry first.
 
-/** Called in each flush of a leader, so the usual case costs one comparison. */
+/** Called on every leader flush, so the common case returns after one comparison. */
 export function raiseCommandVersion(state: Leader): void {
   const { configuration, id: self, leader, options } = state;
   const inUse = configuration.commandVersion ?? 0;

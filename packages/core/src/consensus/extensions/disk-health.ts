@@ -1,13 +1,13 @@
 import type { RaftState } from '../state.js';
 
-// A node whose disk does not answer, or has no room, must not lead: the others would wait for it, and its heartbeats
-// hide the problem. `transfer.ts` moves the leadership away.
+// A node whose disk is stalled or full must not lead: it would block the cluster while its heartbeats prevent an
+// election. `transfer.ts` transfers leadership away from such a node.
 
 export function isDiskHealthy({ disk, electionTimeoutsMs, now }: RaftState): boolean {
   return disk.retryAt === undefined && now - disk.pendingSince < electionTimeoutsMs.max;
 }
 
-/** Writes take so long that a voter with a faster disk should lead. */
+/** Whether writes are so slow that a voter with a faster disk should lead. */
 export function isDiskSlow({ disk, options }: RaftState): boolean {
   return 2 * (disk.writeTimes.averageMs ?? 0) >= options.electionTimeoutMs.max;
 }
@@ -17,18 +17,21 @@ export function writeStarted({ disk, now, writeSequence }: RaftState): void {
   if (disk.pendingSince === Number.POSITIVE_INFINITY) disk.pendingSince = now;
 }
 
-/** The disk has answered at `answeredAt`, which may be long before this turn. */
+/** Records that a write completed at `answeredAt`, which may be long before the current step. */
 export function writeAnswered(state: RaftState, sequence: number, answeredAt: number): void {
   const { disk, now, options } = state;
   disk.writeTimes.answered(sequence, answeredAt);
   const wasLate = now - disk.pendingSince >= options.electionTimeoutMs.min;
   disk.pendingSince = sequence >= state.writeSequence ? Number.POSITIVE_INFINITY : now;
-  // While the disk was silent this node could not vote, so the candidates get time to ask it again.
+  // This node could not vote while its disk was stalled. Reset the election timer to give candidates time to retry.
   if (wasLate && state.isFollower()) state.drawElectionTimeout();
   if (disk.retrySequence !== undefined && sequence >= disk.retrySequence) diskHasRoom(state);
 }
 
-/** The content of the writes from `sequence` on is written again. Returns false if their rejection is known already. */
+/**
+ * Handles a write that failed because the disk is full. The contents of all writes from `sequence` onward will be
+ * written again. Returns false if this failure has already been handled.
+ */
 export function diskIsFull(state: RaftState, sequence: number): boolean {
   const { disk } = state;
   if (sequence <= disk.rejectedSequence) return false;
@@ -54,19 +57,22 @@ export function diskHasRoom(state: RaftState): void {
   if (state.isFollower()) state.drawElectionTimeout();
 }
 
-/** No other voter has taken over from the leader, so it rejects proposals instead of keeping them waiting. */
+/**
+ * Whether the disk is full and no other voter is about to take over. The leader then rejects proposals instead of
+ * queuing them.
+ */
 export function isFullForLong({ disk, now, options, transfer }: RaftState): boolean {
   if (disk.retryAt === undefined) return false;
   return transfer === undefined || now >= disk.fullSince + options.electionTimeoutMs.max;
 }
 
-/** While the disk is full, only terms and votes are written, and now and then entries, to see if there is room. */
+/** While the disk is full, only terms and votes are written. Entries are retried periodically to detect free space. */
 export function mayWriteEntries({ disk, now }: RaftState): boolean {
   if (disk.retryAt === undefined) return true;
   return disk.retrySequence === undefined && now >= disk.retryAt;
 }
 
-/** When a full disk is tried again; Infinity if nothing has to be. */
+/** When to retry writing to a full disk, or Infinity if no retry is needed. */
 export function diskRetryAt({ disk }: RaftState): number {
   return disk.retrySequence === undefined ? (disk.retryAt ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY;
 }

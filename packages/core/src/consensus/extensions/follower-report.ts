@@ -3,7 +3,7 @@ import type { Progress } from '../progress.js';
 import type { Leader } from '../state.js';
 import { recordClusterUuid, recordContact } from './store-identity.js';
 
-/** Records what a follower reports of itself with each response, beside the results that the paper has. */
+/** Records the status that a follower includes in each response, in addition to the fields in the Raft paper. */
 export function recordReport(state: Leader, progress: Progress, message: AppendEntriesResponse): void {
   const { clusterUuid, commandVersion = 0, from, priority, storeId } = message;
   recordContact(state, from, progress, storeId);

@@ -3,10 +3,10 @@ import type { LogIndex } from '../../types.js';
 import { appendEntry, validateProposal } from '../leader.js';
 import type { RaftState } from '../state.js';
 
-// A follower forwards its clients' commands to the leader. The transport may repeat or delay a message, so each command
-// has a number, and the leader takes it once.
+// A follower forwards client commands to the leader. The transport may duplicate or delay messages, so each command has
+// a sequential request ID, which the leader uses to accept it at most once.
 
-/** Returns the number of the first command, which the others follow; undefined if no leader is known. */
+/** Returns the request ID of the first command (the rest are consecutive), or undefined if no leader is known. */
 export function forward(state: RaftState, commands: readonly ForwardedCommand[]): number | undefined {
   if (!state.isFollower() || state.leaderId === undefined || commands.length === 0) return undefined;
   const id = state.takeRequestIds(commands.length);
@@ -15,17 +15,17 @@ export function forward(state: RaftState, commands: readonly ForwardedCommand[])
   return id;
 }
 
-/** Numbers of one process are closer together than this. Each process starts at a random number. */
+/** Request IDs closer together than this are assumed to be from the same process. Each starts at a random ID. */
 const SAME_PROCESS = 2 ** 20;
-/** The latest processes of a sender whose messages may still arrive. */
+/** How many of a sender's most recent processes to track, since their messages may still be in flight. */
 const MAX_PROCESSES = 8;
-/** Senders whose numbers are remembered. Further ones that are no members get no answer. */
+/** The maximum number of senders to track. Beyond this limit, messages from new non-members are ignored. */
 const MAX_SENDERS = 256;
 
 export function receivePropose(state: RaftState, message: Propose): void {
   const { from, id, commands, term } = message;
   const { taken } = state.forwarding;
-  // A repetition gets no answer, not even from a former leader: "nothing was taken" would be wrong.
+  // Ignore duplicates, even after losing leadership. A rejection would wrongly claim that nothing was accepted.
   if (taken.get(from)?.some((last) => id <= last && id > last - SAME_PROCESS)) return;
   // `taken` does not survive a restart, so this node may have accepted the same message before. Term 0 has no leader.
   if (term > 0 && term <= state.startTerm) return;

@@ -6,13 +6,13 @@ import { requestVotes } from '../election.js';
 import type { RaftState } from '../state.js';
 import type { Founding } from './state.js';
 
-// A cluster begins with the same first entry on each of its nodes. Before a node with an empty log writes that entry,
-// it asks the others by a pre-vote whether they belong to a cluster already: a second cluster would take the first
-// one's place and hide its data.
+// A cluster is bootstrapped by writing the same first entry on every node. Before a node with an empty log writes that
+// entry, it uses a pre-vote to check whether the other nodes already belong to a cluster. Otherwise, a second cluster
+// could replace the existing one and hide its data.
 
-/** Election timeouts after which a majority founds the cluster without the members that do not answer. */
+/** The number of election timeouts after which a majority bootstraps the cluster without the unresponsive members. */
 const PATIENCE = 300;
-/** Rounds of requests without an outcome after which the operator learns what this node waits for. */
+/** The number of unsuccessful request rounds after which the node reports what it is waiting for. */
 const ROUNDS_UNTIL_NOTICE = 5;
 
 export function startFounding(state: RaftState, configuration: Configuration): void {
@@ -23,7 +23,7 @@ export function startFounding(state: RaftState, configuration: Configuration): v
   if (configuration.voters.length === 1) found(state);
 }
 
-/** Asks the other members, once an election timeout. */
+/** Polls the other members once per election timeout. */
 export function continueFounding(state: RaftState, founding: Founding): void {
   if (state.now < state.electionDeadline) return;
   const { configuration, established, newcomers, majorityFoundsAt } = founding;
@@ -44,7 +44,10 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
   return message.type === 'requestVoteResponse';
 }
 
-/** A node without any entry grants the pre-vote, and a node that has seen no election is in term 1 at most. */
+/**
+ * Classifies the sender as new if it granted the pre-vote (its log is empty) or its term is at most 1 (it has seen no
+ * election).
+ */
 function newcomerAnswered(state: RaftState, founding: Founding, message: RequestVoteResponse): void {
   const { configuration, newcomers } = founding;
   if (message.granted || message.term <= 1) newcomers.add(message.from);
@@ -52,7 +55,7 @@ function newcomerAnswered(state: RaftState, founding: Founding, message: Request
   if (configuration.voters.every((id) => newcomers.has(id))) found(state);
 }
 
-/** A candidate with nothing but the first entry has founded the cluster, so this node does the same, then votes. */
+/** A candidate whose log has only the first entry has just bootstrapped the cluster. Do the same before voting. */
 function foundWith(state: RaftState, { configuration }: Founding, request: RequestVote): void {
   const hasFounded = request.lastLogIndex === 1 && request.lastLogTerm === 1 && !request.preVote;
   if (hasFounded && configuration.voters.includes(request.from)) found(state);

@@ -4,12 +4,12 @@ import { membersOf } from '../configuration.js';
 import type { RaftState } from '../state.js';
 import { hasOtherStorage } from './store-identity.js';
 
-// Why this node is not elected: the operator gets the missing voters, and a removed node learns of its removal.
+// Diagnoses failed elections: tells the operator which votes are missing, and tells a removed node that it was removed.
 
-/** Campaigns in a row without a leader before the missing votes are reported. */
+/** The number of consecutive failed campaigns after which the missing votes are reported. */
 export const CAMPAIGNS_UNTIL_NOTICE = 8;
 
-/** Called before each campaign that follows an election timeout; looks at the answers to the last one. */
+/** Called before each campaign triggered by an election timeout. Evaluates the responses to the previous campaign. */
 export function countCampaign(state: RaftState): void {
   if (++state.attempts.campaigns === CAMPAIGNS_UNTIL_NOTICE) {
     const { configuration, id, voteAnswers } = state;
@@ -32,7 +32,7 @@ export function recordAnswer(state: RaftState, { from, storeId, granted }: Reque
   state.voteAnswers.set(from, isOther ? 'wiped' : granted ? 'granted' : 'refused');
 }
 
-/** A voter may report that this node is removed. Returns whether that is new. */
+/** Records a voter's report that this node was removed. Returns true if the node did not know yet. */
 export function recordRemoval(state: RaftState, { removedBy }: RequestVoteResponse): boolean {
   if (removedBy === undefined || state.isLeader() || state.removedBy !== undefined) return false;
   state.removedBy = state.rareEffects.removed = removedBy;
@@ -40,12 +40,12 @@ export function recordRemoval(state: RaftState, { removedBy }: RequestVoteRespon
 }
 
 /**
- * The committed configuration that no longer names the candidate. Undefined if a later one may still name it, or if the
- * candidate's log is ahead and may hold such a one.
+ * Returns the index of the committed configuration that excludes the candidate. Returns undefined if a later
+ * configuration includes it, or if the candidate's log is ahead and may contain such a configuration.
  */
 export function removalOf({ configurations, log }: RaftState, candidate: RequestVote): LogIndex | undefined {
   const { index } = configurations.at(log.commitIndex);
-  // The first configuration has removed no member.
+  // The initial configuration cannot have removed a member.
   if (log.isBehind(candidate.lastLogIndex, candidate.lastLogTerm) || index <= 1) return undefined;
   const isNamed = configurations.since(index).some((one) => membersOf(one.configuration).has(candidate.from));
   return isNamed ? undefined : index;

@@ -4,10 +4,10 @@ import { isApplySlow } from './apply-health.js';
 import { isDiskSlow } from './disk-health.js';
 import { hasCaughtUp } from '../followers.js';
 
-// Operators may prefer some nodes as leaders. A priority is a wish: a leader transfers its leadership to a voter of a
-// higher priority that has caught up, and a node of priority 0 leads only if no other voter can.
+// Priorities let operators prefer some nodes as leaders, on a best-effort basis. A leader transfers leadership to a
+// higher-priority voter that has caught up, and a node with priority 0 leads only if no other voter can.
 
-/** How often a node of priority 0 asks for a leader before it campaigns, which takes four election timeouts. */
+/** How many times a node with priority 0 asks for a leader before it campaigns. This takes four election timeouts. */
 const LEADER_QUERIES = 2;
 
 /** A node whose state machine is stalled behaves as if its priority were 0. */
@@ -26,7 +26,7 @@ export function victoryReason({ candidate, options }: Candidate): string {
     : 'won the election although its priority is 0: no other voter did';
 }
 
-/** Proposals wait during a transfer, so the pause doubles with each one that fails. */
+/** Backs off exponentially after each failed transfer, because proposals are blocked during a transfer. */
 export function schedulePriorityTransfer({ attempts, leader, now, options }: Leader): void {
   leader.priorityCheckAt = now + 4 * 2 ** Math.min(attempts.priorityTransfers, 5) * options.electionTimeoutMs.max;
 }

@@ -3,21 +3,21 @@ import type { Progress } from '../progress.js';
 import { quorumValue } from '../quorum.js';
 import type { Follower, Leader, RaftState } from '../state.js';
 
-// An idle group sends nothing: with thousands of groups in a process, heartbeats would be all its load. The leader
-// announces with a heartbeat that no other follows, and becomes quiescent once every reachable follower has answered
-// it. A command, a read, a campaign or a lost connection wakes the group.
+// An idle group stops sending messages, because heartbeats would dominate the load of a process with thousands of
+// groups. The leader announces quiescence in a heartbeat, and becomes quiescent once every reachable follower has
+// acknowledged it. A command, a read, a campaign or a lost connection wakes the group.
 //
-// Unreachable members are left out, or one dead node would keep the groups of all others awake. They get in touch when
-// they are back: they ask for the leader, or answer the probes that a quiescent leader sends now and then.
+// The leader does not wait for unreachable members, since one dead node would otherwise keep all of its groups awake.
+// When such a member returns, it asks for the leader or responds to one of the leader's periodic probes.
 
-/** Heartbeat intervals without anything to do after which a leader announces quiescence. */
+/** The number of idle heartbeat intervals after which a leader announces quiescence. */
 const IDLE_HEARTBEATS = 2;
-/** Election timeouts without an answer until a member counts as unreachable. */
+/** The number of election timeouts without a response after which a member is considered unreachable. */
 const SILENT_TIMEOUTS = 4;
 
 export const isQuiescent = ({ quiescence }: RaftState): boolean => quiescence.isQuiescent;
 
-/** There is something to do: a leader sends heartbeats again, and a follower expects them. */
+/** Ends quiescence: a leader resumes sending heartbeats, and a follower expects them again. */
 export function wakeGroup(state: RaftState): void {
   const { leader, quiescence } = state;
   if (leader !== undefined) {
@@ -34,7 +34,7 @@ export function wakeGroup(state: RaftState): void {
 
 // Becoming quiescent
 
-/** A heartbeat round begins. Without anything to do it announces that no other follows. */
+/** Called at the start of a heartbeat round. Announces quiescence if the group has been idle for long enough. */
 export function announceIfIdle(state: Leader): void {
   const { leader, now, options } = state;
   if (!options.quiesce) return;
@@ -68,12 +68,12 @@ export function announcesQuiescence({ leader, log }: Leader, { matchIndex }: Pro
   return leader.announcedRound !== undefined && matchIndex === log.lastIndex;
 }
 
-/** The follower's side. An overtaken message does not count: the leader may have resumed since. */
+/** Applies the leader's quiescence flag on a follower. Ignores stale rounds, as the leader may have resumed since. */
 export function followQuiescence({ follower, options, quiescence }: Follower, round: number, quiesce: boolean): void {
   if (round === follower.receivedRound) quiescence.isQuiescent = quiesce && options.quiesce;
 }
 
-/** The leader becomes quiescent once all reachable followers have answered its announcement. */
+/** Makes the leader quiescent once all reachable followers have acknowledged its announcement. */
 export function quiesceIfAllKnow(state: RaftState): void {
   if (!state.isLeader()) return;
   const { announcedRound } = state.leader;
@@ -86,7 +86,7 @@ export function quiesceIfAllKnow(state: RaftState): void {
 
 // Reachable and unreachable members
 
-/** The connection is lost. Returns whether to wake the group, because its leader or its quorum may be gone. */
+/** Handles a lost connection. Returns true if the group must wake up because it may have lost its leader or quorum. */
 export function memberDisconnected(state: RaftState, peer: NodeId): boolean {
   const { isQuiescent, unreachable } = state.quiescence;
   forgetCluster(state, peer);
@@ -95,8 +95,8 @@ export function memberDisconnected(state: RaftState, peer: NodeId): boolean {
 }
 
 /**
- * The transport has a connection again. Returns whether a leader has to probe the member, because only an answer shows
- * that it takes part in this group again.
+ * Handles a restored connection. Returns true if the leader must probe the member, because only a response proves that
+ * the member is participating in this group again.
  */
 export function memberConnected(state: RaftState, peer: NodeId): boolean {
   const { quiescence, role } = state;
@@ -106,7 +106,7 @@ export function memberConnected(state: RaftState, peer: NodeId): boolean {
   return false;
 }
 
-/** Another process may be there now. */
+/** Forgets that the peer was verified to be in this cluster, because a different process may now have its address. */
 function forgetCluster({ leader }: RaftState, peer: NodeId): void {
   const follower = leader?.progress.get(peer);
   if (follower !== undefined) follower.isSameCluster = false;
@@ -117,12 +117,12 @@ export function probeSoon(state: RaftState, peer: NodeId): void {
   state.quiescence.unreachable.set(peer, { probeAt: state.now, pauseMs: state.options.electionTimeoutMs.max });
 }
 
-/** A member has sent something. The leader may have become quiescent without it. */
+/** Handles a message from a member. If it was unreachable, wakes the leader, which may have quiesced without it. */
 export function memberReturned(state: RaftState, peer: NodeId): void {
   if (state.quiescence.unreachable.delete(peer) && state.isLeader()) wakeGroup(state);
 }
 
-/** Members that have not answered for long although their connections are up. */
+/** Marks members as unreachable if they are connected but have not responded for a long time. */
 function findSilentMembers(state: Leader): void {
   const { max } = state.options.electionTimeoutMs;
   const { unreachable } = state.quiescence;
@@ -136,7 +136,7 @@ export function isQuorumReachable({ configuration, quiescence: { unreachable } }
   return unreachable.size === 0 || quorumValue(configuration, (id) => (unreachable.has(id) ? 0 : 1)) > 0;
 }
 
-/** When a quiescent leader has to act: to probe an unreachable member, or at once if it has lost its quorum. */
+/** When a quiescent leader must next probe an unreachable member. Returns 0 (immediately) if it has lost its quorum. */
 export function nextProbeAt(state: Leader): number {
   let at = Number.POSITIVE_INFINITY;
   if (!isQuiescent(state)) return at;

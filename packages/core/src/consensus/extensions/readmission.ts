@@ -9,8 +9,9 @@ import { newUuid } from './cluster-uuid.js';
 import { isUnrecorded, storeOf, withStores } from './store-identity.js';
 
 /**
- * Adds to the configuration the storage ids that it lacks, and the cluster's UUID: when all are known, or else the
- * known ones after an election timeout. A learner's storage is replaced, because a learner has given no vote.
+ * Adds missing store IDs and the cluster UUID to the configuration. Waits up to one election timeout for all store IDs
+ * to be known, then records those that are. A learner's store ID is simply overwritten, because a learner has no vote
+ * to lose.
  */
 export function completeConfiguration(state: Leader): void {
   if (!state.leader.mustRecord || !isSettled(state)) return;
@@ -27,9 +28,9 @@ export function completeConfiguration(state: Leader): void {
 }
 
 /**
- * A cluster of an earlier version gets its UUID once all members can store one: the others omit it from their
- * snapshots, and the cluster could get a second one. For the same reason a UUID that a member knows comes before a new
- * one.
+ * Chooses a UUID for a cluster that has none. An existing cluster gets one only once all members can store it: a member
+ * that cannot would omit it from its snapshots, and the cluster could end up with a second UUID. For the same reason, a
+ * UUID that a member already knows is preferred to a new one.
  */
 function chooseClusterUuid(state: Leader): string | undefined {
   if (state.leader.newClusterUuid !== '') return state.leader.newClusterUuid;
@@ -51,7 +52,7 @@ export function wipedMembers(state: Leader): NodeId[] {
   return wiped;
 }
 
-/** The next step to restore wiped voters: they become learners, and voters again once they have caught up. */
+/** Returns the next step in readmitting wiped voters: demote them to learners, then promote them once caught up. */
 export function readmission(state: Leader): Change | undefined {
   if (!isSettled(state)) return undefined;
   const { voters } = state.configuration;
@@ -61,7 +62,7 @@ export function readmission(state: Leader): Change | undefined {
   return restored.length > 0 ? { add: restored } : undefined;
 }
 
-/** The leader has committed an entry of its own term, and no change of the configuration is in progress. */
+/** Whether the leader has committed an entry in its own term and no configuration change is in progress. */
 export function isSettled(state: Leader): boolean {
   const { commitIndex } = state.log;
   return (

@@ -4,10 +4,10 @@ import type { WriteTimes } from './write-times.js';
 // The parts of `RaftState` that belong to the extensions.
 
 export interface Quiescence {
-  /** A leader sends no heartbeats, or a follower expects none, until there is something to do. */
+  /** While true, a leader sends no heartbeats and a follower expects none. */
   isQuiescent: boolean;
   readonly unreachable: Map<NodeId, UnreachableMember>;
-  /** The host resumes other groups first (`Raft.hold`). */
+  /** Whether this group is waiting while the host resumes other groups first (`Raft.hold`). */
   isHeld: boolean;
 }
 
@@ -19,14 +19,14 @@ interface UnreachableMember {
 
 export interface DiskHealth {
   readonly writeTimes: WriteTimes;
-  /** Since when the disk has left a write unanswered; Infinity: no write is in flight. */
+  /** When the current wait for the disk began, or Infinity if no write is in flight. */
   pendingSince: number;
-  /** Rejections of writes up to this one are known. */
+  /** Failures of writes up to this sequence number have already been handled. */
   rejectedSequence: number;
-  /** When entries are written next while the disk is full; undefined: the disk has room. */
+  /** When to retry writing entries to a full disk. Undefined if the disk is not full. */
   retryAt: number | undefined;
   fullSince: number;
-  /** The write that finds out whether there is room again. */
+  /** The sequence number of the write that tests whether space is available again. */
   retrySequence: number | undefined;
 }
 
@@ -42,19 +42,19 @@ export interface ApplyHealth {
 
 export interface Forwarding {
   /**
-   * The last number that the leader has taken of each sender's commands, for each of the sender's latest processes: a
-   * lower one is a repetition. It outlives the leadership.
+   * The last request ID that the leader has seen from each recent process of each sender. IDs up to that one are
+   * duplicates. This is kept after the node loses leadership.
    */
   readonly taken: Map<NodeId, readonly number[]>;
   nextRequestId: number | undefined;
 }
 
 export interface Founding {
-  /** The members that the operator named. */
+  /** The initial configuration that the operator specified. */
   readonly configuration: Configuration;
-  /** The members that have answered and belong to no cluster, this node included. */
+  /** The members that have responded and do not belong to a cluster yet, including this node. */
   readonly newcomers: Set<NodeId>;
-  /** A member that has seen an election: it belongs to a cluster, or has just founded this one. */
+  /** A member that has seen an election, so it belongs to an existing cluster or has just bootstrapped this one. */
   established: NodeId | undefined;
   readonly majorityFoundsAt: number;
   rounds: number;

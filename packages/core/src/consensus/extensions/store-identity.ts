@@ -5,11 +5,11 @@ import type { Progress } from '../progress.js';
 import type { Leader, RaftState } from '../state.js';
 import { newUuid } from './cluster-uuid.js';
 
-// A storage gets a random id when it is created, and the configuration records with which storage each member takes
-// part. A member that comes back with another storage has lost its log and its vote, so neither its votes nor its
-// acknowledgements count until it is admitted again (`readmission.ts`).
+// Each store gets a random ID when it is created, and the configuration records the store ID of every member. A member
+// that returns with a different store ID has lost its log and its vote, so neither its votes nor its acknowledgments
+// count until it is readmitted (`readmission.ts`).
 
-/** Whether `id` was admitted with another storage than `storeId`. An unknown id matches any other. */
+/** Whether member `id` was admitted with a store ID other than `storeId`. An unknown store ID matches any ID. */
 export function hasOtherStorage({ stores }: Configuration, id: NodeId, storeId: string): boolean {
   const recorded = stores[id];
   return recorded !== undefined && recorded !== '' && storeId !== '' && recorded !== storeId;
@@ -20,18 +20,19 @@ export function hasLostStorage({ configuration, id, options }: RaftState): boole
 }
 
 /**
- * This node or the candidate may have lost the record of a vote. A candidate whose log is ahead may know of an
- * admission with a new storage that this node has not seen, and counts the vote only if it does.
+ * Whether this node or the candidate may have lost its record of a vote. The check is skipped if the candidate's log is
+ * ahead: that log may contain a readmission that this node has not seen, and the candidate counts the vote only if it
+ * does.
  */
 export function isVoteUnreliable(state: RaftState, request: RequestVote): boolean {
   if (state.log.isBehind(request.lastLogIndex, request.lastLogTerm)) return false;
   return hasLostStorage(state) || hasOtherStorage(state.configuration, request.from, request.storeId);
 }
 
-/** Reported storages of a member that are remembered. */
+/** The maximum number of reported store IDs to remember per member. */
 const MAX_REPORTED_STORES = 100;
 
-/** The leader has received a reply of its own term. */
+/** Called when the leader receives a response from its current term. */
 export function recordContact(state: Leader, id: NodeId, progress: Progress, storeId: string): void {
   progress.contactAt = state.now;
   progress.hasAnswered = true;
@@ -40,11 +41,11 @@ export function recordContact(state: Leader, id: NodeId, progress: Progress, sto
   compareStore(state, id, progress);
 }
 
-/** Called for each new storage id and each new configuration. */
+/** Checks a member's store ID against the configuration. Called whenever either changes. */
 export function compareStore(state: Leader, id: NodeId, progress: Progress): void {
   const { configuration } = state;
   const isOther = hasOtherStorage(configuration, id, progress.storeId);
-  // Two processes with one id replace each other again and again: each storage is reported once.
+  // Report each store ID only once, because two processes with the same node ID would keep displacing each other.
   if (isOther && isVoter(configuration, id) && !progress.reportedStores.has(progress.storeId)) {
     if (progress.reportedStores.size >= MAX_REPORTED_STORES) progress.reportedStores.clear();
     progress.reportedStores.add(progress.storeId);
@@ -54,7 +55,7 @@ export function compareStore(state: Leader, id: NodeId, progress: Progress): voi
   if (isOther ? !isVoter(configuration, id) : isUnrecorded(state, id)) state.leader.mustRecord = true;
 }
 
-/** The storage id of a member as last received; empty if it is unknown or the member is removed. */
+/** The store ID that a member last reported. Empty if it is unknown or the member has been removed. */
 export function storeOf(state: Leader, id: NodeId): string {
   if (id === state.id) return state.options.storeId;
   const progress = state.leader.progress.get(id);
@@ -64,7 +65,7 @@ export function storeOf(state: Leader, id: NodeId): string {
 export const isUnrecorded = (state: Leader, id: NodeId): boolean =>
   storeOf(state, id) !== '' && (state.configuration.stores[id] ?? '') === '';
 
-/** `stores` with the ids of `members` that are known. */
+/** Returns a copy of `stores`, updated with the known store IDs of `members`. */
 export function withStores(
   state: Leader,
   stores: Configuration['stores'],
@@ -78,17 +79,17 @@ export function withStores(
   return result;
 }
 
-/** A new leader completes the configuration: with its own storage, and in a new cluster with the cluster's UUID. */
+/** Decides whether a new leader must add its own store ID or the cluster UUID to the configuration. */
 export function planRecording(state: Leader): void {
   const { configuration, id, leader, log, options } = state;
-  // A storage without an id does not keep the cluster's UUID either.
+  // A storage backend without a store ID does not persist the cluster UUID either.
   leader.mustRecord =
     options.storeId !== '' && (configuration.stores[id] === undefined || configuration.clusterUuid === undefined);
-  // No member can know another UUID while the log holds nothing but the first entry.
+  // While the log contains only the first entry, no member can have a UUID yet, so it is safe to generate one.
   leader.newClusterUuid = leader.mustRecord && log.lastIndex <= 1 ? newUuid(options.random) : '';
 }
 
-/** A follower has reported the UUID of its cluster, which the configuration may lack. */
+/** Records the cluster UUID that a follower reported. The configuration may not contain it yet. */
 export function recordClusterUuid(state: Leader, progress: Progress, clusterUuid: string | undefined): void {
   progress.isSameCluster = clusterUuid !== undefined && clusterUuid === state.configuration.clusterUuid;
   if (progress.clusterUuid === clusterUuid) return;

@@ -9,24 +9,25 @@ import { stamp } from './cluster-uuid.js';
 import { leavesCampaignToOthers } from './priority.js';
 import { isQuiescent, isQuorumReachable, quiesceIfAllKnow, wakeGroup } from './quiescence.js';
 
-// Events that wake a quiescent group, and the contact of its members without heartbeats.
+// Handles the events that wake a quiescent group, and keeps members in contact while there are no heartbeats.
 
-/** Election timeouts between two probes of an unreachable member, at most: the pause doubles with each. */
+/** The maximum interval between probes of an unreachable member, in election timeouts. It doubles up to this limit. */
 const LONGEST_PAUSE = 16;
 
-/** Called after the consensus has handled a message. */
+/** Called after the Raft core has handled a message. */
 export function wakeForMessage(state: RaftState, message: Message): void {
   switch (message.type) {
     case 'appendEntriesResponse':
       return message.rejection === undefined && message.round > 0 ? quiesceIfAllKnow(state) : wakeGroup(state);
     case 'requestVote':
-      // A removed node that has missed its removal would campaign for ever. It lacks the latest entries.
+      // Ignore a non-member with an outdated log. A node that missed its own removal campaigns forever, and would keep
+      // the group awake.
       if (
         !membersOf(state.configuration).has(message.from) &&
         !state.log.isCandidateUpToDate(message.lastLogIndex, message.lastLogTerm)
       )
         return;
-      // The quiescent leader has to answer before the candidate tries again, or it would be deposed for its silence.
+      // Wake the quiescent leader too. It must send a heartbeat before the candidate retries, or it will be deposed.
       if (isQuiescent(state) && state.isFollower() && state.leaderId !== undefined)
         replyWithTerm(state, state.leaderId);
       return wakeGroup(state);
@@ -37,7 +38,7 @@ export function wakeForMessage(state: RaftState, message: Message): void {
   }
 }
 
-/** A quiescent leader probes unreachable members. Without a quorum it has to find out that it cannot lead. */
+/** Probes unreachable members from a quiescent leader. Without a quorum, wakes the leader so that it can step down. */
 export function probeUnreachable(state: Leader): void {
   if (!isQuorumReachable(state)) return wakeGroup(state);
   startHeartbeatRound(state);
@@ -50,9 +51,9 @@ export function probeUnreachable(state: Leader): void {
 }
 
 /**
- * Whether this node asks for a leader when its election timeout elapses. A node of priority 0 does so before it
- * campaigns. A node that was restarted while its group is quiescent does so too: its connections may have survived, and
- * then no other member knows that it needs a heartbeat.
+ * Whether this node should ask for a leader when its election timeout elapses. A node with priority 0 does so before it
+ * campaigns. So does a node that restarted while its group was quiescent: its connections may have stayed open, in
+ * which case no other member knows that it needs a heartbeat.
  */
 export function needsLeader(state: RaftState): boolean {
   const { configuration, founding, id, leaderId, options, removedBy } = state;
@@ -62,18 +63,21 @@ export function needsLeader(state: RaftState): boolean {
 }
 
 /**
- * Sends pre-votes that this server has no use for: they wake a quiescent group, and its leader answers with a
- * heartbeat. The pauses grow, because there may be no leader.
+ * Sends pre-vote requests only to wake a quiescent group, whose leader then responds with a heartbeat. Backs off
+ * exponentially, because there may be no leader.
  */
 export function askForLeader(state: RaftState): void {
-  // Votes of an earlier campaign count no more.
+  // Step down so that votes from an earlier campaign no longer count.
   if (!state.isFollower()) stepDown(state, 'this node cannot campaign: it asks for a leader');
   state.drawElectionTimeout();
   state.electionDeadline += (2 ** Math.min(state.attempts.leaderQueries++, 4) - 1) * state.electionTimeoutMs;
   requestVotes(state, true);
 }
 
-/** The last messages of a leader that stops: quiescent followers would not notice its end otherwise. */
+/**
+ * Returns the heartbeats that a leader sends on shutdown. Without them, quiescent followers would not notice that it is
+ * gone.
+ */
 export function finalHeartbeats(state: RaftState): readonly Message[] {
   if (!state.isLeader() || !state.options.quiesce) return [];
   wakeGroup(state);

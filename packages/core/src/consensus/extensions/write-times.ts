@@ -1,20 +1,20 @@
 import type { RaftOptions } from '../options.js';
 
-/** A single slow write often shows a busy host, not a slow disk, so the shortest of the last writes counts. */
+/** Each sample is the fastest of this many recent writes, because one slow write often just means a busy host. */
 const COMPARED_WRITES = 3;
-/** An election timeout is at least as long as this many writes, and its range at least as wide. */
+/** The minimum election timeout, and the width of the timeout range, are at least this many write latencies. */
 const WRITES_PER_TIMEOUT = 3;
-/** The multiple of the option that the largest election timeout reaches with a slow disk. */
+/** With a slow disk, the maximum election timeout grows to at most this multiple of the configured value. */
 const LONGEST_TIMEOUT = 10;
 
-/** How long this node's disk takes to make a write durable. It measures one write at a time. */
+/** Tracks how long this node's disk takes to make a write durable. Measures one write at a time. */
 export class WriteTimes {
   readonly #options: Pick<RaftOptions, 'electionTimeoutMs'>;
   #sequence: number | undefined;
   #startedAt = 0;
   /** Durations of the last writes, in milliseconds. */
   readonly #latest: number[] = [];
-  /** Milliseconds, on average; the latest writes count most. Undefined before the first. */
+  /** The exponential moving average in milliseconds. Undefined until the first write completes. */
   averageMs: number | undefined;
 
   /** The options may change while the node runs. */
@@ -23,8 +23,8 @@ export class WriteTimes {
   }
 
   /**
-   * The range of election timeouts. It grows with a slow disk, because an election takes a write on the candidate's
-   * disk and then one on the voters'. It never falls below the option, which leases rely on.
+   * The effective election timeout range. It grows when the disk is slow, because an election requires a write on the
+   * candidate followed by one on the voters. It never falls below the configured range, which leases rely on.
    */
   get electionTimeoutsMs(): RaftOptions['electionTimeoutMs'] {
     const { electionTimeoutMs } = this.#options;
@@ -43,7 +43,7 @@ export class WriteTimes {
     if (this.#sequence === undefined || sequence < this.#sequence) return;
     this.#latest.push(answeredAt - this.#startedAt);
     if (this.#latest.length > COMPARED_WRITES) this.#latest.shift();
-    // A write that hangs must not dominate the average for long.
+    // Cap the sample, so that a stalled write does not dominate the average for long.
     const ms = Math.min(...this.#latest, LONGEST_TIMEOUT * this.#options.electionTimeoutMs.max);
     this.averageMs = ((this.averageMs ?? 0) + ms) / 2;
     this.#sequence = undefined;
