@@ -8,21 +8,21 @@ import { crc32 } from './crc32.js';
 import { FrameCheck } from './frame-check.js';
 import { VERSION } from './framing.js';
 
-/** Chunks that may wait to be written. A leader has fewer in flight, so more are dropped. */
+/** Maximum chunks queued for writing. This exceeds the leader's window, and any further chunks are dropped. */
 const MAX_WAITING = 16;
 
 export interface ReceiverHost {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The first index that a snapshot must cover to be of use here. */
+  /** The minimum index that a snapshot must cover to be useful to this node. */
   neededIndex(): LogIndex;
-  /** Resolves when no other snapshot is being written, with the function that ends the reservation. */
+  /** Acquires the snapshot write lock and resolves with a function that releases it. */
   reserve(): Promise<() => void>;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
   answer(chunk: InstallSnapshot, answer: Pick<InstallSnapshotResponse, 'offset' | 'outcome' | 'index'>): void;
   /**
-   * Restores the state machine from the snapshot, which is durable, and resets the log if it conflicts. Never rejects;
-   * resolves with false if the snapshot cannot be read back and has to be sent again.
+   * Restores the state machine from the persisted snapshot and resets the log if it conflicts. Never rejects. Resolves
+   * with false if the snapshot cannot be read back and must be sent again.
    */
   install(meta: SnapshotMeta): Promise<boolean>;
   broken(error: unknown): void;
@@ -39,18 +39,18 @@ interface Incoming {
 }
 
 /**
- * Writes the snapshot that a leader sends, chunk by chunk. It replaces the present one only once it is complete and
- * undamaged.
+ * Writes a snapshot from the leader to storage, chunk by chunk. The current snapshot is replaced only after the new one
+ * is complete and its checksums are verified.
  */
 export class SnapshotReceiver {
   readonly #host: ReceiverHost;
   readonly #idleMs: number;
   #waiting: InstallSnapshot[] = [];
   #incoming: Incoming | undefined;
-  /** The latest complete snapshot, with one of its chunks to recognize the others. */
+  /** The last fully received snapshot. `chunk` identifies its stream, so that duplicate chunks are recognized. */
   #complete: { readonly chunk: InstallSnapshot; readonly size: number; isInstalled: boolean } | undefined;
   #work: Promise<void> | undefined;
-  /** Rises whenever the present stream is abandoned, so that work in progress for it has no effect. */
+  /** Incremented when the current stream is abandoned, which invalidates any work in progress for it. */
   #epoch = 0;
   /** The last epoch whose partial snapshot has been removed. */
   #clearedEpoch = 0;
@@ -68,17 +68,18 @@ export class SnapshotReceiver {
       if (this.#isStopped) return;
       const complete = this.#complete;
       if (isSameStream(chunk, complete?.chunk)) this.#answerComplete(chunk);
-      // Another snapshot has to wait until this one is installed.
+      // Do not accept another snapshot until the completed one is installed.
       else if (complete?.isInstalled === false) this.#answer(chunk, 0);
       else if (this.#waiting.length < MAX_WAITING) this.#waiting.push(chunk);
     }
-    // Without anything to write, the work would end before it is assigned, and a finished promise would stay there.
+    // Start draining only if chunks are queued. Otherwise `#drain` would finish before the assignment and leave a
+    // settled promise in `#work`, which would block all later work.
     if (this.#waiting.length > 0) this.#work ??= this.#drain();
   }
 
   /**
-   * Abandons a stream of another term, whose leader leads no more. A leader that is only unreachable may go on with its
-   * stream.
+   * Abandons a stream from another term, since its sender is no longer the leader. A stream from the current term is
+   * kept, so that a temporarily unreachable leader can resume it.
    */
   termIs(term: Term): void {
     const present = this.#incoming ?? this.#waiting[0];
@@ -87,7 +88,7 @@ export class SnapshotReceiver {
     this.#abandon();
   }
 
-  /** Resolves once nothing is written to the storage. */
+  /** Resolves once all storage writes have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#waiting = [];
@@ -165,7 +166,7 @@ export class SnapshotReceiver {
     this.#host.logger('info', `a snapshot comes from ${leader}`, { index: chunk.snapshot.index });
   }
 
-  /** A complete snapshot holds committed entries only, so it is installed even if its leader leads no more. */
+  /** A complete snapshot covers only committed entries, so it is installed even if its sender is no longer leader. */
   async #finish(chunk: InstallSnapshot, incoming: Incoming): Promise<void> {
     if (!incoming.check.isWhole) return this.#rejectDamaged(chunk, incoming.check.foreignVersion);
     await incoming.writer.commit();
@@ -182,7 +183,10 @@ export class SnapshotReceiver {
     this.#answer(chunk, 0, 'refused');
   }
 
-  /** Every chunk arrived as it was sent, so the leader's own snapshot is damaged, and it has to take another. */
+  /**
+   * Rejects a snapshot that failed verification. Every chunk passed its own checksum, so the leader's copy is either
+   * corrupt and must be retaken, or in an unsupported format.
+   */
   async #rejectDamaged(chunk: InstallSnapshot, foreignVersion: number | undefined): Promise<void> {
     await this.#abort();
     const reason =

@@ -12,8 +12,8 @@ import { SnapshotStream } from './stream.js';
 import type { StreamEnd } from './stream.js';
 
 /**
- * Times in a row that a damaged snapshot is replaced at once for one follower. After that, the consensus asks again
- * later.
+ * Maximum consecutive times that a corrupt snapshot is immediately retaken for one follower. After that, the Raft core
+ * requests a snapshot again later.
  */
 const MAX_REPLACEMENTS = 3;
 
@@ -29,13 +29,13 @@ export interface SenderHost {
   readonly clock: Clock;
   readonly logger: Logger;
   openSnapshot(): Promise<SnapshotReader | undefined>;
-  /** Takes a snapshot of the applied state. Keeps the present one if it shows that state and is not `damaged`. */
+  /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `damaged` is false. */
   takeSnapshot(damaged: boolean): Promise<unknown>;
-  /** Returns false when the consensus wants the stream to end. */
+  /** Returns false if the Raft core no longer wants the stream. */
   send(peer: NodeId, term: Term, chunk: SnapshotChunk): boolean;
-  /** The follower has not installed the snapshot. The consensus asks for another stream later. */
+  /** Reports that the follower did not install the snapshot. The Raft core requests another stream later. */
   failed(peer: NodeId, why: 'silent' | 'refused'): void;
-  /** This node cannot make an undamaged snapshot, so another one should lead. */
+  /** Hands over leadership, because this node cannot produce a valid snapshot. */
   transferLeadership(): void;
   broken(error: StorageError): void;
 }
@@ -47,14 +47,15 @@ interface Job {
   meta: SnapshotMeta | undefined;
   stream: SnapshotStream | undefined;
   isCancelled: boolean;
-  /** Whether the consensus has asked for another snapshot meanwhile: the present one does not suffice. */
+  /** Whether the Raft core requested another snapshot during this job, which means that this one is not enough. */
   isRequestedAgain: boolean;
 }
 
 type End = StreamEnd | 'none';
 
 /**
- * Sends the leader's snapshot to the followers that need it: a few at a time, the others in the order of the requests.
+ * Sends the leader's snapshot to followers that need it. Up to `maxStreams` transfers run concurrently, and the rest
+ * wait in request order.
  */
 export class SnapshotSender {
   readonly #host: SenderHost;
@@ -62,7 +63,7 @@ export class SnapshotSender {
   readonly #rateLimit: RateLimit;
   readonly #jobs = new Map<NodeId, Job>();
   readonly #running = new Map<Job, Promise<void>>();
-  /** The same snapshot has the same number in each attempt, so a follower can go on with the chunks that it has. */
+  /** A snapshot keeps its stream id across attempts, so that a follower can resume a partial transfer. */
   #streamId = 0;
   #streamMeta: Pick<SnapshotMeta, 'index' | 'term'> | undefined;
 
@@ -72,7 +73,7 @@ export class SnapshotSender {
     this.#rateLimit = new RateLimit(options.bytesPerSecond);
   }
 
-  /** Does nothing while a stream to the follower is in progress. */
+  /** Queues a transfer to the follower. If one already exists for this term, only records the repeated request. */
   start(peer: NodeId, term: Term): void {
     const present = this.#jobs.get(peer);
     if (present?.term === term) {
@@ -90,14 +91,14 @@ export class SnapshotSender {
     if (job?.meta === undefined || job.term !== answer.term || job.streamId !== answer.streamId) return;
     job.stream?.answered(answer);
     this.#next();
-    // A follower names a later index if it has compacted its log up to there, and needs a later snapshot. Chunks in
-    // flight get the same answer.
+    // A follower that refuses with a higher index has compacted its log up to that index and needs a newer snapshot.
+    // Clear `meta` to ignore the identical responses to chunks that are still in flight.
     if (answer.outcome !== 'refused' || answer.index <= job.meta.index) return;
     job.meta = undefined;
     void this.#take(false);
   }
 
-  /** Cancels the streams of other terms and to other peers. `term` is undefined when this node does not lead. */
+  /** Cancels streams from other terms and to nodes not in `peers`. `term` is undefined if this node is not leader. */
   retain(term: Term | undefined, peers: ReadonlyMap<NodeId, unknown>): void {
     for (const job of this.#jobs.values()) if (job.term !== term || !peers.has(job.peer)) this.#cancel(job);
   }
@@ -107,7 +108,7 @@ export class SnapshotSender {
     return this.#jobs.get(peer)?.stream?.acked;
   }
 
-  /** Resolves once nothing is read from the storage. */
+  /** Resolves once all storage reads have finished. */
   async stop(): Promise<void> {
     for (const job of this.#jobs.values()) this.#cancel(job);
     await Promise.all(this.#running.values());
@@ -156,7 +157,8 @@ export class SnapshotSender {
   }
 
   /**
-   * Replaces a damaged snapshot by another of this node's own state. If that fails, a node with a good one should lead.
+   * Sends the snapshot, retaking it from local state if it is corrupt. If that fails, transfers leadership so that a
+   * node with a valid snapshot can send it.
    */
   async #sendUndamaged(job: Job): Promise<End> {
     const { logger } = this.#host;
@@ -181,8 +183,8 @@ export class SnapshotSender {
   }
 
   async #replace(): Promise<boolean> {
-    // The next snapshot may have the same index. Its own number keeps followers from mixing it with chunks of the
-    // damaged one.
+    // Force a new stream id. The replacement may have the same index, and followers must not mix its chunks with those
+    // of the corrupt snapshot.
     this.#streamMeta = undefined;
     return this.#take(true);
   }
@@ -233,7 +235,7 @@ export class SnapshotSender {
     return this.#streamId;
   }
 
-  /** Resolves with false when it fails. The part that takes snapshots has logged why. */
+  /** Resolves with false on failure. `SnapshotTaker` has already logged the cause. */
   async #take(damaged: boolean): Promise<boolean> {
     return this.#host.takeSnapshot(damaged).then(
       () => true,

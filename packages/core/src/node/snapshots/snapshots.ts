@@ -36,18 +36,18 @@ export interface SnapshotsHost extends Restorable {
   readonly calls: PendingCalls;
   readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'afterMarker' | 'betweenBatches' | 'pause' | 'resume'>;
   readonly machine: Pick<StateMachine, 'appliedIndex' | 'snapshot' | 'digest' | 'restore'>;
-  /** Has `input` run in the next turn, in the order of the calls. */
+  /** Queues `input` for the next step. Inputs run in the order in which they were queued. */
   enqueue(input: (now: number) => void): void;
   send(message: Message): void;
-  /** The state machine was restored to its state at `index`, and does not get the entries up to there. */
+  /** Reports that the state machine was restored to `index`, so entries up to that index will not be applied. */
   skippedTo(index: LogIndex): void;
-  /** Returns why this node must not apply what follows the configuration; undefined if it may. */
+  /** Returns an error if this node's version is too old to apply the entries that follow the configuration. */
   validateVersion(configuration: Configuration): RaftError | undefined;
   emit<Name extends 'snapshot' | 'snapshotFailed'>(name: Name, event: NodeEvents[Name]): void;
   failed(what: string, error: unknown): void;
 }
 
-/** All ways of a snapshot: taken from the state machine, sent to followers, received from a leader and installed. */
+/** Coordinates taking snapshots, sending them to followers, and receiving and installing them from the leader. */
 export class Snapshots {
   readonly digests: Digests;
   readonly #host: SnapshotsHost;
@@ -127,17 +127,17 @@ export class Snapshots {
     return this.#latest?.index ?? 0;
   }
 
-  /** Why no snapshot could be taken since the latest. */
+  /** The error from the last failed attempt to take a snapshot. Cleared when a snapshot is taken or installed. */
   get error(): string | undefined {
     return this.#taker.error;
   }
 
-  /** Set while the state machine waits for a snapshot, or is restored from one. Its queries have to wait. */
+  /** Set while the state machine is waiting for a snapshot or being restored from one. Queries must wait for it. */
   get restoring(): Promise<void> | undefined {
     return this.#restoring;
   }
 
-  /** Once in each turn. */
+  /** Executes the snapshot-related effects of the Raft core. Called once per step. */
   execute({ compactTo, snapshotsToSend, snapshotAcks, chunks }: Effects): void {
     const { raft } = this.#host;
     this.#sender.retain(raft.role === 'leader' ? raft.term : undefined, raft.progress);
@@ -159,16 +159,17 @@ export class Snapshots {
     return this.#sender.sentBytes(peer);
   }
 
-  /** Resolves once nothing uses the storage. */
+  /** Resolves once all storage operations have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.digests.interrupt();
-    // The files of a state machine may be closed afterwards, so a restore that uses them comes to its end.
+    // Abandon a restore in progress only if the state machine is not persistent. The files of a persistent one may be
+    // closed after the node stops, so its restore must finish first.
     if (this.#host.machine.appliedIndex === undefined) this.#stop();
     await Promise.all([this.#taker.stop(), this.#sender.stop(), this.#receiver.stop()]);
   }
 
-  // Taken from the state machine
+  // Taking snapshots
 
   request(options: CallOptions, caller: PendingCall<SnapshotInfo>): void {
     const call = this.#host.calls.add(caller, options, (why) =>
@@ -177,7 +178,7 @@ export class Snapshots {
         : new TimeoutError('the snapshot was not finished in time; it may still be taken', { maybeDone: true }),
     );
     call.markStarted();
-    // When the node stops, `PendingCalls` rejects the call: the snapshot may have reached the disk by then.
+    // On shutdown, leave it to `PendingCalls` to reject the call, because the snapshot may already be on disk.
     this.#taker.request({
       resolve: (info) => call.resolve(info),
       reject: (error) => void (this.#isStopped || call.reject(error)),
@@ -202,8 +203,8 @@ export class Snapshots {
   }
 
   /**
-   * The voters take their snapshots at different indexes, evenly spaced: a majority that writes none commits as quickly
-   * as ever. Learners have their turn between those of two voters.
+   * Staggers snapshots so that voters take them at evenly spaced indexes. Commit latency is unaffected as long as a
+   * majority is not writing a snapshot. Learners are scheduled halfway between two voters.
    */
   #shareUntilTurn(from: 'common' | 'leader'): number {
     const { id, raft } = this.#host;
@@ -219,7 +220,7 @@ export class Snapshots {
     return new Promise((resolve, reject) => this.#taker.request({ resolve, reject }));
   }
 
-  /** The next compaction includes the entries that a full disk did not let go. */
+  /** Compacts the log. A full disk is not fatal, because the next compaction covers the same entries. */
   #compact(through: LogIndex): void {
     const { storage, logger, failed } = this.#host;
     storage.compact(through).catch((error: unknown) => {
@@ -229,7 +230,7 @@ export class Snapshots {
     });
   }
 
-  // Received from a leader
+  // Installing snapshots from the leader
 
   async #install(meta: SnapshotMeta): Promise<boolean> {
     const { applier, raft, enqueue, emit, failed, skippedTo, validateVersion } = this.#host;
@@ -242,7 +243,7 @@ export class Snapshots {
       await applier.pause();
       if (this.#isStopped) return false;
       const isNewer = applier.appliedIndex < meta.index;
-      // A state machine whose `restore` never ends must not keep the node from stopping.
+      // Race against shutdown, so that a hung `restore` cannot prevent the node from stopping.
       if (isNewer) await Promise.race([this.#restore(), this.#stopping]);
       if (this.#isStopped) return false;
       this.#latest = meta;
@@ -261,9 +262,10 @@ export class Snapshots {
   }
 
   /**
-   * The snapshot was undamaged when it arrived, and this disk has damaged it since. It has replaced the one before, and
-   * the state machine may have a part of it, so that stays hidden until another snapshot is restored. The log is only
-   * reset after that, so it is still complete.
+   * Handles a failed restore. A corruption error means that the local disk corrupted the snapshot, since it was
+   * verified on arrival. It has already replaced the previous snapshot and may be partially restored, so the state
+   * machine stays unavailable until another snapshot is restored. The log is still intact, because it is reset only
+   * after a successful restore.
    */
   #installFailed(meta: SnapshotMeta, error: unknown): void {
     const { logger, failed, enqueue, raft } = this.#host;
@@ -280,10 +282,7 @@ export class Snapshots {
     this.#endRestoring();
   }
 
-  /**
-   * Until a snapshot is restored, the state machine applies nothing and answers no query: its state may be none that
-   * ever was.
-   */
+  /** Blocks applies and queries until a snapshot is restored, because the state may be inconsistent until then. */
   #hideMachine(): void {
     void this.#host.applier.pause();
     this.#restoring ??= new Promise((resolve) => (this.#endRestoring = resolve));

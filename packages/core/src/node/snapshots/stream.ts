@@ -5,16 +5,16 @@ import type { SnapshotReader } from '../../storage.js';
 import { resized } from './chunks.js';
 import type { RateLimit } from './rate-limit.js';
 
-/** Chunks in flight. */
+/** Maximum chunks in flight. */
 const WINDOW = 4;
-/** Times in a row that a chunk is sent again without progress before the stream ends. */
+/** Maximum consecutive retransmissions without progress before the stream ends. */
 const MAX_REPEATS = 10;
 
 export interface StreamOptions {
   readonly clock: Clock;
   readonly reader: SnapshotReader;
   readonly chunkBytes: number;
-  /** Milliseconds without an answer after which unacknowledged chunks are sent again. */
+  /** Milliseconds without a response before unacknowledged chunks are retransmitted. */
   readonly silenceMs: number;
   readonly rateLimit: RateLimit;
   send(chunk: StreamChunk): void;
@@ -31,31 +31,33 @@ export type StreamEnd = 'installed' | 'refused' | 'damaged' | 'silent' | 'cancel
 export type StreamAnswer = Pick<InstallSnapshotResponse, 'offset' | 'outcome'>;
 
 /**
- * Sends one snapshot to one follower, with a few chunks in flight. Each answer names the byte that the follower wants
- * next. So lost chunks, and those that a follower lost in a restart, are sent again from there and from nowhere
- * earlier.
+ * Sends one snapshot to one follower using a sliding window. Each response carries the next offset that the follower
+ * expects. If chunks are lost in transit or in a follower restart, the stream rewinds to that offset.
  */
 export class SnapshotStream {
   readonly #options: StreamOptions;
   /** Offset of the next byte to send. */
   sent = 0;
-  /** Offset of the next byte that the follower wants. */
+  /** Offset of the next byte that the follower expects. */
   acked = 0;
-  /** Whether reading has to start again, at `acked`. */
+  /** Whether reading must restart at `acked`. */
   #mustGoBack = false;
   /**
-   * The offset that it last went back to. Chunks in flight at that moment are answered with it too, which shows no
-   * new loss.
+   * The offset of the last rewind. Responses to chunks that were in flight at the time carry the same offset and do not
+   * indicate a new loss.
    */
   #wentBackTo = -1;
-  /** Chunks that were sent again although they may only have been late. As many answers show no loss. */
+  /**
+   * Chunks retransmitted after a timeout, which may only have been delayed. This many duplicate acknowledgments are
+   * ignored instead of being treated as loss.
+   */
   #sentTwice = 0;
   #repeats = 0;
   /** The highest offset that the follower has ever acknowledged. */
   #furthest = 0;
   #answeredAt = 0;
   #advancedAt = 0;
-  /** Milliseconds between the latest two advances: on a slow link, an answer is not overdue before twice that time. */
+  /** Milliseconds between the last two advances. The timeout is at least twice this, to accommodate slow links. */
   #stepMs = 0;
   #end: StreamEnd | undefined;
   #wake: () => void = () => {};
@@ -70,8 +72,8 @@ export class SnapshotStream {
   }
 
   /**
-   * Resolves when the follower has installed the snapshot, or the stream has ended otherwise. Throws what the reader
-   * throws.
+   * Resolves when the follower has installed the snapshot or the stream ends for another reason. Errors from the reader
+   * propagate.
    */
   async run(): Promise<StreamEnd> {
     while (this.#end === undefined) {
@@ -93,7 +95,7 @@ export class SnapshotStream {
       if (this.#sentTwice > 0) this.#sentTwice--;
       else this.#goBack(offset);
     }
-    // A follower answers so while it installs the whole snapshot, however long that takes.
+    // The follower keeps acknowledging the full size while it installs the snapshot, which has no time limit.
     else if (offset === reader.size) this.#repeats = 0;
     this.#wake();
   }
@@ -107,11 +109,12 @@ export class SnapshotStream {
     const now = this.#options.clock.now();
     this.#stepMs = now - this.#advancedAt;
     this.#advancedAt = now;
-    // A follower that keeps restarting and losing its partial snapshot makes no progress, and its stream has to end.
+    // Count only a new highest offset as progress, so that the stream ends if the follower keeps restarting and losing
+    // its partial snapshot.
     if (offset > this.#furthest) this.#repeats = 0;
     this.#furthest = Math.max(this.#furthest, offset);
     this.acked = offset;
-    // The follower has these bytes from an earlier attempt, so they need not be sent.
+    // Skip ahead, because the follower already has these bytes from an earlier attempt.
     if (offset > this.sent) this.#mustGoBack = true;
   }
 
@@ -128,7 +131,7 @@ export class SnapshotStream {
 
   async #sendFrom(offset: number): Promise<void> {
     const { clock, reader, chunkBytes, rateLimit, send } = this.#options;
-    // A follower that has all bytes is sent the last one again, to ask whether it has installed them.
+    // If the follower has every byte, resend the last one to poll whether it has installed the snapshot.
     this.sent = Math.min(offset, reader.size - 1);
     for await (const data of resized(reader.chunks(this.sent), chunkBytes)) {
       if (!(await this.#hasRoom())) return;
@@ -143,7 +146,9 @@ export class SnapshotStream {
     throw new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot has ${this.sent} bytes instead of ${reader.size}`);
   }
 
-  /** Waits until the next chunk may be sent. Resolves with false if the stream has ended, or goes back. */
+  /**
+   * Waits until the window and the rate limit allow another chunk. Resolves with false if the stream ends or rewinds.
+   */
   async #hasRoom(): Promise<boolean> {
     const { clock, chunkBytes, rateLimit } = this.#options;
     while (this.#end === undefined && !this.#mustGoBack) {
@@ -154,7 +159,7 @@ export class SnapshotStream {
     return false;
   }
 
-  /** Resolves at the next answer, or at `until`. Goes back when an answer is overdue. */
+  /** Waits for the next response or until `until`. Rewinds the stream if a response is overdue. */
   async #pause(until: number): Promise<void> {
     const { clock } = this.#options;
     const at = Math.min(until, this.#overdueAt);
@@ -173,7 +178,7 @@ export class SnapshotStream {
     this.#goBack(this.acked);
   }
 
-  /** Infinity while no answer is awaited. */
+  /** Deadline for the next response, or Infinity if none is expected. */
   get #overdueAt(): number {
     const { reader, silenceMs } = this.#options;
     const waits = this.sent > this.acked || this.sent === reader.size;

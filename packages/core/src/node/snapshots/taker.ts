@@ -8,20 +8,20 @@ import type { SnapshotInfo } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
 import { TimeSlice } from './time-slice.js';
 
-/** Bytes written before other work of the event loop gets its turn. */
+/** Bytes to write before yielding to the event loop. */
 const SLICE_BYTES = 64 * 1024;
-/** Milliseconds until the first retry of a snapshot that failed; each further one takes twice as long. */
+/** Milliseconds before the first retry of a failed snapshot. The delay doubles with each retry. */
 const RETRY_MS = 1000;
-/** After these retries the node waits until the thresholds are reached again. */
+/** After this many retries, the node waits until a threshold is reached again. */
 const MAX_RETRIES = 6;
 
 export interface TakerOptions {
-  /** Applied entries, and their bytes, after which a snapshot is taken; Infinity means never. */
+  /** Number and total bytes of applied entries that trigger a snapshot. Infinity disables a threshold. */
   readonly thresholdEntries: number;
   readonly thresholdBytes: number;
 }
 
-/** A snapshot that shows the state at `meta.index`, whenever its bytes are read. */
+/** A snapshot in progress. Its bytes reflect the state at `meta.index`, no matter when they are read. */
 export interface BegunSnapshot {
   readonly meta: SnapshotMeta;
   readonly bytes: AsyncIterableIterator<Uint8Array, undefined>;
@@ -30,17 +30,18 @@ export interface BegunSnapshot {
 export interface TakerHost {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Resolves when no other snapshot is being written, with the function that ends the reservation. */
+  /** Acquires the snapshot write lock and resolves with a function that releases it. */
   reserve(): Promise<() => void>;
-  /** Runs `task` while the state machine has no batch. */
+  /** Runs `task` when the state machine is not applying a batch. */
   betweenBatches(task: () => void): void;
   appliedIndex(): LogIndex;
   /**
-   * Share of the thresholds, at most 1, after which it is this member's turn: counted from the start or a requested
-   * snapshot, which all members may have at one index, or from the leader's snapshot.
+   * Returns the fraction of the thresholds, at most 1, at which this member takes its next snapshot, so that members
+   * stagger their snapshots. `from` is the starting point: `common` for the start of the log or a requested snapshot,
+   * which all members may have at the same index, or `leader` for a snapshot received from the leader.
    */
   shareUntilTurn(from: 'common' | 'leader'): number;
-  /** Begins a snapshot of the applied state. Call it between two batches, and only once an entry is applied. */
+  /** Starts a snapshot of the applied state. Must be called between batches, after at least one entry is applied. */
   begin(): BegunSnapshot;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
   taken(meta: SnapshotMeta): void;
@@ -48,7 +49,7 @@ export interface TakerHost {
   broken(error: unknown): void;
 }
 
-/** Why no snapshot was taken: the storage failed, which is final; the disk is full; or the state machine threw. */
+/** Why a snapshot failed: a fatal storage error, a full disk, or an exception from the state machine. */
 type Failure = { readonly kind: 'storage' | 'diskFull' | 'machine'; readonly error: unknown };
 type Outcome = SnapshotMeta | Failure | 'interrupted' | 'nothing';
 
@@ -63,14 +64,14 @@ export class SnapshotTaker {
   #work: Promise<void> | undefined;
   #latest: SnapshotMeta | undefined;
   #error: string | undefined;
-  /** Ends the step that waits for the state machine. */
+  /** Cancels the current wait for the state machine. */
   #interrupt: () => void = () => {};
   #isInterrupted = false;
   #isStopped = false;
-  /** Applied since the latest snapshot, and their bytes. */
+  /** Number and total bytes of entries applied since the latest snapshot. */
   #entries = 0;
   #bytes = 0;
-  /** What they are counted from, unless it is a snapshot that this member took in its turn. */
+  /** The starting point of those counters, or undefined if it is this member's own scheduled snapshot. */
   #countedFrom: 'common' | 'leader' | undefined;
   #failures = 0;
   #retry: Timer | undefined;
@@ -82,7 +83,7 @@ export class SnapshotTaker {
     this.#countedFrom = latest === undefined ? 'common' : undefined;
   }
 
-  /** Why no snapshot could be taken since the latest. */
+  /** The error from the last failed attempt. Cleared when a snapshot is taken or installed. */
   get error(): string | undefined {
     return this.#error;
   }
@@ -93,18 +94,20 @@ export class SnapshotTaker {
     if (this.#isDue && this.#retry === undefined) this.#begin();
   }
 
-  /** Settles `caller` with the next snapshot to be finished: the one in progress, or a new one. */
+  /** Settles `caller` with the snapshot in progress, or with a new one if none is in progress. */
   request(caller: PendingCall<SnapshotInfo>): void {
     this.#callers.push(caller);
     this.#begin();
   }
 
-  /** The latest snapshot cannot be read, so the next request takes another, even if nothing was applied since. */
+  /**
+   * Marks the latest snapshot as corrupt, so that the next request takes a new one even if nothing was applied since.
+   */
   damaged(): void {
     this.#latest = undefined;
   }
 
-  /** Gives way to a snapshot that a leader sends. Callers get that one, or one that is taken afterwards. */
+  /** Aborts the snapshot in progress in favor of one from the leader. Waiting callers get that one or a later one. */
   interrupt(): void {
     this.#isInterrupted = true;
     this.#interrupt();
@@ -118,7 +121,7 @@ export class SnapshotTaker {
     this.#bytes = 0;
   }
 
-  /** Resolves once nothing is written to the storage. */
+  /** Resolves once all storage writes have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#retry?.cancel();
@@ -261,12 +264,13 @@ export class SnapshotTaker {
   }
 
   /**
-   * Resolves with undefined when interrupted: a state machine that never answers must not keep a leader's snapshot
-   * waiting.
+   * Reads the next chunk, or resolves with undefined if interrupted, so that a hung state machine cannot block a
+   * snapshot from the leader.
    */
   #nextOf(bytes: BegunSnapshot['bytes']): Promise<IteratorResult<Uint8Array, undefined> | undefined> {
     return new Promise((resolve, reject) => {
-      // V8 puts a function that is written into a property in the old generation, where it would keep each chunk alive.
+      // Assign through a local variable. V8 allocates a function literal that is assigned directly to a property in the
+      // old generation, where it would keep each chunk alive.
       const interrupt = (): void => resolve(undefined);
       this.#interrupt = interrupt;
       bytes.next().then(resolve, reject);
