@@ -19,13 +19,13 @@ export interface TransportStats {
   readonly requests: number;
 }
 
-/** A complete transport except for its framing: a subclass supplies a {@link Dialer} and accepts connections. */
+/** Implements everything but the framing. A subclass supplies a {@link Dialer} and accepts connections. */
 export abstract class FramedTransport extends NetworkTransport implements Transport {
   protected readonly dialer: Dialer;
   protected readonly inbound: InboundConnections;
   #listening: Promise<PipeListener> | undefined;
 
-  /** Without `onCall`, the handshakes of clients are rejected. */
+  /** Without `onCall`, client handshakes are rejected. */
   constructor(options: NetworkTransportOptions & TokenOptions, dialer: Dialer, onCall?: CallHandler) {
     const dialPeer = inLanes((address, hello, events) =>
       dial(dialer, address, hello, {

@@ -1,4 +1,4 @@
-/** @internal Shared with the other packages of this project, and outside the compatibility promise. */
+/** @internal Shared with the other packages of this project. Not covered by the compatibility guarantee. */
 export { memberOptions, networkConnector } from './client/connector.js';
 export { Requests } from './client/requests.js';
 export { FramedTransport } from './framed-transport.js';

@@ -1,15 +1,15 @@
 import { InvalidArgumentError } from '@raft/core';
 
-/** Limits of every network transport. Sizes in bytes, times in milliseconds. */
+/** Limits that apply to every network transport. Sizes are in bytes and times in milliseconds. */
 export interface ConnectionLimits {
   /**
-   * Messages that wait for one peer, and requests that wait on one channel; newer ones are dropped or rejected.
-   * Snapshot chunks take at most a quarter of it. Default 64 MiB.
+   * Maximum bytes queued for one peer or on one channel. Beyond this, new messages are dropped and new requests are
+   * rejected. Snapshot chunks can use at most a quarter of it. Default 64 MiB.
    */
   readonly maxQueuedBytes?: number;
   /**
-   * Connections or streams of clients at a time; more are rejected. Default 4096. Fewer are admitted if the open file
-   * limit of the process does not allow this many.
+   * Maximum concurrent client connections or streams; further ones are rejected. Default 4096. The open file limit of
+   * the process can lower the effective maximum.
    */
   readonly maxClients?: number;
   /**
@@ -17,37 +17,35 @@ export interface ConnectionLimits {
    * requests or responses for at least this long. Default 10,000.
    */
   readonly idleTimeoutMs?: number;
-  /**
-   * Connections that have not shaken hands; beyond this, the one that has been silent for longest is closed. Default
-   * 1024.
-   */
+  /** Maximum connections with an incomplete handshake. Beyond this, the oldest one is closed. Default 1024. */
   readonly maxHandshakes?: number;
-  /** Connections from one address, of peers and clients alike; more are closed. Default: no limit of their own. */
+  /** Maximum connections from one address, counting peers and clients; further ones are closed. Default: unlimited. */
   readonly maxConnectionsPerAddress?: number;
-  /** Requests in flight of one client; beyond this the server stops reading from it. Default 16,384. */
+  /** Maximum in-flight requests per client. Beyond this, the server stops reading from the client. Default 16,384. */
   readonly maxClientRequests?: number;
-  /** The same limit in bytes of the requests' payloads. Default 16 MiB. */
+  /** Like `maxClientRequests`, but limits the total payload bytes. Default 16 MiB. */
   readonly maxClientRequestBytes?: number;
-  /** From the start of a connection to its accepted handshake. Default 3000. */
+  /** Time allowed to connect and complete the handshake. Default 3000. */
   readonly handshakeTimeoutMs?: number;
   /**
-   * A connection to a peer is closed after this time without any bytes from it, even if there was nothing to send, and
-   * every group is notified. One ping serves all groups. Default 3000.
+   * A peer connection is closed, and every group is notified, if nothing is received on it for this long. Idle
+   * connections are pinged, with one ping for all groups. Default 3000.
    */
   readonly peerTimeoutMs?: number;
   /**
-   * A connection to or from a client is closed after this time without the bytes that it should bring: answers, or the
-   * rest of a request. Default 5000.
+   * A client connection is closed if nothing is received for this long while a response or the rest of a request is
+   * expected. Applies to both sides. Default 5000.
    */
   readonly silenceTimeoutMs?: number;
   /**
-   * An accepted connection is closed when one frame or message takes longer to arrive, however steadily its bytes come.
-   * So is a client that goes on sending and reads no answer for so long. Connectors ignore it. Default 300,000.
+   * An inbound connection is closed if one frame or message takes longer than this to arrive, even if it is making
+   * progress, or if the client keeps sending without reading a response for this long. Ignored by connectors. Default
+   * 300,000.
    */
   readonly frameTimeoutMs?: number;
-  /** First pause after a failed connection; doubled each time, with jitter. Default 20. */
+  /** Initial backoff after a failed connection attempt. Doubles after each failure, with jitter. Default 20. */
   readonly minBackoffMs?: number;
-  /** Longest pause between two attempts. Default 1000. */
+  /** Maximum backoff between connection attempts. Default 1000. */
   readonly maxBackoffMs?: number;
 }
 
@@ -74,7 +72,7 @@ export interface PeerLimits extends Pick<
   Required<ConnectionLimits>,
   'maxQueuedBytes' | 'minBackoffMs' | 'maxBackoffMs'
 > {
-  /** Most bytes of an envelope, and therefore of one message. */
+  /** Maximum size of an envelope, and therefore of one message, in bytes. */
   readonly maxEnvelopeBytes: number;
   /** The name of that limit in the transport's own options. */
   readonly maxEnvelopeName: string;
@@ -85,12 +83,12 @@ export interface PeerLimits extends Pick<
  */
 export const targetEnvelopeBytes: number = MiB;
 
-/** The most bytes that the encoding of a batch adds to the payload of a request or response. */
+/** Maximum bytes that batch encoding adds to the payload of a request or response. */
 export const callOverheadBytes = 32;
 
 export type Limits = Required<ConnectionLimits> & PeerLimits;
 
-/** Adds the defaults and validates the result. `maxEnvelopeName` is the transport's limit on the size of a message. */
+/** Applies the defaults and validates the result. `maxEnvelopeName` names the transport's message size option. */
 export function resolveLimits<Name extends string, Own extends Record<Name, number>>(
   limits: Own,
   maxEnvelopeName: Name,

@@ -11,27 +11,30 @@ import { throttledLog } from './log/throttled-log.js';
 import type { ThrottledLog } from './log/throttled-log.js';
 
 export interface NetworkTransportOptions {
-  /** This node's id. Peers and clients that expect another one are rejected. */
+  /** This node's ID. Peers and clients that expect a different ID are rejected. */
   readonly nodeId: NodeId;
-  /** Peers and clients of another cluster are rejected. */
+  /** Peers and clients that belong to a different cluster are rejected. */
   readonly clusterId: string;
-  /** `host:port` for peers and clients; port 0 lets the system choose. */
+  /** The `host:port` to listen on for peers and clients. With port 0, the operating system picks a port. */
   readonly listen: Address;
   /**
-   * The address at which other nodes reach this one. They answer there if no membership names this node. Default: the
-   * address that it listens on. One to which nobody can connect, such as 0.0.0.0 or port 0, counts as none.
+   * The address at which other nodes can reach this node. They send responses there if it is not in any membership.
+   * Default: the listen address. An address that cannot be connected to, such as 0.0.0.0 or port 0, is ignored.
    */
   readonly advertise?: Address;
-  /** Rejects peers that do not know it, and is proven to them. Default: any program may connect as a peer. */
+  /**
+   * A shared secret that this node and its peers use to authenticate each other. Default: any process may connect as a
+   * peer.
+   */
   readonly clusterToken?: ClusterToken | undefined;
   readonly logger?: Logger;
   /** Default {@link systemClock}. */
   readonly clock?: Clock;
-  /** For the jitter of the pauses between attempts. Default `Math.random`. */
+  /** Supplies the jitter of the reconnect backoff. Default `Math.random`. */
   readonly random?: Random;
 }
 
-/** What the transports over a network have in common: their groups, their peers and their life. */
+/** Base class of the network transports. Manages groups, peers and the start/close lifecycle. */
 export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
   protected readonly self: Self;
   protected readonly log: ThrottledLog;
@@ -116,10 +119,10 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
     await Promise.all([this.peers.close(), this.end()]);
   }
 
-  /** Returns the address with the actual port. */
+  /** Starts listening and returns the bound address, including the actual port. */
   protected abstract listen(address: Address): Promise<Address>;
 
-  /** Closes what others have connected. The connections to peers close by themselves. */
+  /** Closes the listener and the inbound connections. Outbound peer connections are closed by this class. */
   protected abstract end(): Promise<unknown>;
 
   protected peerLost(peer: NodeId): void {

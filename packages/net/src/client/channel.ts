@@ -20,7 +20,7 @@ export interface ChannelContext extends Dialer {
   readonly random: Random;
 }
 
-/** Fewer requests are not worth a system call of their own. */
+/** Smaller batches do not justify a separate system call. */
 const minEarlyRequests = 32;
 
 /** Pipelines a client's requests over one connection, which opens on demand. */

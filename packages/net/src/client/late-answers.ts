@@ -1,12 +1,14 @@
 type Handler = (answer: Uint8Array) => void;
 
-/** The requests of one connection that have timed out, but whose answers are still of use to the caller. */
+/** Tracks the timed-out requests of one connection whose responses the caller still wants. */
 export class LateAnswers {
   readonly #requests = new Map<number, { readonly until: number; readonly handler: Handler }>();
 
-  /** Passes an answer that comes before `until` to `handler`. Both times are milliseconds on one clock. */
+  /**
+   * Passes a response that arrives before `until` to `handler`. `until` and `now` are milliseconds on the same clock.
+   */
   expect(id: number, until: number, now: number, handler: Handler): void {
-    // The oldest are first, so those that no answer has removed leave here.
+    // Remove expired entries that never got a response. The map iterates oldest first.
     for (const [oldId, old] of this.#requests) {
       if (old.until > now) break;
       this.#requests.delete(oldId);
@@ -20,7 +22,7 @@ export class LateAnswers {
     request?.handler(answer);
   }
 
-  /** The connection has closed. */
+  /** Call when the connection closes. */
   clear(): void {
     this.#requests.clear();
   }

@@ -3,13 +3,13 @@ import type { Hello } from '@raft/proto';
 import { ClusterSecret } from '../security/cluster-secret.js';
 import type { ClusterToken } from '../security/cluster-secret.js';
 
-/** The node that uses a connector to ask the servers of others. */
+/** The node on whose behalf a connector sends requests to other nodes. */
 export interface ConnectorMember {
   readonly nodeId: NodeId;
   readonly clusterToken?: ClusterToken | undefined;
 }
 
-/** What a connector says of its clients. */
+/** The identity that a connector presents in its handshakes. */
 export interface ClientIdentity {
   /** The cluster to accept; empty for any. */
   readonly clusterId: string;
@@ -18,7 +18,7 @@ export interface ClientIdentity {
   readonly member?: ConnectorMember | undefined;
 }
 
-/** Returns the function that makes the Hello of each connection. Throws {@link InvalidArgumentError}. */
+/** Returns a function that creates the Hello for each connection. Throws {@link InvalidArgumentError}. */
 export function clientHellos({ clusterId, targetId, member }: ClientIdentity): (token: string | undefined) => Hello {
   const secret = member?.clusterToken && new ClusterSecret(member.clusterToken);
   return (token) => {

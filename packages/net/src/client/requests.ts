@@ -6,19 +6,22 @@ import { maxBatchCalls } from '../server/call-batch.js';
 import { targetEnvelopeBytes } from '../limits.js';
 
 const defaultTimeoutMs = 5000;
-/** Deadlines are checked no more often than this. */
+/** Minimum interval between deadline checks. */
 const deadlineStepMs = 5;
-/** While an answer is arriving after its request's deadline, it is checked this often whether it still is. */
+/** How often to recheck an overdue request while a response is still arriving. */
 const receivingStepMs = 100;
-/** A request of so many bytes may take much of its time to cross a slow link. */
+/** A request of this size can spend much of its timeout in transit on a slow link. */
 const longRequestBytes = 32 * 1024;
-/** Signs of life do not show whether a request still arrives, so it gets no more time than a link of 256 kbit/s needs. */
+/** Keepalives do not prove that an upload is progressing, so it gets at most the time it would take at 256 kbit/s. */
 const slowestBytesPerMs = 32;
-/** A long message that has not moved for this long stands still. After a request, this is the time for its answer. */
+/**
+ * A large transfer is considered stalled after this long without progress. This is also how long the server has to
+ * respond after an upload.
+ */
 const standstillMs = 5000;
-/** Pings and their answers take less than this in that time. */
+/** Minimum bytes that count as progress. Pings and pongs add up to less than this within `standstillMs`. */
 const minMovedBytes = 1024;
-/** A server sends longer answers in order as the link has room, and shorter ones overtake them. */
+/** The server sends responses above this size in order, subject to backpressure. Smaller ones can overtake them. */
 const shortAnswerBytes = 4096;
 const noPayload = new Uint8Array(0);
 
@@ -28,12 +31,12 @@ interface Counts {
 }
 
 interface Progress {
-  /** What the link had received when it last moved, or else at the first look. */
+  /** The connection's counters at the last observed progress, or at the first check if there was none. */
   counts: Counts;
   movedAt: number;
-  /** A later request was answered first, so this one has arrived. */
+  /** A later request got a response first, so this one has reached the server. */
   hasArrived: boolean;
-  /** A later request got a long answer first. */
+  /** A later request got a large response first. */
   isOvertaken: boolean;
 }
 
@@ -42,11 +45,11 @@ interface Request {
   /** Emptied once the request is taken, to free its memory. */
   payload: Uint8Array;
   deadline: number;
-  /** Applies while something long may be crossing the link. */
+  /** The extended deadline while a large message may be in transit. */
   readonly lastDeadline: number;
-  /** Applies while something long is seen to move. */
+  /** The extended deadline while a large transfer is making measurable progress. */
   readonly movingDeadline: number;
-  /** From then on the link is watched for this request: it takes two looks to see that something moves. */
+  /** When to start sampling the connection for this request. Detecting progress takes two samples. */
   readonly watchFrom: number;
   progress: Progress | undefined;
   readonly timeoutMs: number;
@@ -57,38 +60,41 @@ interface Request {
   stopListening: (() => void) | undefined;
   /** Whether the server may have received the request. */
   delivered: 'no' | 'maybe';
-  /** Of a long request: the bytes that the connection had received when it was sent, and when it has surely arrived. */
+  /**
+   * Set for a large request: the connection's received byte count when it was sent, and the latest time at which the
+   * upload should finish.
+   */
   upload: { readonly receivedBefore: number; readonly endsAt: number } | undefined;
 }
 
 export interface RequestsContext {
   readonly address: Address;
   readonly clock: Clock;
-  /** What a request counts in `queuedBytes` beside its payload. */
+  /** Bytes that each request adds to `queuedBytes` in addition to its payload. */
   readonly headerBytes: number;
-  /** Whether an answer is arriving. */
+  /** Whether a response is arriving. */
   readonly isReceiving: () => boolean;
-  /** Bytes that the connection has received. A server sends some regularly while a long request arrives. */
+  /** Bytes received on the connection. The server sends keepalives while it receives a large request. */
   readonly receivedBytes?: (() => number | undefined) | undefined;
-  /** Grows when the server reports that a long request is arriving. Default: `receivedBytes`. */
+  /** Increases when the server reports that a large request is arriving. Default: `receivedBytes`. */
   readonly receivedReports?: (() => number) | undefined;
-  /** There is a cancellation to send. */
+  /** Called when there is a cancellation to send. */
   readonly wake: () => void;
 }
 
-/** The requests of a client's channel, from the call to the answer. */
+/** Tracks the requests of a client channel until they get a response, time out or are canceled. */
 export class Requests {
   readonly #context: RequestsContext;
   /** The requests in flight by id, oldest first. */
   readonly #requests = new BusyMap<number, Request>();
   readonly #late = new LateAnswers();
-  /** The requests that are not taken yet. Some may have ended in the meantime. */
+  /** Requests that have not been taken for sending. Some may already have settled. */
   #queue: Request[] = [];
   #queuedBytes = 0;
-  /** Calls that cancel requests whose answers are no longer needed. */
+  /** Cancellations for requests whose responses are no longer needed. */
   #cancels: EncodedCall[] = [];
   #lastId = 0;
-  /** The highest id that was answered since deadlines were last checked; the same for long answers. */
+  /** The highest request IDs that got any response, and a large response, since the last deadline check. */
   #answeredId = 0;
   #longAnsweredId = 0;
   #timer: { readonly at: number; readonly handle: Timer } | undefined;
@@ -140,7 +146,7 @@ export class Requests {
     });
   }
 
-  /** Takes the calls for the next message, which counts them as sent; undefined if there are none. */
+  /** Takes the calls for the next message and marks them as sent. Returns undefined if there are none. */
   take(): EncodedCall[] | undefined {
     const calls = this.#cancels.splice(0, maxBatchCalls);
     let bytes = 0;
@@ -165,11 +171,11 @@ export class Requests {
     return calls.length > 0 ? calls : undefined;
   }
 
-  /** Without a payload the server has refused the request, and `error` says why. */
+  /** Handles a response. A missing payload means that the server rejected the request, and `error` is the reason. */
   receive(id: number, payload: Uint8Array | undefined, error: string | undefined): void {
     if (id > this.#answeredId) this.#answeredId = id;
     if ((payload?.length ?? 0) > shortAnswerBytes) this.#longAnsweredId = Math.max(this.#longAnsweredId, id);
-    // The caller may have stopped waiting, so that the id is unknown.
+    // The ID is unknown if the caller has stopped waiting.
     const request = this.#requests.get(id);
     if (request !== undefined) this.#settle(request);
     else if (payload !== undefined) this.#late.receive(id, payload);
@@ -177,7 +183,7 @@ export class Requests {
     else request?.reject(new ChannelError('RAFT_CHANNEL_REFUSED', error ?? 'refused', 'maybe'));
   }
 
-  /** The connection is lost, or there is none. */
+  /** Fails all requests because the connection was lost or could not be established. */
   failAll(code: ChannelErrorCode, message: string, failure?: ChannelFailure): void {
     for (const request of this.#requests.values()) {
       this.#settle(request);
@@ -209,7 +215,7 @@ export class Requests {
     request.stopListening?.();
   }
 
-  /** One timer serves all requests: it runs at the earliest deadline. */
+  /** All requests share one timer, which fires at the earliest deadline. */
   #setTimer(at: number): void {
     if (at === Infinity || (this.#timer !== undefined && this.#timer.at <= at)) return;
     this.#timer?.handle.cancel();
@@ -226,7 +232,8 @@ export class Requests {
     let isSending = false;
     let next = Infinity;
     for (const request of this.#requests.values()) {
-      // To repeat a long request while its server is alive would only fill the link. Later ones wait behind it.
+      // Extend deadlines while a large request is uploading to a live server, because a retry would only congest the
+      // link. Later requests are queued behind the upload, so they are extended too.
       const { upload, watchFrom } = request;
       isSending ||= upload !== undefined && bytes > upload.receivedBefore && now < upload.endsAt;
       const isMoving = watchFrom <= now && now - this.#movedAt(request, counts, isReceiving, isSending) < standstillMs;
@@ -249,8 +256,9 @@ export class Requests {
   }
 
   /**
-   * Looks at the link, and returns when it last moved something that the request may be waiting for. Whose answer is
-   * arriving shows only at its end. But once a later request gets a long answer first, the link is not what holds this one up.
+   * Samples the connection and returns when it last made progress on a transfer that the request may be waiting for. It
+   * is not known which request a response belongs to until it is complete, so any progress counts. Once a later request
+   * gets a large response first, the link is not what delays this one, and progress stops counting.
    */
   #movedAt(request: Request, counts: Counts, isReceiving: boolean, isSending: boolean): number {
     const { progress } = request;

@@ -3,7 +3,7 @@ import { validateHello, validateReply } from '../security/handshake.js';
 import { type Batch, MessageQueue } from '../peer/message-queue.js';
 import { validateCertificate } from '../security/tls.js';
 
-// Earlier names of this package's exports, which keep working.
+// Deprecated aliases of this package's exports.
 
 /** @deprecated Use {@link validateHello}. */
 export const refuseHello: typeof validateHello = validateHello;

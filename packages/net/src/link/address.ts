@@ -6,7 +6,7 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** Reads `host:port` or `[ipv6]:port`. Throws {@link InvalidArgumentError}. */
+/** Parses `host:port` or `[ipv6]:port`. Throws {@link InvalidArgumentError}. */
 export function parseAddress(address: Address): HostPort {
   const [, ipv6, name, digits] = /^(?:\[([^\][\s/]+)\]|([^:[\]\s/]+)):(\d{1,5})$/.exec(address) ?? [];
   const host = ipv6 ?? name;
@@ -21,12 +21,12 @@ export function formatAddress({ host, port }: HostPort): Address {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** Hosts that stand for every address of a machine. A server can listen on them, but nobody can connect to them. */
+/** Wildcard hosts. A server can listen on them, but other machines cannot connect to them. */
 const wildcards: ReadonlySet<string> = new Set(['0.0.0.0', '::', '0:0:0:0:0:0:0:0']);
 
 /**
- * Returns the address that a node gives to others: the first of `advertise` and `listening` to which they can connect.
- * A wildcard host and port 0 are no such addresses. Empty if there is none.
+ * Returns the address to advertise: the first of `advertise` and `listening` that has neither a wildcard host nor port
+ * 0. Returns an empty string if neither qualifies.
  */
 export function advertised(advertise: Address | undefined, listening: Address): Address {
   return [advertise ?? listening, listening].find((address) => isReachable(parseAddress(address))) ?? '';

@@ -3,7 +3,7 @@ import type { Random } from '@raft/core';
 /** A connection that stays open this long counts as a success and resets the backoff. */
 export const stableMs = 1000;
 
-/** Pauses between attempts: doubled each time up to a limit, with jitter so that nodes do not retry in step. */
+/** Capped exponential backoff, with jitter so that nodes do not retry in lockstep. */
 export class Backoff {
   readonly #minMs: number;
   readonly #maxMs: number;
@@ -16,7 +16,7 @@ export class Backoff {
     this.#random = random;
   }
 
-  /** Returns the milliseconds until the next attempt: a random part of the nominal pause, from half of it up. */
+  /** Returns the delay before the next attempt in milliseconds: a random 50-100% of the nominal delay. */
   next(): number {
     const nominal = Math.min(this.#maxMs, this.#minMs * 2 ** Math.min(this.#failures, 30));
     this.#failures += 1;

@@ -2,24 +2,24 @@ import type { LinkEnd } from '../peer/peer.js';
 
 /** An outgoing connection, open or still connecting. */
 export interface DialledLink {
-  /** Something long is arriving. */
+  /** Whether a large message is arriving. */
   readonly isReceiving: boolean;
-  /** Bytes that have arrived, signs of life included. */
+  /** Bytes received, including keepalives. */
   readonly receivedBytes?: number;
-  /** To be called after a write, where the transport watches for answers. */
+  /** Call after each write, for transports that monitor liveness. */
   wrote?(): void;
   finish(reason: string): void;
   destroy(reason: string): void;
 }
 
-/** Connects with TLS, and without it if that ends before the other side has answered. */
+/** Connects with TLS, and falls back to plaintext if that connection ends before the other side replies. */
 export function dialEither<End extends LinkEnd>(
   dial: (isSecure: boolean, closed: (end: End) => void) => DialledLink,
   closed: (end: End) => void,
 ): Required<DialledLink> {
   let isEnded = false;
   let link = dial(true, (end) => {
-    // Where no server listens, a connection without TLS would fail too.
+    // If nothing is listening, a plaintext connection would fail too.
     if (isEnded || end.opened || end.refused || end.failure === 'noListener') return closed(end);
     link = dial(false, (second) => {
       const isKnown = second.opened || second.refused || second.reason === end.reason;

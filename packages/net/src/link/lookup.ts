@@ -7,26 +7,26 @@ import type { Clock } from '@raft/core';
 import { resolveWithoutThread } from './resolver.js';
 
 /**
- * Look-ups of the system at a time. Each takes a thread of the pool that the disk needs too, and cannot be cancelled.
- * libuv gives them two of its four.
+ * Maximum concurrent system lookups. Each one occupies a thread of the pool that disk I/O also uses, and cannot be
+ * canceled. libuv allows lookups two of its four threads.
  */
 const maxLookups = 2;
-/** Milliseconds without an answer after which other sources of an address are tried. */
+/** Milliseconds to wait for the system resolver before trying the fallbacks. */
 const timeoutMs = 500;
-/** Most names in the cache. */
+/** Maximum number of cached names. */
 const maxNames = 1000;
 
 type Addresses = readonly LookupAddress[];
 
 export interface LookupSources {
-  /** Looks a name up as the system does: with its hosts file and search domains, in a thread. */
+  /** The system resolver, which uses the hosts file and search domains and occupies a thread. */
   readonly system: (name: string) => Promise<Addresses>;
-  /** Asks the hosts file and name servers itself, which blocks no thread. */
+  /** Reads the hosts file and queries the name servers directly, without blocking a thread. */
   readonly servers: (name: string) => Promise<Addresses>;
   readonly clock: Clock;
 }
 
-/** Looks up host names, so that a name without an answer delays neither other names nor the disk. */
+/** Resolves host names in such a way that one hanging lookup delays neither other lookups nor disk I/O. */
 export class HostLookup {
   readonly #sources: LookupSources;
   /** The last addresses that were found for each name. */
@@ -39,7 +39,7 @@ export class HostLookup {
     this.#sources = sources;
   }
 
-  /** Rejects with the error of the system's look-up. */
+  /** Resolves a name. Rejects with the system resolver's error. */
   async find(name: string): Promise<Addresses> {
     const { clock } = this.#sources;
     const answer = this.#lookUpOnce(name);
@@ -51,14 +51,14 @@ export class HostLookup {
     });
     const first = await Promise.race([answer, timeout]).finally(stop);
     if (first !== slow) return first;
-    // The name servers are asked even if an address is known, as the host may move while the system does not answer.
+    // Query the name servers even if an address is cached, because it may change while the system resolver hangs.
     const before = this.#known.get(name);
     const fallback = this.#sources.servers(name).then((addresses) => {
       const hasSystemAnswered = this.#inFlight.get(name) !== answer && this.#known.get(name) !== before;
       return hasSystemAnswered ? addresses : this.#remember(name, addresses);
     });
     fallback.catch(() => {});
-    // The system's answer is the authoritative one, if it comes at all.
+    // The system resolver's result is authoritative, if it ever arrives.
     return this.#known.get(name) ?? Promise.any([answer, fallback]).catch(() => answer);
   }
 
@@ -68,13 +68,13 @@ export class HostLookup {
     return addresses;
   }
 
-  /** Concurrent requests for a name share one look-up. */
+  /** Concurrent requests for the same name share one lookup. */
   #lookUpOnce(name: string): Promise<Addresses> {
     const present = this.#inFlight.get(name);
     if (present !== undefined) return present;
     const answer = this.#lookUp(name).finally(() => this.#inFlight.delete(name));
     this.#inFlight.set(name, answer);
-    // All callers may have continued with another answer.
+    // Avoid an unhandled rejection if all callers have already continued with a fallback result.
     answer.catch(() => {});
     return answer;
   }
@@ -86,7 +86,7 @@ export class HostLookup {
       return this.#remember(name, await this.#sources.system(name));
     } catch (error) {
       const known = this.#known.get(name);
-      // EAI_AGAIN means that no name server has answered, so the known addresses may still be right.
+      // EAI_AGAIN means that no name server responded, so the cached addresses may still be valid.
       if (known !== undefined && (error as NodeJS.ErrnoException).code === 'EAI_AGAIN') return known;
       throw error;
     } finally {
@@ -98,7 +98,7 @@ export class HostLookup {
 }
 
 const hosts = new HostLookup({
-  // The same options as in the look-ups of sockets.
+  // Use the same options as Node.js sockets do.
   system: (name) => lookup(name, { all: true, hints: ADDRCONFIG }),
   servers: resolveWithoutThread,
   clock: systemClock(),

@@ -7,8 +7,8 @@ const hostsFile =
   process.platform === 'win32' ? `${process.env['SystemRoot']}/System32/drivers/etc/hosts` : '/etc/hosts';
 
 /**
- * Finds a name where the system usually does, for the time in which other names block the system's look-ups: in the
- * hosts file, then at the name servers, with each search domain.
+ * Resolves a name while other lookups are blocking the system resolver. Mimics the usual order: the hosts file first,
+ * then the name servers with each search domain.
  */
 export async function resolveWithoutThread(name: string): Promise<readonly LookupAddress[]> {
   const listed = (await linesOf(hostsFile))
@@ -25,7 +25,7 @@ export async function resolveWithoutThread(name: string): Promise<readonly Looku
   throw new Error(`no name server knows ${name}`);
 }
 
-/** Undefined if they know no such name. Rejects if they are silent. */
+/** Returns undefined if the name does not exist. Rejects if the name servers do not respond. */
 async function askNameServers(name: string): Promise<LookupAddress[] | undefined> {
   const resolver = new Resolver({ timeout: 1000, tries: 2 });
   return Promise.any([
@@ -38,7 +38,7 @@ async function askNameServers(name: string): Promise<LookupAddress[] | undefined
   });
 }
 
-/** The words of each line, without comments. The system too takes a file that it cannot read for an empty one. */
+/** Returns the words of each line, without comments. Like the system resolver, treats an unreadable file as empty. */
 async function linesOf(file: string): Promise<string[][]> {
   const text = await readFile(file, 'utf8').catch(() => '');
   return text.split('\n').map((line) => line.replace(/#.*/s, '').trim().toLowerCase().split(/\s+/));

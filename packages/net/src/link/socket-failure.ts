@@ -1,6 +1,6 @@
 import type { LinkEnd } from '../peer/peer.js';
 
-/** Describes the error of a socket. Connecting to a name with several addresses fails with one error for each. */
+/** Describes a socket error. Connecting to a name with several addresses fails with one error per address. */
 export function socketEnd(error: NodeJS.ErrnoException): Pick<LinkEnd, 'reason' | 'failure'> {
   const errors = error instanceof AggregateError ? (error.errors as NodeJS.ErrnoException[]) : [error];
   return {

@@ -12,7 +12,7 @@ interface Repeated {
   omitted: number;
 }
 
-/** Decides when a repeated event is logged again: the pause doubles each time. */
+/** Decides when to log a recurring event again. The interval doubles after each log line. */
 export class Repetitions {
   readonly #clock: Clock;
   readonly #maxTopics: number;

@@ -2,9 +2,9 @@ import type { Clock, Logger, LogLevel } from '@raft/core';
 import { Repetitions } from './repetitions.js';
 
 /**
- * Writes a line unless its topic already had `perSecond` lines within a second; the next line then has the number of
- * omitted ones (`omitted`). With `seldom`, a line that repeats without end is written at once and then less and less
- * often; all such topics share a few lines a second, since other nodes may cause many.
+ * Logs at most `perSecond` lines per second for each topic. The next line that is logged reports the number of
+ * suppressed lines in its `omitted` field. With `seldom`, a recurring line is logged immediately and then at increasing
+ * intervals. All `seldom` topics also share one rate limit, because remote nodes can trigger many of them.
  */
 export type ThrottledLog = (
   topic: string,
@@ -16,11 +16,11 @@ export type ThrottledLog = (
 
 const windowMs = 1000;
 
-/** Most topics that are tracked: their names come from peers, and a hostile one could invent many. */
+/** Maximum number of tracked topics. Topic names depend on peer input, so a malicious peer could create many. */
 const maxTopics = 1000;
 const seldomPerSecond = 10;
 
-/** Protects the log from being filled by what other processes do. */
+/** Returns a rate-limited log, so that remote processes cannot flood the logger. */
 export function throttledLog(logger: Logger, clock: Clock): ThrottledLog {
   const windows = new Map<string, { from: number; lines: number; omitted: number }>();
   const repetitions = new Repetitions(clock, maxTopics);

@@ -7,7 +7,7 @@ import { MessageQueue } from './message-queue.js';
 import type { Batch } from './message-queue.js';
 import type { ThrottledLog } from '../log/throttled-log.js';
 
-/** Counters of one peer since its first message or membership. */
+/** Counters for one peer, starting from its first message or membership. */
 export interface PeerCounters {
   /** Messages that were dropped because the peer was unreachable or the queue full. */
   readonly droppedMessages: number;
@@ -22,24 +22,24 @@ export interface PeerCounters {
 export interface PeerStats extends PeerCounters {
   /** Whether messages can be sent to the peer now. */
   readonly connected: boolean;
-  /** Approximate bytes that wait to be sent. */
+  /** Approximate bytes waiting to be sent. */
   readonly queuedBytes: number;
 }
 
-/** Urgent messages may exceed the queue's limit by this share. */
+/** Urgent messages may exceed the queue limit by this fraction. */
 const urgentShare = 0.25;
 
 export interface EnvelopeQueueContext {
   readonly limits: PeerLimits;
   readonly logger: Logger;
   readonly log: ThrottledLog;
-  /** The connections copy small envelopes, which therefore need no memory of their own. */
+  /** Whether connections copy small envelopes, which can then be allocated from a shared pool. */
   readonly copiesEnvelopes?: boolean;
 }
 
 /** The messages that one connection sends, in envelopes. */
 export interface EnvelopeSource {
-  /** Approximate bytes that wait to be sent. */
+  /** Approximate bytes waiting to be sent. */
   readonly bytes: number;
   /** Takes the next envelope that holds no snapshot chunk. */
   take(): Uint8Array | undefined;
@@ -52,11 +52,11 @@ export interface EnvelopeSource {
 }
 
 /**
- * The messages that wait for one peer, within limits, encoded as they are taken: for one connection (`all`) or for two
- * (`urgent` and `bulk`).
+ * A bounded queue of messages to one peer, which are encoded as they are taken. It feeds either one connection (`all`)
+ * or two (`urgent` and `bulk`).
  */
 export class EnvelopeQueue {
-  /** The peer has two connections. With one, all messages keep their order. */
+  /** Whether the peer has two connections. With a single connection, messages stay in order. */
   inLanes = false;
   readonly all: EnvelopeSource;
   /** Small messages, such as heartbeats and votes, which must not wait behind entries and snapshots. */
@@ -80,30 +80,31 @@ export class EnvelopeQueue {
     this.#context = context;
     this.urgent = this.#source([this.#urgent]);
     this.bulk = this.#source([this.#bulk]);
-    // Urgent messages may be left from a second connection that has ended.
+    // Urgent messages may be left over from an earlier pair of connections.
     this.all = this.#source([this.#urgent, this.#bulk]);
   }
 
-  /** Approximate bytes that wait to be sent. */
+  /** Approximate bytes waiting to be sent. */
   get bytes(): number {
     return this.#urgent.bytes + this.#bulk.bytes;
   }
 
   /**
-   * Queues a message unless too much waits already, here or in the connection (`unsentBytes`). Returns whether it did.
+   * Queues a message, or drops it and returns false if the queue is full. `unsentBytes`, the bytes buffered in the
+   * connection, count toward the limit.
    */
   add(group: GroupId, message: Message, unsentBytes: number): boolean {
     const { maxQueuedBytes } = this.#context.limits;
     const bytes = messageBytes(message);
     const waiting = this.bytes + unsentBytes;
     const isUrgent = this.inLanes && !isBulk(message);
-    // Large messages must not take the room of urgent ones.
+    // Give urgent messages extra capacity, so that large messages cannot crowd them out.
     const limit = isUrgent ? maxQueuedBytes * (1 + urgentShare) : maxQueuedBytes;
     if (waiting + bytes > limit) {
       this.#drop(1, `${waiting} bytes wait already, at most ${limit} may`);
       return false;
     }
-    // Snapshot chunks must not take the room of heartbeats.
+    // Limit snapshot chunks, so that they cannot crowd out heartbeats.
     const { chunkBytes } = this.#bulk;
     if (message.type === 'installSnapshot' && chunkBytes > 0 && chunkBytes + bytes > maxQueuedBytes / 4) {
       this.#drop(1, `${chunkBytes} bytes of snapshots wait already, at most a quarter of ${maxQueuedBytes} may`);
@@ -174,8 +175,7 @@ export class EnvelopeQueue {
         `${envelope.length} bytes are more than one may have; raise ${limits.maxEnvelopeName}`,
       );
     } catch (error) {
-      // The message has a number beyond 2^53 - 1, or entries that do not follow each other: no receiver could decode
-      // it.
+      // The message contains a number above 2^53 - 1 or nonconsecutive entries, so no receiver could decode it.
       logger('error', `cannot encode a message to peer ${this.#peer}: ${String(error)}`);
       this.#drop(messages.length, 'they cannot be encoded');
     }

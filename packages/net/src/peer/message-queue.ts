@@ -7,7 +7,7 @@ export interface Batch {
   readonly messages: readonly Message[];
 }
 
-/** The waiting messages of one group. Those before `from` were taken. */
+/** The queued messages of one group. Those before index `from` have already been taken. */
 interface Waiting {
   readonly messages: Message[];
   from: number;
@@ -16,15 +16,15 @@ interface Waiting {
 }
 
 /**
- * Messages to one peer that wait for the end of the turn, for an earlier message, or for a connection. Snapshot chunks
- * are large and not urgent: they have a queue of their own, and every other message overtakes them.
+ * Messages to one peer that are waiting for the end of the event-loop iteration, an earlier write or a connection.
+ * Snapshot chunks are large and not urgent, so they have a separate, lower-priority queue.
  */
 export class MessageQueue {
   readonly #groups = new Map<GroupId, Waiting>();
   #chunks: Batch[] = [];
   /**
-   * Batches that go before the next chunk. Undefined right after a chunk: then one batch of every waiting group goes
-   * first.
+   * Number of batches to send before the next chunk. Reset to undefined after each chunk, so that every group with
+   * queued messages sends one batch first.
    */
   #batchesBeforeChunk: number | undefined;
   /** Approximate bytes of all messages, snapshot chunks included. */
@@ -76,8 +76,8 @@ export class MessageQueue {
   }
 
   /**
-   * Takes messages of one group, in order: all of them unless they exceed an envelope. Undefined if only snapshot
-   * chunks wait.
+   * Takes one group's messages in order, up to the target envelope size. Returns undefined if nothing other than
+   * snapshot chunks is queued.
    */
   take(): Batch | undefined {
     const [next] = this.#groups;
@@ -95,7 +95,7 @@ export class MessageQueue {
     this.#removed(bytes, to - from);
     waiting.from = to;
     waiting.bytes -= bytes;
-    // The group goes to the end of the queue, so that no other waits until it has sent everything.
+    // Move the group to the back of the queue, so that its backlog does not block other groups.
     if (to < messages.length) this.#groups.set(group, waiting);
     return { group, messages: messages.slice(from, to) };
   }
@@ -108,8 +108,8 @@ export class MessageQueue {
   }
 
   /**
-   * Takes the next batch for a connection that sends one at a time. Between two snapshot chunks every waiting group
-   * gets a turn: no message waits for more than one chunk, and chunks do not starve.
+   * Takes the next batch for a connection that sends one at a time. Groups are served round-robin between two snapshot
+   * chunks, so a message waits for at most one chunk and chunks are not starved.
    */
   next(): Batch | undefined {
     this.#batchesBeforeChunk ??= this.#groups.size;

@@ -9,21 +9,21 @@ import type { Self } from '../security/handshake.js';
 export interface PeerWriter {
   /** Bytes that were taken from the queue and are not sent yet. */
   readonly unsentBytes: number;
-  /** Sends what waits at the end of this turn, together with what is added until then. */
+  /** Schedules a send at the end of this event-loop iteration, so that messages queued until then are batched. */
   wake(): void;
-  /** Sends what waits now. */
+  /** Sends the queued messages now. */
   flush(): void;
-  /** Sends what waits, then runs `done`. */
+  /** Sends the queued messages, then calls `done`. */
   drain(done: () => void): void;
-  /** The connection has ended. */
+  /** Stops writing because the connection has ended. */
   stop(): void;
 }
 
 /** An outgoing connection, open or still connecting. */
 export interface PeerLink {
-  /** Closes once what was written is sent. */
+  /** Closes after the written data has been sent. */
   finish(reason: string): void;
-  /** Closes at once. */
+  /** Closes immediately. */
   destroy(reason: string): void;
 }
 
@@ -34,23 +34,23 @@ export interface LinkEnd {
   readonly refused: boolean;
   /** The other side violated the protocol or a limit. */
   readonly fault?: boolean;
-  /** Set for the failures that callers handle specially. `reason` is only for people. */
+  /** Set for failures that callers handle specially. `reason` is for display only. */
   readonly failure?: ChannelFailure | undefined;
 }
 
 export interface PeerLinkEvents {
   /** The peer accepted the handshake. */
   opened(writer: PeerWriter): void;
-  /** Called once, even if the connection never opened. Never called within `dial`. */
+  /** Called once, even if the connection never opened. Never called synchronously by `dial`. */
   closed(end: LinkEnd): void;
 }
 
-/** Connects to a peer and sends what the queue holds. Throws {@link InvalidArgumentError} for a malformed address. */
+/** Connects to a peer and sends the queued messages. Throws {@link InvalidArgumentError} for a malformed address. */
 export type PeerDial = (address: Address, hello: Hello, queue: EnvelopeQueue, events: PeerLinkEvents) => PeerLink;
 
 export interface PeerContext extends EnvelopeQueueContext {
   readonly self: Self;
-  /** The address that this node gives to others. It may be empty, and may change when the transport starts. */
+  /** This node's advertised address. It may be empty, and may change when the transport starts. */
   readonly advertised: () => Address;
   readonly clock: Clock;
   readonly random: Random;
@@ -62,52 +62,53 @@ export interface PeerContext extends EnvelopeQueueContext {
 }
 
 /**
- * If more than this many connections in a row end sooner, two processes probably share a node id, and the log mentions
- * their connections less and less often.
+ * A connection that closes sooner than this is short-lived. After more than `maxShortLived` in a row, two processes
+ * probably share a node ID, and their connections are logged at increasing intervals.
  */
 const lastingMs = 10_000;
 const maxShortLived = 5;
-/** Milliseconds after `close` in which a peer must take the remaining messages. */
+/** Milliseconds that `close` waits for the remaining messages to be sent. */
 const closeTimeoutMs = 500;
 
-/** One peer: its connection, the queue of its messages, and the attempts to connect. */
+/** Manages the outbound connection, message queue and reconnection for one peer. */
 export class Peer {
   readonly id: NodeId;
   /** The groups of which the peer is a member, each with the address in its membership. */
   readonly groups: Map<GroupId, Address> = new Map();
   readonly queue: EnvelopeQueue;
-  /** When a message to the peer was last queued, on the clock. */
+  /** The clock time at which a message to the peer was last queued. */
   usedAt: number;
   readonly #context: PeerContext;
   readonly #backoff: Backoff;
-  /** The address in the membership, and the one that is being tried or connected. */
+  /** The address in the membership, and the address currently being tried or in use. */
   #named: Address;
   #address: Address;
   /**
-   * Other addresses to try in turn while the peer does not answer at its own. Undefined: only its own address is tried.
+   * Fallback addresses to try in order if the peer is unreachable at its membership address. Undefined disables
+   * fallback.
    */
   #others: readonly Address[] | undefined;
   /**
-   * The address that the peer has given itself, and the one at which it was last reached. They are tried too, unless
-   * `#others` is undefined.
+   * The peer's advertised address, and the address at which it was last reached. Both are also used as fallbacks,
+   * unless `#others` is undefined.
    */
   #selfReported: Address | undefined;
   #foundAt: Address | undefined;
-  /** The errors at each address since the last pause. */
+  /** The error for each address tried since the last backoff. */
   readonly #failed = new Map<Address, string>();
   #link: PeerLink | undefined;
   /** Set while messages can be sent. */
   #writer: PeerWriter | undefined;
   #openedAt = 0;
   #retry: Timer | undefined;
-  /** The link is being closed because the peer has another address. */
+  /** Whether the link is being closed because the peer's address changed. */
   #moving = false;
   #closed = false;
   #closeTimer: Timer | undefined;
   #done: () => void = () => {};
   /** The last warning about the current outage, which is not repeated. */
   #lastWarning: string | undefined;
-  /** Number of short connections in a row. */
+  /** Number of consecutive short-lived connections. */
   #shortLived = 0;
 
   /** Throws {@link InvalidArgumentError} for a malformed address. */
@@ -127,37 +128,40 @@ export class Peer {
     return { connected: this.#writer !== undefined, queuedBytes, ...this.queue.counters };
   }
 
-  /** The address at which the peer is connected. Undefined if it is not, or if only one address was possible. */
+  /** The address at which the peer is connected. Undefined if it is disconnected or fallback is disabled. */
   get reachedAt(): Address | undefined {
     return this.#writer === undefined || this.#others === undefined ? undefined : this.#address;
   }
 
-  /** Queues a message until the end of the turn, or until there is a connection. Drops it if the queue is full. */
+  /**
+   * Queues a message until the end of the event-loop iteration, or until the peer is connected. Drops it if the queue
+   * is full.
+   */
   send(group: GroupId, message: Message): void {
     if (this.#closed) return;
     this.usedAt = this.#context.clock.now();
     if (this.queue.add(group, message, this.#writer?.unsentBytes ?? 0)) this.#writer?.wake();
   }
 
-  /** Takes the peer's address in the membership of a group, and other addresses to try. */
+  /** Sets the peer's address in a group's membership, and the fallback addresses. */
   setAddress(group: GroupId, address: Address, others: readonly Address[] | undefined): void {
     const before = this.groups.get(group);
     const isOneMore = before === undefined && this.groups.size > 0;
     this.groups.set(group, address);
     this.#others = others;
-    // Groups learn a new address one after the other: those that still have the old one must not move the connection
-    // back.
+    // Groups learn of a new address at different times. A group that still has the old address must not move the
+    // connection back.
     const isLate = before === address || (isOneMore && this.#writer !== undefined);
     if (others === undefined || !isLate) this.move(address);
   }
 
-  /** The peer has connected to this node, and has given this address. */
+  /** Records the address that the peer advertised when it connected to this node. */
   setSelfReported(address: Address | undefined): void {
     this.#selfReported = address ?? this.#selfReported;
     this.retryNow();
   }
 
-  /** Connects at another address, and closes an open connection to the old one at once. */
+  /** Switches to a new address, and immediately closes any connection to the old one. */
   move(address: Address): void {
     this.#named = address;
     if (address === this.#address || this.#closed) return;
@@ -171,7 +175,7 @@ export class Peer {
     this.#link.destroy('it moved');
   }
 
-  /** Connects now instead of after the pause: the peer has shown that it is reachable. */
+  /** Skips the remaining backoff and connects now, for example because the peer is known to be reachable. */
   retryNow(): void {
     if (this.#retry === undefined) return;
     this.#retry.cancel();
@@ -179,13 +183,13 @@ export class Peer {
     this.#dial();
   }
 
-  /** Removes a group and drops its waiting messages. */
+  /** Removes a group and drops its queued messages. */
   removeGroup(group: GroupId): void {
     this.groups.delete(group);
     this.queue.dropGroup(group);
   }
 
-  /** Sends the waiting messages if the peer is connected, and closes. `done` runs when the connection has closed. */
+  /** Sends the queued messages if the peer is connected, then closes. Calls `done` when the connection has closed. */
   close(done: () => void = () => {}): void {
     this.#closed = true;
     this.#retry?.cancel();
@@ -236,7 +240,7 @@ export class Peer {
     }
     if (!end.opened && this.#tryElsewhere(end)) return;
     if (openMs >= stableMs) this.#backoff.reset();
-    // The messages that waited for this attempt would be stale at the next one.
+    // Drop the messages queued during this attempt, because they would be stale by the next one.
     if (!end.opened) this.queue.dropAll();
     this.#warn(end);
     this.#failed.clear();
@@ -245,7 +249,7 @@ export class Peer {
     if (end.opened) down(this.id);
   }
 
-  /** Connects at the next address that has not failed yet. Returns false if there is none, and a pause is due. */
+  /** Tries the next address that has not failed yet. Returns false if none is left and the caller should back off. */
   #tryElsewhere({ reason }: LinkEnd): boolean {
     this.#failed.set(this.#address, reason);
     if (this.#others === undefined) return false;

@@ -8,13 +8,13 @@ import type { PeerContext } from './peer.js';
 const unusedMs = 30_000;
 
 /**
- * The connections to all peers: to the members of groups, and to nodes that have connected here and are answered at the
- * address that they gave.
+ * Manages the connections to all peers: group members, and nonmembers that have connected to this node. Responses to a
+ * nonmember go to the address that it advertised.
  */
 export class Peers {
   readonly #context: PeerContext;
   readonly #peers = new Map<NodeId, Peer>();
-  /** The addresses that connected peers have given in their handshakes. */
+  /** The addresses that connected peers advertised in their handshakes. */
   readonly #selfReported = new Map<NodeId, Address>();
   /** The address at which each connected peer has reached this node; undefined if that is the one in the membership. */
   readonly #foundAt = new Map<NodeId, Address | undefined>();
@@ -57,14 +57,14 @@ export class Peers {
   /** See `Transport.reachedAt`. */
   reachedAt(id: NodeId): Address | undefined {
     if (id !== this.#context.self.nodeId) return this.#peers.get(id)?.reachedAt;
-    // While any member reaches this node at its own address, it has not moved.
+    // This node is not considered to have moved as long as any member reaches it at its membership address.
     const found = [...this.#foundAt].filter(([peer]) => this.#isMember(peer)).map(([, address]) => address);
     return found.includes(undefined) ? undefined : found[0];
   }
 
   /**
-   * Takes the handshake of a peer that has connected. `address` is the one that it gave, or empty; `foundAt` is that of
-   * its Hello.
+   * Records the handshake of an inbound peer. `address` is its advertised address, or empty. `foundAt` comes from its
+   * Hello.
    */
   connected(id: NodeId, address: Address, foundAt?: Address): void {
     if (this.#closed) return;
@@ -76,7 +76,7 @@ export class Peers {
     peer?.setSelfReported(reported);
   }
 
-  /** The connection of a peer that {@link connected} has reported was closed. */
+  /** Call when a connection reported to {@link connected} closes. */
   disconnected(id: NodeId): void {
     if (this.#closed) return;
     this.#selfReported.delete(id);
@@ -113,7 +113,7 @@ export class Peers {
       parseAddress(address);
       return true;
     } catch (error) {
-      // The address comes from the replicated log, so the node goes on and treats the member as unreachable.
+      // The address comes from the replicated log, so keep running and treat the member as unreachable.
       const reason = error instanceof Error ? error.message : String(error);
       this.#context.logger('error', `cannot reach peer ${id}: ${reason}`, { event: 'peer_unreachable' });
       return false;
@@ -158,7 +158,10 @@ export class Peers {
     peer.close(() => this.#closing.delete(peer));
   }
 
-  /** Without this, two nodes that only answer each other would stay connected for ever. */
+  /**
+   * Closes idle connections to nonmembers. Otherwise, two nodes that only respond to each other would stay connected
+   * forever.
+   */
   #scheduleUnusedCheck(): void {
     const { clock } = this.#context;
     this.#unusedTimer ??= clock.setTimer(clock.now() + unusedMs, () => {

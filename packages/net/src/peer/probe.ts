@@ -5,9 +5,9 @@ import type { Self } from '../security/handshake.js';
 import type { LinkEnd, PeerLink } from './peer.js';
 
 export interface ProbeEvents {
-  /** The other side has answered the handshake. */
+  /** The other side replied to the handshake. */
   answered(reply: HelloReply): void;
-  /** Never called within `dial`. */
+  /** Never called synchronously by `dial`. */
   closed(end: LinkEnd): void;
 }
 
@@ -19,7 +19,7 @@ export function probe(
   dial: (hello: Hello, events: ProbeEvents) => Pick<PeerLink, 'destroy'>,
 ): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
   return new Promise((resolve, reject) => {
-    // The probe connects as a client, because a second connection of a peer would replace the first.
+    // Connect as a client, because a new peer connection would replace the existing one.
     const hello: Hello = { kind: 'client', ...self, nodeId: '', targetId: nodeId, address: '', probe: true };
     const link = dial(hello, {
       answered({ identities = [] }) {

@@ -6,7 +6,7 @@ import type { GroupIdentity } from '@raft/proto';
 import type { ClusterSecret } from '../security/cluster-secret.js';
 import type { Self } from '../security/handshake.js';
 
-/** Most identities in a handshake, and most bytes that they take, approximately: a Hello has at most 4096 bytes. */
+/** Limits on the number and approximate size of the identities in a handshake. A Hello is at most 4096 bytes. */
 const maxIdentities = 16;
 const maxIdentityBytes = 2500;
 
@@ -19,7 +19,7 @@ export class Receivers {
     this.#nodeId = nodeId;
   }
 
-  /** Returns this node's side of a handshake. Its identities are computed anew on each access. */
+  /** Returns this node's side of a handshake. Its identities are recomputed on each access. */
   self(clusterId: string, secret?: ClusterSecret): Self {
     const identities = (): readonly GroupIdentity[] => this.#identities();
     return {
@@ -46,7 +46,7 @@ export class Receivers {
     return found;
   }
 
-  /** Throws {@link InvalidArgumentError} if the group has a receiver. */
+  /** Throws {@link InvalidArgumentError} if the group already has a receiver. */
   attach(group: GroupId, receiver: Receiver): void {
     if (this.#receivers.has(group))
       throw new InvalidArgumentError(`group ${group} is attached already: detach it first`);
@@ -63,7 +63,7 @@ export class Receivers {
 
   /**
    * Delivers a peer's envelope to its group and returns the number of messages. The receiver owns the envelope's
-   * memory. Throws {@link DecodeError}, also for messages that are not from that peer to this node.
+   * memory. Throws {@link DecodeError} if the envelope is malformed or a message has the wrong sender or recipient.
    */
   deliver(from: NodeId, envelope: Uint8Array): number {
     const { groupId, messages } = decodeEnvelope(envelope);

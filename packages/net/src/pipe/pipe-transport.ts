@@ -9,7 +9,7 @@ import { OutboundPipe } from './pipe-dial.js';
 import type { Pipe, PipeEvents, PipeListener, PipeNetwork } from './pipe.js';
 
 export interface PipeTransportOptions extends NetworkTransportOptions {
-  /** Messages that wait for one peer; newer ones are dropped. Default 64 MiB. */
+  /** Maximum bytes queued for one peer. Beyond this, new messages are dropped. Default 64 MiB. */
   readonly maxQueuedBytes?: number;
   /** The largest message that the network carries; larger ones are dropped. Default 64 MiB. */
   readonly maxMessageBytes?: number;
@@ -45,7 +45,8 @@ class PipeTransport extends FramedTransport {
     const { clock, limits } = this.dialer;
     let peer: NodeId | undefined;
     const close = (): void => pipe.close();
-    // Closing a pipe may discard the reply, so a probe or a rejected process closes it, or else this deadline does.
+    // Closing a pipe may discard the reply, so let a probing or rejected process close it. The deadline closes it if
+    // that does not happen.
     const deadline = clock.setTimer(clock.now() + limits.handshakeTimeoutMs, close);
     const inbound: Inbound = {
       noun: 'connection',
@@ -63,7 +64,7 @@ class PipeTransport extends FramedTransport {
         }
         if (message.length === 0) return pipe.send(message, () => {});
         try {
-          // The network may reuse its buffer, and entries are kept for a long time.
+          // Copy the message, because the network may reuse its buffer and log entries are long-lived.
           this.inbound.receive(peer, new Uint8Array(message));
         } catch (error) {
           if (!(error instanceof DecodeError)) throw error;

@@ -1,16 +1,16 @@
 import type { Address } from '@raft/core';
 
-/** A connection that carries whole messages in order, or ends: a WebSocket, for instance. */
+/** A connection that delivers whole messages in order until it closes, such as a WebSocket. */
 export interface Pipe {
-  /** Sends a message. `sent` runs later, once the pipe takes another. Ignored when the pipe is not open. */
+  /** Sends a message, and calls `sent` asynchronously when ready for the next. Ignored if the pipe is not open. */
   send(message: Uint8Array, sent: () => void): void;
-  /** Ends the connection at once, also one that is still opening. `closed` follows. */
+  /** Closes the connection immediately, even if it is still opening. The `closed` event follows. */
   close(): void;
 }
 
-/** None is called before the function that got them has returned. */
+/** These callbacks are never called before the function they were passed to has returned. */
 export interface PipeEvents {
-  /** Only for a pipe that this side opens. */
+  /** Called only for outbound pipes. */
   opened(): void;
   received(message: Uint8Array): void;
   /** Called once, also if the pipe never opened. */
@@ -19,14 +19,14 @@ export interface PipeEvents {
 
 /** The network that {@link pipeTransport} uses. */
 export interface PipeNetwork {
-  /** Opens a pipe to another node. May throw for an address that this network cannot have. */
+  /** Opens a pipe to another node. May throw if the address is invalid for this network. */
   connect(address: Address, events: PipeEvents): Pipe;
-  /** Calls `accept` for each pipe that another node opens. Resolves once they can, and rejects if they never will. */
+  /** Calls `accept` for each inbound pipe. Resolves once it is listening, and rejects if it cannot listen. */
   listen(address: Address, accept: (open: (events: PipeEvents) => Pipe) => void): Promise<PipeListener>;
 }
 
 export interface PipeListener {
-  /** With the actual port. Default: the one that was asked for. */
+  /** The bound address, including the actual port. Default: the requested address. */
   readonly address?: Address;
   close(): void | Promise<void>;
 }

@@ -3,23 +3,23 @@ import type { Hello } from '@raft/proto';
 
 /** A secret that only the nodes of a cluster share. */
 export interface ClusterToken {
-  /** A long random text. Several while it is being replaced: the first is used to connect, and all are accepted. */
+  /** Long random strings. List several during rotation: the first is used to connect, and all are accepted. */
   readonly tokens: readonly string[];
-  /** Accepts peers without a token too, for the time in which the nodes get theirs one by one. Default false. */
+  /** Also accepts peers without a token, so that one can be rolled out node by node. Default false. */
   readonly optional?: boolean;
 }
 
 const nonceBytes = 16;
 
-/** Not imported, as that would keep the transports of pages, which have no such token, out of their bundles. */
+/** Loaded at run time, because a static import would break browser bundles, whose transports use no cluster token. */
 const crypto = (globalThis as Partial<typeof globalThis>).process?.getBuiltinModule?.('node:crypto');
 
 /**
- * Proves in handshakes that both sides know the cluster's token. It never travels: a proof is an HMAC-SHA-256 over what
- * the Hello says. A listener on the network can repeat a Hello, against which only TLS helps.
+ * Proves during the handshake that both sides know the cluster token. The token is never sent: the proof is an
+ * HMAC-SHA-256 of the Hello's fields. An eavesdropper can replay a Hello; only TLS prevents that.
  */
 export class ClusterSecret {
-  /** Private, so that no log shows them together with the options around them. */
+  /** Private, so that logging an enclosing object does not reveal the tokens. */
   readonly #tokens: readonly string[];
   readonly #isOptional: boolean;
 
@@ -32,7 +32,7 @@ export class ClusterSecret {
     this.#isOptional = optional;
   }
 
-  /** Returns the Hello with its proof, and with the proof that the other side must give. */
+  /** Adds this side's proof to the Hello, along with the proof expected from the other side. */
   prove(hello: Hello): Hello {
     const token = this.#tokens[0]!;
     const proven = { ...hello, nonce: crypto!.randomBytes(nonceBytes) };
@@ -40,7 +40,7 @@ export class ClusterSecret {
     return { ...proven, proof, ...(this.#isOptional ? {} : { expectedProof: answerOf(token, proof) }) };
   }
 
-  /** Returns the reason to reject a Hello, or undefined if it is proven. */
+  /** Returns the reason to reject a Hello, or undefined if it passes authentication. */
   validate(hello: Hello): string | undefined {
     if (hello.proof === undefined) {
       return this.#isOptional ? undefined : 'it has sent no cluster token: start it with the one of this cluster';
@@ -48,7 +48,7 @@ export class ClusterSecret {
     return this.#tokenOf(hello) === undefined ? 'its cluster token is another one than here' : undefined;
   }
 
-  /** Returns the proof for the answer to a valid Hello. */
+  /** Returns the proof to include in the reply to a valid Hello. */
   answer(hello: Hello): Uint8Array | undefined {
     const token = this.#tokenOf(hello);
     return token === undefined || hello.proof === undefined ? undefined : answerOf(token, hello.proof);
@@ -66,7 +66,7 @@ export function isSame(expected: Uint8Array, given: Uint8Array | undefined): boo
   return expected.reduce((difference, byte, at) => difference | (byte ^ given[at]!), 0) === 0;
 }
 
-/** Leaves out what differs between the two connections of a peer, and what later versions may add. */
+/** Excludes the fields that differ between a peer's two connections, and any that future versions add. */
 function proofOf(
   token: string,
   { kind, clusterId, nodeId, targetId, address, foundAt = '', nonce }: Hello,

@@ -9,7 +9,7 @@ export interface Self {
   readonly nodeId: NodeId;
   /** The node's identities in its current groups. */
   readonly identities?: readonly GroupIdentity[] | undefined;
-  /** The cluster's token. Undefined: peers need none. */
+  /** The cluster token. If undefined, peers do not need one. */
   readonly secret?: ClusterSecret | undefined;
 }
 
@@ -35,7 +35,7 @@ export function validateHello(self: Self, hello: VersionedHello): string | undef
   return validateClusterUuid(who, hello, `node ${JSON.stringify(self.nodeId)}`, self);
 }
 
-/** Returns the answer that accepts a connection. */
+/** Returns the reply that accepts a connection. */
 export function acceptingReply(self: Self, hello: Hello): HelloReply {
   const { clusterId, nodeId, identities, secret } = self;
   const proof = secret?.answer(hello);
@@ -43,7 +43,7 @@ export function acceptingReply(self: Self, hello: Hello): HelloReply {
   return { accepted: true, ...own, reason: '' };
 }
 
-/** Returns whether a peer has the storage that is on record for it, or undefined if that is unknown. */
+/** Returns whether a peer's store ID matches the one recorded for it, or undefined if that is unknown. */
 export function hasRecordedStore(self: Self, { nodeId, identities = [] }: Hello): boolean | undefined {
   const recorded = new Map(self.identities?.map(({ groupId, stores }) => [groupId, stores?.[nodeId] ?? '']));
   const known = identities.filter(({ groupId, storeId }) => storeId !== '' && (recorded.get(groupId) ?? '') !== '');
@@ -53,9 +53,9 @@ export function hasRecordedStore(self: Self, { nodeId, identities = [] }: Hello)
 type Identified = Pick<Self, 'identities'>;
 
 /**
- * Two clusters may have the same name, so each has a UUID as well, made when it began. The check fails only if no
- * common group matches: where many groups share a connection, the consensus rejects a single foreign group without
- * cutting off the others.
+ * Compares the UUIDs generated at bootstrap, which distinguish clusters with the same name. The check fails only if
+ * none of the shared groups match. When many groups share a connection, the Raft core rejects a single foreign group
+ * without disconnecting the others.
  */
 function validateClusterUuid(who: string, one: Identified, whom: string, other: Identified): string | undefined {
   const known = new Map(other.identities?.map(({ groupId, clusterUuid }) => [groupId, clusterUuid]));
@@ -80,7 +80,7 @@ export function replyFailure(hello: Hello, reply: HelloReply): ChannelFailure | 
  * Returns the reason why the connecting side rejects the node that it reached, or undefined if it is the expected one.
  */
 export function validateReply(hello: Hello, reply: HelloReply): string | undefined {
-  // A probe wants to know which node answers, even if that rejects it.
+  // A probe needs to identify the remote node even if that node rejects the connection.
   if (!reply.accepted && hello.probe !== true) return reply.reason || 'no reason given';
   if (hello.clusterId !== '' && reply.clusterId !== hello.clusterId) {
     return `it is of cluster ${JSON.stringify(reply.clusterId)}, not ${JSON.stringify(hello.clusterId)}`;

@@ -6,27 +6,27 @@ import type { TlsIdentity } from './tls-identity.js';
 
 export interface TlsAcceptorOptions {
   readonly identity: TlsIdentity;
-  /** What is spoken inside, for clients that ask (ALPN). */
+  /** The application protocol to offer through ALPN. */
   readonly protocol?: string;
-  /** Milliseconds until the handshake must be complete. */
+  /** Time allowed for the TLS handshake, in milliseconds. */
   readonly handshakeTimeoutMs: number;
   readonly log: ThrottledLog;
-  /** Receives sockets whose other side has proved who it is, and with `optional` plain ones too. */
+  /** Receives authenticated sockets, and also plaintext sockets if TLS is `optional`. */
   readonly accepted: (socket: Socket) => void;
 }
 
-/** The first byte of a connection with TLS: a record of the handshake. */
+/** The first byte of a TLS connection: the content type of a handshake record. */
 const handshakeRecord = 22;
 
-/** Returns a function that takes each accepted socket and performs the handshake. A failed one is logged and closed. */
+/** Returns a function that runs the TLS handshake on an accepted socket. On failure, it logs and closes the socket. */
 export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => void {
   const { identity, protocol, handshakeTimeoutMs, log, accepted } = options;
   let { material } = identity;
   const refused = (socket: Socket, reason: string): void =>
     log('tls', 10, 'warn', `refused a connection from ${addresses.get(socket) ?? 'unknown'}: ${reason}`);
-  /** Of the other sides: a socket that has closed no longer knows it. */
+  /** Remote addresses, saved because a closed socket no longer reports its own. */
   const addresses = new WeakMap<Socket, string | undefined>();
-  // This server never listens: it gets its connections one by one.
+  // This server never listens. Connections are passed to it through the `connection` event.
   const server = createServer({
     ...material.options,
     requestCert: true,
@@ -35,13 +35,13 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
     ...(protocol === undefined ? {} : { ALPNProtocols: [protocol] }),
   });
   server.on('secureConnection', (socket) => {
-    // HTTP/2 leaves errors after the end of its session to others, and an unhandled one ends the process.
+    // HTTP/2 does not handle socket errors after its session ends, and an unhandled error would crash the process.
     socket.on('error', () => {});
     accepted(socket);
   });
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
     const below = Reflect.get(socket, '_parent') as Socket;
-    // A client may connect only to see whether a server listens.
+    // Do not log clients that connect only to check whether the port is open.
     const isProbe = below.bytesRead === 0 && error.code === 'ECONNRESET';
     if (!isProbe) refused(below, describeFailure(error, socket));
     socket.destroy();
@@ -55,13 +55,13 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
   };
   const accept = identity.isOptional ? acceptEither : secure;
   return (socket) => {
-    // It may be reset before it has another owner.
+    // The socket may be reset before anything else attaches an error handler.
     socket.on('error', () => {});
     addresses.set(socket, socket.remoteAddress);
     accept(socket);
   };
 
-  /** The first byte shows whether a connection has TLS. */
+  /** Detects from the first byte whether a connection uses TLS. */
   function acceptEither(socket: Socket): void {
     const deadline = setTimeout(() => {
       refused(socket, `no handshake within ${handshakeTimeoutMs} ms`);
@@ -71,7 +71,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
     socket.once('readable', () => {
       clearTimeout(deadline);
       const bytes = socket.read() as Buffer | null;
-      // The other side has closed without a word.
+      // The other side closed the connection without sending anything.
       if (bytes === null) return void socket.destroy();
       socket.unshift(bytes);
       if (bytes[0] === handshakeRecord) return secure(socket);
@@ -85,7 +85,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
 const rejections: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'its certificate has expired',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet',
-  // What Node.js reports for a client that presents none.
+  // Node.js reports this code when the client presents no certificate.
   UNSPECIFIED: 'it has no certificate',
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: 'it has no certificate',
   ERR_SSL_WRONG_VERSION_NUMBER: 'it does not speak TLS',

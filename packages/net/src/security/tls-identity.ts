@@ -5,7 +5,7 @@ import type { Logger } from '@raft/core';
 import { validateCertificate } from './tls.js';
 import type { CertificateNames, MutualTls } from './tls.js';
 
-/** Certificates and key, with the context that Node.js makes of them. */
+/** The certificates and key, and the secure context created from them. */
 export interface TlsMaterial {
   readonly options: SecureContextOptions;
   readonly context: SecureContext;
@@ -14,7 +14,7 @@ export interface TlsMaterial {
 type Pem = Pick<MutualTls, 'ca' | 'cert' | 'key'>;
 type ServerCheck = typeof checkServerIdentity;
 
-/** Who this side is, and whom it accepts. */
+/** Holds this side's TLS credentials and verifies the other side's certificate. */
 export class TlsIdentity {
   readonly #tls: MutualTls;
   readonly #logger: Logger;
@@ -33,12 +33,14 @@ export class TlsIdentity {
     }
   }
 
-  /** The present certificates. The object stays the same until they change; malformed ones are logged and not used. */
+  /**
+   * The current certificates. Returns the same object until they change. Malformed replacements are logged and ignored.
+   */
   get material(): TlsMaterial {
     try {
       const pem = read(this.#tls);
       if (isSame(pem, this.#pem)) return this.#material;
-      // Those that cannot be used are logged once.
+      // Store the PEM before parsing it, so that invalid certificates are logged only once.
       this.#pem = pem;
       this.#material = prepare(pem);
     } catch (error) {
@@ -55,7 +57,7 @@ export class TlsIdentity {
     return this.#tls.serverName;
   }
 
-  /** Returns a check of a server's certificate. `nodeId` is the expected node, empty for any. */
+  /** Returns a function that verifies a server's certificate. `nodeId` is the expected node, or empty for any. */
   serverCheck(nodeId: string): ServerCheck {
     return (host, certificate) => {
       const rejection = nodeId === '' ? undefined : this.validateNode(certificate, nodeId);
@@ -64,8 +66,8 @@ export class TlsIdentity {
   }
 
   /**
-   * Returns the reason why the holder of a certificate cannot be this node, or undefined. A connection without TLS has
-   * no certificate, and is accepted only where TLS is optional.
+   * Returns the reason why a certificate is not valid for this node ID, or undefined if it is valid. A plaintext
+   * connection has no certificate and is accepted only if TLS is optional.
    */
   validateNode(certificate: CertificateNames | undefined, nodeId: string): string | undefined {
     const isAnyone = this.#tls.verifyNodeIds !== true || (certificate === undefined && this.isOptional);
@@ -80,7 +82,7 @@ function prepare({ ca, cert, key }: Pem): TlsMaterial {
     ca: Buffer.from(ca),
     cert: Buffer.from(cert),
     key: Buffer.from(key),
-    // The default, which a flag of Node.js can lower.
+    // Set explicitly, because a Node.js flag can lower the default.
     minVersion: 'TLSv1.2',
   };
   return { options, context: createSecureContext(options) };

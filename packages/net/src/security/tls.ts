@@ -1,42 +1,43 @@
 /**
- * Mutual TLS: each side proves its identity with a certificate. `ca`, `cert` and `key` are PEM. They are read for each new connection, so
- * that an object with getters can replace them while it is in use; the connections that are open stay.
+ * Mutual TLS: each side proves its identity with a certificate. `ca`, `cert` and `key` are PEM-encoded. They are read
+ * for each new connection, so an object with getters can rotate them at run time. Open connections are not affected.
  */
 export interface MutualTls {
-  /** Certificates of the authorities that sign those of nodes and clients. */
+  /** Certificates of the certificate authorities (CAs) that sign node and client certificates. */
   readonly ca: string | Uint8Array;
-  /** This side's certificate, followed by the intermediate ones up to the authority. */
+  /** This side's certificate, followed by any intermediate certificates. */
   readonly cert: string | Uint8Array;
   readonly key: string | Uint8Array;
-  /** The name in the servers' certificates. Default: the host of their address. */
+  /** The name expected in server certificates. Default: the host in the server's address. */
   readonly serverName?: string;
   /**
-   * Requires that a peer's certificate names its node id, as common name or DNS name, and is not one for clients only; and that a server's
-   * names the id if one is expected. Default false: the holder of any certificate of the authority may act as any node.
+   * Requires a peer's certificate to contain its node ID as the common name or a DNS name, and not to be a client-only
+   * certificate. The same applies to a server's certificate if a specific node is expected. Default false: any
+   * certificate signed by the CA can act as any node.
    */
   readonly verifyNodeIds?: boolean;
   /**
-   * For the time in which a cluster moves to TLS node by node: connections without TLS are accepted too, and servers that do not answer
-   * with TLS are reached without it. Nothing is protected meanwhile. Default false.
+   * Allows a rolling migration to TLS: plaintext connections are also accepted, and outbound connections fall back to
+   * plaintext if the server does not support TLS. This mode provides no security. Default false.
    */
   readonly optional?: boolean;
 }
 
-/** The parts of a certificate that are read, as Node.js returns them. */
+/** The certificate fields that are checked, in the format that Node.js returns. */
 export interface CertificateNames {
   readonly subject?: { readonly CN?: string | string[] | undefined } | undefined;
   readonly subjectaltname?: string | undefined;
-  /** Object identifiers of what the certificate is for. Absent: for everything. */
+  /** Extended key usage OIDs. If absent, the certificate is valid for any purpose. */
   readonly ext_key_usage?: readonly string[] | undefined;
 }
 
-/** The purpose that certificates of servers have, and those of clients have not (RFC 5280, section 4.2.1.12). */
+/** The serverAuth extended key usage, which client-only certificates lack (RFC 5280, section 4.2.1.12). */
 const serverPurpose = '1.3.6.1.5.5.7.3.1';
 
 /** Returns the reason why a certificate does not prove a node id, or undefined if it does. */
 export function validateCertificate(certificate: CertificateNames | undefined, nodeId: string): string | undefined {
   const common = certificate?.subject?.CN ?? [];
-  // Node puts a name with a comma or a quote in quotes, so it equals no node id.
+  // Node.js quotes names that contain a comma or a quote, so they never match a node ID.
   const alternative = (certificate?.subjectaltname ?? '').split(', ').filter((name) => name.startsWith('DNS:'));
   const names = [...(typeof common === 'string' ? [common] : common), ...alternative.map((name) => name.slice(4))];
   if (certificate?.ext_key_usage?.includes(serverPurpose) === false) {

@@ -19,12 +19,11 @@ const otherFiles = { count: 0, countedAt: -Infinity };
 const recountMs = 1000;
 
 /**
- * Decides which accepted connections stay open, so that they never use up the file descriptors of the process.
- *
- * A new connection is always accepted, because it may be a peer's. Beyond the limit of handshakes, the one that has been
- * silent for longest is closed: a caller that sends its handshake immediately gets in, however many do not. After the
- * handshake a peer always stays, and a client stays if the {@link openFileBudget} allows. A rejected connection counts
- * as a handshake until it closes.
+ * Decides which accepted connections stay open, so that they never exhaust the file descriptors of the process. A new
+ * connection is always accepted, because it may come from a peer. If too many handshakes are pending, the oldest is
+ * closed, so a caller that sends its handshake promptly gets in however many others stall. After the handshake, a peer
+ * always stays connected, and a client stays if the {@link openFileBudget} allows. A rejected connection counts as a
+ * pending handshake until it closes.
  */
 export class Admission {
   readonly #limits: AdmissionLimits;
@@ -41,7 +40,7 @@ export class Admission {
     this.#clients = clients;
   }
 
-  /** Takes an accepted socket. Returns false if it was closed, because its address has too many already. */
+  /** Registers an accepted socket. Closes it and returns false if its address has too many connections. */
   admits(socket: Socket): boolean {
     const { maxConnectionsPerAddress, maxHandshakes } = this.#limits;
     const { remoteAddress: host = 'unknown' } = socket;
@@ -58,7 +57,7 @@ export class Admission {
     socket.once('close', () => this.#closed(host, name, socket));
     if (this.#handshaking.size > maxHandshakes) this.#closeOldestHandshake();
     else if (sum((one) => one.#handshaking.size) > openFileBudget().handshakes) {
-      // The transport with the most handshakes gives one up, so that a flood on one port does not block the others.
+      // Close a handshake of the transport that has the most, so that a flood on one port does not block the others.
       [...active].reduce((a, b) => (b.#handshaking.size > a.#handshaking.size ? b : a)).#closeOldestHandshake();
     }
     return true;
@@ -90,7 +89,7 @@ export class Admission {
     return undefined;
   }
 
-  /** Whatever the application and its storage backends hold beyond their share is taken from the clients. */
+  /** Descriptors that the application and its storage backends hold beyond the baseline reduce the client budget. */
   #hasDescriptorForClient(): boolean {
     const { limit, baseline, clients } = openFileBudget();
     if (limit === Infinity) return true;

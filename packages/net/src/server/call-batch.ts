@@ -3,15 +3,15 @@ import type { EncodedCall } from '@raft/proto';
 import { DecodeError } from '@raft/proto';
 import { WireReader } from '@raft/proto/wire';
 
-/** As many as a channel has in flight by default, and a cancellation for each. */
+/** The default number of in-flight requests on a channel, plus one cancellation for each. */
 export const maxBatchCalls = 131_072;
 
 /** An empty call is a tag and a length. */
 const minCallBytes = 2;
 
 /**
- * Decodes a client's CallBatch. Its calls are counted first: each takes a hundred times its least size in memory, so one
- * frame of empty calls would exhaust the heap. Throws {@link DecodeError}.
+ * Decodes a client's CallBatch. The calls are counted first, because a decoded call takes about 100 times its minimum
+ * encoded size, so one frame of empty calls could exhaust the heap. Throws {@link DecodeError}.
  */
 export function decodeCallBatch(bytes: Uint8Array): EncodedCall[] {
   if (bytes.length > maxBatchCalls * minCallBytes) {

@@ -12,7 +12,7 @@ export interface CallerContext {
   readonly nodeId?: NodeId | undefined;
 }
 
-/** A client of a network transport. Its token is private, so that it does not appear where the object is logged. */
+/** A client of a network transport. The token is private, so that logging the object does not reveal it. */
 export class ConnectedCaller implements Caller {
   readonly nodeId: NodeId | undefined;
   readonly #context: CallerContext;
@@ -28,15 +28,15 @@ export class ConnectedCaller implements Caller {
 
   logRejection(reason: string): void {
     const { log, remote } = this.#context;
-    // A rejected program tries again and again, each time from another port.
+    // A rejected client keeps retrying from different ports, so leave the port out of the topic.
     const topic = `refuse a request from ${remote.replace(/:\d+$/, '')}: ${reason}`;
     log(topic, 'seldom', 'warn', `refused a request from ${remote}: ${reason}`);
   }
 }
 
 /**
- * Returns the node to which a client says that it belongs, if it proves that as a peer has to. `validatePeer` returns
- * the reason why its certificate does not, if any.
+ * Returns the node ID that a client claims, if the client passes the same authentication as a peer. `validatePeer`
+ * returns the reason to reject its certificate, if any.
  */
 export function provenNode(
   self: Self,
@@ -50,12 +50,12 @@ export function provenNode(
 
 const scheme = 'Bearer ';
 
-/** Returns the value of the header `authorization`. Undefined for a text that cannot be sent there. */
+/** Returns the `authorization` header value for a token, or undefined if the token is not valid in a header. */
 export function authorization(token: string): string | undefined {
   return isToken(token) ? scheme + token : undefined;
 }
 
-/** Returns the token in a header `authorization`, if there is one. */
+/** Returns the bearer token in an `authorization` header, if there is one. */
 export function bearerToken(header: unknown): string | undefined {
   const isBearer = typeof header === 'string' && header.slice(0, scheme.length).toLowerCase() === 'bearer ';
   return isBearer ? header.slice(scheme.length).trim() : undefined;

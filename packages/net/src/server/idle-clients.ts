@@ -1,10 +1,10 @@
 import type { Clock } from '@raft/core';
 
-/** Finds clients that make room for new ones. A crowd of newcomers costs one scan of all clients, not one each. */
+/** Finds idle clients to evict. Scan results are cached, so a burst of new clients does not cause one scan each. */
 export class IdleClients<Client extends { readonly idleMs: number }> {
   readonly #idleTimeoutMs: number;
   readonly #clock: Clock;
-  /** What the last scan has found, the client that has been idle for longest last. */
+  /** The result of the last scan, sorted by ascending idle time. */
   #found: Client[] = [];
   #nextScanAt = -Infinity;
 
@@ -13,7 +13,7 @@ export class IdleClients<Client extends { readonly idleMs: number }> {
     this.#clock = clock;
   }
 
-  /** Returns each time another client that has been idle for `idleTimeoutMs` at least, the longest first. */
+  /** Returns the next client that has been idle for at least `idleTimeoutMs`, longest idle first. */
   next(clients: ReadonlySet<Client>): Client | undefined {
     const isIdle = (client: Client): boolean => clients.has(client) && client.idleMs >= this.#idleTimeoutMs;
     for (let client = this.#found.pop(); client !== undefined; client = this.#found.pop()) {

@@ -3,14 +3,11 @@ import type { Hello } from '@raft/proto';
 import { hasRecordedStore } from '../security/handshake.js';
 import type { Self } from '../security/handshake.js';
 
-/**
- * The connections that peers have opened to this node: one from each, and a second one (`bulk`) from those that use
- * two.
- */
+/** Tracks inbound peer connections: one per peer, plus a second (`bulk`) for peers that use two. */
 export class InboundLanes<Connection> {
-  /** In the order in which they were opened. */
+  /** Each peer's connections, in the order in which they were opened. */
   readonly #lanes = new Map<NodeId, Set<Connection>>();
-  /** What each connected peer said when it opened its first connection. */
+  /** The Hello from each connected peer's first connection. */
   readonly #hellos = new Map<NodeId, Hello>();
   readonly #endConnection: (connection: Connection, reason: string) => void;
 
@@ -30,8 +27,8 @@ export class InboundLanes<Connection> {
   }
 
   /**
-   * Returns the reason to reject a first connection, or undefined. It would take the place of the peer's others, and a
-   * process that has no more than a member's id must not cut that member off.
+   * Returns the reason to reject a first connection, or undefined. A first connection replaces the peer's existing
+   * ones, so a process that has a member's ID but not its storage must not be allowed to disconnect that member.
    */
   validateFirst(self: Self, hello: Hello): string | undefined {
     const present = this.#hellos.get(hello.nodeId);
@@ -45,7 +42,7 @@ export class InboundLanes<Connection> {
     return this.validateBulk(peer);
   }
 
-  /** `hello` opened the connection; without it, another process may take the peer's place. */
+  /** Registers a connection. If its `hello` is omitted, any process with the same node ID can replace the peer. */
   opened(peer: NodeId, connection: Connection, isBulk: boolean, hello?: Hello): void {
     const lanes = this.#lanes.get(peer);
     if (isBulk && lanes !== undefined) return void lanes.add(connection);

@@ -16,9 +16,9 @@ import type { TokenOptions } from './strangers.js';
 
 /** A connection or stream that another process has opened. */
 export interface Inbound extends PeerLink {
-  /** What the log calls it. */
+  /** The term used in log messages. */
   readonly noun: 'connection' | 'stream';
-  /** `host:port` of the other side, if the network has such a thing. */
+  /** `host:port` of the other side, if the network provides it. */
   readonly remote?: string;
   /** Set if only peers or only clients may use it. */
   readonly expects?: Hello['kind'];
@@ -26,7 +26,10 @@ export interface Inbound extends PeerLink {
   reply(reply: HelloReply, hello: Hello | undefined): void;
   /** Returns the reason why the other side's certificate does not prove this node id, if any. */
   validateNode?(nodeId: NodeId): string | undefined;
-  /** Reserves a file descriptor for a client, or returns the reason to reject it. `replaces`: another was just evicted. */
+  /**
+   * Reserves a file descriptor for a client, or returns the reason to reject it. `replaces` is true if another client
+   * was just evicted.
+   */
   admitClient?(mayEvict: boolean, replaces: boolean): string | undefined;
   /** Starts serving a client whose handshake was accepted. */
   serve?(context: ClientContext): void;
@@ -45,7 +48,7 @@ export interface InboundContext extends TokenOptions {
   readonly receive: (peer: NodeId, envelope: Uint8Array) => void;
 }
 
-/** The other side of a connection: what the log calls it, and its id if it is a peer. */
+/** The other side of a connection: its name in log messages, and its node ID if it is a peer. */
 interface Party {
   readonly name: string;
   readonly peer?: NodeId;
@@ -53,7 +56,7 @@ interface Party {
 
 const unidentified: Party = { name: 'an unidentified process' };
 
-/** The inbound connections of a transport. Decides on their handshakes, and tracks the peers and clients behind them. */
+/** Validates the handshakes of a transport's inbound connections, and tracks the connected peers and clients. */
 export class InboundConnections {
   readonly clients: Set<ServedClient> = new Set();
   readonly #context: InboundContext;

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 export interface OpenFileBudget {
   /** The limit itself (`ulimit -n`). Infinity if there is none, as on Windows. */
   readonly limit: number;
-  /** What Node.js and one storage backend keep open. */
+  /** Descriptors that Node.js and one storage backend keep open. */
   readonly baseline: number;
   /** Accepted connections that have not completed their TLS or protocol handshake. */
   readonly handshakes: number;

@@ -6,12 +6,15 @@ import { DecodeError } from '@raft/proto';
 export type CallEnded = (id: number, payload: Uint8Array | undefined, error: string | undefined) => void;
 
 /**
- * Further answers to a client are encoded only while fewer bytes than this are being encoded or wait to be sent. More
- * would not be faster, as the buffers of the system keep the connection busy meanwhile.
+ * More responses to a client are encoded only while fewer than this many bytes are reserved or unsent. A higher limit
+ * would not improve throughput, because the operating system's buffers keep the connection busy.
  */
 const answerRoomBytes = 256 * 1024;
 
-/** The room of a new client. It grows by what the client accepts, so one that never reads gets one long answer. */
+/**
+ * A new client's response budget. It grows as the client accepts data, so a client that never reads gets only one large
+ * response.
+ */
 const firstRoomBytes = 32 * 1024;
 
 /** The calls of one client that are in flight. */
@@ -21,17 +24,17 @@ export class ServedCalls {
   readonly #unsentBytes: () => number;
   readonly #caller: Caller | undefined;
   readonly #calls = new BusyMap<number, ServedCall>();
-  /** The call whose handler is running, unless it has ended already. */
+  /** The call whose handler is currently running, unless it has already ended. */
   #starting: ServedCall | undefined;
   #bytes = 0;
-  /** The calls whose answers wait for room, in order. */
+  /** Calls waiting for response buffer space, in order. */
   readonly #waiting = new Set<ServedCall>();
-  /** Bytes reserved for answers that are being encoded. */
+  /** Bytes reserved for responses that are being encoded. */
   #roomBytes = 0;
-  /** Bytes of all answers so far. */
+  /** Total bytes of all responses so far. */
   #answeredBytes = 0;
   #granting = false;
-  /** Shared by all calls, since small requests are many. */
+  /** Shared by all calls to avoid allocations per request. */
   readonly #events: CallEvents = {
     ended: (call, payload, error) => {
       this.#forget(call);
@@ -45,7 +48,7 @@ export class ServedCalls {
     },
   };
 
-  /** `unsentBytes` returns the bytes of answers that the connection has not sent yet. */
+  /** `unsentBytes` returns the response bytes that the connection has not sent yet. */
   constructor(onCall: CallHandler, ended: CallEnded, unsentBytes: () => number, caller?: Caller) {
     this.#onCall = onCall;
     this.#ended = ended;
@@ -57,7 +60,7 @@ export class ServedCalls {
     return this.#calls.size + (this.#starting === undefined ? 0 : 1);
   }
 
-  /** Bytes of their requests. */
+  /** Total request bytes of the calls in flight. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -66,7 +69,7 @@ export class ServedCalls {
   begin(id: number, request: Uint8Array): void {
     if (this.#calls.has(id)) throw new DecodeError(`call ${id} is in flight already`);
     const call = new ServedCall(id, request, this.#caller, this.#events);
-    // Under overload most calls are rejected at once, and never enter the table.
+    // Under overload, most calls are rejected synchronously, so add a call to the map only if it outlives its handler.
     this.#starting = call;
     this.#onCall(call);
     if (this.#starting !== call) return;
@@ -75,7 +78,7 @@ export class ServedCalls {
     this.#bytes += request.length;
   }
 
-  /** The client has cancelled the call. */
+  /** Cancels a call at the client's request. */
   cancel(id: number): void {
     const call = this.#calls.get(id);
     if (call === undefined) return;
@@ -84,9 +87,9 @@ export class ServedCalls {
     this.#releaseRoom(call);
   }
 
-  /** Lets waiting answers be encoded while there is room. To be called when the connection has sent some. */
+  /** Lets waiting calls encode their responses while the budget allows. Call after the connection has sent data. */
   grantRoom(): void {
-    // A handler may answer synchronously and so call this again; the loop continues anyway.
+    // A handler that responds synchronously reenters this method. The outer loop handles the remaining calls.
     if (this.#granting || this.#waiting.size === 0) return;
     this.#granting = true;
     for (const call of this.#waiting) {
@@ -111,7 +114,7 @@ export class ServedCalls {
     for (const call of calls) call.cancel();
   }
 
-  /** Releases the room of a call that has ended. */
+  /** Releases the buffer space reserved by a call that has ended. */
   #releaseRoom(call: ServedCall): void {
     if (call.roomBytes === 0) return;
     if (!this.#waiting.delete(call)) this.#roomBytes -= call.roomBytes;
@@ -129,13 +132,13 @@ interface CallEvents {
   requestsRoom(call: ServedCall): void;
 }
 
-/** One request. Only its first end counts: later ones, and those after a cancellation, do nothing. */
+/** One request. It ends only once: `respond` and `fail` do nothing after it has ended or been canceled. */
 class ServedCall implements Call {
   readonly id: number;
   readonly payload: Uint8Array;
   readonly caller: Caller | undefined;
   oncancel: (() => void) | undefined;
-  /** The bytes that the handler has reserved; 0 before. */
+  /** Response bytes that the handler has reserved, or 0 if it has not reserved any. */
   roomBytes = 0;
   readonly #events: CallEvents;
   #hasEnded = false;

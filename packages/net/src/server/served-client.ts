@@ -16,7 +16,7 @@ export interface ClientContext {
   readonly onCall: CallHandler;
   readonly caller: Caller;
   readonly hasValidToken: boolean;
-  /** The client has no valid token, and has not proven to be a node. */
+  /** The client has no valid token and is not authenticated as a node. */
   readonly isUnauthenticated: boolean;
   /** The server's connected clients. A client is in this set until it closes. */
   readonly clients: Set<ServedClient>;
@@ -89,7 +89,7 @@ export abstract class ServedClient {
 
   /** Bytes that were written but not sent yet. */
   protected abstract readonly unsentBytes: number;
-  /** Whether the transport has a reason of its own to stop reading requests. */
+  /** Whether the transport itself needs to stop reading requests. */
   protected abstract readonly isCongested: boolean;
   protected abstract setPaused(isPaused: boolean): void;
   /** A response was queued, and should be taken with {@link takeReplies}. */

@@ -1,16 +1,16 @@
 export interface TokenOptions {
   /**
-   * Whether a client's token is valid; asked once for each connection or stream. A client without a valid one is a
-   * stranger: its requests reach the handler, which has to reject them, but may have 64 KiB at most, and it loses its
-   * place to any other client. Default: no client is a stranger.
+   * Returns whether a client's token is valid. Called once per connection or stream. A client without a valid token is
+   * unauthenticated: its requests are limited to 64 KiB, and it can be evicted to admit any authenticated client. Its
+   * requests still reach the handler, which must reject them. Default: all clients count as authenticated.
    */
   readonly isValidToken?: ((token: string) => boolean) | undefined;
 }
 
-/** The longest frame or message of a stranger: enough for a request that is answered with the reason. */
+/** Maximum frame or message size for an unauthenticated client: enough to send a request and learn why it failed. */
 export const maxStrangerBytes: number = 64 * 1024;
 
-/** A stranger counts as idle for so long, so that it is the first to make room. */
+/** The idle time reported for unauthenticated clients, so that they are evicted first. */
 export const strangerIdleMs: number = Number.MAX_SAFE_INTEGER;
 
 export function isStranger({ isValidToken }: TokenOptions, token: string | undefined): boolean {
