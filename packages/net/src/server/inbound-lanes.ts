@@ -49,7 +49,7 @@ export class InboundLanes<Connection> {
     this.#lanes.set(peer, new Set([connection]));
     if (hello === undefined) this.#hellos.delete(peer);
     else this.#hellos.set(peer, hello);
-    // Unread messages of the earlier connections must not arrive after those of the new one.
+    // Close the old connections, so that their unread messages cannot arrive after messages on the new one.
     for (const earlier of lanes ?? []) this.#endConnection(earlier, 'the peer connected anew');
   }
 
