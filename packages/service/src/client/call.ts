@@ -3,15 +3,15 @@ import { type Answer, isError, type PreparedRequest } from './request.js';
 import { unknownOutcome } from './retry.js';
 import type { CommandSlot } from './sessions.js';
 
-/** A call, and what its attempts have shown so far. */
+/** The state of a call across its attempts. */
 export class ClientCall {
   readonly request: PreparedRequest;
   readonly timeoutMs: number;
   readonly deadline: number;
-  /** Milliseconds by which an attempt may outlast the deadline while a long request or answer is moving. */
+  /** Milliseconds that an attempt may run past the deadline while transferring a large request or response. */
   readonly overtimeMs: number;
   readonly signal: AbortSignal | undefined;
-  /** Set while a command has a place in a session. */
+  /** Set while the command holds a session slot. */
   slot: CommandSlot | undefined;
   /** The `KnownHistory.epoch` of the attempts so far. */
   epoch = 0;
@@ -21,9 +21,9 @@ export class ClientCall {
   lostSessions = 0;
   /** Why the last attempt failed. */
   lastError: RaftError | undefined;
-  /** An attempt of a change may have done it. */
+  /** Whether an attempt may have applied the write. */
   isUncertain = false;
-  /** An answer to an attempt that has timed out counts like any other, as the cluster does a command of a session once. */
+  /** Resolves with the response to a timed-out attempt. It is still valid, because sessions deduplicate commands. */
   lateAnswer: Promise<Answer> | undefined;
   #giveLateAnswer: ((answer: Answer) => void) | undefined;
 
@@ -41,12 +41,12 @@ export class ClientCall {
     this.signal = signal;
   }
 
-  /** The call may be repeated although an earlier attempt may have succeeded. */
+  /** Whether the call is safe to retry even if an earlier attempt succeeded. */
   get mayRepeat(): boolean {
     return this.request.kind === 'read' || this.slot !== undefined;
   }
 
-  /** The error that the caller gets when the call ends with this one. */
+  /** Converts an error to the one that is reported to the caller. */
   finalError(error: RaftError): RaftError {
     return this.isUncertain ? unknownOutcome(error) : error;
   }

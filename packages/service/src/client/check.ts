@@ -17,8 +17,9 @@ const serverErrors: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Has one member run the check. The usual retries do not fit: they would restart a long check after half of its time,
- * and keep asking servers that are too old until the deadline. So each member gets one attempt, the leader first.
+ * Asks one member to run the check. Each member gets one attempt, starting with the leader. The usual retry policy
+ * would restart a long check halfway through its timeout, and retry servers that do not support checks until the
+ * deadline.
  */
 export async function runCheck(
   dispatcher: Dispatcher<never>,

@@ -3,23 +3,23 @@ import type { ServerStatus } from '../status.js';
 import type { ResolvedClientOptions } from './options.js';
 import type { Servers } from './servers.js';
 
-/** The shortest time between two requests for the members, even if another server answers or the last one did not: milliseconds. */
+/** Minimum milliseconds between membership refreshes, even after a failover or a failed refresh. */
 const minRefreshMs = 100;
-/** While a follower forwards the requests, the client itself searches for the leader this often: milliseconds. */
+/** Milliseconds between attempts to reach the leader directly while a follower is forwarding requests. */
 const seekLeaderMs = 1000;
-/** Milliseconds in which a server that others have named must answer to count as reachable from here. */
+/** Milliseconds within which a discovered server must respond to count as reachable. */
 export const reachTimeoutMs = 1000;
 
 /** Fetches a server's status, once. */
 type FetchStatus = (address: string, options: CallOptions) => Promise<{ readonly status: ServerStatus }>;
 
-/** Keeps the list of servers up to date, beside the calls and without delaying them. */
+/** Keeps the server list up to date in the background, without delaying calls. */
 export class Discovery {
   readonly #servers: Servers;
   readonly #options: ResolvedClientOptions;
   readonly #fetchStatus: FetchStatus;
   #refreshedAt = Number.NEGATIVE_INFINITY;
-  /** The server that answered the last refresh; empty if it failed. */
+  /** The server that responded to the last refresh; empty if the refresh failed. */
   #refreshedBy = '';
   #isClosed = false;
 
@@ -33,7 +33,9 @@ export class Discovery {
     this.#isClosed = true;
   }
 
-  /** To be called when a server has answered a call. Fetches the members every `refreshMs`, and soon when another server has answered. */
+  /**
+   * Call this after each successful response. Refreshes the membership every `refreshMs`, or sooner after a failover.
+   */
   onAnswer(address: string): void {
     const { refreshMs, clock } = this.#options;
     const isRelay = this.#servers.isRelay(address);
@@ -47,14 +49,14 @@ export class Discovery {
         if (refreshMs > 0) this.#servers.learn(status.membership);
         if (isRelay) this.#seekLeader(address, status);
       },
-      // No call depends on it, and a later one tries again.
+      // Ignore the error. No call depends on the refresh, and a later call triggers another.
       () => {
         this.#refreshedBy = '';
       },
     );
   }
 
-  /** Goes from the follower that forwards the requests to its leader, once that answers here. */
+  /** Switches from the relay to its leader once the leader is directly reachable. */
   #seekLeader(relay: string, { id, leaderId, membership }: ServerStatus): void {
     const address = leaderId === id ? relay : membership.addresses[leaderId ?? ''];
     if (address === undefined || this.#isClosed) return;

@@ -29,10 +29,13 @@ import { decideRetry, isMaybeDone } from './retry.js';
 import { Servers } from './servers.js';
 import { Sessions } from './sessions.js';
 
-/** A repeatable request goes to another server after half of the time that is left without an answer, but not sooner than this: milliseconds. */
+/**
+ * Minimum attempt timeout in milliseconds. An idempotent request fails over after half of its remaining time without a
+ * response, but no sooner than this.
+ */
 const minAttemptMs = 100;
 
-/** Sessions that one command may lose, in case the cluster drops each of them at once. */
+/** Maximum sessions that one command may lose, in case the cluster keeps expiring them immediately. */
 const maxLostSessions = 3;
 
 /** Requests other than commands that a follower forwards to its leader when `forward` is set. */
@@ -59,10 +62,10 @@ export class Dispatcher<Own extends Answer> {
   readonly #pauses: Pauses;
   #inFlight = 0;
   #isClosed = false;
-  /** Why the last server that was asked for a session has opened none. */
+  /** The last error from an attempt to open a session. */
   #sessionError = '';
 
-  /** Connects with the first call. Throws {@link InvalidArgumentError} for invalid options. */
+  /** Connects lazily on the first call. Throws {@link InvalidArgumentError} for invalid options. */
   constructor(options: ClientOptions, protocol: Protocol<Own>) {
     this.options = resolveClientOptions(options);
     this.servers = new Servers(options.peers, options.connector, options.token);
@@ -89,10 +92,11 @@ export class Dispatcher<Own extends Answer> {
   }
 
   /**
-   * Resolves with the answer. Rejects with a {@link RaftError}; {@link ClusterClient} lists which. The client's `own` calls,
-   * which others wait for, are not limited by `maxInFlight`.
+   * Resolves with the response, or rejects with one of the {@link RaftError}s listed on {@link ClusterClient}. Internal
+   * calls (origin `own`) are exempt from `maxInFlight`, because other calls wait for them.
    *
-   * A call that succeeds at once awaits a single promise, that of the channel: each further one costs a tenth of a call.
+   * A call that succeeds on its first attempt awaits only the channel's promise. Each additional promise would add
+   * about 10% to the cost of a call.
    */
   async call<Type extends Own['type'] | ClusterAnswer['type']>(
     request: PreparedRequest<Type>,
@@ -146,7 +150,7 @@ export class Dispatcher<Own extends Answer> {
     }
   }
 
-  /** Sends a request to one server, once. */
+  /** Sends a request to one server, without retries. */
   async callServer<Type extends Own['type'] | ClusterAnswer['type']>(
     address: string,
     request: PreparedRequest<Type>,
@@ -167,7 +171,7 @@ export class Dispatcher<Own extends Answer> {
     return this.#sessions.id;
   }
 
-  /** Lets the cluster drop the session with its results. Commands in flight lose their session. */
+  /** Closes the session so that the cluster can discard its results. In-flight commands lose their session. */
   async endSession(timeoutMs: number): Promise<void> {
     const { id } = this.#sessions;
     this.#sessions.close();
@@ -201,7 +205,7 @@ export class Dispatcher<Own extends Answer> {
 
   /** Handles the rejection of an attempt with the history id `sent`. Returns whether to retry immediately. */
   #learnHistory(call: ClientCall, sent: number, error: HistoryChangedError): boolean {
-    // The id was right, so the server objects to a number in the request.
+    // The history id matched, so the server rejected a log index in the request.
     if (error.historyId === sent) throw call.finalError(error);
     // A session from before the first history id was opened by an older server, perhaps in an earlier history. Only a
     // command that may have been applied keeps it, since its retry must be recognized as a duplicate.
@@ -218,7 +222,7 @@ export class Dispatcher<Own extends Answer> {
     return ++call.historyRejections === 1;
   }
 
-  /** Moves a call to the current history, or throws if its numbers or an earlier attempt tie it to another one. */
+  /** Moves a call to the current history. Throws if its log indexes or an earlier attempt tie it to another one. */
   #enterHistory(call: ClientCall): void {
     const { epoch, id } = this.history;
     if (call.isUncertain || call.request.epoch !== undefined) throw call.finalError(new HistoryChangedError(id));
@@ -227,7 +231,7 @@ export class Dispatcher<Own extends Answer> {
     call.epoch = epoch;
   }
 
-  /** Waits for a slot until the call's deadline. If the call has none afterwards, it tries again. */
+  /** Waits for a session slot until the call's deadline. May return without one, in which case the caller retries. */
   async #waitForSlot(call: ClientCall): Promise<void> {
     const { deadline, timeoutMs, signal } = call;
     this.#checkOpen(signal);
@@ -246,7 +250,7 @@ export class Dispatcher<Own extends Answer> {
     throw new TimeoutError(`not done within ${timeoutMs} ms: ${reason}`, { reason });
   }
 
-  /** Milliseconds for further attempts. Throws the call's error if it has to end. */
+  /** Returns the milliseconds left for further attempts. Throws if the call is aborted or past its deadline. */
   #timeLeft(call: ClientCall): number {
     try {
       this.#checkOpen(call.signal);
@@ -262,7 +266,7 @@ export class Dispatcher<Own extends Answer> {
     );
   }
 
-  /** Sends the request once, for a part of the time that is left. */
+  /** Makes one attempt. An idempotent request gets only part of the remaining time, to allow for failover. */
   #attempt(address: string, call: ClientCall, leftMs: number, historyId: number): Promise<Uint8Array> {
     const timeoutMs = call.mayRepeat ? Math.min(leftMs, Math.max(minAttemptMs, leftMs / 2)) : leftMs;
     const { request, signal, slot } = call;
@@ -271,13 +275,13 @@ export class Dispatcher<Own extends Answer> {
         this.#attempt(address, call, Math.max(1, call.deadline - this.options.clock.now()), historyId),
       );
     }
-    // If no server has led so far, the leader may be reachable from one of them but not from here.
+    // Every server has failed, so request forwarding: the leader may be reachable from a follower but not from here.
     const mustForward = call.failures >= this.servers.count || this.servers.isRelay(address);
     const forward = mustForward && (request.kind === 'command' || canForward.has(request.type));
     const payload = request.encode({ timeoutMs: leftMs, session: slot?.position, forward, historyId });
     return this.servers.channel(address).request(payload, {
       timeoutMs,
-      // An answer that is arriving may take the whole time of the call: starting again at another server would take longer.
+      // Once a response starts arriving, allow it all the remaining time. Restarting on another server would be slower.
       receivingTimeoutMs: leftMs,
       movingTimeoutMs: leftMs + call.overtimeMs,
       signal,
@@ -286,8 +290,8 @@ export class Dispatcher<Own extends Answer> {
   }
 
   /**
-   * Prepares the next attempt, or throws the call's error. Returns the pause before it, if there is one, which ends early
-   * with a late answer.
+   * Prepares the next attempt, or throws the call's error. Returns the backoff delay, if any, as a promise that
+   * resolves early if a late response arrives.
    */
   #failed(
     address: string,
@@ -295,12 +299,12 @@ export class Dispatcher<Own extends Answer> {
     { error, maybeDone }: ErrorResponse,
   ): Promise<Answer | undefined> | undefined {
     const { request, signal, slot } = call;
-    // These are outcomes of a command that was applied, so they also settle what earlier attempts left open.
+    // These errors mean that the command was applied, which resolves any uncertainty from earlier attempts.
     if (request.type === 'propose' && appliedCodes.has(error.code)) throw error;
     if (request.kind !== 'read') call.isUncertain ||= isMaybeDone(error, maybeDone);
     if (error.code === 'RAFT_SESSION_EXPIRED' && slot !== undefined) {
       slot.expireSession();
-      // A new session would do the command again, so no attempt in the old one may have succeeded.
+      // A new session cannot deduplicate the command, so retry only if no earlier attempt could have succeeded.
       if (call.isUncertain || ++call.lostSessions === maxLostSessions) throw call.finalError(error);
       slot.release();
       call.slot = undefined;
@@ -314,13 +318,13 @@ export class Dispatcher<Own extends Answer> {
     const lateAnswer = call.expectLateAnswer();
     if (decision.where === 'elsewhere') this.servers.switchFrom(address, decision.hint);
     const pauseMs = this.#pauseMs(call.failures++, decision.where);
-    // Closing and aborting end a pause only if they come after its start.
+    // A close or abort interrupts only a delay that has already started, so check for them first.
     if (pauseMs === 0 || this.#isClosed || signal?.aborted === true) return undefined;
     const pause = this.#pauses.wait(Math.min(pauseMs, call.deadline - this.options.clock.now()), signal, lateAnswer);
     return Promise.race([lateAnswer, pause.then(() => undefined)]);
   }
 
-  /** Makes sure that a server answers before a change is sent to it: without an answer the outcome of the change would be unknown. */
+  /** Probes a server before sending it a write, because a write with no response would have an unknown outcome. */
   async #reach(address: string, timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
     try {
       await this.#sendOnce(address, statusRequest, timeoutMs, signal);
@@ -344,7 +348,10 @@ export class Dispatcher<Own extends Answer> {
     return decodeAnswer(this.#protocol, answer, address, request);
   }
 
-  /** Tries every server once without a pause. Later attempts, and those at a server that is only busy, wait longer each time. */
+  /**
+   * Returns the backoff delay. Each server is tried once without delay; later attempts, and retries on a busy server,
+   * use exponential backoff with jitter.
+   */
   #pauseMs(failures: number, where: 'here' | 'elsewhere'): number {
     const { backoffMs, random } = this.options;
     const step = where === 'here' ? failures : failures + 1 - this.servers.count;

@@ -1,6 +1,6 @@
 import type { LogIndex, ReadLevel } from '@raft/core';
 
-/** The most numbers that are remembered. A forgotten one is rejected until it is read again. */
+/** Maximum number of confirmed indexes to keep. An evicted index is rejected until it is read again. */
 const maxConfirmed = 100_000;
 
 /** An epoch that is never the current one. */
@@ -25,7 +25,7 @@ export class KnownHistory {
   /** Ambiguous numbers that the current history has returned: alone, and as `index:scope`. The oldest come first. */
   readonly #confirmed = new Set<LogIndex | string>();
 
-  /** A server has rejected a request with the id `sent`, and named its own. Returns whether the history has changed. */
+  /** Handles a server rejecting history id `sent` and reporting its own `id`. Returns whether the history changed. */
   learn(sent: number, id: number): boolean {
     // Another call was rejected first, and this response may be outdated by now.
     if (sent !== this.id || id === sent) return false;
@@ -37,7 +37,10 @@ export class KnownHistory {
     return true;
   }
 
-  /** The epoch of a log index that the application has passed in, or undefined if it has passed none. With `scope`, the index refers to that part of the state, like the revision of a key. */
+  /**
+   * Returns the epoch of a log index passed by the application, or undefined if there is none. With `scope`, the index
+   * refers to one part of the state, such as a key's revision.
+   */
   epochOf(index: LogIndex | undefined, scope?: Uint8Array): number | undefined {
     if (index === undefined || index === 0) return undefined;
     if (index > this.#ambiguousThrough) return this.epoch;

@@ -1,6 +1,6 @@
 import { type Clock, onAbort } from '@raft/core';
 
-/** The pauses of all calls between their attempts. */
+/** Manages the retry delays of all calls. */
 export class Pauses {
   readonly #clock: Clock;
   readonly #wakers = new Set<() => void>();
@@ -10,8 +10,8 @@ export class Pauses {
   }
 
   /**
-   * Resolves after `pauseMs`, and earlier when `signal` aborts, all pauses end, or `unless` resolves; rejects when `unless` does. `signal` must
-   * not be aborted yet.
+   * Resolves after `pauseMs`, or earlier if `signal` aborts, `endAll` is called, or `unless` resolves. Rejects if
+   * `unless` rejects. `signal` must not already be aborted.
    */
   wait(pauseMs: number, signal: AbortSignal | undefined, unless?: Promise<unknown>): Promise<void> {
     return new Promise((resolve, reject) => {

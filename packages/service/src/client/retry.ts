@@ -8,8 +8,8 @@ export type RetryDecision =
   | { readonly type: 'fail'; readonly error: RaftError };
 
 /**
- * Decides by the error of the last attempt. `isUncertain`: an attempt of a change may have done it. Such a change is repeated only if that is
- * harmless (`mayRepeat`), as it is in a session.
+ * Decides whether and where to retry, based on the last error. `isUncertain` means that an earlier attempt may have
+ * applied the write. Such a write is retried only if it is idempotent (`mayRepeat`), as it is in a session.
  */
 export function decideRetry(error: RaftError, isUncertain: boolean, mayRepeat: boolean): RetryDecision {
   if (isUncertain && !mayRepeat) return { type: 'fail', error: unknownOutcome(error) };
@@ -34,14 +34,16 @@ export function decideRetry(error: RaftError, isUncertain: boolean, mayRepeat: b
   }
 }
 
-/** Whether a change whose attempt ended in this error may be done. `maybeDone` is what the server reports with its own errors. */
+/** Whether a write that failed with this error may have been applied. `maybeDone` is the flag sent by the server. */
 export function isMaybeDone(error: RaftError, maybeDone: boolean): boolean {
   if (maybeDone) return true;
-  // The service fails a call without a response only before it has started a change.
+  // A refused call was not applied: the service fails a call without a response only before starting the write.
   return error instanceof ChannelError && error.delivered === 'maybe' && error.code !== 'RAFT_CHANNEL_REFUSED';
 }
 
-/** The error for a change that may have taken effect. A failed leadership transfer keeps its code if it says so itself. */
+/**
+ * Wraps the error of a write that may have been applied. A failed leadership transfer with `maybeDone` is kept as is.
+ */
 export function unknownOutcome(error: RaftError): RaftError {
   const saysSo = error instanceof UnknownOutcomeError || (error.code === 'RAFT_TRANSFER_FAILED' && error.maybeDone);
   return saysSo ? error : new UnknownOutcomeError(error.message, { cause: error });

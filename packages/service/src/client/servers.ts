@@ -1,7 +1,7 @@
 import type { Address, Channel, Connector, Membership, NodeId } from '@raft/core';
 import { InvalidArgumentError } from '@raft/core';
 
-/** Servers that a client starts with: their addresses, or their addresses by node id. */
+/** A client's seed servers, as addresses or addresses by node id. */
 export type Peers = readonly Address[] | Readonly<Record<NodeId, Address>>;
 
 /** The leader as a follower knows it. */
@@ -10,12 +10,12 @@ export interface LeaderHint {
   readonly leaderAddress: Address | undefined;
 }
 
-/** Open channels to servers that only a hint has named. Beyond this, the oldest one is closed. */
+/** Maximum open channels to servers known only from leader hints. Beyond this, the oldest is closed. */
 const maxHintedChannels = 8;
 
 /**
- * Chooses the server for the next request: the leader once it is found, otherwise each server in turn. Keeps one
- * channel to each server in use.
+ * Chooses the server for the next request: the leader if known, otherwise round-robin. Keeps one channel per server in
+ * use.
  */
 export class Servers {
   readonly #connector: Connector;
@@ -28,16 +28,13 @@ export class Servers {
   /** Log index of the last membership that was learned. */
   #learnedIndex = 0;
   #target: Address;
-  /**
-   * Position of the last server that was chosen in turn. Hints do not move it: a wrong one would send the client in a
-   * circle.
-   */
+  /** The round-robin position. Leader hints do not change it, because a stale hint could trap the client in a loop. */
   #turn = 0;
-  /** The leader that a follower named last, until it is clear whether it can be reached from here. */
+  /** The latest leader hint, kept until the client knows whether that leader is reachable. */
   #hintedLeader: { readonly leader: Address; readonly follower: Address } | undefined;
   /** A follower whose leader cannot be reached from here. It forwards the requests that only the leader serves. */
   #relay: Address | undefined;
-  /** Servers that have answered although they were not configured. */
+  /** Discovered servers (not in `peers`) that have responded. */
   readonly #reached = new Set<Address>();
 
   /** Throws {@link InvalidArgumentError} if `peers` is empty. */
@@ -75,8 +72,8 @@ export class Servers {
   }
 
   /**
-   * Takes a newer membership. The configured addresses stay, because the members' own addresses may be unreachable from
-   * here; those that belong to no member come last.
+   * Updates the server list from a newer membership. Configured addresses are kept, because the advertised ones may be
+   * unreachable from this client. Those that match no member come last.
    */
   learn({ index, addresses }: Pick<Membership, 'index' | 'addresses'>): void {
     if (index <= this.#learnedIndex) return;
@@ -106,9 +103,9 @@ export class Servers {
   }
 
   /**
-   * Chooses another server after one has failed, unless another call has done so already. With a `hint` the server
-   * answered and does not lead. Without one it could not be reached; if a follower had named it as the leader, that
-   * follower forwards the requests from then on.
+   * Fails over to another server, unless another call already has. A `hint` means that the server responded but is not
+   * the leader; no hint means that it was unreachable. If a follower had named the unreachable server as leader, that
+   * follower becomes a relay and forwards requests.
    */
   switchFrom(address: Address, hint?: LeaderHint): void {
     if (this.#target !== address) return;
@@ -125,13 +122,13 @@ export class Servers {
     return this.#relay === address;
   }
 
-  /** Sends requests to this server from now on: it leads, and answers here. */
+  /** Sends future requests to this server, which is known to be the leader and reachable. */
   useLeader(address: Address): void {
     this.#relay = undefined;
     this.#target = address;
   }
 
-  /** Whether the server was named by others and has never answered. */
+  /** Whether the server was discovered through another server and has never responded. */
   isUntried(address: Address): boolean {
     return !this.#configured.includes(address) && !this.#reached.has(address);
   }
@@ -158,7 +155,7 @@ export class Servers {
     return hint?.leaderId === undefined ? undefined : this.#byId.get(hint.leaderId);
   }
 
-  /** The next server in turn, which is not the one that has just failed. */
+  /** Returns the next server in round-robin order, skipping the one that just failed. */
   #nextInTurn(address: Address): Address {
     do this.#turn = (this.#turn + 1) % this.#addresses.length;
     while (this.#addresses[this.#turn] === address && this.#addresses.length > 1);

@@ -9,28 +9,28 @@ export interface SessionsOptions {
   keep(id: LogIndex): Promise<unknown>;
 }
 
-/** A command's slot in a session, from its first attempt to its end. */
+/** A command's slot in a session, held from its first attempt until it completes. */
 export interface CommandSlot {
-  /** To be read for each attempt: the first unacknowledged number rises as other commands end. */
+  /** Read this on every attempt, because the first unacknowledged sequence number advances as commands complete. */
   readonly position: SessionPosition;
-  /** The cluster has dropped the session: later commands get a new one. */
+  /** Marks the session as expired, so that later commands open a new one. */
   expireSession(): void;
-  /** The command has ended, whatever its outcome, and is not repeated. */
+  /** Frees the slot. Call this when the command has completed, with any outcome, and will not be retried. */
   release(): void;
 }
 
-/** A command that waits for a slot, and finds it here. */
+/** A command waiting for a slot. The granted slot is stored in `slot`. */
 interface Waiter {
   slot: CommandSlot | undefined;
 }
 
 /**
- * The cluster keeps the results of this many commands, counted from the first one that is in flight. It would reject more only after they had
- * been through its log.
+ * The cluster keeps results for this many commands, counted from the oldest in flight. The client enforces the limit
+ * because the cluster would reject excess commands only after replicating them.
  */
 const maxSlots = 1024;
 
-/** Holds one session at a time: opens it with the first command, and again when the cluster has dropped it. */
+/** Manages one session at a time, opening it on the first command and again after it expires. */
 export class Sessions {
   readonly #options: SessionsOptions;
   #current: ClientSession | undefined;
@@ -46,14 +46,14 @@ export class Sessions {
     return this.#current?.id;
   }
 
-  /** Undefined if no session is open or none of its slots is free: then {@link wait}. */
+  /** Returns undefined if no session is open or no slot is free. In that case, call {@link wait}. */
   takeSlot(): CommandSlot | undefined {
     return this.#current?.takeSlot();
   }
 
   /**
-   * Resolves when the waiter has its slot, or has to try again because a session has opened or ended. Rejects when no session could be opened:
-   * all waiters share one attempt.
+   * Resolves when the waiter has a slot, or must retry because a session opened or ended. Rejects if opening a session
+   * fails; all waiters share one attempt.
    */
   wait(waiter: Waiter): Promise<void> {
     if (this.#current !== undefined) return this.#current.wait(waiter);
@@ -96,9 +96,9 @@ class ClientSession {
   #lastSequence = 0;
   /** 1 for the commands in flight, at their sequence numbers modulo {@link maxSlots}. */
   readonly #inFlight = new Uint8Array(maxSlots);
-  /** The first of them; without any, the next command's number. */
+  /** The lowest sequence number in flight, or the next one to assign if there are none. */
   firstInFlight = 1;
-  /** In the order of their calls, each with the function that wakes it. No later command overtakes them. */
+  /** Waiting commands and their wake-up functions, in FIFO order. New commands cannot skip the queue. */
   readonly #waiting = new Map<Waiter, () => void>();
   #usedAt: number;
   #timer: ReturnType<Clock['setTimer']>;
@@ -121,13 +121,13 @@ class ClientSession {
     return new Slot(this, this.#lastSequence);
   }
 
-  /** The command with this number has ended. */
+  /** Frees the slot of a completed command. */
   release(sequence: number): void {
     this.#inFlight[sequence % maxSlots] = 0;
     while (this.firstInFlight <= this.#lastSequence && this.#inFlight[this.firstInFlight % maxSlots] === 0)
       this.firstInFlight++;
     this.#usedAt = this.#options.clock.now();
-    // Waiting commands go on in large batches.
+    // Wait until half of the slots are free, so that waiting commands resume in large batches.
     if (this.#waiting.size > 0 && this.#takenSlots <= maxSlots / 2) this.#grantSlots();
   }
 
@@ -135,7 +135,7 @@ class ClientSession {
     this.#expired();
   }
 
-  /** Slots from the first command in flight on. Those of later commands that have ended are not free before it ends. */
+  /** The size of the window that starts at the oldest in-flight command. Later slots stay taken until it completes. */
   get #takenSlots(): number {
     return this.#lastSequence - this.firstInFlight + 1;
   }
@@ -148,7 +148,10 @@ class ClientSession {
     this.#waiting.delete(waiter);
   }
 
-  /** Wakes only the commands that get a slot: otherwise a client would become slower the more of them wait, and never catch up. */
+  /**
+   * Wakes only the commands that get a slot. Waking all of them would slow the client as the queue grows, and it would
+   * never catch up.
+   */
   #grantSlots(): void {
     for (const [waiter, wake] of this.#waiting) {
       if (this.#takenSlots === maxSlots) return;
