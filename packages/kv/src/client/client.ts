@@ -27,8 +27,8 @@ export interface ListOptions extends ReadOptions {
 }
 
 /**
- * A client of the key-value store. Keys and values are bytes, which the caller must not modify before the call has ended.
- * Strings are encoded as UTF-8. {@link ClusterClient} describes retries, sessions and errors.
+ * A client for the key-value store. Keys and values are bytes, which must not be modified until the call completes.
+ * Strings are encoded as UTF-8. See {@link ClusterClient} for retries, sessions and errors.
  */
 export class KvClient extends ClusterClient {
   readonly #dispatcher: Dispatcher<KeyValueAnswer>;

@@ -25,7 +25,7 @@ type Finish = (watch: PendingWatch, next: LogIndex) => void;
 /** Watches by the key or prefix that they select. */
 type WatchesByText = Map<string, Set<PendingWatch>>;
 
-/** Finds the changes of many watches in one pass through the history: each change looks up the watches that select it. */
+/** Serves many watches in one pass over the history, by looking up the matching watches for each change. */
 export class ChangeScan {
   /** The revision at which the scan resumes. Its watches have seen every earlier change. */
   next: LogIndex = 0;

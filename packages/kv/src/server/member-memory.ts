@@ -52,7 +52,7 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
   };
 }
 
-/** Undefined when the server does not answer, or reports no limit. */
+/** Resolves with undefined if the server does not respond or reports no limit. */
 async function fetchLimit(connector: Connector, address: Address): Promise<number | undefined> {
   const channel = connector.connect(address);
   try {

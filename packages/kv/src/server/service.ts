@@ -6,8 +6,8 @@ import type { KvServiceOptions } from './options.js';
 import { kvRoutes } from './routes.js';
 
 /**
- * Serves the key-value store, sessions and administration to remote clients. Pass it as `service` to `startNode`, or its
- * result as `onCall` to a transport. Throws {@link InvalidArgumentError} for invalid options.
+ * Serves the key-value store, sessions and administration to remote clients. Pass it as `service` to `startNode`, or
+ * its result as `onCall` to a transport. Throws {@link InvalidArgumentError} for invalid options.
  */
 export function kvService(node: KvNode, options: KvServiceOptions = {}): CallHandler {
   const { context, routes } = kvRoutes(node, options);

@@ -87,8 +87,8 @@ export class Watches {
   }
 
   /**
-   * Resolves with the next changes, or with none after `waitMs`. Throws {@link HistoryGoneError}, {@link OverloadedError},
-   * {@link NotLeaderError}, and rejects like the node's `read`.
+   * Resolves with the next changes, or with none after `waitMs`. Rejects with {@link HistoryGoneError}, {@link
+   * OverloadedError}, {@link NotLeaderError}, or an error from the node's `read`.
    */
   async next({ select, from, waitMs }: WatchRequest, { call, ...options }: WatchOptions): Promise<KvChanges> {
     if (from === 0) {
@@ -114,7 +114,7 @@ export class Watches {
           resolve,
           reject,
         };
-        // The client has stopped waiting and does not read the answer.
+        // The client has stopped waiting and will not read the response.
         const abort = (): void => this.#end(watch, () => resolve({ changes: [], next: from }));
         if (signal !== undefined) stopListening = onAbort(signal, abort);
         this.#add(watch);

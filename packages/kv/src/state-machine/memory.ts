@@ -23,7 +23,10 @@ const failAt = 0.95;
 const nothingUnreported: UnreportedBytes = { gapBytes: 0, externalBytes: 0 };
 
 const MiB = 1024 * 1024;
-/** V8's limit includes the young generation, which holds nothing for long: three spaces of 16 MiB, and of 64 MiB from Node 24 on. */
+/**
+ * V8's limit includes the young generation, which cannot hold long-lived data: three spaces of 16 MiB each, or 64 MiB
+ * each on Node 24 and later.
+ */
 const youngBytes = (): number => (Number.parseInt(process.versions.node) < 24 ? 48 : 192) * MiB;
 
 /**

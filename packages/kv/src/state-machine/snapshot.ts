@@ -6,8 +6,8 @@ import type { Tree } from '../types.js';
 // A snapshot is a sequence of blocks, whatever chunks they travel in. Integers are little-endian.
 //
 //   block    uint32 bytes of the body | uint32 CRC-32 | body
-//            The CRC covers the length and the body, and continues from the previous block's, so that a missing, repeated or
-//            moved block is detected.
+//            The CRC covers the length and the body, and continues from the previous block's, so that a missing,
+//            duplicated or reordered block is detected.
 //   body     uint8 kind, then
 //     0      header, the first block: "raft.kv" | uint8 version
 //     1      records, in the order of their keys, each

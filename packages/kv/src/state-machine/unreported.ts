@@ -1,4 +1,4 @@
-/** V8 keeps objects in pages, each of which begins with a header. An object of more than half a page gets its own memory. */
+/** V8 stores objects in pages, each with a header. Objects larger than half a page are allocated separately. */
 const pageBytes = 256 * 1024;
 const usableBytes = 251 * 1024;
 /** Shorter strings leave less than a hundredth of a page empty. */

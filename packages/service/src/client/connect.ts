@@ -24,14 +24,14 @@ import type { Protocol } from './request.js';
 /** A client of a cluster whose nodes run `nodeService`. */
 export interface Client<Command, Result, Query, Answer> extends ClusterClient {
   /**
-   * Replicates a command and resolves with its result. In addition to the errors of {@link ClusterClient}, it rejects with
-   * `RAFT_COMMAND_REJECTED` if the state machine rejected the command, and with `RAFT_RESULT_FORGOTTEN` if the command was
-   * applied but its result is not available.
+   * Replicates a command and resolves with its result. In addition to the errors of {@link ClusterClient}, it rejects
+   * with `RAFT_COMMAND_REJECTED` if the state machine rejected the command, and with `RAFT_RESULT_FORGOTTEN` if the
+   * command was applied but its result is not available.
    */
   propose(command: Command, options?: CallOptions): Promise<Result>;
   /**
-   * Resolves with the answer to a query. By default it sees every write that was acknowledged before the call. It rejects
-   * with `RAFT_INVALID_ARGUMENT` if the query throws.
+   * Resolves with the result of a query. By default it sees every write acknowledged before the call. Rejects with
+   * `RAFT_INVALID_ARGUMENT` if the query throws.
    */
   read(query: Query, options?: ReadOptions): Promise<Answer>;
   /** A read at the level `{ atLeast: lastWriteIndex }` sees every command that has succeeded on this client. */
@@ -54,7 +54,7 @@ export interface FunctionsClient<Commands, Queries>
 }
 
 export interface StateMachineClientOptions<Machine> extends ClientOptions {
-  /** The state machine that the nodes run, or the function that creates it. The client uses only its codecs and types. */
+  /** The state machine that the nodes run, or its factory. The client uses only its codecs and types. */
   readonly stateMachine: Machine | (() => Machine);
 }
 

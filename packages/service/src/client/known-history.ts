@@ -7,11 +7,11 @@ const maxConfirmed = 100_000;
 const earlierEpoch = -1;
 
 /**
- * Tracks which history the cluster is in (see `server/history-guard.ts`), and which history a number belongs to.
+ * Tracks the cluster's current history (see `server/history-guard.ts`) and which history a log index belongs to.
  *
- * Applications hold log indexes, such as revisions, as plain numbers, and may pass one in long after some other call has noticed the change of
- * history. So a number that an earlier history may have handed to this client is accepted only after the current history
- * has returned it too. Until the history changes, this costs one comparison per response.
+ * Applications hold log indexes, such as revisions, as plain numbers, and may pass one in long after another call has
+ * detected a history change. An index that could have come from an earlier history is therefore accepted only after the
+ * current history has also returned it. Until the history changes, this costs one comparison per response.
  */
 export class KnownHistory {
   /** The id of the current history; 0 until a server has named it. */

@@ -173,7 +173,7 @@ class ClientSession {
       if (clock.now() - this.#usedAt >= keepAliveMs) {
         this.#usedAt = clock.now();
         keep(this.id).catch((error: unknown) => {
-          // After any other error the next keep-alive tries again; a command finds out if the session has expired by then.
+          // Ignore other errors. The next keep-alive retries, and a command will detect an expired session.
           if (error instanceof RaftError && error.code === 'RAFT_SESSION_EXPIRED') this.#expired();
         });
       }
