@@ -6,12 +6,12 @@ interface Listener {
 const listeners = new WeakMap<AbortSignal, Listener>();
 
 /**
- * Runs `task` when the signal fires, and returns the function that cancels it. Does nothing for a signal that has
- * fired. All tasks of a signal share one listener, as Node.js warns of a leak when there are more than ten.
+ * Runs `task` when the signal aborts, and returns a function that unregisters it. Does nothing if the signal is already
+ * aborted. All tasks for a signal share one listener, because Node.js warns about a leak above ten listeners.
  */
 export function onAbort(signal: AbortSignal, task: () => void): () => void {
   const listener = listeners.get(signal) ?? listen(signal);
-  // Callers may pass the same function twice, and a set would keep it once.
+  // Wrap the task so that the set does not deduplicate a function that is registered twice.
   const own = (): void => task();
   listener.tasks.add(own);
   return () => {

@@ -1,10 +1,12 @@
-/** A copy follows after at least so many insertions. */
+/** Minimum number of insertions between copies. */
 const MIN_INSERTIONS = 1024;
 
 /**
- * A Map for what comes and goes many thousand times a second. V8 links each table of a Map to the larger or cleaner one that replaces it. So once
- * one of them has got to the old generation, it keeps all later ones alive with their content until the next full collection, and a collection of
- * the young generation takes several times as long. Here a new Map takes over before that.
+ * A Map for thousands of insertions and deletions per second.
+ *
+ * When V8 rehashes a Map, it links the old table to its replacement. Once one table is promoted to the old generation,
+ * it keeps all later tables and their contents alive until the next full GC, which makes young-generation collections
+ * several times slower. This class breaks the chain by periodically copying the entries to a new Map.
  */
 export class BusyMap<Key, Value> {
   #map = new Map<Key, Value>();
@@ -38,7 +40,7 @@ export class BusyMap<Key, Value> {
     this.#map = new Map();
   }
 
-  /** In the order of insertion. Nothing may be added meanwhile. */
+  /** Iterates in insertion order. Do not add entries during iteration. */
   values(): IterableIterator<Value> {
     return this.#map.values();
   }

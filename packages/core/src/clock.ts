@@ -1,18 +1,16 @@
-/** The clock that a node follows. A simulator passes its own. */
+/** A node's source of time and timers. A simulator provides its own. */
 export interface Clock {
   /** Milliseconds on a monotonic clock. */
   now(): number;
   /**
-   * Milliseconds on the wall clock. It may be set at any time, but goes on while the machine is suspended, when `now()`
-   * may stand still. So leases and bounded staleness end as soon as either clock says so. Without it they follow
-   * `now()` alone.
+   * Wall-clock time in milliseconds. It can jump, but unlike `now()` it is sure to advance while the machine is
+   * suspended. Leases and staleness bounds therefore expire as soon as either clock says so. If omitted, only `now()`
+   * is used.
    */
   wallNow?(): number;
   /** Runs `task` once when `now()` has reached `at` (milliseconds). */
   setTimer(at: number, task: () => void): Timer;
-  /**
-   * Runs `task` after everything that is ready in this pass of the event loop, so that it can be handled as one batch.
-   */
+  /** Runs `task` after the callbacks that are ready in this event-loop iteration, so their work can be batched. */
   defer(task: () => void): void;
 }
 
@@ -31,7 +29,7 @@ interface Host {
   performance: { now(): number };
 }
 
-/** The longest delay of `setTimeout`, in milliseconds. A longer one would end at once. */
+/** The maximum `setTimeout` delay in milliseconds. Longer delays fire immediately. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
 /** Returns the clock of the process, or of the page in a browser. */
@@ -67,10 +65,7 @@ const SLICE_MS = 10;
 let deferred: (() => void)[] = [];
 let isPlanned = false;
 
-/**
- * Runs the deferred tasks of the whole process together, so that the messages of many groups to one peer leave
- * together.
- */
+/** Runs all deferred tasks in the process together, so that messages from many groups to one peer are batched. */
 function defer(task: () => void): void {
   deferred.push(task);
   if (!isPlanned) planDeferred();
@@ -85,7 +80,7 @@ function planDeferred(): void {
 
 let channel: InstanceType<Host['MessageChannel']> | undefined;
 
-/** For browsers, which delay a timer that another one has set by milliseconds, and in a hidden page by a second. */
+/** Browser fallback. It avoids timers, which are delayed by milliseconds when nested and by a second in hidden tabs. */
 function postDeferred(): void {
   channel ??= new (globalThis as unknown as Host).MessageChannel();
   channel.port1.onmessage = runDeferred;

@@ -1,7 +1,7 @@
 import { describeThrown } from './thrown.js';
 import type { Address, LogIndex, NodeId } from './types.js';
 
-/** The codes of all errors. Programs may rely on a code, but not on the message. */
+/** All error codes. Codes are stable, but messages may change. */
 export type RaftErrorCode =
   | 'RAFT_INVALID_ARGUMENT'
   | 'RAFT_NOT_LEADER'
@@ -50,10 +50,10 @@ export type ChannelErrorCode =
   | 'RAFT_TIMEOUT'
   | 'RAFT_ABORTED';
 
-/** The base class of all errors. `cause` is the error that led to it, if there is one. */
+/** Base class of all errors. `cause` holds the underlying error, if any. */
 export class RaftError extends Error {
   readonly code: RaftErrorCode;
-  /** Whether the command may have been applied, or may be later: read before you repeat it. */
+  /** Whether the command may have been applied or may still be. If true, check the state before retrying. */
   readonly maybeDone: boolean;
 
   constructor(code: RaftErrorCode, message: string, options?: { cause?: unknown; maybeDone?: boolean }) {
@@ -64,8 +64,8 @@ export class RaftError extends Error {
   }
 
   /**
-   * A program has this package twice when only some of its packages were upgraded to another major version. Each copy
-   * takes the errors of the other one for its own, by the names of their classes.
+   * Makes `instanceof` work across copies of this package by comparing class names. An application can load two copies
+   * when only some of its packages were upgraded to a new major version.
    */
   static override [Symbol.hasInstance](value: unknown): boolean {
     if (!(value instanceof Error)) return false;
@@ -76,14 +76,14 @@ export class RaftError extends Error {
   }
 }
 
-/** An option or argument cannot work. The message names it and says what it may be. */
+/** An option or argument is invalid. The message names it and describes the valid values. */
 export class InvalidArgumentError extends RaftError {
   constructor(message: string) {
     super('RAFT_INVALID_ARGUMENT', message);
   }
 }
 
-/** This node does not lead, and the command was not appended. Send it to the leader, if one is known. */
+/** This node is not the leader, and the command was not appended. Send it to the leader, if one is known. */
 export class NotLeaderError extends RaftError {
   readonly leaderId: NodeId | undefined;
   readonly leaderAddress: Address | undefined;
@@ -101,8 +101,8 @@ export class NotLeaderError extends RaftError {
 }
 
 /**
- * A limit was reached, or there is no room on the leader's disk (`RAFT_STORAGE_FULL`) or in the memory of a state
- * machine (`RAFT_MEMORY_FULL`). The command was not applied. Try again later.
+ * A limit was reached, the leader's disk is full (`RAFT_STORAGE_FULL`), or the state machine is at its memory limit
+ * (`RAFT_MEMORY_FULL`). The command was not applied. Retry later.
  */
 export class OverloadedError extends RaftError {
   declare readonly code: 'RAFT_OVERLOADED' | 'RAFT_STORAGE_FULL' | 'RAFT_MEMORY_FULL';
@@ -123,9 +123,9 @@ export class ProposalDroppedError extends RaftError {
 }
 
 /**
- * The state machine rejected the command, on every node alike: repeating it helps only once the state is another. A
- * state machine gives this as the result of a command; `cause` is a copy of what it threw, where that is known. `maybeDone` is
- * set, since what the command had changed before stays.
+ * The state machine rejected the command, identically on every node, so a retry helps only after the state changes. A
+ * state machine returns this error as the command's result. `cause` is a copy of the thrown value, if available.
+ * `maybeDone` is set because changes that the command made before failing are not rolled back.
  */
 export class CommandRejectedError extends RaftError {
   constructor(reason: unknown) {
@@ -134,8 +134,8 @@ export class CommandRejectedError extends RaftError {
 }
 
 /**
- * During an upgrade: the command is of a version that not every member understands yet, and was not proposed; or the
- * node understands less than its cluster uses, and cannot be a member.
+ * During an upgrade, either the command was not proposed because some members do not support its version yet, or the
+ * node cannot be a member because it does not support the cluster's command version.
  */
 export class CommandVersionError extends RaftError {
   constructor(message: string) {
@@ -143,7 +143,7 @@ export class CommandVersionError extends RaftError {
   }
 }
 
-/** The command may be in a log, and may have been applied, or be applied later, or never. */
+/** The command may have been appended to a log. It may have been applied, may be applied later, or may never be. */
 export class UnknownOutcomeError extends RaftError {
   constructor(why: string, options?: { cause?: unknown }) {
     super('RAFT_UNKNOWN_OUTCOME', `${why}: the command may or may not be done, read before you repeat it`, {
@@ -181,10 +181,7 @@ export class AbortedError extends RaftError {
   }
 }
 
-/**
- * The session was closed, has expired, or had to make room for newer ones. The command was not applied, but an earlier
- * attempt may have been.
- */
+/** The session was closed, expired or evicted. This attempt was not applied, but an earlier one may have been. */
 export class SessionExpiredError extends RaftError {
   constructor(sessionId: LogIndex) {
     super(
@@ -216,8 +213,8 @@ export class TransferError extends RaftError {
 }
 
 /**
- * The membership was not changed: another change is in progress, the present membership is not the expected one, a new
- * voter lacks too many entries, or a member does not answer at its new address.
+ * The membership was not changed: another change is in progress, the current membership is not the expected one, a new
+ * voter is too far behind, or a member is unreachable at its new address.
  */
 export class MembershipError extends RaftError {
   declare readonly code: MembershipErrorCode;
@@ -227,7 +224,7 @@ export class MembershipError extends RaftError {
   }
 }
 
-/** An operation of a storage failed. The message names the file, the offset and the cause. */
+/** A storage operation failed. The message includes the file, the offset and the cause. */
 export class StorageError extends RaftError {
   declare readonly code: StorageErrorCode;
 
@@ -261,7 +258,7 @@ export interface ChannelErrorOptions {
   readonly failure?: ChannelFailure | undefined;
 }
 
-/** A client's request ended without an answer. */
+/** A client request ended without a response. */
 export class ChannelError extends RaftError {
   declare readonly code: ChannelErrorCode;
   /** Whether the server may have received the request. */

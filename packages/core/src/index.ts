@@ -1,4 +1,4 @@
-// For programs that replicate a state machine.
+// For applications that replicate a state machine.
 export { defineStateMachine } from './functions/define-state-machine.js';
 export type {
   ArgumentsOf,
@@ -78,7 +78,7 @@ export type { ObserverListeners, ObserverOptions } from './observe/observer.js';
 export { proposeTraced } from './observe/trace.js';
 export type { Tracer } from './observe/trace.js';
 
-// For storages, transports and simulators.
+// For storage backends, transports and simulators.
 export { onAbort } from './abort.js';
 export { BusyMap } from './busy-map.js';
 export { seededRandom, systemClock } from './clock.js';

@@ -1,9 +1,9 @@
 import type { Message } from './messages.js';
 
-/** Bytes of a message, an entry or a command beside its data: a round figure for limits. */
+/** Approximate overhead in bytes of a message, entry or command, used for limits. */
 const headerBytes = 64;
 
-/** Returns roughly how many bytes a message takes in memory and on a wire. Queues and windows count these. */
+/** Estimates a message's size in bytes, in memory and on the wire. Used for queue limits and flow control. */
 export function messageBytes(message: Message): number {
   switch (message.type) {
     case 'appendEntries':
@@ -27,8 +27,8 @@ function sum(items: readonly { readonly data: Uint8Array }[]): number {
 }
 
 /**
- * Whether a message may be large, as entries, commands and snapshots are, or must not overtake those. The others are
- * small and keep the leader in office, so a transport should send them where no large message is before them.
+ * Whether a message may be large (entries, commands, snapshots) or must stay ordered with such messages. All other
+ * messages are small and maintain leadership, so a transport should not queue them behind bulk messages.
  */
 export function isBulk(message: Message): boolean {
   if (message.type === 'appendEntries') return message.entries.length > 0 || message.inOrder === true;

@@ -1,9 +1,9 @@
 import type { Logger } from './logger.js';
 
 /**
- * Warns of properties that look like a misspelt option, which only types would notice otherwise. Any other property is
- * the caller's own, and this one may be too, so it is no error. Without a logger the warning goes to the console, as
- * what it is about would have no effect. `options` lists the names of all there are.
+ * Warns about properties that look like misspelled options, for callers that are not type-checked. This is not an
+ * error, because callers may add their own properties. Without a logger, the warning goes to the console so that the
+ * option is not silently ignored. `options` lists all valid names.
  */
 export function warnOfMisspeltOptions<Options extends object>(
   given: Options & { readonly logger?: Logger | undefined },
@@ -20,8 +20,8 @@ export function warnOfMisspeltOptions<Options extends object>(
 }
 
 /**
- * Whether `typed` is the beginning of the name, such as the name without its unit, or differs by two letters next to
- * each other.
+ * Whether `typed` is a prefix of `name` (such as the name without its unit), or differs in at most two adjacent
+ * letters.
  */
 function isSimilar(typed: string, name: string): boolean {
   if (typed.length < 3) return false;

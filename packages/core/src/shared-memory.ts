@@ -1,7 +1,7 @@
-/** Bytes of a block that several pieces share. A piece of more than a sixteenth has memory of its own. */
+/** Size of a shared block in bytes. Arrays larger than 1/16 of a block are allocated separately. */
 const BLOCK_BYTES = 64 * 1024;
 
-// A browser has none.
+// Browsers do not have `Buffer`.
 const { Buffer } = globalThis as { Buffer?: { allocUnsafeSlow(bytes: number): Uint8Array } };
 
 const allocate = (bytes: number): ArrayBufferLike => Buffer?.allocUnsafeSlow(bytes).buffer ?? new ArrayBuffer(bytes);
@@ -10,9 +10,9 @@ let block: ArrayBufferLike | undefined;
 let taken = 0;
 
 /**
- * Returns an array with any content. Small arrays share a block of memory with those made before and after them, since
- * memory of their own costs ten times as much. Use it for data that are dropped at about the same time, such as entries
- * of the log: a single array keeps its whole block.
+ * Returns an uninitialized array. Small arrays are sliced from a shared block, because a separate allocation costs ten
+ * times as much. Use it for data with similar lifetimes, such as log entries, since one live array retains its whole
+ * block.
  */
 export function allocateShared(bytes: number): Uint8Array {
   if (bytes > BLOCK_BYTES / 16) return new Uint8Array(allocate(bytes));

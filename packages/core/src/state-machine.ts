@@ -1,16 +1,16 @@
 import type { LogIndex, Term } from './types.js';
 
-/** A committed command at its place in the log. */
+/** A committed command and its position in the log. */
 export interface Applied<Command> {
   readonly index: LogIndex;
   readonly term: Term;
   readonly command: Command;
 }
 
-/** Turns values into the bytes that the log, the network and the disk hold, and back. Every node needs the same one. */
+/** Converts values to and from bytes for the log, the network and the disk. All nodes must use the same codec. */
 export interface Codec<T> {
   encode(value: T): Uint8Array;
-  /** `bytes` belong to the log: only read them. */
+  /** Do not modify `bytes`, which are shared with the log. */
   decode(bytes: Uint8Array): T;
 }
 
@@ -28,18 +28,15 @@ export interface StateMachineCodecs<Command = unknown, Result = unknown, Query =
   readonly answerCodec?: Codec<Answer> | undefined;
 }
 
-/**
- * Says by `Command` whether a state machine may leave out its codec: when commands are bytes, or of a type that is not
- * known.
- */
+/** Makes `codec` optional if `Command` is bytes or unknown, and required otherwise. */
 type CodecPresence<Command> = {
-  /** Encodes commands. Only a state machine whose commands are `Uint8Array` does without. */
+  /** Encodes commands. Required unless commands are `Uint8Array`. */
   readonly codec?: unknown;
 } & ([Command] extends [Uint8Array] ? unknown : unknown extends Command ? unknown : { readonly codec: unknown });
 
 /**
- * The property `codec`, optional or required as in `Presence`. An interface can extend a mapped type, but no
- * conditional one.
+ * The `codec` property, optional or required according to `Presence`. This indirection is needed because an interface
+ * can extend a mapped type but not a conditional type.
  */
 type CodecProperty<
   Command,
@@ -48,17 +45,17 @@ type CodecProperty<
 > = { readonly [Key in Name]: Codec<Command> };
 
 /**
- * The state that the cluster replicates. It must be deterministic: the same commands in the same order lead to the same
- * state and the same results on every node. So it uses no clock, no randomness and nothing else from outside.
+ * The replicated state machine. It must be deterministic: the same commands in the same order must produce the same
+ * state and results on every node. Do not use clocks, randomness or other external input.
  *
- * The node calls `apply` with one batch at a time, and each command exactly once, in the order of the log. An error
- * that `apply` throws stops the node, as its state would differ from that of the others.
+ * The node calls `apply` with one batch at a time, passing each command exactly once, in log order. If `apply` throws,
+ * the node stops, because its state would diverge from the other replicas.
  *
- * The state may live in memory: then every start restores the latest snapshot, and applies the log after it. A machine
- * that keeps its state on a disk has the method {@link appliedIndex}, and continues from there.
+ * For in-memory state, every start restores the latest snapshot and replays the log after it. A state machine that
+ * persists its state implements {@link appliedIndex} and resumes from that index.
  *
  * An instance belongs to one node at a time. A node refuses to start with an instance that an earlier node has changed,
- * unless the instance has {@link appliedIndex} or the start restores a snapshot.
+ * unless the instance implements {@link appliedIndex} or startup restores a snapshot.
  */
 export interface StateMachine<
   Command = Uint8Array,
@@ -67,9 +64,9 @@ export interface StateMachine<
   Answer = unknown,
 > extends CodecProperty<Command> {
   /**
-   * Encodes the results that sessions keep, in memory and in snapshots, for commands that are repeated. Without it,
-   * only results that are `Uint8Array` or undefined can be kept, and the node warns of others. The compiler asks for it
-   * where it sees the machine itself, and not a variable that is declared as `StateMachine`.
+   * Encodes the results that sessions store, in memory and in snapshots, for retried commands. Without it, only
+   * `Uint8Array` and undefined results can be stored, and the node logs a warning for others. The compiler requires it
+   * only when it sees the concrete type, not for a variable declared as `StateMachine`.
    */
   readonly resultCodec?: Codec<Result>;
   /** Encodes the queries of remote clients (`@raft/service`). Not needed if queries are `Uint8Array` or undefined. */
@@ -85,25 +82,24 @@ export interface StateMachine<
    */
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]>;
   /**
-   * Only for a state that survives a restart: returns the index up to which it has applied the log, or 0 if it is new.
-   * The node asks once, at its start, after it has opened and locked its storage, and applies only what follows.
+   * For persistent state machines only. Returns the last applied index, or 0 for a new state. The node calls it once at
+   * startup, after opening and locking its storage, and applies only later entries.
    *
-   * The index has to be written together with the state, atomically: that of the last entry in `apply`, and the given
-   * one in `restore`. What `apply` has written need not be durable yet, as the log still has it: after a crash, the
-   * machine returns the older index that belongs to its state.
+   * Write the index atomically with the state: the last entry's index in `apply`, and the given index in `restore`.
+   * Writes in `apply` need not be durable immediately, because the log can replay them. After a crash, return the older
+   * index that matches the recovered state.
    *
-   * {@link RaftNode.stop} waits until such a machine has finished what it is doing, so that its files can be closed
-   * afterwards.
+   * {@link RaftNode.stop} waits for a persistent state machine's pending work, so its files can be closed afterward.
    */
   appliedIndex?(): LogIndex | Promise<LogIndex>;
-  /** Answers a query from the present state, and changes nothing. */
+  /** Evaluates a query against the current state. Must not modify the state. */
   query(query: Query): Answer | Promise<Answer>;
   /**
-   * Returns the state at the time of the call, in chunks of any size. They are read while `apply` goes on. The node
-   * requests the first one before it applies anything more, so a generator may copy the state when it begins to run.
+   * Streams the state as of the call, in chunks of any size. `apply` continues while the chunks are read. The node
+   * requests the first chunk before applying more entries, so a generator can copy the state when it starts.
    *
-   * A machine with {@link appliedIndex} makes durable what it has applied before it ends the stream. If a crash leaves
-   * it older than the snapshot, the next start has to restore it, as the log before the snapshot may be gone.
+   * A state machine with {@link appliedIndex} must make its applied state durable before ending the stream. If a crash
+   * leaves it older than the snapshot, the next start has to restore the snapshot, because the log may be compacted.
    */
   snapshot(): AsyncIterable<Uint8Array>;
   /**
@@ -114,14 +110,14 @@ export interface StateMachine<
    */
   digest?(): string | Uint8Array | Promise<string | Uint8Array>;
   /**
-   * Replaces the state by that of a snapshot. Neither `apply` nor `query` is called meanwhile. The chunks throw
-   * {@link StorageError} `RAFT_STORAGE_CORRUPT` if they are damaged, perhaps only at their end, where the last checksum
-   * is. Do not catch that error: the node fetches another snapshot and calls `restore` again, whatever state the first
-   * call has left.
+   * Replaces the state with a snapshot. `apply` and `query` are not called during a restore. If the snapshot is
+   * corrupt, iterating the chunks throws {@link StorageError} `RAFT_STORAGE_CORRUPT`, possibly only at the final
+   * checksum. Do not catch that error: the node fetches another snapshot and calls `restore` again, on whatever state
+   * the first call left.
    *
-   * A machine with {@link appliedIndex} replaces its state by that of the snapshot, and its index by `index`, durably
-   * and in one step after the last chunk, even if its own are newer. Killed before, it has the old ones, and the next
-   * start restores the snapshot again.
+   * A state machine with {@link appliedIndex} must replace its state and set its index to `index` atomically and
+   * durably after the last chunk, even if its own state is newer. If the process is killed before that, the old state
+   * and index remain, and the next start restores the snapshot again.
    */
   restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void>;
   /**

@@ -2,23 +2,22 @@ import type { StorageError } from './errors.js';
 import type { Entry, GroupId, HardState, LogIndex, NodeId, SnapshotMeta, TermRun } from './types.js';
 
 /**
- * Keeps one group's log, hard state and snapshot. Implement it to keep them in another place; the node calls the
- * methods.
+ * Stores one group's log, hard state and snapshot. Implement this interface to add a storage backend.
  *
- * - **Order.** Calls of `append` may overlap. They take effect and resolve in the order of the calls.
- * - **Durability.** Once `append` has resolved, its batch survives a crash of the process and of the machine (a
- *   volatile storage says in its documentation that it does not). A batch is atomic: after a crash it is complete or
- *   missing, and never there without the batches before it.
- * - **Buffers.** Neither side ever writes to `Entry.data`, so either may keep a reference to it.
- * - **Disk full.** An `append` that rejects with `RAFT_STORAGE_FULL` has changed nothing. Those that were called after
- *   it and before its rejection reject too; the next one continues from the state before. A batch with only a hard
- *   state should have room even then.
- * - **Invalid calls.** A call that rejects with {@link InvalidArgumentError} (`RAFT_INVALID_ARGUMENT`) has changed
- *   nothing, and the storage goes on. Before `open` and after `close`, all other methods reject with
+ * - **Order.** Calls to `append` may overlap. They take effect and resolve in call order.
+ * - **Durability.** Once `append` resolves, its batch survives a process or machine crash, unless the backend is
+ *   documented as volatile. Batches are atomic: after a crash, a batch is either complete or absent, and is present
+ *   only if all earlier batches are.
+ * - **Buffers.** Neither side modifies `Entry.data`, so both may keep references to it.
+ * - **Disk full.** An `append` that rejects with `RAFT_STORAGE_FULL` has no effect. Appends issued after it but before
+ *   its rejection also reject, and the next one continues from the previous state. A batch that contains only a hard
+ *   state should still succeed.
+ * - **Invalid calls.** A call that rejects with {@link InvalidArgumentError} (`RAFT_INVALID_ARGUMENT`) has no effect,
+ *   and the storage remains usable. Before `open` and after `close`, all other methods reject with
  *   `RAFT_STORAGE_CLOSED`.
- * - **Errors.** After any other {@link StorageError} the storage is broken: the node stops, and every later call except
- *   `close` rejects. A write or fsync that has failed is never repeated, as the operating system may have dropped its
- *   data. (`RAFT_STORAGE_COMPACTED`, and `RAFT_STORAGE_CORRUPT` from a snapshot's chunks, break nothing.)
+ * - **Errors.** Any other {@link StorageError} is fatal: the node stops, and every later call except `close` rejects. A
+ *   failed write or fsync is never retried, because the operating system may have dropped the data.
+ *   (`RAFT_STORAGE_COMPACTED`, and `RAFT_STORAGE_CORRUPT` from a snapshot's chunks, are not fatal.)
  */
 export interface Storage {
   /**
@@ -51,14 +50,13 @@ export interface Storage {
   compact(through: LogIndex): Promise<void>;
 
   /**
-   * Starts to write a snapshot beside the present one. Throws {@link InvalidArgumentError} while another is being
-   * written, and if it would be older than the present one.
+   * Starts writing a new snapshot alongside the current one. Throws {@link InvalidArgumentError} if another is being
+   * written, or if the new one would be older than the current one.
    */
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
 
   /**
-   * Opens the present snapshot, if there is one. It stays readable until the reader is closed, even if a newer one is
-   * committed.
+   * Opens the current snapshot, if any. It stays readable until the reader is closed, even if a newer one is committed.
    */
   openSnapshot(): Promise<SnapshotReader | undefined>;
 
@@ -66,7 +64,7 @@ export interface Storage {
   close(): Promise<void>;
 }
 
-/** The owner of a storage. It is recorded when the storage is created, and no other node can open it then. */
+/** The owner of a storage directory or backend. It is recorded at creation, and no other node can open it afterward. */
 export interface StorageIdentity {
   readonly clusterId: string;
   readonly nodeId: NodeId;
@@ -76,8 +74,8 @@ export interface StorageIdentity {
 /** The content of a storage when it is opened. */
 export interface Restored {
   /**
-   * Made at random when the storage was created. Empty if the storage has none; then the cluster cannot detect
-   * that it was replaced, and that its votes are lost.
+   * Generated randomly when the storage is created. If it is empty, the cluster cannot detect that the storage was
+   * replaced and its votes were lost.
    */
   readonly storeId: string;
   /** In a new storage, term 0 and no vote. */
@@ -93,12 +91,9 @@ export interface Restored {
   readonly terms: readonly TermRun[];
   /** The entries of type `configuration` in the log, in order. */
   readonly configurations: readonly Entry[];
-  /** Metadata of the present snapshot. Its data are verified when they are read. */
+  /** Metadata of the current snapshot. The data is verified when it is read. */
   readonly snapshot: SnapshotMeta | undefined;
-  /**
-   * Repairs that `open` has made, one sentence each, for the log: a torn tail that was cut, a leftover that was
-   * removed.
-   */
+  /** One log message for each repair made by `open`, such as truncating a torn tail or removing a leftover file. */
   readonly repairs: readonly string[];
 }
 
@@ -106,16 +101,16 @@ export interface Restored {
 export interface LogBatch {
   readonly hardState?: HardState | undefined;
   /**
-   * Deletes the whole log, so that the next entry follows this one. For a snapshot that conflicts with the log (paper,
-   * figure 13).
+   * Deletes the whole log, so that the next entry follows this position. Used when a snapshot conflicts with the log
+   * (paper, figure 13).
    */
   readonly resetTo?: TermRun | undefined;
   /**
-   * Deletes this entry and all after it. At least the first index of the log, and at most one past the last, where it
-   * deletes nothing.
+   * Deletes this entry and all later ones. Must be between the first index and one past the last index, which is a
+   * no-op.
    */
   readonly truncateFrom?: LogIndex | undefined;
-  /** Consecutive entries, of which the first follows the last one of the log. */
+  /** Consecutive entries that continue the log. */
   readonly entries: readonly Entry[];
 }
 
@@ -124,9 +119,9 @@ export interface LogBatch {
  * `RAFT_STORAGE_CLOSED`.
  */
 export interface SnapshotWriter {
-  /** Appends a chunk of any size, and resolves when there is room for the next one. */
+  /** Appends a chunk of any size. Resolves when the writer is ready for the next one (backpressure). */
   write(chunk: Uint8Array): Promise<void>;
-  /** Makes the snapshot durable, and then the present one. */
+  /** Makes the snapshot durable, then makes it the current snapshot. */
   commit(): Promise<void>;
   /** Deletes what was written. Safe to call twice. */
   abort(): Promise<void>;
@@ -137,11 +132,11 @@ export interface SnapshotReader {
   /** Total bytes of the chunks. */
   readonly size: number;
   /**
-   * Reads verified chunks, beginning at `offset` (bytes, default 0). Throws {@link StorageError} `RAFT_STORAGE_CORRUPT`
-   * at damage. The storage goes on then, and the node replaces the snapshot by another, of its own state or from its
-   * leader.
+   * Reads verified chunks starting at `offset` (bytes, default 0). Throws {@link StorageError} `RAFT_STORAGE_CORRUPT`
+   * on corruption. The storage remains usable, and the node replaces the snapshot by taking a new one or getting the
+   * leader's.
    */
   chunks(offset?: number): AsyncIterable<Uint8Array>;
-  /** Ends the reading: `chunks` throws `RAFT_STORAGE_CLOSED` from then on. Safe to call twice. */
+  /** Closes the reader, after which `chunks` throws `RAFT_STORAGE_CLOSED`. Idempotent. */
   close(): Promise<void>;
 }

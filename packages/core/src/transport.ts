@@ -2,21 +2,18 @@ import type { Message } from './messages.js';
 import type { Address, GroupId, NodeId } from './types.js';
 
 /**
- * Carries messages between the members of groups. One transport serves all groups of a process, and clients too.
+ * Carries messages between group members. One transport serves all groups in a process, as well as clients.
  *
- * - **Order.** Messages of one group to one peer arrive in the order of the `send` calls, or are lost. But small
- *   messages may overtake large ones ({@link isBulk}), and all messages may overtake chunks of snapshots
- *   (`installSnapshot`). No message arrives twice, unless the transport's documentation says so. The consensus copes
- *   with loss, repetition and reordering.
- * - **No waiting.** `send` never blocks or throws, and queues a limited number of bytes for each peer. Messages to a
- *   slow or unreachable peer are dropped, the newest first. Messages may also be dropped while there is no connection
- *   yet.
+ * - **Order.** A group's messages to one peer arrive in `send` order or are lost. However, small messages may overtake
+ *   large ones ({@link isBulk}), and any message may overtake snapshot chunks (`installSnapshot`). Messages are not
+ *   duplicated unless the transport documents otherwise. The Raft core tolerates loss, duplication and reordering.
+ * - **No waiting.** `send` never blocks or throws, and each peer's queue is bounded in bytes. Messages to a slow or
+ *   unreachable peer are dropped, newest first. Messages may also be dropped before a connection is established.
  * - **Isolation.** A slow, dead or hostile peer does not delay the others.
- * - **Buffers.** Neither side ever writes to a message. The bytes of a received message share memory only with messages
- *   of the same frame.
- * - **Handshake.** Peers of another cluster or protocol version, and peers with another id than expected, are rejected,
- *   with a log line. Without certificates, a peer that knows the cluster's id and is no member is accepted, as it may
- *   be about to join.
+ * - **Buffers.** Neither side modifies a message. A received message shares memory only with messages in the same
+ *   frame.
+ * - **Handshake.** A peer with a different cluster, protocol version or ID than expected is rejected and logged.
+ *   Without certificates, a non-member that knows the cluster ID is accepted, because it may be about to join.
  */
 export interface Transport {
   /**
@@ -28,15 +25,15 @@ export interface Transport {
    * already.
    */
   attach(group: GroupId, receiver: Receiver): void;
-  /** Ends the delivery. The group may be attached again. */
+  /** Stops delivering the group's messages. The group may be attached again. */
   detach(group: GroupId): void;
   /**
-   * Sets the addresses of the group's members, in place of the earlier ones. This node's own id is ignored. When an
-   * address changes, connections to the old one are closed at once. A peer without an address here that has connected
-   * is reached at the address that it has named itself, so that a new node can answer its first leader.
+   * Replaces the addresses of the group's members. This node's own ID is ignored. When an address changes, connections
+   * to the old one are closed immediately. A peer that connects but is not listed is reached at its advertised address,
+   * so that a new node can respond to its first leader.
    *
-   * A peer that does not answer at its address is also tried at those in `others`, and at the one that it has named
-   * itself. A transport may ignore `others`.
+   * If a peer is unreachable at its address, the addresses in `others` and its advertised address are also tried. A
+   * transport may ignore `others`.
    */
   setPeers(
     group: GroupId,
@@ -50,10 +47,10 @@ export interface Transport {
    */
   reachedAt?(node: NodeId): Address | undefined;
   /**
-   * Checks by a handshake whether a node answers at an address, and resolves with its identity in each group, as far as
-   * it tells. Rejects within seconds: with {@link InvalidArgumentError} for a malformed address, or with
-   * {@link ChannelError} `RAFT_CHANNEL_REFUSED` if another node answers, and `RAFT_CHANNEL_LOST` if none does. A
-   * transport with this method has addresses of the form `host:port` or `[ipv6]:port`. Without it, new members are not
+   * Performs a handshake to check that a node is reachable at an address, and resolves with the identities that it
+   * reports for its groups. Rejects within seconds: with {@link InvalidArgumentError} for a malformed address, or with
+   * {@link ChannelError} `RAFT_CHANNEL_REFUSED` if a different node responds and `RAFT_CHANNEL_LOST` if none does. A
+   * transport that implements this method uses `host:port` or `[ipv6]:port` addresses. Without it, new members are not
    * checked.
    */
   probe?(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>>;
@@ -82,24 +79,24 @@ export interface MemberIdentity {
   readonly clusterUuid: string;
   /** `Restored.storeId`; empty if the storage has none. */
   readonly storeId: string;
-  /** Whether it has entries or a snapshot. Absent if that is not known. */
+  /** Whether the node has entries or a snapshot. Absent if unknown. */
   readonly hasLog?: boolean;
-  /** The latest version of commands that its state machine understands. Absent: 0. */
+  /** The highest command version that its state machine supports. Default 0. */
   readonly commandVersion?: number;
-  /** The storage that is on record for each member. It does not travel. */
+  /** The recorded storage ID of each member. Not sent over the network. */
   readonly stores?: Readonly<Record<NodeId, string>> | undefined;
 }
 
-/** Gets what arrives for one group. */
+/** Receives the messages and peer events of one group. */
 export interface Receiver {
   /** Returns the identity for the next handshake. */
   identity?(): MemberIdentity;
   /** Takes messages that arrived together from one sender, in order. Must not throw. */
   receive(messages: readonly Message[]): void;
   /**
-   * Reports that a peer is unreachable: its connection broke, or it was silent for a while. Quiescent groups expect no
-   * messages, and notice it in no other way. Called for every group and every peer that was connected, perhaps more
-   * than once. Must not throw.
+   * Reports that a peer is unreachable because its connection broke or went silent. This is the only way a quiescent
+   * group detects a failure, since it expects no messages. Called for every group and every previously connected peer,
+   * possibly more than once. Must not throw.
    */
   peerDown?(peer: NodeId): void;
   /**
@@ -115,45 +112,42 @@ export interface Receiver {
  */
 export interface Call {
   readonly payload: Uint8Array;
-  /** The client that has sent it. Not every transport says. */
+  /** The client that sent the request, if the transport provides it. */
   readonly caller?: Caller | undefined;
-  /** Sends an answer, which must not change afterwards, and ends the call. */
+  /** Sends a response and ends the call. Do not modify `payload` afterward. */
   respond(payload: Uint8Array): void;
-  /**
-   * Ends the call without an answer, for a request that is malformed or not served. The client gets
-   * `RAFT_CHANNEL_REFUSED`.
-   */
+  /** Refuses a malformed or unsupported request. The client gets `RAFT_CHANNEL_REFUSED`. */
   fail(message: string): void;
   /**
-   * Runs `ready`, perhaps at once, when the connection has room for an answer of about `bytes`, and reserves that room
-   * until the call ends. So large answers to a client that reads slowly are made only when it can take them. Never runs
-   * it once the client has disconnected. Not every transport has this method.
+   * Calls `ready`, possibly immediately, once the connection can buffer a response of about `bytes`, and reserves that
+   * space until the call ends. This applies backpressure, so large responses are not built before a slow client can
+   * receive them. `ready` is never called after the client disconnects. Not all transports implement this method.
    */
   whenRoom?(bytes: number, ready: () => void): void;
-  /** The handler may set this. It is called at most once, if the client cancels or disconnects before the answer. */
+  /** Optionally set by the handler. Called at most once, if the client cancels or disconnects before the response. */
   oncancel: (() => void) | undefined;
 }
 
 /** A connected client. All calls of one connection have the same object. */
 export interface Caller {
-  /** The secret by which the client wants to be known; undefined if it has sent none. It must not reach a log. */
+  /** The client's authentication token, or undefined if it sent none. Never log it. */
   readonly token: string | undefined;
-  /** The node to which the client belongs, proven as a peer proves it. Undefined for other clients. */
+  /** The client's node ID, if it authenticated the way a peer does. Undefined for other clients. */
   readonly nodeId: NodeId | undefined;
-  /** Logs that the handler has rejected a request, and where the client is. Repetitions are left out. */
+  /** Logs a rejected request with the client's address. Duplicate messages are suppressed. */
   logRejection(reason: string): void;
 }
 
 /** Serves requests of clients: an option of the network transports. Must not throw. */
 export type CallHandler = (call: Call) => void;
 
-/** A client's connection to one server. It carries many requests at once, answered in any order. */
+/** A client's connection to one server. Requests are multiplexed, and responses may arrive in any order. */
 export interface Channel {
   /**
-   * Sends a request and resolves with its answer. Requests of one pass of the event loop travel together. Rejects with
-   * {@link ChannelError}: `RAFT_CHANNEL_LOST` (`delivered` says whether the server may have got it),
+   * Sends a request and resolves with its response. Requests made in the same event-loop iteration are batched. Rejects
+   * with {@link ChannelError}: `RAFT_CHANNEL_LOST` (`delivered` says whether the server may have received it),
    * `RAFT_CHANNEL_REFUSED` (by the handler or the handshake), `RAFT_TIMEOUT`, `RAFT_ABORTED`, or `RAFT_CHANNEL_BUSY`
-   * (too many bytes wait to be sent).
+   * (the send queue is full).
    */
   request(payload: Uint8Array, options?: RequestOptions): Promise<Uint8Array>;
   readonly closed: boolean;
@@ -165,31 +159,31 @@ export interface RequestOptions {
   /** Milliseconds until the request rejects with `RAFT_TIMEOUT`. Default 5000. */
   readonly timeoutMs?: number | undefined;
   /**
-   * The same once the answer, or a long request, has begun to arrive, which may take long on a slow link. A channel may
-   * ignore it. Default `timeoutMs`.
+   * Timeout in milliseconds once the response, or a large request, has started to arrive, which allows for slow links.
+   * A channel may ignore it. Default `timeoutMs`.
    */
   readonly receivingTimeoutMs?: number | undefined;
   /**
-   * The same for as long as a long request or answer is seen to move, and no later request gets a long answer first. The error
-   * of a request that ends so says that bytes were still moving. At least `receivingTimeoutMs`. A channel may ignore it.
-   * Default: none.
+   * Timeout in milliseconds while a large request or response is making progress and no later request receives a large
+   * response first. If it expires, the error says that the transfer was still in progress. Must be at least
+   * `receivingTimeoutMs`. A channel may ignore it. Default: none.
    */
   readonly movingTimeoutMs?: number | undefined;
   /**
-   * Gets an answer that comes after the request has rejected with `RAFT_TIMEOUT`, until `receivingTimeoutMs`. The
-   * server is then not notified that no caller waits. A channel may ignore it.
+   * Receives a response that arrives after the request rejected with `RAFT_TIMEOUT`, up to `receivingTimeoutMs`. If
+   * set, the server is not told that the caller gave up. A channel may ignore it.
    */
   readonly onLateAnswer?: ((answer: Uint8Array) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface ConnectOptions {
-  /** The handler of the calls gets it as `caller.token`. It travels as it is: only TLS hides it on the way. */
+  /** Passed to the call handler as `caller.token`. It is sent in plaintext unless the connection uses TLS. */
   readonly token?: string | undefined;
 }
 
 /** Opens channels. The package of each network transport exports one. */
 export interface Connector {
-  /** Returns at once. If the address cannot be reached, the requests reject with `delivered: 'no'`. */
+  /** Returns immediately. If the address is unreachable, requests reject with `delivered: 'no'`. */
   connect(address: Address, options?: ConnectOptions): Channel;
 }

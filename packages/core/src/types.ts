@@ -1,6 +1,6 @@
-/** The vocabulary of the paper (figure 2), shared by the consensus, the node and the three contracts. */
+/** Basic types from the Raft paper (figure 2), shared by the Raft core, the node and the pluggable interfaces. */
 
-/** Id of a member: unique in its cluster for ever, also after the member was removed. */
+/** A member's ID. It must never be reused in its cluster, even after the member is removed. */
 export type NodeId = string;
 
 /** Id of a Raft group. Many groups may share a transport and a storage. */
@@ -15,7 +15,7 @@ export type LogIndex = number;
 /** Election term, from 1; 0 means "before the first election". At most 2^53 − 1. */
 export type Term = number;
 
-/** Meaning of an entry's data. The numbers are on disks and wires: never reuse one. */
+/** The type of an entry's data. These numbers are part of the disk and wire formats, so never reuse one. */
 export const EntryType = {
   /** Appended by a new leader so that earlier terms' entries can commit (paper, section 8). No data. */
   empty: 0,
@@ -23,14 +23,14 @@ export const EntryType = {
   command: 1,
   /** A {@link Configuration}, in force as soon as it is in the log (thesis, section 4.1). */
   configuration: 2,
-  /** Opens, keeps or ends a client's session (thesis, section 6.3). */
+  /** Opens, renews or closes a client session (thesis, section 6.3). */
   session: 3,
-  /** A command of the state machine that is part of a session: applied once however often it is in the log. */
+  /** A state machine command in a session. It is applied once, even if the log contains duplicates. */
   sessionCommand: 4,
 } as const;
 export type EntryType = (typeof EntryType)[keyof typeof EntryType];
 
-/** An entry of the replicated log. It is immutable, and so are its `data`, which many parts share. */
+/** An entry in the replicated log. The entry and its `data` are shared between components and must not be modified. */
 export interface Entry {
   readonly index: LogIndex;
   readonly term: Term;
@@ -44,8 +44,8 @@ export interface HardState {
   /** The candidate that got this node's vote in `term`. */
   readonly votedFor: NodeId | undefined;
   /**
-   * The commit index when the record was written. It is only written together with other changes, so it may be old.
-   * With it, a restarted node applies committed entries before it has a leader.
+   * The commit index when the record was written. It may be stale, because it is only written along with other changes.
+   * It lets a restarted node apply committed entries before it hears from a leader.
    */
   readonly commitIndex: LogIndex;
 }
@@ -60,16 +60,13 @@ export interface Configuration {
   readonly learners: readonly NodeId[];
   /** Addresses of the members. Transports within one process need none. */
   readonly addresses: Readonly<Record<NodeId, Address>>;
-  /** Id of each member's storage, as far as known. A member that comes back with another one has lost its votes. */
+  /** Each member's storage ID, where known. A member that reconnects with a different one has lost its votes. */
   readonly stores: Readonly<Record<NodeId, string>>;
-  /** Learners that were voters when they lost their storage, and become voters again. */
+  /** Voters that were demoted to learners after losing their storage and will be promoted again. */
   readonly returning: readonly NodeId[];
-  /** Made at random when the cluster began, so that no two clusters have the same. Undefined before. */
+  /** Generated randomly at bootstrap to identify the cluster uniquely. Undefined until then. */
   readonly clusterUuid?: string | undefined;
-  /**
-   * The latest version of commands that every member understands, and that may be in the log. Undefined: 0. It never
-   * decreases.
-   */
+  /** The highest command version that all members support and the log may contain. Default 0. It never decreases. */
   readonly commandVersion?: number | undefined;
 }
 
@@ -84,8 +81,8 @@ export interface SnapshotMeta {
   /** The last entry that the snapshot covers. */
   readonly index: LogIndex;
   readonly term: Term;
-  /** The configuration in force at `index`. */
+  /** The configuration in effect at `index`. */
   readonly configuration: Configuration;
-  /** Index of the entry that put the configuration into force; 0 for that of a new cluster. */
+  /** Index of the entry that established the configuration; 0 for a new cluster's initial configuration. */
   readonly configurationIndex: LogIndex;
 }

@@ -5,24 +5,24 @@ import type { Logger } from '../logger.js';
 import type { Configuration, LogIndex, NodeId } from '../types.js';
 import type { EventEmitter } from './event-emitter.js';
 
-/** Members of other clusters of which the node remembers that they are in its log. */
+/** Maximum number of nodes from other clusters to remember, so that each is logged only once. */
 const MAX_STRANGERS = 100;
 
-/** The time of a write is an average, which rises step by step: it is logged again when it has grown by this factor. */
+/** Write latency is a moving average that rises gradually. Log it again only after it grows by this factor. */
 const SLOWER = 1.25;
 
-/** Tells an operator about rare events that may need action: each is logged when it begins, and some are emitted. */
+/** Reports rare conditions that may need operator action. Each is logged when it starts, and some also emit events. */
 export class Incidents {
   readonly #id: NodeId;
   readonly #logger: Logger;
   readonly #events: EventEmitter;
   readonly #strangers = new Set<string>();
-  /** Whether a committed configuration no longer has this node. */
+  /** Whether a committed configuration has removed this node. */
   isRemoved = false;
   isDiskFull = false;
-  /** The time of a write that was last logged, in milliseconds; undefined while the disk is fast enough. */
+  /** The last logged write latency in milliseconds; undefined while the disk is fast enough. */
   #slowWriteMs: number | undefined;
-  /** The reason that was last found why there is no leader, until there is one. */
+  /** The last known reason why there is no leader. Cleared once a leader is known. */
   #obstacle: string | undefined;
   #isMissingResultCodec = false;
   #isApplyStalled = false;
@@ -37,12 +37,12 @@ export class Incidents {
     if (membersOf(configuration).has(this.#id)) this.isRemoved = false;
   }
 
-  /** Why no leader is known, for those whose calls wait for one. */
+  /** Explains why no leader is known, for calls that are waiting for one. */
   get noLeader(): string {
     return this.#obstacle ?? 'no leader is known';
   }
 
-  /** Once in each turn. */
+  /** Reports the incidents of one step of the Raft core. */
   report(
     { wiped, removed, missingVotes, diskFull, founding, strangers, laggards }: Effects,
     raft: Pick<Raft, 'clusterUuid' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
@@ -81,7 +81,7 @@ export class Incidents {
     );
   }
 
-  /** The compiler asks for a `resultCodec` only where it sees the type of the state machine itself. */
+  /** Warns once about a missing `resultCodec`, which the compiler detects only if it sees the concrete type. */
   resultNotKept(): void {
     if (this.#isMissingResultCodec) return;
     this.#isMissingResultCodec = true;

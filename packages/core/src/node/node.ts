@@ -42,16 +42,13 @@ import { prepareStartup } from './start/startup.js';
 import type { Startup } from './start/startup.js';
 import { statusOf } from './status.js';
 
-/**
- * The node that `createNode` makes: its start and its end, and the calls, each of which enters a way through the
- * {@link Driver}.
- */
+/** The node returned by `createNode`. It handles startup and shutdown, and passes API calls to the {@link Driver}. */
 export class Node<Command, Result, Query, Answer> implements RaftNode<Command, Result, Query, Answer> {
   readonly id: NodeId;
   readonly codecs: StateMachineCodecs;
-  /** The options as given, with the settings that were changed since. */
+  /** The options as given, plus any runtime changes. */
   #given: Parameters<typeof resolveOptions>[0];
-  /** The same with their defaults. All parts hold this object, so it only changes in place. */
+  /** The options with defaults applied. All components share this object, so it is updated in place. */
   readonly #options: ResolvedOptions;
   readonly #storage: Storage;
   readonly #transport: Transport;
@@ -68,9 +65,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #sessionCalls: SessionCalls<Command, Result>;
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
-  /** The error that ended the node, if one did. */
+  /** The fatal error that stopped the node, if any. */
   #failure: RaftError | undefined;
-  /** Settles when the start no longer uses the storage. */
+  /** Settles when startup is no longer using the storage. */
   #startup: Promise<Startup> | undefined;
   #isStorageOpen = false;
   #closing: Promise<void> | undefined;
@@ -117,7 +114,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     );
   }
 
-  // Start and end
+  // Startup and shutdown
 
   async start(): Promise<void> {
     if (this.#state !== 'new') {
@@ -179,10 +176,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return this.stop();
   }
 
-  /**
-   * After an error that is final the node acknowledges nothing more, so that it cannot acknowledge what it may have
-   * lost.
-   */
+  /** Stops the node after a fatal error, so that it cannot acknowledge data that it may have lost. */
   #fail(what: string, cause: unknown): void {
     if (this.#state === 'stopped') return;
     const detail = describeThrown(cause);
@@ -207,7 +201,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return this.#closing;
   }
 
-  /** A storage that could not be opened may belong to another node, so it is not closed here. */
+  /** Leaves the storage alone if opening it failed, because it may belong to another node. */
   async #closeStorage(stopped: Promise<void> | undefined): Promise<void> {
     await this.#startup?.catch(() => 'start rejects with it');
     await stopped;
@@ -215,7 +209,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     if (this.#isStorageOpen) await this.#storage.close();
   }
 
-  /** Only logs an error of the storage, as the caller has an earlier one to report. */
+  /** Logs storage errors instead of throwing, because the caller has an earlier error to report. */
   async #closeQuietly(): Promise<void> {
     try {
       await this.#close();
@@ -241,7 +235,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return result as Promise<Result>;
   }
 
-  /** `make` returns the entry, or throws why there is none. It is called only if the node accepts the call. */
+  /** `make` builds the entry or throws. It is called only if the node accepts the call. */
   #submit(options: ProposeOptions, make: () => Pick<Entry, 'type' | 'data'>): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const driver = this.#accept(options);
