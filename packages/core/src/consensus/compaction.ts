@@ -28,7 +28,7 @@ export function compact(state: RaftState): void {
   state.rareEffects.compactTo = through;
 }
 
-/** The latest entries stay although the snapshot covers them, so that a follower that lags a little needs none. */
+/** Keeps the most recent entries covered by the snapshot, so a slightly lagging follower can catch up from the log. */
 function retainedAfter({ log, options, snapshot }: RaftState): LogIndex {
   if (snapshot === undefined) return 0;
   return Math.max(snapshot.index - options.retainedEntries, log.tailBefore(snapshot.index));
@@ -45,7 +45,7 @@ const STUCK_TIMEOUTS = 4;
 /** The pause before a follower's next snapshot doubles with each failed catch-up, up to 32 election timeouts. */
 const MAX_PAUSE_DOUBLINGS = 5;
 
-/** Called with each heartbeat round. */
+/** Releases followers that have stopped making progress. Called in each heartbeat round. */
 export function releaseStuckFollowers(state: Leader): void {
   if (releaseStuck(state)) compact(state);
 }
@@ -55,7 +55,7 @@ function releaseStuck(state: Leader): boolean {
   let hasReleased = false;
   for (const [id, progress] of state.leader.progress) {
     if (!holdsBack(state, progress)) continue;
-    // A large snapshot takes long to restore, and the leader sees no progress meanwhile. Only the size limit applies.
+    // Restoring a large snapshot is slow and shows no progress. While streaming, any contact counts as activity.
     const activeAt = progress.isStreaming ? progress.contactAt : progress.advancedAt;
     if (state.now - activeAt <= STUCK_TIMEOUTS * state.options.electionTimeoutMs.max) continue;
     release(state, id, progress, 'stuck');
@@ -65,10 +65,11 @@ function releaseStuck(state: Leader): boolean {
 }
 
 /**
- * Limits the size of the entries that a follower holds back. It is measured up to the `previous` snapshot, so a follower
- * is never released just because the leader takes one snapshot during its catch-up. The limit grows by two bytes for
- * each byte of snapshot that is sent. A follower that receives faster than the log grows therefore stays within it
- * however large the state is, and the snapshots for one that does not cost less than the log traffic they replace.
+ * Limits the size of the entries retained for a follower. The size is measured up to the `previous` snapshot, so a
+ * follower is never released just because the leader takes one snapshot during its catch-up. The limit grows by two
+ * bytes for each snapshot byte sent. As a result, a follower that receives data faster than the log grows stays within
+ * the limit regardless of the state size. For a slower follower, the snapshots cost less than the log traffic they
+ * replace.
  */
 function releaseSlow(state: Leader, previous: LogIndex): void {
   for (const [id, progress] of state.leader.progress) {
@@ -81,7 +82,7 @@ function holdsBack(state: RaftState, progress: Progress): progress is Progress &
   return progress.keepsAfter !== undefined && progress.keepsAfter < retainedAfter(state);
 }
 
-/** A snapshot that is still being sent is useless without the entries that follow it, so its stream ends too. */
+/** Stops retaining entries for a follower. Also ends its snapshot stream, which is useless without those entries. */
 function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard['why']): void {
   const pauseMs = state.options.electionTimeoutMs.max * 2 ** Math.min(progress.failedCatchUps++, MAX_PAUSE_DOUBLINGS);
   progress.keepsAfter = undefined;
@@ -90,11 +91,11 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
   (state.rareEffects.laggards ??= []).push({ id, why, pauseMs });
 }
 
-/** Asks the host, once, to send the snapshot to a follower that needs it and answers. */
+/** Asks the host to send a snapshot to a reachable follower, unless one is already being sent. */
 export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress): void {
   const isReachable = progress.hasAnswered && state.now - progress.contactAt < state.options.electionTimeoutMs.max;
   if (progress.isStreaming || !isReachable || state.now < progress.snapshotAgainAt) return;
-  // While entries are not being committed, the quorum may depend on this follower, so it does not have to wait.
+  // Skip the backoff if commits have stalled, because the quorum may depend on this follower.
   const isCommitting = state.log.commitIndex >= state.leader.catchUp.index;
   if (state.now < progress.catchUpAgainAt && isCommitting) return;
   progress.isStreaming = true;
@@ -104,7 +105,7 @@ export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress)
   (state.rareEffects.snapshotsToSend ??= []).push({ peer, term: state.currentTerm });
 }
 
-/** A follower that needed a snapshot has acknowledged more, with the help of the snapshot or without. */
+/** Called when a follower that needed a snapshot acknowledges more entries, whether or not it used the snapshot. */
 export function caughtUp(state: RaftState, progress: Progress): void {
   const { log } = state;
   const { matchIndex } = progress;

@@ -4,7 +4,7 @@ import type { ConfigurationAt } from './options.js';
 
 const none: ConfigurationAt = { index: 0, configuration: emptyConfiguration };
 
-/** The configurations in the log, oldest first. The latest is in force, whether it is committed or not (section 6). */
+/** The configurations in the log, oldest first. The latest is in effect even if it is uncommitted (section 6). */
 export class ConfigurationLog {
   readonly #entries: ConfigurationAt[] = [];
 
@@ -16,42 +16,42 @@ export class ConfigurationLog {
     return this.#entries.at(-1) ?? none;
   }
 
-  /** The configuration in force at `index`, which is not before the latest snapshot. */
+  /** The configuration in effect at `index`, which must not precede the latest snapshot. */
   at(index: LogIndex): ConfigurationAt {
     return this.#entries[this.#placeAt(index)] ?? none;
   }
 
-  /** The configuration in force at `index`, and all later ones. */
+  /** The configuration in effect at `index`, and all later ones. */
   since(index: LogIndex): readonly ConfigurationAt[] {
     return this.#entries.slice(Math.max(0, this.#placeAt(index)));
   }
 
   append({ index, configuration }: ConfigurationAt): void {
     const before = this.latest.configuration;
-    // A leader of a version that does not know these omits them.
+    // Inherit these fields if they are missing: a leader whose version does not support them omits them.
     const clusterUuid = configuration.clusterUuid ?? before.clusterUuid;
     const commandVersion = configuration.commandVersion ?? before.commandVersion;
     this.#entries.push({ index, configuration: { ...configuration, clusterUuid, commandVersion } });
   }
 
-  /** Deletes the configurations from `index` on, so the one before is in force again (thesis, section 4.1). */
+  /** Deletes the configurations from `index` on, reverting to the previous one (thesis, section 4.1). */
   truncate(index: LogIndex): void {
     while (this.latest.index >= index && this.#entries.length > 0) this.#entries.pop();
   }
 
-  /** Drops the configurations that a snapshot up to `index` replaces. The one in force there stays. */
+  /** Drops the configurations covered by a snapshot up to `index`, except the one in effect at `index`. */
   compact(index: LogIndex): void {
     const inForce = this.#placeAt(index);
     if (inForce > 0) this.#entries.splice(0, inForce);
   }
 
-  /** A snapshot with the configuration `next` has replaced the log. */
+  /** Replaces all configurations with `next`, after a snapshot has replaced the log. */
   reset(next: ConfigurationAt): void {
     this.append(next);
     this.#entries.splice(0, this.#entries.length - 1);
   }
 
-  /** The latest are looked for most. Returns -1 if all entries are later. */
+  /** Searches backward, because most lookups are for recent entries. Returns -1 if all entries are after `index`. */
   #placeAt(index: LogIndex): number {
     let place = this.#entries.length - 1;
     while (place >= 0 && this.#entries[place]!.index > index) place--;

@@ -17,12 +17,12 @@ export function isVoter({ voters, outgoing }: Pick<Configuration, 'voters' | 'ou
   return voters.includes(id) || outgoing.includes(id);
 }
 
-/** All nodes that get the log. */
+/** All nodes that the log is replicated to. */
 export function membersOf(configuration: Configuration): Set<NodeId> {
   return new Set([...configuration.voters, ...configuration.outgoing, ...configuration.learners]);
 }
 
-/** Adds the voters that lost their storage and became learners, until they vote again or are removed. */
+/** Computes `returning`: voters demoted to learners after losing their storage, until they are promoted or removed. */
 export function withReturning(before: Configuration, after: Omit<Configuration, 'returning'>): Configuration {
   const hasLostVote = (id: NodeId): boolean => {
     const [was, is] = [before.stores[id] ?? '', after.stores[id] ?? ''];
@@ -31,7 +31,7 @@ export function withReturning(before: Configuration, after: Omit<Configuration, 
   return { ...after, returning: after.learners.filter((id) => before.returning.includes(id) || hasLostVote(id)) };
 }
 
-/** The same configuration always gives the same bytes, so nodes that bootstrap alike have equal logs. */
+/** The encoding is deterministic, so nodes that bootstrap with the same configuration have identical logs. */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const { voters, outgoing, learners, addresses, stores, returning, clusterUuid, commandVersion } = configuration;
   const text = JSON.stringify({
@@ -41,14 +41,14 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
     addresses: sortKeys(addresses),
     stores: sortKeys(stores),
     returning,
-    // JSON omits what is undefined.
+    // JSON.stringify omits these if they are undefined.
     clusterUuid,
     commandVersion,
   });
   return new TextEncoder().encode(text);
 }
 
-/** Throws if the bytes are no configuration. */
+/** Throws if the data is not a valid configuration. */
 export function decodeConfiguration(data: Uint8Array): Configuration {
   const value = JSON.parse(new TextDecoder().decode(data)) as Record<string, unknown>;
   const configuration = {

@@ -6,11 +6,11 @@ import { Progress } from './progress.js';
 import { quorumValue } from './quorum.js';
 import type { Leader } from './state.js';
 
-// The followers of a leader: who gets its log (section 6), and who has caught up with it (thesis, section 4.2.1).
+// The leader's followers: which nodes receive the log (section 6), and which have caught up (thesis, section 4.2.1).
 
 /**
- * A configuration is in force once it is in the log (section 6): its members get the log. Removed members get it until
- * they know of their removal.
+ * Updates the set of followers. A configuration takes effect as soon as it is appended (section 6), so replication to
+ * its members starts immediately. Removed members keep receiving the log so that they learn of their removal.
  */
 export function applyConfiguration(state: Leader): void {
   const { configuration, configurationIndex, configurations, log, now, options } = state;
@@ -41,7 +41,7 @@ export function quorumOf(state: Leader, own: number, valueOf: (progress: Progres
   });
 }
 
-/** Removed followers get the log for one more election timeout after their removal is committed. */
+/** Stops replicating to removed followers one election timeout after their removal is committed. */
 export function dropRemovedFollowers(state: Leader): void {
   for (const [id, { leavesAt }] of state.leader.progress) {
     if (state.now < leavesAt) continue;
@@ -50,7 +50,7 @@ export function dropRemovedFollowers(state: Leader): void {
   }
 }
 
-/** Each heartbeat round calls this. Twice in an election timeout the followers get a later entry to catch up with. */
+/** Advances the catch-up target every half election timeout. Called in each heartbeat round. */
 export function advanceCatchUp(state: Leader): void {
   const { log, now, options } = state;
   const { catchUp } = state.leader;
@@ -59,13 +59,13 @@ export function advanceCatchUp(state: Leader): void {
 }
 
 /**
- * The member gets what the leader writes in less than an election timeout (thesis, section 4.2.1), so a cluster that
- * needs its vote waits no longer than for an election.
+ * Whether the member's replication lag is less than an election timeout (thesis, section 4.2.1). If so, a commit that
+ * depends on this member is delayed no longer than it would be by an election.
  */
 export function hasCaughtUp(state: Leader, id: NodeId): boolean {
   const progress = state.leader.progress.get(id);
   if (progress === undefined || progress.hasOtherStorage || !isReachable(state, id, progress)) return false;
-  // A member that died while the group was quiescent looks alive for a moment.
+  // Require a response since the group woke up: a member that crashed during quiescence briefly appears to be alive.
   if (progress.ackedRound < state.leader.resumedRound) return false;
   return progress.state === 'replicate' && progress.matchIndex >= state.leader.catchUp.index;
 }

@@ -1,6 +1,6 @@
 const REMEMBERED = 1024;
 
-/** When the leader's latest heartbeat rounds began (thesis, section 6.4.1), in constant memory. */
+/** A ring buffer of the start times of the leader's recent heartbeat rounds (thesis, section 6.4.1). */
 export class HeartbeatTimes {
   readonly #startedAt: number[] = [];
   readonly #startedWallAt: number[] = [];
@@ -13,8 +13,8 @@ export class HeartbeatTimes {
   }
 
   /**
-   * Milliseconds since the round began, by the clock that counts more: the monotonic clock stops while the machine is
-   * suspended. Infinity if the round is too old or has not begun.
+   * Milliseconds since the round started, or Infinity if it is too old or has not started. Uses the larger of the
+   * monotonic and wall-clock durations, because the monotonic clock stops while the machine is suspended.
    */
   age(round: number, now: number, wallNow: number): number {
     if (round < 1 || round > this.#latest || round <= this.#latest - REMEMBERED) return Number.POSITIVE_INFINITY;

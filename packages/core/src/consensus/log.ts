@@ -3,15 +3,17 @@ import { assert, broken } from './assert.js';
 import { RetainedSize } from './retained-size.js';
 import { TermRuns } from './term-runs.js';
 
-/** Approximate size of an entry beside its data: on a wire, on a disk or in memory. */
+/** Approximate per-entry overhead on the wire, on disk or in memory. */
 const ENTRY_OVERHEAD_BYTES = 64;
 
-/** Bytes of released entries that stay in memory, for a follower that lags a little when this node is elected. */
+/** Bytes of released entries to keep cached, for slightly lagging followers in case this node becomes leader. */
 const RELEASED_TAIL_BYTES = 256 * 1024;
 
 export const sizeOf = (entry: Entry): number => entry.data.length + ENTRY_OVERHEAD_BYTES;
 
-/** The end of the longest run of `entries` from `start` to `limit` that fits in `maxBytes`: one entry at least. */
+/**
+ * Returns the exclusive end of the longest run from `start` to `limit` that fits in `maxBytes` (at least one entry).
+ */
 export function endOfFitting(entries: readonly Entry[], start: number, limit: number, maxBytes: number): number {
   let end = start;
   for (let bytes = 0; end < limit; end++) {
@@ -23,7 +25,7 @@ export function endOfFitting(entries: readonly Entry[], start: number, limit: nu
 
 interface WriteInFlight {
   readonly sequence: number;
-  /** A truncation lowers it, so a late `persisted` never counts for the entries that replace the written ones. */
+  /** Lowered by truncation, so that a late `persisted` call never marks the replacement entries as durable. */
   lastIndex: LogIndex;
   /** The last entry on the disk after this write. */
   readonly end: LogIndex;
@@ -38,8 +40,8 @@ export interface Unwritten {
 }
 
 /**
- * log[] and commitIndex of the paper's figure 2: the term of every entry, and the recent entries themselves. Older
- * entries are on the disk only. The log also knows which entries are durable, and what has to be written.
+ * log[] and commitIndex from figure 2. Holds the term of every entry and a cache of recent entries; older entries are
+ * only on disk. Also tracks which entries are durable and which still need to be written.
  */
 export class RaftLog {
   readonly #cacheLimitBytes: number;
@@ -51,12 +53,12 @@ export class RaftLog {
   #cacheFirst: LogIndex;
   #cacheBytes = 0;
 
-  /** The first entry that is in no write yet. */
+  /** The first entry that has not been included in a write yet. */
   #unwrittenFrom: LogIndex;
   #truncateFrom: LogIndex | undefined;
   #resetTo: TermRun | undefined;
   #writes: WriteInFlight[] = [];
-  /** The last entry on the disk, which may be truncated in memory already. */
+  /** The last entry on disk. It may already have been truncated in memory. */
   #diskEnd: LogIndex;
 
   firstIndex: LogIndex;
@@ -85,14 +87,14 @@ export class RaftLog {
     return this.#terms.lastTerm;
   }
 
-  /** Undefined outside the log; the entry just before `firstIndex` still has its term. */
+  /** Returns undefined outside the log, except for the entry just before `firstIndex`, whose term is kept. */
   termAt(index: LogIndex): Term | undefined {
     return index < this.firstIndex - 1 || index > this.lastIndex ? undefined : this.#terms.at(index);
   }
 
   /**
-   * The last index, at most `index`, whose term is at most `term`: the latest place where a log with `term` at `index`
-   * may agree with this one. So a search for that place skips whole terms (paper, section 5.3).
+   * Returns the last index at or before `index` whose term is at most `term`. This is the last position where a log
+   * with `term` at `index` can match this one, so the search for a match can skip whole terms (paper, section 5.3).
    */
   lastIndexWithTermAtMost(index: LogIndex, term: Term): LogIndex {
     const found = this.#terms.lastIndexWithTermAtMost(Math.min(index, this.lastIndex), term);
@@ -107,7 +109,7 @@ export class RaftLog {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
 
-  /** Whether the other log is even more up-to-date. */
+  /** Whether the other log is strictly more up-to-date than this one. */
   isBehind(lastIndex: LogIndex, lastTerm: Term): boolean {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex > this.lastIndex);
   }
@@ -178,7 +180,9 @@ export class RaftLog {
     return this.#retained.before(index, extraBytes);
   }
 
-  /** The entries from `from` to `to` that fit in `maxBytes`, one at least; undefined if `from` left the memory. */
+  /**
+   * Returns the entries from `from` to `to` that fit in `maxBytes` (at least one), or undefined if `from` is evicted.
+   */
   cached(from: LogIndex, to: LogIndex, maxBytes: number): Entry[] | undefined {
     if (from < this.#cacheFirst) return undefined;
     const start = this.#head + (from - this.#cacheFirst);
@@ -190,7 +194,7 @@ export class RaftLog {
     return this.#unwrittenFrom <= this.lastIndex || this.#truncateFrom !== undefined || this.#resetTo !== undefined;
   }
 
-  /** Everything that is in no write yet becomes the write `sequence`. */
+  /** Assigns all unwritten changes to write `sequence` and returns them. */
   takeUnwritten(sequence: number): Unwritten {
     const entries = this.cached(this.#unwrittenFrom, this.lastIndex, Number.POSITIVE_INFINITY);
     assert(entries !== undefined, 'an entry left the cache before it was written');
@@ -203,7 +207,7 @@ export class RaftLog {
     return { resetTo, truncateFrom, entries };
   }
 
-  /** The write `sequence` does not change the log. */
+  /** Records that write `sequence` does not change the log. */
   writeNothing(sequence: number): void {
     this.#writes.push({ sequence, lastIndex: 0, end: this.#endInFlight, resetTo: undefined, truncateFrom: undefined });
   }
@@ -212,7 +216,7 @@ export class RaftLog {
     return this.#writes.at(-1)?.end ?? this.#diskEnd;
   }
 
-  /** The storage has rejected the writes from `sequence` on: what they held has to be written again. */
+  /** Marks the contents of write `sequence` and all later writes as unwritten, because storage rejected them. */
   rejected(sequence: number): void {
     const first = this.#writes.findIndex((write) => write.sequence >= sequence);
     if (first < 0) return;
@@ -220,7 +224,7 @@ export class RaftLog {
     const end = this.#endInFlight;
     this.#resetTo ??= rejected.findLast((write) => write.resetTo !== undefined)?.resetTo;
     this.#truncateFrom = leastOf([this.#truncateFrom, ...rejected.map((write) => write.truncateFrom)]);
-    // The storage cannot truncate entries that it lacks, and a reset drops all of them anyway.
+    // Storage cannot truncate entries that it does not have, and a reset discards all entries anyway.
     if ((this.#truncateFrom ?? 0) > end || this.#resetTo !== undefined) this.#truncateFrom = undefined;
     this.#unwrittenFrom = this.#truncateFrom ?? (this.#resetTo?.index ?? end) + 1;
   }
@@ -245,14 +249,17 @@ export class RaftLog {
   }
 
   /**
-   * The entries up to `index` will hardly be read again. They leave the memory while they are young, which costs a
-   * garbage collector next to nothing.
+   * Evicts the entries up to `index`, which are unlikely to be read again. Dropping them while they are still in the
+   * young generation makes them cheap to garbage collect.
    */
   release(index: LogIndex): void {
     this.#evict(index, RELEASED_TAIL_BYTES);
   }
 
-  /** Only durable and committed entries leave the memory: others cannot be read back, or still count as uncommitted. */
+  /**
+   * Evicts only entries that are both durable and committed. Other entries either cannot be read back from disk or are
+   * still needed to track the uncommitted size.
+   */
   #evict(through: LogIndex = this.lastIndex, limitBytes: number = this.#cacheLimitBytes): void {
     const upTo = Math.min(this.durableIndex, this.commitIndex);
     while (this.#cacheBytes > limitBytes && this.#cacheFirst <= Math.min(upTo, through)) {

@@ -6,29 +6,32 @@ import { hasOtherStorage, storeOf, withStores } from './extensions/store-identit
 import { appendEntry, startHeartbeatRound } from './leader.js';
 import type { Leader, RaftState } from './state.js';
 
-// Membership changes by joint consensus (section 6). A change of the voters takes two entries: C(old,new), in which
-// `outgoing` holds the old voters, and C(new). Between them every election and commit needs both majorities
+// Membership changes use joint consensus (section 6). Changing the voters takes two entries: C(old,new), in which
+// `outgoing` holds the old voters, and C(new). In between, every election and commit needs a majority of both sets
 // (`quorum.ts`).
 
-/** A member that no list names stays what it is. */
+/** A membership change. Members that are not listed keep their role. */
 export interface Change {
-  /** Nodes that become voters, members or not. */
+  /** Nodes to make voters, whether or not they are already members. */
   readonly add?: readonly NodeId[] | undefined;
   readonly remove?: readonly NodeId[] | undefined;
-  /** Nodes that become learners: voters that give up their votes, and others that join. */
+  /** Nodes to make learners: either voters to demote or new members. */
   readonly learners?: readonly NodeId[] | undefined;
   readonly addresses?: Readonly<Record<NodeId, Address>> | undefined;
-  /** The index of the configuration that the change applies to; refused (`conflict`) if another is in force. */
+  /** The expected index of the current configuration. The change is rejected with `conflict` if it differs. */
   readonly expected?: LogIndex | undefined;
 }
 
-/** With `refusal`, the change has not begun. */
+/** If `refusal` is set, the change was not started. */
 export type ChangeOutcome =
   | {
       readonly refusal: undefined;
-      /** The entry that begins the change; that of the configuration in force if the change changes nothing. */
+      /** The index of the change's first entry, or of the current configuration if the change is a no-op. */
       readonly index: LogIndex;
-      /** A second entry ends the joint phase: the change is done when `configurationIndex`, after `index`, is committed. */
+      /**
+       * If true, a second entry ends the joint phase. The change is complete once `configurationIndex` is greater than
+       * `index` and committed.
+       */
       readonly joint: boolean;
     }
   | { readonly refusal: ChangeRejection };
@@ -38,7 +41,7 @@ export interface ChangePreview {
   readonly before: Composition;
   readonly after: Composition;
   readonly joint: boolean;
-  /** New voters that lack entries of the leader; `lag` is undefined for a node that has never answered. */
+  /** New voters that are behind the leader. `lag` is undefined for a node that has never responded. */
   readonly behind: readonly { readonly id: NodeId; readonly lag: number | undefined }[];
 }
 
@@ -48,7 +51,7 @@ export interface Composition {
   readonly quorum: number;
 }
 
-/** Appends C(old,new), or C(new) at once if the voters stay the same. */
+/** Appends C(old,new), or C(new) directly if the voters do not change. */
 export function changeMembership(state: RaftState, change: Change): ChangeOutcome {
   if (!state.isLeader()) return { refusal: { why: 'notLeader' } };
   const next = plan(state, change);
@@ -61,7 +64,7 @@ export function changeMembership(state: RaftState, change: Change): ChangeOutcom
   return { refusal: undefined, index, joint };
 }
 
-/** After C(old,new) is committed, C(new) follows. After C(new) is committed, a leader without a vote steps down. */
+/** Appends C(new) once C(old,new) is committed. Once C(new) is committed, a leader that is not a voter steps down. */
 export function configurationCommitted(state: Leader): void {
   const { configuration, now, options } = state;
   for (const progress of state.leader.progress.values()) {
@@ -83,7 +86,7 @@ export function reportRemoval(state: RaftState): void {
   const { configurationIndex, configurations, id, log } = state;
   if (configurationIndex > log.commitIndex || configurationIndex === state.removalCheckedAt) return;
   state.removalCheckedAt = configurationIndex;
-  // A node that is about to join is missing from the earlier configurations, too.
+  // Require an earlier membership, because a node that is about to join is also missing from the configuration.
   const isNamed = configurations.since(0).map(({ configuration }) => membersOf(configuration).has(id));
   if (isNamed.includes(true) && isNamed.at(-1) === false) state.rareEffects.removed = configurationIndex;
 }
@@ -118,7 +121,7 @@ const compositionOf = ({ voters, learners }: Configuration): Composition => ({
 
 // The next configuration
 
-/** C(new), or why the change cannot begin. */
+/** Returns C(new), or the reason the change cannot start. */
 function plan(state: Leader, change: Change): Configuration | { readonly refusal: ChangeRejection } {
   const rejection = validateMoment(state, change) ?? validateChange(state.configuration, change);
   if (rejection !== undefined) return { refusal: rejection };
@@ -129,7 +132,7 @@ function plan(state: Leader, change: Change): Configuration | { readonly refusal
   return { refusal: { why: 'invalid', message } };
 }
 
-/** Rejects a second change at a time, and any before the leader knows the committed entries. */
+/** Allows only one change at a time, and none until the leader has committed an entry in its term. */
 function validateMoment(state: Leader, { expected }: Change): ChangeRejection | undefined {
   const { configurationIndex: index, log } = state;
   if (log.commitIndex < state.leader.emptyEntryIndex) return { why: 'notReady' };
@@ -171,7 +174,7 @@ function apply(state: Leader, { add = [], remove = [], learners = [], addresses 
     learners: merged(without(configuration.learners, [...remove, ...add]), learners),
     addresses: { ...remaining(configuration.addresses), ...addresses },
   };
-  // A new voter takes part with its present storage. A voter that becomes a learner keeps the storage of its votes.
+  // Record the current store ID of each new member or voter. A demoted voter keeps the ID that it voted with.
   const joining = [...add, ...learners].filter((id) => !configuration.voters.includes(id));
   return withReturning(configuration, { ...next, stores: withStores(state, remaining(configuration.stores), joining) });
 }

@@ -3,12 +3,12 @@ import { EntryType } from '../types.js';
 import type { Entry } from '../types.js';
 import { decodeConfiguration, validateConfiguration } from './configuration.js';
 
-/** With an election each millisecond, it takes a hundred thousand years. Above it, numbers lose precision. */
+/** Keeps terms well within the safe integer range. At one election per millisecond, this lasts over 100,000 years. */
 const LARGEST_TERM = 2 ** 52;
 
 /**
- * Returns why no correct node can have sent the message; undefined for a valid one. Without this check, a malformed
- * message could violate an invariant of the consensus, which stops the node.
+ * Returns the reason a message is invalid, or undefined if it is valid. Without this check, a malformed message could
+ * violate an invariant of the Raft core and stop the node.
  */
 export function validateMessage(message: Message): string | undefined {
   if (message.term > LARGEST_TERM) return `its term ${message.term} is beyond what elections can have led to`;

@@ -6,35 +6,35 @@ export interface Window {
   readonly maxInflightBytes: number;
 }
 
-/** A follower as its leader sees it: nextIndex and matchIndex (figure 2), and the flow control. */
+/** The leader's view of one follower: nextIndex and matchIndex (figure 2), and flow control state. */
 export class Progress {
   readonly #window: Window;
   nextIndex: LogIndex;
-  /** The highest entry that the follower's disk is known to share with the leader's log. */
+  /** The highest index known to be durably replicated on the follower. */
   matchIndex: LogIndex = 0;
   /**
-   * `probe` searches for the place where the logs agree, one message at a time. `replicate` sends entries without waiting
-   * for replies. `snapshot` needs entries that are compacted.
+   * In `probe`, the leader searches for the last matching entry, one message at a time. In `replicate`, it pipelines
+   * entries without waiting for responses. In `snapshot`, the follower needs entries that have been compacted.
    */
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
   /** The leader's heartbeat round when `matchIndex` was learned. A later rejection shows that entries were lost. */
   matchedRound = 0;
-  /** The highest heartbeat round that was sent to the follower, and that it has answered. */
+  /** The highest heartbeat rounds sent to and acknowledged by the follower. */
   sentRound = 0;
   ackedRound = 0;
-  /** When the last heartbeat was sent that may overtake entries, and the last message that may not. */
+  /** When the last unordered heartbeat (which may overtake entries) and the last ordered message were sent. */
   signOfLifeAt: number = Number.NEGATIVE_INFINITY;
   sentInOrderAt: number = Number.NEGATIVE_INFINITY;
   /** The commit index in the last message. */
   sentCommit: LogIndex = 0;
-  /** When the last reply arrived, or the leadership began. */
+  /** When the last response arrived. Initially, when the leader started tracking this follower. */
   contactAt: number;
   /** A probe is in flight. The next heartbeat or reply releases the next probe. */
   probing = false;
-  /** The first entry that the host is reading from the storage for this follower. */
+  /** The first entry that the host is loading from storage for this follower. */
   loadingFrom: LogIndex | undefined;
   hasAnswered = false;
-  /** The entry that removes the follower. It still gets the log, so that it learns of its removal, until `leavesAt`. */
+  /** The entry that removes the follower. Replication continues until `leavesAt`, so that it learns of its removal. */
   removedBy: LogIndex | undefined;
   leavesAt: number = Number.POSITIVE_INFINITY;
 
@@ -43,32 +43,32 @@ export class Progress {
   keepsAfter: LogIndex | undefined;
   /** When the follower last acknowledged new entries or a snapshot while entries were retained for it. */
   advancedAt = 0;
-  /** How much of its latest snapshot the follower was sent. */
+  /** Bytes of the latest snapshot sent to the follower. */
   snapshotBytes = 0;
   /** How many times in a row the follower has failed to catch up, and when it may try again. */
   failedCatchUps = 0;
   catchUpAgainAt = 0;
-  /** The host sends the snapshot, or is asked to. */
+  /** The host is sending the snapshot, or has been asked to. */
   isStreaming = false;
   streamId = 0;
   snapshotAgainAt = 0;
   snapshotsRefused = 0;
 
-  // Extensions: what the follower reports of itself.
+  // Extensions: state reported by the follower.
   priority = 1;
-  /** The latest version of commands that the follower understands; 0 until it has answered. */
+  /** The highest command version that the follower supports; 0 until it responds. */
   commandVersion = 0;
   /** Identity of the follower's storage; empty if unknown. */
   storeId = '';
-  /** The storage is not the one that the member was admitted with, so its votes and acknowledgements do not count. */
+  /** The follower's storage was replaced after it joined, so its votes and acknowledgments do not count. */
   hasOtherStorage = false;
   readonly reportedStores: Set<string> = new Set();
   /** The cluster's UUID as the follower knows it. Undefined before its first reply, and in versions without UUIDs. */
   clusterUuid: string | undefined;
-  /** The follower has reported the cluster's UUID since it was last connected. Another process may answer after that. */
+  /** The follower has reported this cluster's UUID since it last connected. A reconnect may reach another process. */
   isSameCluster = false;
 
-  /** The last entry in the present probe: `replicate` continues after it. */
+  /** The last entry in the current probe. `replicate` continues after it. */
   #probedTo: LogIndex = 0;
   #inflight: { readonly lastIndex: LogIndex; readonly bytes: number }[] = [];
   #inflightBytes = 0;
@@ -100,7 +100,7 @@ export class Progress {
     );
   }
 
-  /** Entries up to `lastIndex` are sent. In `replicate` the next message follows without waiting for the reply. */
+  /** Records that entries up to `lastIndex` were sent. In `replicate`, advances `nextIndex` optimistically. */
   sent(lastIndex: LogIndex, bytes: number): void {
     if (this.state === 'probe') {
       this.probing = true;
@@ -113,7 +113,7 @@ export class Progress {
     this.#inflightBytes += bytes;
   }
 
-  /** The follower's disk holds the leader's log up to `matchIndex`. Returns whether that is new. */
+  /** Records that the follower has durably stored the log up to `matchIndex`. Returns whether the index advanced. */
   acknowledged(matchIndex: LogIndex): boolean {
     let done = 0;
     for (const message of this.#inflight) {
@@ -132,7 +132,7 @@ export class Progress {
     return true;
   }
 
-  /** The messages in flight are lost or rejected: starts over at `nextIndex`. */
+  /** Restarts probing at `nextIndex` after in-flight messages were lost or rejected. */
   probe(nextIndex: LogIndex): void {
     this.#startOver('probe', nextIndex);
   }

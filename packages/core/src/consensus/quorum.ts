@@ -1,7 +1,7 @@
 import type { Configuration, NodeId } from '../types.js';
 
-// Majorities. During a membership change the old voters are in `outgoing`, and elections and commits need a majority of
-// the old and one of the new voters (joint consensus, section 6). Otherwise `outgoing` is empty and counts for nothing.
+// Quorum calculations. During a membership change, `outgoing` holds the old voters, and elections and commits need a
+// majority of both the old and the new voters (joint consensus, section 6). Otherwise, `outgoing` is empty and ignored.
 
 export type VoteResult = 'won' | 'lost' | 'pending';
 
@@ -27,8 +27,8 @@ function majorityVote(voters: readonly NodeId[], votes: ReadonlyMap<NodeId, bool
 }
 
 /**
- * The largest value that a quorum has reached: among match indexes, the last entry that a quorum has stored; among times
- * of contact, the time since which a quorum has answered.
+ * Returns the largest value that a quorum has reached. For match indexes, this is the last entry stored by a quorum.
+ * For contact times, it is the latest time since which a quorum has responded.
  */
 export function quorumValue(configuration: Configuration, valueOf: (id: NodeId) => number): number {
   return Math.min(majorityValue(configuration.voters, valueOf), majorityValue(configuration.outgoing, valueOf));
@@ -36,7 +36,7 @@ export function quorumValue(configuration: Configuration, valueOf: (id: NodeId) 
 
 function majorityValue(voters: readonly NodeId[], valueOf: (id: NodeId) => number): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY;
-  // This runs for every acknowledgement, and inserts the few values in a fraction of the time that Array.sort needs.
+  // This runs for every acknowledgment. For so few values, insertion sort is much faster than Array.sort.
   const descending: number[] = [];
   for (const id of voters) {
     const value = valueOf(id);

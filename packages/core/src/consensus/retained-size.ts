@@ -1,6 +1,6 @@
 import type { LogIndex } from '../types.js';
 
-/** The largest number of marks within the limit. */
+/** The maximum number of marks across `limitBytes` of entries. */
 const MARKS = 64;
 
 interface Mark {
@@ -9,7 +9,7 @@ interface Mark {
   readonly bytes: number;
 }
 
-/** The approximate size of the latest entries, in constant memory. It limits what is retained after a snapshot. */
+/** Tracks the approximate size of recent entries in constant memory, to limit log retention after a snapshot. */
 export class RetainedSize {
   readonly #limitBytes: number;
   #bytes = 0;
@@ -27,7 +27,7 @@ export class RetainedSize {
     this.#marks.push({ index, bytes: this.#bytes });
   }
 
-  /** `from` and all that follow it are dropped; `bytes` is their size. */
+  /** Records that the entries from `from` on, with a total size of `bytes`, were removed. */
   truncated(from: LogIndex, bytes: number): void {
     this.#bytes -= bytes;
     while ((this.#marks.at(-1)?.index ?? 0) >= from) this.#marks.pop();

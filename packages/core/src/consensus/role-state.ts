@@ -40,15 +40,15 @@ export interface LeaderState {
   isLeaseRevoked: boolean;
 
   // `extensions/quiescence.ts`
-  /** The heartbeat round that announced that no other follows; undefined while the group is busy. */
+  /** The heartbeat round that announced quiescence; undefined while the group is active. */
   announcedRound: number | undefined;
   /** The first heartbeat round of this term, or since the group was last quiescent. */
   resumedRound: number;
-  /** When the leader ran out of work; Infinity while it is busy. */
+  /** When the leader became idle; Infinity while it is busy. */
   idleSince: number;
 
   // `extensions/store-identity.ts`
-  /** The leader has learned storage ids, or needs a cluster UUID, that the configuration lacks. */
+  /** The configuration needs an update to record newly learned store IDs or a cluster UUID. */
   mustRecord: boolean;
   /** The UUID that the first leader of a new cluster has chosen, until the configuration has it. */
   newClusterUuid: string;
@@ -86,7 +86,7 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
   };
 }
 
-/** What a follower knows about one leader in one term, and what it still has to reply. */
+/** A follower's state for one leader and term, including pending responses. */
 export interface FollowerState {
   /** Up to this index, the log is known to match the leader's. */
   agreedIndex: LogIndex;

@@ -12,7 +12,7 @@ export type SnapshotChunk = Pick<InstallSnapshot, 'snapshot' | 'streamId' | 'off
 /** The outcome of a received chunk: `to` and `term` are those of its sender. */
 export type WrittenChunk = Pick<InstallSnapshotResponse, 'streamId' | 'index' | 'offset' | 'outcome' | 'to' | 'term'>;
 
-/** The stream of a `refused` that answers no chunk: the follower requests a snapshot that covers its `index`. */
+/** The stream ID of an unsolicited `refused` response, which requests a snapshot that covers its `index`. */
 const NO_STREAM = 0;
 
 // InstallSnapshot RPC, receiver implementation (figure 13)
@@ -31,7 +31,7 @@ export function receiveInstallSnapshot(state: RaftState, message: InstallSnapsho
   else reply(state, { to, term: state.currentTerm, streamId, index, offset, outcome: 'installed' });
 }
 
-/** Steps 6 to 8: the snapshot is durable, and the state machine has its state. */
+/** Steps 6 to 8. Called once the snapshot is durable and the state machine has been restored from it. */
 export function snapshotInstalled(state: RaftState, meta: SnapshotMeta): void {
   const { log } = state;
   if (meta.index <= (state.snapshot?.index ?? 0) && !state.needsSnapshot) return;
@@ -39,14 +39,15 @@ export function snapshotInstalled(state: RaftState, meta: SnapshotMeta): void {
   state.snapshot = meta;
   if (log.termAt(meta.index) === meta.term) {
     // 6. If an existing log entry has the same index and term as the snapshot's last included entry, retain the entries
-    //    that follow it. A node that leads by now finds out by itself what is committed.
+    //    that follow it. A node that has become leader in the meantime advances its own commit index.
     if (meta.index > log.commitIndex && !state.isLeader()) log.commitTo(meta.index);
     state.configurations.compact(meta.index);
     compact(state);
   } else if (meta.index > log.commitIndex) {
-    // 7. Only a snapshot past the commit index can conflict, as committed entries agree with every snapshot.
-    //    Discard the entire log, and first the configurations that it has not committed: the next one would inherit their
-    //    cluster's UUID (`extensions/cluster-uuid.ts`). 8. Load the snapshot's cluster configuration.
+    // 7. Discard the entire log. Only a snapshot past the commit index can conflict, because committed entries match
+    //    every snapshot. Drop uncommitted configurations first, so that the snapshot's configuration does not inherit
+    //    their cluster UUID (`extensions/cluster-uuid.ts`).
+    // 8. Load the snapshot's cluster configuration.
     state.configurations.truncate(log.commitIndex + 1);
     log.reset({ index: meta.index, term: meta.term });
     state.configurations.reset({ index: meta.configurationIndex, configuration: meta.configuration });
@@ -72,7 +73,7 @@ function reply(state: RaftState, chunk: WrittenChunk): void {
   else state.messagesAfterHardState.push(message);
 }
 
-/** `installed` acknowledges the log up to the snapshot's end, so it waits until that is durable too. */
+/** An `installed` response acknowledges the log up to the snapshot index, so it is held until that is durable too. */
 export function sendInstalledReplies(state: RaftState): void {
   if (!state.isFollower() || state.follower.installedReplies.length === 0) return;
   const waiting: InstallSnapshotResponse[] = [];
@@ -83,13 +84,13 @@ export function sendInstalledReplies(state: RaftState): void {
   state.follower.installedReplies = waiting;
 }
 
-/** The own snapshot cannot be read. This node keeps its log and its vote, but does not lead without a snapshot. */
+/** Handles an unreadable local snapshot. The node keeps its log and vote, but cannot lead until it has a new one. */
 export function snapshotDamaged(state: RaftState): void {
   state.needsSnapshot = true;
   if (!state.isFollower()) stepDown(state, 'the snapshot is damaged');
 }
 
-/** The leader does not know that this node needs a snapshot. The request is repeated with each heartbeat round. */
+/** Requests a snapshot in each heartbeat round, because the leader cannot otherwise tell that this node needs one. */
 export function requestMissingSnapshot(state: RaftState): void {
   const { currentTerm: term, leaderId: to, snapshot } = state;
   if (!state.needsSnapshot || !state.isFollower() || !state.follower.mustReply || to === undefined) return;
@@ -120,12 +121,12 @@ export function receiveInstallSnapshotResponse(state: RaftState, message: Instal
   progress.ackedRound = Math.max(progress.ackedRound, message.round);
   if (message.outcome === 'installed') {
     progress.snapshotsRefused = 0;
-    // A snapshot holds committed entries only, and those are in this leader's log.
+    // A snapshot contains only committed entries, which are all in this leader's log.
     updateMatchIndex(state, progress, message.index);
-    // The log may be compacted further by now. An earlier stream's reply does not end this stream.
+    // The log may have been compacted further in the meantime. A response to an earlier stream must not end this one.
     if (progress.state === 'snapshot' && message.streamId === progress.streamId) {
       progress.isStreaming = false;
-      // The follower has lost its snapshot only, not its log.
+      // The follower lost only its snapshot and still has its log.
       if (progress.matchIndex >= state.log.firstIndex - 1) caughtUp(state, progress);
     }
   } else if (message.outcome === 'refused' && message.streamId === NO_STREAM && progress.state !== 'snapshot') {
@@ -135,10 +136,10 @@ export function receiveInstallSnapshotResponse(state: RaftState, message: Instal
   completeReads(state);
 }
 
-/** The longest pause before a follower that refuses is tried again is sixteen times the usual one. */
+/** Caps the backoff for a follower that rejects snapshots at 16 times the base delay. */
 const MAX_DOUBLINGS = 4;
 
-/** The host has aborted the stream to this follower, so its entries are not retained until the next attempt. */
+/** Handles an aborted snapshot stream. Stops retaining entries for the follower until the next attempt. */
 export function snapshotFailed(state: RaftState, peer: NodeId, why: 'silent' | 'refused'): void {
   const progress = state.leader?.progress.get(peer);
   if (progress?.isStreaming !== true) return;

@@ -1,7 +1,7 @@
 import type { LogIndex, Term, TermRun } from '../types.js';
 import { assert } from './assert.js';
 
-/** The term of every entry of the log. It stores only where each term begins, so a long log takes little memory. */
+/** The term of every log entry, run-length encoded so that a long log takes little memory. */
 export class TermRuns {
   readonly #runs: TermRun[];
 
@@ -37,7 +37,7 @@ export class TermRuns {
     return (this.#runs[this.#runAt(index)] as TermRun).term;
   }
 
-  /** Before the first run if no entry qualifies. */
+  /** Returns an index before the first run if no entry qualifies. */
   lastIndexWithTermAtMost(index: LogIndex, term: Term): LogIndex {
     let last = index;
     for (let run = this.#runAt(index); run >= 0; run--) {
@@ -48,7 +48,7 @@ export class TermRuns {
     return last;
   }
 
-  /** Most calls are about the log's end, so the last run is looked at first. */
+  /** Binary search with a fast path for the last run, because most lookups are near the end of the log. */
   #runAt(index: LogIndex): number {
     let high = this.#runs.length - 1;
     if ((this.#runs[high] as TermRun).index <= index) return high;

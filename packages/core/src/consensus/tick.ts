@@ -64,12 +64,12 @@ function tickLeader(state: Leader): void {
 
 export function startTurn(state: RaftState, now: number, wallNow: number): void {
   const { max } = state.options.electionTimeoutMs;
-  // The first comparison is cheap, and a turn can only be that late after such a pause.
+  // Check the cheap condition first: a step can only be this late if the previous one was at least as long ago.
   const isLate = now - state.now > max && !isQuiescent(state) && now - nextDeadline(state) > max;
   state.now = Math.max(state.now, now);
   state.wallNow = wallNow;
   if (!isLate) return;
   if (state.isLeader()) stepDown(state, 'this node paused for more than an election timeout', 'paused');
-  // Messages that have arrived meanwhile are handled before this node campaigns.
+  // Reset the timer, so that messages received during the pause are handled before this node campaigns.
   else state.drawElectionTimeout();
 }

@@ -8,8 +8,8 @@ import { isReachable } from './extensions/quiescence.js';
 import type { Progress } from './progress.js';
 import type { Leader, RaftState } from './state.js';
 
-// Leadership transfer (thesis, section 3.10): the leader stops taking proposals, brings the target's log up to date,
-// and sends TimeoutNow. The target campaigns at once.
+// Leadership transfer (thesis, section 3.10): the leader stops accepting proposals, brings the target's log up to date,
+// and sends TimeoutNow. The target then starts an election immediately.
 
 export function transferLeadership(state: RaftState, target: NodeId | undefined): ChangeRejection | undefined {
   if (!state.isLeader()) return { why: 'notLeader' };
@@ -53,7 +53,7 @@ function bestSuccessor(state: Leader, leastPriority = 1): NodeId | undefined {
 /** A voter of priority 0 may be unable to lead, so it is the last choice. */
 const anySuccessor = (state: Leader): NodeId | undefined => bestSuccessor(state) ?? bestSuccessor(state, 0);
 
-// Transfers that this node starts itself
+// Automatic transfers
 
 /** Returns false if there is no successor. With `mustStepDown`, the leader steps down even if the transfer fails. */
 export function transferAway(state: Leader, { mustStepDown }: { readonly mustStepDown: boolean }): boolean {
@@ -66,7 +66,7 @@ export function transferAway(state: Leader, { mustStepDown }: { readonly mustSte
   return target !== undefined;
 }
 
-/** Transfers the leadership only to a voter that has nearly all entries, so that proposals hardly wait. */
+/** Transfers leadership only to a voter that is nearly up to date, so that proposals are blocked only briefly. */
 export function transferIfReady(state: RaftState): void {
   if (!state.isLeader() || state.transfer !== undefined) return;
   const target = bestSuccessor(state);
@@ -86,7 +86,7 @@ export function transferIfStalled(state: Leader): void {
   if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
 }
 
-/** When a leader steps down because its disk does not answer. It gets more time if all disks are slow. */
+/** When the leader must step down because its disk is unresponsive. It gets more time if all disks are slow. */
 export function diskTimeoutAt(state: Leader): number {
   const { disk, electionTimeoutsMs, options, transfer } = state;
   if (transfer?.mustStepDown === true || disk.pendingSince === Number.POSITIVE_INFINITY)
@@ -101,9 +101,9 @@ export function stepDownForDisk(state: Leader): void {
   stepDown(state, 'its disk has not answered within an election timeout', 'disk');
 }
 
-// The course of a transfer
+// Running a transfer
 
-/** Sends TimeoutNow once the target has the whole log, and again with each heartbeat round: it may be lost. */
+/** Sends TimeoutNow once the target has the whole log, and resends it in each heartbeat round in case it is lost. */
 export function continueTransfer(state: Leader): void {
   const { transfer } = state;
   if (transfer === undefined || transfer.sentRound >= state.leader.round) return;
@@ -113,7 +113,7 @@ export function continueTransfer(state: Leader): void {
 }
 
 function sendTimeoutNow(state: Leader, to: NodeId): void {
-  // Voters will grant their votes to the target although this leader is alive.
+  // Revoke the lease, because voters will vote for the target even though this leader is alive.
   state.leader.isLeaseRevoked = true;
   state.messagesNow.push({ type: 'timeoutNow', from: state.id, to, term: state.currentTerm });
 }
@@ -123,7 +123,9 @@ export function receiveTimeoutNow(state: RaftState, message: TimeoutNow): void {
   campaignAtOnce(state);
 }
 
-/** This leader's removal is committed: it sends the commit index, lets a successor campaign, and steps down. */
+/**
+ * Once the leader's own removal is committed, sends the commit index, tells a successor to campaign, and steps down.
+ */
 export function stepDownAfterRemoval(state: Leader): void {
   const target = anySuccessor(state);
   if (target !== undefined) sendTimeoutNow(state, target);
