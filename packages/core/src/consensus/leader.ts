@@ -18,7 +18,7 @@ export function becomeLeader(state: RaftState, reason: string): void {
   planRecording(state);
   // nextIndex[] and matchIndex[] are initialized before the empty entry is appended, so nextIndex is its index.
   applyConfiguration(state);
-  // An empty entry of its own term commits those of earlier terms, so the leader learns what is committed (section 8).
+  // Committing an empty entry in this term also commits earlier entries and establishes the commit index (section 8).
   appendEntry(state, EntryType.empty, new Uint8Array(0));
   takeOverReads(state);
   startHeartbeatRound(state);

@@ -3,7 +3,7 @@ import type { LogIndex, NodeId } from '../types.js';
 import { HeartbeatTimes } from './heartbeat-times.js';
 import type { Progress } from './progress.js';
 
-// State that exists only in one role. `RaftState.setRole` creates it, and drops that of the previous role.
+// Role-specific state. `RaftState.setRole` creates it and discards the previous role's state.
 
 export interface LeaderState {
   /** nextIndex[] and matchIndex[] of figure 2, by follower. */

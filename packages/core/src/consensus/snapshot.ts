@@ -9,7 +9,7 @@ import type { RaftState } from './state.js';
 
 export type SnapshotChunk = Pick<InstallSnapshot, 'snapshot' | 'streamId' | 'offset' | 'data' | 'checksum' | 'done'>;
 
-/** The outcome of a received chunk: `to` and `term` are those of its sender. */
+/** The outcome of a received chunk. `to` and `term` are the sender's ID and term. */
 export type WrittenChunk = Pick<InstallSnapshotResponse, 'streamId' | 'index' | 'offset' | 'outcome' | 'to' | 'term'>;
 
 /** The stream ID of an unsolicited `refused` response, which requests a snapshot that covers its `index`. */

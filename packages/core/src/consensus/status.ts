@@ -135,7 +135,7 @@ export class RaftStatus {
     return this.state.quiescence.isQuiescent;
   }
 
-  /** Whether this node has failed so many elections that further ones are not worth reporting. */
+  /** Whether this node has failed enough elections that further ones are not worth reporting. */
   get isLongUnelected(): boolean {
     return this.state.attempts.campaigns > CAMPAIGNS_UNTIL_NOTICE;
   }
