@@ -2,54 +2,53 @@ import type { StorageIdentity } from './storage.js';
 import type { Configuration, Entry, EntryType, GroupId, HardState, LogIndex, SnapshotMeta, Term } from './types.js';
 
 /**
- * Reads and repairs a storage that no node has open, damaged or not. Each durable storage exports a function that opens
- * an inspector for a directory. It locks the directory until it is closed, so that no node starts meanwhile. That
- * function throws {@link StorageError} `RAFT_STORAGE_IN_USE` for a directory in use, and `RAFT_STORAGE_IO` for one
- * without such a storage.
+ * Inspects and repairs offline storage, which may be corrupt. Each durable backend exports a function that opens an
+ * inspector for a directory. The inspector locks the directory until it is closed, so no node can start on it. The
+ * function throws {@link StorageError} `RAFT_STORAGE_IN_USE` if the directory is in use, and `RAFT_STORAGE_IO` if it
+ * contains no data for this backend.
  *
- * An inspector may be opened for one of several groups. Without a group, `records` and `verify` cover all of them, and
- * the other methods throw {@link InvalidArgumentError}.
+ * If the directory holds several groups, an inspector can be opened for one of them. If none is selected, `records` and
+ * `verify` cover all groups, and the other methods throw {@link InvalidArgumentError}.
  *
- * All methods reject a directory in the format of another release (`RAFT_STORAGE_CORRUPT`, with the version). Reading
- * changes nothing, and leaves even a torn tail. `repair` and `recover` change something only with `apply: true`, and
- * then completely or not at all: if they are interrupted after the decision, the next start or inspector completes
- * them.
+ * All methods reject a directory in another release's format (`RAFT_STORAGE_CORRUPT`, with the version). Reads never
+ * modify anything, not even a torn tail. `repair` and `recover` make changes only with `apply: true`, and are atomic:
+ * if they are interrupted after their commit point, the next node start or inspector completes them.
  */
 export interface StorageInspector {
   /** The owner of the storage. Undefined if its record is lost, or if there are several groups and none was chosen. */
   readonly identity: StoreIdentity | undefined;
 
-  /** Reads every record in the order of the files, also damaged and superseded ones. */
+  /** Reads all records in file order, including corrupt and superseded ones. */
   records(): AsyncIterable<StorageRecord>;
 
   /**
-   * Reads the entries of the log, beginning at `from` (default: the first). Throws {@link StorageError}
-   * `RAFT_STORAGE_CORRUPT` at damage, after the entries before it.
+   * Reads log entries starting at `from` (default: the first). On corruption, yields the preceding entries and then
+   * throws {@link StorageError} `RAFT_STORAGE_CORRUPT`.
    */
   entries(from?: LogIndex): AsyncIterable<Entry>;
 
   /**
-   * Checks all checksums, that the log has no gap, and that hard state and snapshot fit to it. Reports damage instead
-   * of rejecting.
+   * Verifies all checksums, that the log has no gaps, and that the hard state and snapshot are consistent with it.
+   * Reports corruption in the result instead of rejecting.
    */
   verify(): Promise<Verification>;
 
   /**
-   * Cuts the log at the first damage; if nothing before it can be used, the log begins again after the snapshot, or at
-   * entry 1 if that is damaged too. Restores a lost record of the owner from other records, and deletes a damaged
-   * snapshot that the log does not need. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for damage that cannot be
-   * repaired, and {@link InvalidArgumentError} if `copyTo` exists.
+   * Truncates the log at the first corrupt record. If nothing before it is usable, the log restarts after the snapshot,
+   * or at entry 1 if the snapshot is also corrupt. Rebuilds a lost identity record from other records, and deletes a
+   * corrupt snapshot that the log does not need. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the corruption
+   * cannot be repaired, and {@link InvalidArgumentError} if `copyTo` exists.
    */
   repair(options: ChangeOptions): Promise<RepairPlan>;
 
   /**
-   * Makes this storage the start of a new cluster after the old one has lost its quorum for good. Appends an entry with
-   * the given configuration, in a later term, and records the new cluster id, so that nodes of the old cluster are
-   * rejected. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for a damaged storage: repair it first, or use another
-   * node's if damage is left.
+   * Starts a new cluster from this storage after the old cluster has permanently lost its quorum. Appends the given
+   * configuration in a later term, and records the new cluster ID so that nodes from the old cluster are rejected.
+   * Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the storage is corrupt: repair it first, or use another
+   * node's storage if corruption remains.
    *
-   * The entry's data come from `encodeRecoveryEntry`. At its next start, the node ends all sessions and continues the
-   * log at a much higher index, so that it reuses no index of the old cluster.
+   * The entry's data comes from `encodeRecoveryEntry`. At its next start, the node closes all sessions and continues
+   * the log at a much higher index, so that indexes from the old cluster are not reused.
    */
   recover(options: RecoverOptions): Promise<RecoverPlan>;
 
@@ -63,11 +62,11 @@ export interface StoreIdentity extends StorageIdentity {
 }
 
 /**
- * - `store`: the identity of the storage; `segment`: the beginning of a log file; `hardState`: term and vote;
- * - changes of the log: `entry`; `truncate` (from `index` on); `reset` (the next entry follows `index`); `compact`
- *   (through `index`);
- * - `snapshot`: metadata of a snapshot; `chunk`: a part of its data; `snapshotEnd`;
- * - `unknown`: bytes that are no record.
+ * - `store`: the storage's identity; `segment`: a log file header; `hardState`: term and vote;
+ * - log changes: `entry`; `truncate` (from `index` on); `reset` (the next entry follows `index`); `compact` (through
+ *   `index`);
+ * - `snapshot`: snapshot metadata; `chunk`: part of its data; `snapshotEnd`;
+ * - `unknown`: bytes that are not a valid record.
  */
 export type StorageRecordKind =
   | 'store'
@@ -86,21 +85,21 @@ export interface StorageRecord {
   readonly kind: StorageRecordKind;
   /** Path relative to the directory. */
   readonly file: string;
-  /** Offset in the file, in bytes; in a database, which has no offsets, the number of the record. */
+  /** Byte offset in the file, or the record number for database backends. */
   readonly offset: number;
   /** Size in bytes. */
   readonly size: number;
-  /** `torn`: a crash interrupted the last write, which was never acknowledged. A start removes it. */
+  /** `torn` means that a crash interrupted the last write, which was never acknowledged. Startup removes it. */
   readonly state: 'intact' | 'torn' | 'damaged';
   readonly index?: LogIndex | undefined;
   readonly term?: Term | undefined;
   /** Type of an entry. */
   readonly type?: EntryType | undefined;
-  /** Further details for people: a vote, an identity, the kind of damage. */
+  /** Human-readable details, such as a vote, an identity or the kind of corruption. */
   readonly note?: string | undefined;
 }
 
-/** Entries from one index to another, both included. `to` is undefined if the end is not known. */
+/** An inclusive range of entries. `to` is undefined if the end is unknown. */
 export interface IndexRange {
   readonly from: LogIndex;
   readonly to: LogIndex | undefined;
@@ -108,10 +107,10 @@ export interface IndexRange {
 
 export interface StorageProblem {
   /**
-   * - `torn`: a crash interrupted the last write, or left bytes where nothing was written. All acknowledged data are
-   *   there, and a start repairs it.
-   * - `snapshot`: the log is intact, but the snapshot is damaged. The node has to fetch another from its leader.
-   * - `corrupt`: a node refuses to start.
+   * - `torn`: a crash interrupted the last write or left garbage in unwritten space. No acknowledged data is lost, and
+   *   startup repairs it.
+   * - `snapshot`: the log is intact, but the snapshot is corrupt. The node must fetch a new one from the leader.
+   * - `corrupt`: the node refuses to start.
    */
   readonly kind: 'torn' | 'snapshot' | 'corrupt';
   /** Path relative to the directory. */
@@ -145,19 +144,19 @@ export interface GroupVerification {
 }
 
 export interface ChangeOptions {
-  /** Whether to make the changes. With `false`, the plan only says what they would be. */
+  /** Whether to make the changes. If false, this is a dry run that only returns the plan. */
   readonly apply: boolean;
   /** Path of a new directory for copies of all files that are changed or deleted. It must not exist. */
   readonly copyTo: string;
 }
 
 export interface RecoverOptions extends ChangeOptions {
-  /** Id of the new cluster, which must differ from that of the old one. */
+  /** ID of the new cluster. Must differ from the old cluster's ID. */
   readonly clusterId: string;
   /**
-   * Members of the new cluster, with this node among the voters. A cluster UUID is made at random unless it has one.
-   * Recover one storage and start the other members empty. Several storages may be given the same UUID only if their
-   * logs are identical; the log then jumps by a fixed amount, so two such recoveries of one backup reuse indexes.
+   * Members of the new cluster. This node must be a voter. A cluster UUID is generated unless one is given. Recover one
+   * node and start the other members empty. Several nodes may be recovered with the same UUID only if their logs are
+   * identical. The log then jumps by a fixed amount, so two such recoveries of the same backup reuse indexes.
    */
   readonly configuration: Configuration;
 }
@@ -166,15 +165,15 @@ export interface RepairPlan {
   /** The changes, one sentence each. Empty if there is nothing to repair. */
   readonly steps: readonly string[];
   /**
-   * Damage that is left, one sentence each: a damaged snapshot that the log needs. In a running cluster, the node
-   * fetches another from its leader.
+   * Remaining corruption, one sentence each: a corrupt snapshot that the log depends on. In a running cluster, the node
+   * fetches a new one from the leader.
    */
   readonly left: readonly string[];
-  /** Entries that are lost, or would be. Without an end, their number is not known, and may be 0. */
+  /** Entries that the repair discards. If the range has no end, their number is unknown and may be 0. */
   readonly lost: IndexRange | undefined;
   /**
-   * Whether acknowledged entries or votes may be lost. Then the storage gets another store id, so that the cluster
-   * treats it as a replaced one, and does not count its votes before it is readmitted.
+   * Whether acknowledged entries or votes may be lost. If so, the storage gets a new store ID, so the cluster treats it
+   * as replaced and ignores its votes until it is readmitted.
    */
   readonly forgets: boolean;
   readonly applied: boolean;
@@ -188,8 +187,8 @@ export interface RecoverPlan {
   /** The last entry that this node knows to be committed. */
   readonly commitIndex: LogIndex;
   /**
-   * The last entry. Those after the commit index may not have been committed in the old cluster, but are in the new
-   * one.
+   * The last entry. Entries after the commit index become committed in the new cluster, even if they were not in the
+   * old one.
    */
   readonly lastIndex: LogIndex;
   /** The entry with the new configuration. */

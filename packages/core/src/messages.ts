@@ -17,25 +17,24 @@ export type Message =
 interface Header {
   readonly from: NodeId;
   readonly to: NodeId;
-  /**
-   * The sender's term. In a pre-vote request, and in the answer that grants it, the term in which the candidate would
-   * campaign.
-   */
+  /** The sender's term. In a pre-vote request or grant, the term in which the candidate would campaign. */
   readonly term: Term;
   /**
-   * The sender's cluster (`Configuration.clusterUuid`). Messages of another cluster are dropped. Empty in answers to a
-   * leader while the sender knows none; absent from versions without it.
+   * The sender's `Configuration.clusterUuid`. Messages from other clusters are dropped. Empty in responses to a leader
+   * until the sender learns the UUID, and absent if the sender's version does not support it.
    */
   readonly clusterUuid?: string | undefined;
 }
 
 export interface RequestVote extends Header {
   readonly type: 'requestVote';
-  /** Whether it only asks if a campaign could succeed. Neither side records anything then (thesis, section 9.6). */
+  /**
+   * Whether this is a pre-vote, which checks if an election could succeed and persists nothing (thesis, section 9.6).
+   */
   readonly preVote: boolean;
   /**
-   * Whether the leader has requested this campaign. Then a vote is not denied because that leader is alive (thesis,
-   * section 3.10).
+   * Whether the election is part of a leadership transfer. If so, voters do not reject it just because the current
+   * leader is alive (thesis, section 3.10).
    */
   readonly transfer: boolean;
   readonly lastLogIndex: LogIndex;
@@ -49,7 +48,7 @@ export interface RequestVoteResponse extends Header {
   readonly preVote: boolean;
   readonly granted: boolean;
   readonly storeId: string;
-  /** The committed entry that has removed the candidate from the cluster, if one has. */
+  /** Index of the committed entry that removed the candidate from the cluster, if any. */
   readonly removedBy?: LogIndex | undefined;
 }
 
@@ -59,23 +58,20 @@ export interface AppendEntries extends Header {
   readonly prevLogIndex: LogIndex;
   readonly prevLogTerm: Term;
   readonly leaderCommit: LogIndex;
-  /**
-   * Number of the leader's latest heartbeat round. The follower answers at once with the same number (thesis, section
-   * 6.4).
-   */
+  /** The leader's latest heartbeat round. The follower echoes it immediately (thesis, section 6.4). */
   readonly round: number;
   /** Consecutive from `prevLogIndex + 1`; empty in a heartbeat. */
   readonly entries: readonly Entry[];
   /** Whether the group becomes quiescent: no heartbeat follows this one, and the receiver expects none. */
   readonly quiesce: boolean;
   /**
-   * Whether a message without entries must not overtake earlier ones, because it has to find out if they have arrived.
-   * Only for the sender's transport, which does not send it. Default false.
+   * Keeps an empty message from overtaking earlier ones, so that it can probe whether they arrived. This is a hint for
+   * the sender's transport and is not sent over the network. Default false.
    */
   readonly inOrder?: boolean;
   /**
-   * The storage that the leader's configuration records for the receiver; empty if none. Absent once the receiver has
-   * reported the cluster's UUID, and from versions that know of none.
+   * The receiver's storage ID according to the leader's configuration; empty if none is recorded. Absent once the
+   * receiver has reported the cluster UUID, or if the sender's version does not support it.
    */
   readonly recordedStoreId?: string | undefined;
 }
@@ -89,14 +85,14 @@ export interface AppendEntriesResponse extends Header {
   /** Set if the follower lacks the entry at `prevLogIndex`. */
   readonly rejection: Rejection | undefined;
   readonly storeId: string;
-  /** The follower's priority as a leader (`RaftNodeOptions.priority`); 0 also while it could not lead. */
+  /** The follower's leadership priority (`RaftNodeOptions.priority`), or 0 while it is unable to lead. */
   readonly priority: number;
-  /** The latest version of commands that the follower's state machine understands. Undefined: 0. */
+  /** The highest command version that the follower's state machine supports. Default 0. */
   readonly commandVersion?: number | undefined;
 }
 
 export interface Rejection {
-  /** The rejected `prevLogIndex`, by which the leader recognizes late answers. */
+  /** The rejected `prevLogIndex`, which lets the leader detect stale responses. */
   readonly prevLogIndex: LogIndex;
   /**
    * The follower's last entry that may match the leader's log: at most `prevLogIndex`, with a term of at most
@@ -111,7 +107,7 @@ export interface InstallSnapshot extends Header {
   readonly type: 'installSnapshot';
   readonly round: number;
   readonly snapshot: SnapshotMeta;
-  /** Number of the snapshot among those of this leader. Chunks of different streams never mix. */
+  /** Identifies the stream among this leader's snapshot transfers, so chunks from different streams are never mixed. */
   readonly streamId: number;
   /** Offset of `data` in the snapshot, in bytes. */
   readonly offset: number;
@@ -127,34 +123,34 @@ export interface InstallSnapshotResponse extends Header {
   readonly round: number;
   readonly streamId: number;
   /**
-   * Index of the snapshot (`SnapshotMeta.index`). With `refused`, perhaps a later one, which the next snapshot has to
+   * The snapshot's index (`SnapshotMeta.index`). With `refused`, it may be a later index that the next snapshot must
    * cover.
    */
   readonly index: LogIndex;
   /** Offset of the next byte that the follower wants. It has written all bytes before it. */
   readonly offset: number;
   /**
-   * - `continue`: the follower waits for more chunks, or installs the snapshot;
+   * - `continue`: the follower is waiting for more chunks or installing the snapshot;
    * - `installed`: the snapshot is durable and restored, or no longer needed;
-   * - `refused`: the follower cannot take it now, and the leader starts again later;
-   * - `damaged`: the chunks arrived as they were sent, but their bytes are not what was written, so the leader has to
-   *   take another snapshot.
+   * - `refused`: the follower cannot accept it now, and the leader retries later;
+   * - `damaged`: the chunks were transferred correctly but the snapshot itself is corrupt, so the leader must take a
+   *   new one.
    */
   readonly outcome: 'continue' | 'installed' | 'refused' | 'damaged';
   readonly storeId: string;
 }
 
-/** The leader asks the receiver to campaign at once, so that it takes over (thesis, section 3.10). */
+/** Tells the receiver to start an election immediately, to transfer leadership (thesis, section 3.10). */
 export interface TimeoutNow extends Header {
   readonly type: 'timeoutNow';
 }
 
-/** A follower requests an index at which it may answer reads (thesis, section 6.4). */
+/** A follower's request for an index at which it can serve reads (thesis, section 6.4). */
 export interface ReadIndex extends Header {
   readonly type: 'readIndex';
-  /** Number of the request, which the response repeats. */
+  /** Request ID, echoed in the response. */
   readonly id: number;
-  /** Whether the leader may answer because of its lease, without a heartbeat round. */
+  /** Whether the leader may rely on its lease and skip the heartbeat round. */
   readonly lease: boolean;
   /**
    * Turns the message into an administrative call to any member, such as a forwarded membership change. Transports carry
@@ -166,7 +162,7 @@ export interface ReadIndex extends Header {
 export interface ReadIndexResponse extends Header {
   readonly type: 'readIndexResponse';
   readonly id: number;
-  /** Undefined if the receiver does not lead. */
+  /** Undefined if the responding node is not the leader. */
   readonly index: LogIndex | undefined;
   /** The response to {@link ReadIndex.admin}. */
   readonly admin?: string | undefined;
@@ -175,7 +171,7 @@ export interface ReadIndexResponse extends Header {
 /** Commands that a follower forwards to the leader. */
 export interface Propose extends Header {
   readonly type: 'propose';
-  /** Number of the first command among those of this follower. The others have the next numbers. */
+  /** The follower's sequence number for the first command. The remaining commands are numbered consecutively. */
   readonly id: number;
   readonly commands: readonly ForwardedCommand[];
 }
@@ -186,8 +182,8 @@ export interface ForwardedCommand {
 }
 
 /**
- * The first `accepted` commands are in the leader's log, from `index` on, in the term of this message. The others
- * certainly are not.
+ * The first `accepted` commands were appended to the leader's log starting at `index`, in this message's term. The rest
+ * were definitely not appended.
  */
 export interface ProposeResponse extends Header {
   readonly type: 'proposeResponse';

@@ -71,14 +71,14 @@ export interface StateMachine<
   readonly resultCodec?: Codec<Result>;
   /** Encodes the queries of remote clients (`@raft/service`). Not needed if queries are `Uint8Array` or undefined. */
   readonly queryCodec?: QueryCodec<Query>;
-  /** Encodes the answers to remote clients. Not needed if answers are `Uint8Array` or undefined. */
+  /** Encodes query results for remote clients. Not needed if they are `Uint8Array` or undefined. */
   readonly answerCodec?: Codec<Answer>;
   /**
-   * Applies a batch and returns one result for each command, in order. Return a promise only if something has to be
-   * awaited. Do not write to the bytes of commands, as they are those of the log.
+   * Applies a batch and returns one result per command, in order. Return a promise only if you need to await something.
+   * Do not modify a command's bytes, which are shared with the log.
    *
-   * If it throws, the node's error names the indexes of the batch. Set `logIndex` on the thrown error to name the exact
-   * command. A promise that is pending for an election timeout makes the node unhealthy until it settles.
+   * If it throws, the node's error names the batch's indexes. Set `logIndex` on the thrown error to identify the exact
+   * command. A promise that stays pending for an election timeout makes the node unhealthy until it settles.
    */
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]>;
   /**

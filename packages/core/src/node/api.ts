@@ -12,7 +12,7 @@ export type Role = 'leader' | 'follower' | 'candidate' | 'preCandidate' | 'learn
 export interface CallOptions {
   /** Milliseconds after which the call rejects. Default 5000. */
   readonly timeoutMs?: number | undefined;
-  /** Makes the call reject when it fires. */
+  /** Aborts the call. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -44,9 +44,8 @@ export interface SessionPosition {
   /** Number of the command within the session, from 1. */
   readonly sequence: number;
   /**
-   * Acknowledges the results of all commands before this number, so that the cluster forgets them. Default:
-   * acknowledges nothing more. A session with 1024 unacknowledged results rejects more commands
-   * ({@link OverloadedError}).
+   * Acknowledges the results of all commands before this number, so the cluster can discard them. By default, nothing
+   * new is acknowledged. A session with 1024 unacknowledged results rejects further commands ({@link OverloadedError}).
    */
   readonly firstUnacknowledged?: number | undefined;
 }
@@ -92,8 +91,8 @@ export interface MembershipOptions extends CallOptions {
    */
   readonly expected?: LogIndex | undefined;
   /**
-   * Rejects a new voter that lacks more than 1000 entries (`RAFT_LEARNER_BEHIND`, with the lag), instead of waiting
-   * until it has caught up as a learner. Default false.
+   * Rejects a new voter that is more than 1000 entries behind (`RAFT_LEARNER_BEHIND`, with the lag), instead of waiting
+   * for it to catch up as a learner. Default false.
    */
   readonly failIfBehind?: boolean | undefined;
   /**
@@ -137,8 +136,8 @@ export interface MembershipPreview {
 export interface Session<Command, Result> {
   readonly id: LogIndex;
   /**
-   * Like {@link RaftNode.propose}, but proposes a command with an unknown outcome again until the deadline. Also throws
-   * {@link SessionExpiredError}, {@link ResultForgottenError}, and {@link OverloadedError} with 1024 commands in
+   * Like {@link RaftNode.propose}, but retries until the deadline when the outcome is unknown. Also throws
+   * {@link SessionExpiredError}, {@link ResultForgottenError}, and {@link OverloadedError} if 1024 commands are in
    * flight.
    */
   propose(command: Command, options?: CallOptions): Promise<Result>;
@@ -219,10 +218,9 @@ export interface RaftNode<Command, Result, Query, Answer> {
   /** Ends a session, if it has not ended before. Throws like {@link RaftNode.propose}. */
   closeSession(id: LogIndex, options?: CallOptions): Promise<void>;
   /**
-   * Answers a query on any node, by default from a state that has every write acknowledged before the call
-   * ({@link ReadLevel}). Throws {@link NotLeaderError} (only without `forward`, when no leader is found),
-   * {@link OverloadedError}, {@link InvalidArgumentError}, {@link TimeoutError}, {@link AbortedError},
-   * {@link NodeStoppedError}.
+   * Runs a query on any node. By default, it sees every write acknowledged before the call ({@link ReadLevel}). Throws
+   * {@link NotLeaderError} (only without `forward`, when no leader is found), {@link OverloadedError},
+   * {@link InvalidArgumentError}, {@link TimeoutError}, {@link AbortedError} or {@link NodeStoppedError}.
    */
   read(query: Query, options?: ReadOptions): Promise<Answer>;
   /**
@@ -240,10 +238,9 @@ export interface RaftNode<Command, Result, Query, Answer> {
   /** Previews a change without applying it. Leader only. Throws the errors that the change would throw immediately. */
   previewMembership(change: MembershipChange, options?: Pick<MembershipOptions, 'expected'>): MembershipPreview;
   /**
-   * Transfers the leadership to `target`, or to the voter with the most entries (thesis, section 3.10). Resolves once
-   * the other node leads. A node that does not lead forwards the call, like {@link RaftNode.changeMembership}. Throws
-   * {@link TransferError}, {@link NotLeaderError}, {@link InvalidArgumentError}, {@link AbortedError},
-   * {@link NodeStoppedError}.
+   * Transfers leadership to `target`, or to the most up-to-date voter (thesis, section 3.10). Resolves once that node
+   * is the leader. A follower forwards the call, like {@link RaftNode.changeMembership}. Throws {@link TransferError},
+   * {@link NotLeaderError}, {@link InvalidArgumentError}, {@link AbortedError} or {@link NodeStoppedError}.
    */
   transferLeadership(target?: NodeId, options?: CallOptions): Promise<void>;
   /**
@@ -346,12 +343,12 @@ export interface NodeStatus {
    * ({@link RaftNodeOptions.commandVersions}). It never decreases.
    */
   readonly commandVersion?: number | undefined;
-  /** The `storeId` with which each member takes part, where it is known. */
+  /** Each member's `storeId`, where known. */
   readonly stores?: Readonly<Record<NodeId, string>>;
   /**
-   * False while the disk is full or does not answer, the event loop is late, or one call of the state machine's `apply`
-   * or `restore` has been pending for an election timeout. Such a node transfers the leadership, or steps down. A leader
-   * whose state machine is stalled keeps leading only as long as no other voter can take over.
+   * False while the disk is full or unresponsive, the event loop is lagging, or a call to the state machine's `apply`
+   * or `restore` has been pending for an election timeout. An unhealthy leader transfers leadership or steps down. A
+   * leader with a stalled state machine keeps leading only while no other voter can take over.
    */
   readonly healthy: boolean;
   /**

@@ -16,14 +16,14 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /** This node's ID, 1 to 64 characters. It must never be reused in the cluster, even after the member is removed. */
   readonly id: NodeId;
   /**
-   * Name of the cluster, 1 to 64 characters. Nodes of clusters with different names reject each other.
-   * @defaultValue `raft`: a network with a single cluster needs no names.
+   * Name of the cluster, 1 to 64 characters. Nodes with different cluster names reject each other.
+   * @defaultValue `raft`: a name is only needed when several clusters share a network.
    */
   readonly clusterId?: string;
   /**
-   * Name of the Raft group, 1 to 64 characters, the same on all its members. Groups that share a transport need
-   * different ones.
-   * @defaultValue `default`: a process with a single group needs no names.
+   * Name of the Raft group, 1 to 64 characters, identical on all members. Groups that share a transport must have
+   * different names.
+   * @defaultValue `default`: a name is only needed when a process hosts several groups.
    */
   readonly groupId?: GroupId;
   /** Keeps the log, the hard state and the snapshot of this group. The node opens and closes it. */
@@ -56,14 +56,14 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
   /**
-   * Whether a node asks if it could win before it campaigns in a new term (thesis, section 9.6).
-   * @defaultValue true: a node that was cut off does not depose a healthy leader when it is back.
+   * Whether a node runs a pre-vote before starting an election in a new term (thesis, section 9.6).
+   * @defaultValue true: a partitioned node does not disrupt a healthy leader when it rejoins.
    */
   readonly preVote?: boolean;
   /**
-   * Whether a leader steps down when no quorum has answered it for an election timeout, and voters reject candidates
+   * Whether a leader steps down after an election timeout without contact with a quorum, and voters reject candidates
    * while their leader is alive (thesis, sections 6.2 and 4.2.3).
-   * @defaultValue true: clients of a leader that was cut off find the new one.
+   * @defaultValue true: clients of a partitioned leader fail over to the new one.
    */
   readonly checkQuorum?: boolean;
   /**
@@ -74,9 +74,9 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly priority?: number;
   /**
-   * How much faster one node's clock may run than another's, as a fraction from 0 to below 1. A leader's lease is
-   * shorter than the smallest election timeout by that much (thesis, section 6.4.1).
-   * @defaultValue 0.1: far more than clocks drift, and a lease still lasts for most of the timeout.
+   * Maximum relative clock drift between nodes, in [0, 1). A leader's lease is shorter than the minimum election
+   * timeout by this fraction (thesis, section 6.4.1).
+   * @defaultValue 0.1: well above real clock drift, while a lease still covers most of the timeout.
    */
   readonly maxClockDrift?: number;
   /**
@@ -111,13 +111,13 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxMessageBytes?: number;
   /**
-   * AppendEntries messages in flight to one follower.
-   * @defaultValue 256: enough for small batches on a long link.
+   * Maximum number of in-flight AppendEntries messages per follower.
+   * @defaultValue 256: enough for small batches on a high-latency link.
    */
   readonly maxInflightMessages?: number;
   /**
-   * Bytes of entries in flight to one follower.
-   * @defaultValue 16 MiB: fills a link of 1 Gbit/s with a round trip of 130 ms.
+   * Maximum bytes of in-flight entries per follower.
+   * @defaultValue 16 MiB: saturates a 1 Gbit/s link with a 130 ms round trip.
    */
   readonly maxInflightBytes?: number;
   /**
@@ -131,8 +131,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxPending?: number;
   /**
-   * Most bytes of entries kept in memory for a follower or a state machine that lags; older ones are read from the storage.
-   * @defaultValue 32 MiB: twice what is in flight to a follower, so one that is caught up costs no read.
+   * Maximum bytes of entries cached for a lagging follower or state machine. Older entries are read from storage.
+   * @defaultValue 32 MiB: twice the in-flight limit, so a follower that keeps up causes no disk reads.
    */
   readonly cacheBytes?: number;
 
@@ -155,9 +155,9 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly retainedEntries?: number;
   /**
-   * Bytes, roughly, that `retainedEntries` may take; fewer are retained when they are larger. Also the base of the limit
-   * on the entries that a leader retains for a follower that is catching up after a snapshot.
-   * @defaultValue 64 MiB: the log stays small with large entries too.
+   * Approximate size limit in bytes for `retainedEntries`. The limit on the entries that a leader retains for a
+   * follower catching up after a snapshot is also derived from it.
+   * @defaultValue 64 MiB: keeps the log small even with large entries.
    */
   readonly retainedBytes?: number;
   /**
@@ -171,16 +171,16 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxSnapshotStreams?: number;
   /**
-   * Bytes of snapshots sent in a second, to all followers together.
-   * @defaultValue none, so there is no limit: transports let all other messages overtake snapshots.
+   * Rate limit for sending snapshots, in bytes per second across all followers.
+   * @defaultValue none, so there is no limit: transports prioritize all other messages over snapshots.
    */
   readonly maxSnapshotBytesPerSecond?: number;
 
   // Members and sessions.
 
   /**
-   * Whether a voter that comes back with an empty storage becomes a learner, and a voter again once it has caught up.
-   * @defaultValue true: a replaced disk needs no operator.
+   * Whether a voter that rejoins with empty storage is demoted to learner and promoted again once it catches up.
+   * @defaultValue true: a node recovers from a disk replacement without operator action.
    */
   readonly readmitWiped?: boolean;
   /**
@@ -190,8 +190,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxSessions?: number;
   /**
-   * Milliseconds without use after which the leader lets a session expire.
-   * @defaultValue 3,600,000: an hour is longer than a client keeps trying.
+   * Milliseconds of inactivity after which the leader expires a session.
+   * @defaultValue 3,600,000: an hour is longer than a client keeps retrying.
    */
   readonly sessionTimeoutMs?: number;
 
