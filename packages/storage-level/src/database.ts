@@ -28,16 +28,16 @@ export interface OpenedDatabase {
   readonly level: ClassicLevel<Buffer, Buffer>;
   readonly superblock: SuperblockFile;
   readonly content: DatabaseContent;
-  /** A sentence for each thing that the start repaired. */
+  /** One message for each repair made at startup. */
   readonly repairs: readonly string[];
   /** Releases the directory's lock. */
   readonly release: () => Promise<void>;
 }
 
-/** While the disk is full, the storage tries so often to free some space. */
+/** The minimum interval between attempts to reclaim space while the disk is full. */
 const makeRoomEveryMs = 1000;
 
-/** An open database, with the groups of one node. start/open-database.ts opens it. */
+/** An open database that holds the groups of one node. See start/open-database.ts for how it is opened. */
 export class Database {
   readonly path: string;
   readonly level: ClassicLevel<Buffer, Buffer>;
@@ -46,7 +46,7 @@ export class Database {
   readonly logger: Logger;
   readonly writer: Writer;
   readonly reclaimer: SpaceReclaimer;
-  /** The records of all groups. Those of open groups are outdated. */
+  /** The records of all groups. A group's record is stale while the group is open. */
   readonly records: Map<GroupId, GroupRecord>;
   /** The open groups. */
   readonly groups: Set<Group> = new Set();
@@ -104,7 +104,7 @@ export class Database {
     });
   }
 
-  /** Writes chunks of a snapshot durably. Throws {@link StorageError} `RAFT_STORAGE_FULL` when there is no room for them. */
+  /** Durably writes snapshot chunks. Throws {@link StorageError} `RAFT_STORAGE_FULL` if disk space is too low. */
   async putChunks(puts: readonly (readonly [Buffer, Buffer])[]): Promise<void> {
     this.failure.check();
     const bytes = puts.reduce((sum, [, value]) => sum + value.length, 0);
@@ -117,12 +117,12 @@ export class Database {
     await this.#turns.take(`write a snapshot to ${this.path}`, () => batch.write({ sync: true }));
   }
 
-  /** Starts to free space if the disk is too full for data. */
+  /** Starts reclaiming space if the disk is too full to accept data. */
   async checkRoom(): Promise<void> {
     if (!(await this.#space.admits(0, 'data'))) this.#makeRoom();
   }
 
-  /** Gives back the space of everything that is deleted, even where little is to be gained. */
+  /** Reclaims the disk space of all deleted data, even if the gain is small. */
   #makeRoom(): void {
     const now = performance.now();
     if (this.#makingRoom || now - this.#madeRoomAt < makeRoomEveryMs) return;
@@ -136,7 +136,10 @@ export class Database {
       });
   }
 
-  /** All groups must be closed. What fails keeps nothing else open, not even the lock; the first error is thrown. */
+  /**
+   * Closes the database; all groups must be closed first. Every resource, including the lock, is released even if
+   * closing another one fails. The first error is then thrown.
+   */
   async close(): Promise<void> {
     this.#watch?.close();
     await this.writer.idle();

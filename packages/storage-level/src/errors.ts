@@ -4,7 +4,7 @@ import { CorruptionError } from '@raft/storage-common/internal';
 
 const advice = `${restoreAdvice}. \`raft-server storage repair\` repairs it, as \`inspectLevelStorage\` does`;
 
-/** Turns an error of LevelDB or the system into a {@link StorageError}. `action` completes the sentence "cannot …". */
+/** Converts a LevelDB or system error to a {@link StorageError}. `action` completes the sentence "cannot …". */
 export function storageError(error: unknown, action: string): StorageError {
   if (error instanceof StorageError) return error;
   const codes = new Set<unknown>();
@@ -37,7 +37,7 @@ function classifyLevelMessage(message: string): 'truncatedTable' | 'diskFull' | 
   return /no space left on device|quota exceeded/i.test(message) ? 'diskFull' : undefined;
 }
 
-/** `what` names the file or key, and the damage. */
+/** Creates a corruption error. `what` names the file or key and describes the corruption. */
 export function corrupt(what: string, options?: { cause?: unknown }): StorageError {
   return new CorruptionError(what, advice, options);
 }

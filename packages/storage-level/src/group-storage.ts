@@ -23,16 +23,16 @@ import { LogState } from './log/log-state.js';
 import { snapshotReader } from './snapshot/snapshot-reader.js';
 import { LevelSnapshotWriter } from './snapshot/snapshot-writer.js';
 
-/** The storage of one group, while it is open. */
+/** The storage backend of one open group. */
 export class GroupStorage {
   readonly #database: Database;
   readonly #group: Group;
-  /** Damage to this group's data ends only this group. */
+  /** Corruption in this group's data stops only this group, not the whole database. */
   readonly #damage: FailStop;
   #writing: LevelSnapshotWriter | undefined;
-  /** The number of the newest snapshot, committed or not. */
+  /** The ID of the newest snapshot, whether or not it is committed. */
   #snapshotId: number;
-  /** For each snapshot, the number of its open readers. */
+  /** The number of open readers, by snapshot ID. */
   readonly #readers = new Map<number, number>();
   #closed = false;
 
@@ -149,7 +149,7 @@ export class GroupStorage {
     return snapshotReader(this.#database, this.#group, snapshot, this.isClosed, closed);
   }
 
-  /** Waits for a commit in progress. An unfinished snapshot remains until the group is opened again, which deletes it. */
+  /** Waits for any commit in progress. An unfinished snapshot is deleted the next time the group is opened. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#writing?.settled();
@@ -166,15 +166,15 @@ export class GroupStorage {
 
   readonly isClosed = (): boolean => this.#closed;
 
-  /** While a snapshot is being read, its last reader deletes it. */
+  /** Deletes a snapshot unless it has open readers, in which case it is deleted when the last one closes. */
   #deleteUnlessRead({ id, bytes, chunkBytes }: SnapshotRecord): void {
     if (!this.#readers.has(id)) this.#group.cleanup.deleteSnapshot(id, Math.ceil(bytes / chunkBytes));
   }
 }
 
 /**
- * The record of a group that is not in the database. If a repair may have lost it, it begins in term 1, so that the node does not take
- * it for the group of a new cluster.
+ * Creates the record for a group that is not in the database. If a repair may have dropped the group, it starts in term
+ * 1 so that the node does not mistake it for part of a new cluster.
  */
 function newGroupRecord(storeId: string, { mayLackGroups }: StoreRecord): GroupRecord {
   const state = new LogState(storeId);

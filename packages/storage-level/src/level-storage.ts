@@ -20,35 +20,36 @@ import { GroupStorage } from './group-storage.js';
 import { openDatabase } from './start/open-database.js';
 
 export interface LevelStorageOptions {
-  /** The data directory; it is made if it does not exist. Only one process at a time can open it. */
+  /** The data directory, which is created if it does not exist. Only one process can open it at a time. */
   readonly directory: string;
   /**
-   * Bytes that stay free on the disk. When less is free, entries and snapshots are rejected (`RAFT_STORAGE_FULL`); terms and votes
-   * only when less than an eighth is. LevelDB needs up to 156 MiB to compact its files, so with a smaller reserve a write may fail,
-   * which ends the storage. With 0 nothing is rejected, and a full disk always ends it. Default 256 MiB.
+   * Disk space to keep free, in bytes. Below this threshold, entries and snapshots are rejected with
+   * `RAFT_STORAGE_FULL`; terms and votes are rejected only below one eighth of it. LevelDB needs up to 156 MiB for
+   * compaction, so with a smaller reserve a write may fail, which stops the storage backend. 0 disables the check, so a
+   * full disk is always fatal. Default: 256 MiB.
    */
   readonly reserveBytes?: number;
   readonly logger?: Logger;
-  /** For tests: the free bytes. Default: the file system's answer. */
+  /** Overrides the free disk space in bytes, for tests. Default: the value reported by the file system. */
   readonly freeBytes?: () => Promise<number>;
 }
 
-/** One database for many groups of a node. Batches that they append at the same time are written together, with one sync. */
+/** A database shared by multiple groups on one node. Concurrent appends are combined into one write and one fsync. */
 export interface LevelDatabase {
   /**
-   * Returns the storage of one group; without an id, of the group for which it is opened. The database is open while any of its
-   * storages is.
+   * Returns the storage backend for a group. If `groupId` is omitted, the group is determined when the backend is
+   * opened. The database stays open as long as any of its backends is open.
    */
   storage(groupId?: GroupId): Storage;
 }
 
-/** Keeps many groups of one node in one database. Throws {@link InvalidArgumentError} for invalid options. */
+/** Stores multiple groups of one node in a shared database. Throws {@link InvalidArgumentError} for invalid options. */
 export function levelDatabase(options: LevelStorageOptions): LevelDatabase {
   const shared = new SharedDatabase(options);
   return { storage: (groupId) => new LevelStorage(shared, groupId, false) };
 }
 
-/** Keeps one group in a database of its own. Throws {@link InvalidArgumentError} for invalid options. */
+/** Stores one group in a dedicated database. Throws {@link InvalidArgumentError} for invalid options. */
 export function levelStorage(options: LevelStorageOptions): Storage {
   return new LevelStorage(new SharedDatabase(options), undefined, true);
 }
@@ -61,7 +62,7 @@ class SharedDatabase {
   readonly #options: DatabaseOptions;
   #database: Database | undefined;
   readonly #groups = new Map<GroupId, OnFailure>();
-  /** Opening and closing run one at a time. */
+  /** Serializes open and close operations. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(options: LevelStorageOptions) {
@@ -117,7 +118,7 @@ class SharedDatabase {
   }
 }
 
-/** `only`: the database must not contain any other group. */
+/** Verifies the database's identity. If `only` is set, the database must not contain any other group. */
 function checkOwner({ store, records, path }: Database, identity: StorageIdentity, only: boolean): void {
   const other = only ? [...records.keys()].find((id) => id !== identity.groupId) : undefined;
   const { clusterId, nodeId } = store;
@@ -158,7 +159,7 @@ class LevelStorage implements Storage {
       throw new StorageError('RAFT_STORAGE_IDENTITY', message);
     }
     if (Buffer.byteLength(groupId) > 1000) throw new InvalidArgumentError('a group id has at most 1000 bytes');
-    // The caller of `close` has got its error.
+    // Ignore a failed `close`: its caller has already received the error.
     await this.#closing.catch(() => undefined);
     const database = await this.#shared.open(identity, this.#only, onFailure);
     try {

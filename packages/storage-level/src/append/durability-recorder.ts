@@ -3,7 +3,7 @@ import type { SuperblockFile } from '../disk/superblock-file.js';
 import { storageError } from '../errors.js';
 import { superblockName } from '../format/layout.js';
 
-/** The superblock is updated after so much time, writes or bytes, whichever comes first. */
+/** The superblock is updated when the first of these limits is reached. */
 const updateEveryMs = 1000;
 const updateEveryWrites = 1000;
 const updateEveryBytes = 4 * 1024 * 1024;
@@ -17,8 +17,8 @@ export interface DurabilityRecorderOptions {
 }
 
 /**
- * Keeps the superblock's count of durable writes up to date, in the background. The mark is exact but not synced. So after a loss of
- * power the superblock knows about all writes except those of the last second or so.
+ * Updates the superblock's count of durable writes in the background. The per-write mark is exact but is not fsynced,
+ * so after a power failure the superblock may not account for about the last second of writes.
  */
 export class DurabilityRecorder {
   readonly #options: DurabilityRecorderOptions;
@@ -53,13 +53,14 @@ export class DurabilityRecorder {
     try {
       await file.update(writes());
     } catch (error) {
-      // On a full disk the count remains too low. The other slot is whole, and the next update overwrites the torn one.
+      // Tolerate a full disk, which only leaves the count too low. The other slot is intact, and the next update
+      // overwrites the torn one.
       const { code } = error as NodeJS.ErrnoException;
       if (code !== 'ENOSPC' && code !== 'EDQUOT') failure.fail(storageError(error, `write ${path}/${superblockName}`));
     }
   }
 
-  /** Records the final count, unless the storage has failed. Nothing may be written any more. */
+  /** Records the final count, unless the storage backend has failed. No writes may follow. */
   async close(): Promise<void> {
     clearTimeout(this.#timer);
     await this.#updating;

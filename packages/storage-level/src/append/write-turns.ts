@@ -2,8 +2,8 @@ import type { FailStop } from '@raft/storage-common';
 import { storageError } from '../errors.js';
 
 /**
- * Gives LevelDB one write at a time, and none after a failed one. A failed write can leave half a record in LevelDB's log. LevelDB
- * would append later writes after it, and they would be lost: the next start takes the half record for damage.
+ * Serializes writes to LevelDB and rejects all writes after one fails. A failed write can leave a partial record in
+ * LevelDB's WAL. Records appended after it would be lost, because recovery treats the partial record as corruption.
  */
 export class WriteTurns {
   readonly #failure: FailStop;
@@ -14,12 +14,12 @@ export class WriteTurns {
     this.#failure = failure;
   }
 
-  /** The number of turns so far. */
+  /** The number of writes submitted so far. */
   get taken(): number {
     return this.#taken;
   }
 
-  /** `action` completes the sentence "cannot …". Throws the first error of any turn. */
+  /** Queues a write. `action` completes the sentence "cannot …". After a failure, rejects with the first error. */
   take(action: string, write: () => Promise<void>): Promise<void> {
     this.#taken++;
     const turn = this.#last.then(async () => {

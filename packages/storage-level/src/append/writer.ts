@@ -10,11 +10,14 @@ import type { Group } from '../log/group.js';
 import type { Change } from '../log/log-state.js';
 import type { WriteTurns } from './write-turns.js';
 
-/** Changes are combined into one write up to this size. A larger one is written alone. LevelDB's tables can exceed their size by as much, see space.ts. */
+/**
+ * Changes are batched into writes of up to this size; a larger change is written alone. LevelDB tables can exceed their
+ * target size by this amount (see space.ts).
+ */
 const writeBytes = 1024 * 1024;
-/** So many deletions are encoded before other events of the process have their turn. */
+/** The number of deletions to encode before yielding to the event loop. */
 const deletionsAtOnce = 2000;
-/** Estimates of what LevelDB adds to an entry, and of a group's record. */
+/** Size estimates for LevelDB's per-entry overhead and for a group record. */
 const entryBytes = 64;
 const recordBytes = 1024;
 
@@ -28,7 +31,7 @@ export interface WriterOptions {
   readonly root: RootRecord;
   /** The checksums of the groups' records. */
   readonly checksums: Map<string, number>;
-  /** Marks so many writes as durable. This happens before the last one is acknowledged. */
+  /** Records the number of durable writes. Called before the latest write is acknowledged. */
   readonly mark: (writes: number) => Promise<void>;
   /** Called after each durable write with its size. */
   readonly written: (bytes: number) => void;
@@ -43,9 +46,9 @@ interface Pending {
   readonly bytes: number;
   /** Term of the entry before the first new one. */
   readonly previousTerm: Term;
-  /** The entries to delete, both ends included. */
+  /** The inclusive range of entries to delete. */
   readonly erase: { readonly from: LogIndex; readonly to: LogIndex };
-  /** The log is reset to an earlier beginning. */
+  /** Whether the change resets the log to an index before its current base. */
   readonly goesBack: boolean;
   /** The group's record after the change. */
   readonly after: GroupRecord;
@@ -76,8 +79,8 @@ export class Writer {
   }
 
   /**
-   * Resolves when the change is durable. Rejects with {@link InvalidArgumentError}, and writes nothing, when it does not fit the
-   * group's log.
+   * Resolves when the change is durable. If the change is inconsistent with the group's log, writes nothing and rejects
+   * with {@link InvalidArgumentError}.
    */
   enqueue(group: Group, change: Change, purpose: Purpose): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -87,7 +90,10 @@ export class Writer {
     });
   }
 
-  /** Resolves when no change of this group is queued. It does not wait for other groups, which may keep the writer busy forever. */
+  /**
+   * Resolves when this group has no queued changes. Does not wait for other groups, which may keep the writer busy
+   * indefinitely.
+   */
   async settled(group: Group): Promise<void> {
     while (this.#queue.some((pending) => pending.group === group)) {
       await this.#step;
@@ -102,7 +108,7 @@ export class Writer {
   async #writeAll(): Promise<void> {
     const { failure, path } = this.#options;
     try {
-      // Changes that are made in the same turn of the event loop share the first write.
+      // Yield so that changes enqueued synchronously after this one share the first write.
       await Promise.resolve();
       while (this.#queue.length > 0) {
         const step = this.#writeNext(this.#queue[0]!);
@@ -119,7 +125,7 @@ export class Writer {
 
   async #writeNext(head: Pending): Promise<void> {
     const { failure, space, turns, level, path, mark, written } = this.#options;
-    // Compacted entries that are not deleted yet have the keys of the new ones.
+    // Wait for compacted entries to be deleted, because the new entries will reuse their keys.
     if (head.goesBack && !(await head.group.cleanup.entriesDeleted())) return this.#reject('control');
     const some = this.#take();
     const bytes = some.reduce((sum, pending) => sum + pending.bytes, 0);
@@ -154,7 +160,7 @@ export class Writer {
     written(bytes);
   }
 
-  /** The changes for one write. They stay in the queue until it is done. */
+  /** Selects the changes for the next write. They stay in the queue until it completes. */
   #take(): Pending[] {
     const some: Pending[] = [];
     let bytes = 0;
@@ -199,8 +205,8 @@ export class Writer {
   }
 
   /**
-   * The disk is full. Rejects all queued data, and the later changes of the same groups, which would no longer fit their logs. If even
-   * `control` has no room, rejects everything.
+   * Handles a full disk. Rejects all queued data writes, and any later changes from the same groups, which would no
+   * longer be consistent with their logs. If there is no space even for `control` writes, rejects everything.
    */
   #reject(purpose: Purpose): void {
     const { space, path, rejected } = this.#options;
@@ -244,7 +250,7 @@ function prepare(group: Group, change: Change, purpose: Purpose): Omit<Pending, 
     purpose,
     bytes,
     previousTerm,
-    // New entries overwrite the old ones with the same index, which need no deletion.
+    // New entries overwrite old entries at the same index, so only those beyond them need to be deleted.
     erase: { from: Math.max(firstIndex, next + entries.length), to: rewrites(change) ? lastIndex : 0 },
     goesBack: resetTo !== undefined && resetTo.index < base.index,
     after: queued.record,

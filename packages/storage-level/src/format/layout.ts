@@ -2,14 +2,14 @@
  * THE DATA DIRECTORY (format `level`, version 1)
  *
  *   LOCK             empty; the process that has the storage open holds a lock on it
- *   raft-level       the superblock: whose data these are, and how many writes are known to be durable      superblock.ts
+ *   raft-level       the superblock: owner identity and the number of writes known to be durable            superblock.ts
  *   db/              the LevelDB database with the logs, votes and snapshots of all groups
  *                      keys                                                                                 keys.ts
  *                      values                                                                               records.ts
- *   change/          a repair or a recovery that was decided but interrupted; the next opening finishes it
- *   logs.tmp-kept/   the logs of LevelDB, kept until the next opening has found their contents in db/       leveldb/log-rescue.ts
- *   logs.tmp-part/   the same while it is being filled or removed
- *   inspect.tmp-…/   the working copy of an offline tool; the next opening removes one that was left
+ *   change/          a committed but interrupted repair or recovery; completed on the next open
+ *   logs.tmp-kept/   LevelDB WAL files, kept until the next open finds their contents in db/           leveldb/log-rescue.ts
+ *   logs.tmp-part/   the same directory while it is being populated or removed
+ *   inspect.tmp-…/   the working copy of an offline tool; leftovers are removed on the next open
  */
 
 export const superblockName = 'raft-level';

@@ -8,11 +8,11 @@ export class Group {
   readonly id: GroupId;
   readonly keys: GroupKeys;
   readonly cleanup: Cleanup;
-  /** The state on the disk. */
+  /** The durable state. */
   readonly state: LogState;
-  /** The state after all queued changes. New ones are checked against it. */
+  /** The state after all queued changes are applied. New changes are validated against it. */
   queued: LogState;
-  /** Set while a write is in flight that replaces or removes entries. */
+  /** Set while a write that replaces or removes entries is in flight. */
   rewriting: Promise<void> | undefined;
 
   constructor(id: GroupId, keys: GroupKeys, state: LogState, cleanup: Cleanup) {

@@ -9,7 +9,7 @@ import { decodeEntry } from '../format/records.js';
 import type { GroupRecord, StoredEntry } from '../format/records.js';
 
 const readBytes = 1024 * 1024;
-/** The most entries of one step of an iterator. */
+/** The maximum number of entries per iterator read. */
 const readCount = 4096;
 
 export interface LogSource {
@@ -53,7 +53,7 @@ export async function readEntries(
   return found;
 }
 
-/** Looks up the terms of consecutive entries, in the log as it is now: later changes have no effect. */
+/** Returns a term lookup for consecutive indexes. It captures the current log and ignores later changes. */
 function termsFrom(group: Group, from: LogIndex): (index: LogIndex) => Term {
   let term = group.state.termOf(from);
   const later = group.state.terms.filter((run) => run.index > from);
@@ -90,8 +90,9 @@ export async function scanEntries(
 }
 
 /**
- * Like {@link storedEntries}, for a log that does not change meanwhile: each step has an iterator of its own. LevelDB keeps every
- * table that an open iterator might need, and with a long-lived one its compactions could fill the disk.
+ * Like {@link storedEntries}, but opens a new iterator for each batch, so the log must not change during the scan.
+ * LevelDB retains every table that an open iterator might need, so compactions could fill the disk while a long-lived
+ * iterator is open.
  */
 async function* allEntries(source: LogSource, keys: GroupKeys, from: LogIndex): AsyncGenerator<StoredEntry[]> {
   for (let next: LogIndex | undefined = from; next !== undefined;) {
@@ -103,7 +104,7 @@ async function* allEntries(source: LogSource, keys: GroupKeys, from: LogIndex): 
   }
 }
 
-/** Verified entries in the order of their keys, some at a time. `chunkBytes` limits one read. */
+/** Yields batches of verified entries in key order. `chunkBytes` limits the size of each read. */
 async function* storedEntries(
   source: LogSource,
   keys: GroupKeys,
@@ -112,7 +113,7 @@ async function* storedEntries(
   chunkBytes: number,
 ): AsyncGenerator<StoredEntry[]> {
   const { level, salt, path } = source;
-  // An iterator shows the database at the time when it was made. So this comes before the first await.
+  // Create the iterator before the first await, because it sees the database as of its creation.
   const iterator = level.iterator({
     ...keys.entries(from, to),
     highWaterMarkBytes: Math.max(1, Math.min(chunkBytes, readBytes)),

@@ -3,13 +3,13 @@ import type { HardState, LogBatch, TermRun } from '@raft/core';
 import { LogBounds } from '@raft/storage-common';
 import type { GroupRecord, SnapshotRecord } from '../format/records.js';
 
-/** One change of a group. It applies in the order resetTo, truncateFrom, entries, compactTo. */
+/** A change to one group. Its parts are applied in this order: resetTo, truncateFrom, entries, compactTo. */
 export interface Change extends LogBatch {
   readonly compactTo?: TermRun | undefined;
   readonly snapshot?: SnapshotRecord | undefined;
 }
 
-/** The part of a group that is kept in memory: everything but the entries' data. */
+/** The in-memory state of a group: everything except the entry payloads. */
 export class LogState extends LogBounds {
   readonly storeId: string;
   snapshot: SnapshotRecord | undefined;
@@ -19,7 +19,7 @@ export class LogState extends LogBounds {
     this.storeId = storeId;
   }
 
-  /** `terms` come from the entries, and begin with the entry before the first one. */
+  /** Builds the state from a record. `terms` is derived from the entries and starts at the log's base index. */
   static of(record: GroupRecord, hardState: HardState, terms: readonly TermRun[]): LogState {
     const state = new LogState(record.storeId);
     state.hardState = hardState;
@@ -39,7 +39,7 @@ export class LogState extends LogBounds {
     return LogState.of(this.record, this.hardState, this.runs);
   }
 
-  /** Throws {@link InvalidArgumentError} unless the change fits the log. */
+  /** Throws {@link InvalidArgumentError} if the change is inconsistent with the log. */
   check(change: Change): void {
     const { entries, compactTo } = change;
     let next = this.nextIndex(change);
