@@ -71,7 +71,7 @@ function report(message: string, name: string = program.name): void {
   process.stderr.write(`${name}: ${message}\n`);
 }
 
-/** Aborts at the first signal. The second one ends the process, and the nodes with it. */
+/** Aborts on the first signal. A second signal terminates the process and its nodes. */
 function stopSignal(): AbortSignal {
   const controller = new AbortController();
   const onSignal = (): void => {

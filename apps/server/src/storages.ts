@@ -2,16 +2,16 @@ import type { Logger, Storage, StorageInspector } from '@raft/core';
 import { UsageError } from './usage-error.js';
 
 export interface StorageChoice {
-  /** The storage keeps its data in the directory of `--data`. */
+  /** Whether the backend stores its data in the `--data` directory. */
   readonly needsData: boolean;
   make(options: StorageOptions): Promise<Storage>;
-  /** Whether a directory with these files has data of this storage, damaged or not. */
+  /** Whether a directory with these files contains data of this backend, even if it is corrupt. */
   hasData?(files: readonly string[]): boolean;
-  /** Opens the data of a stopped node for `raft-server storage`; absent if there are none. */
+  /** Opens a stopped node's data for `raft-server storage`. Absent if the backend persists nothing. */
   readonly inspect?: Inspect;
 }
 
-/** Without a group it inspects all of them. */
+/** Inspects all groups if `groupId` is undefined. */
 export type Inspect = (directory: string, groupId: string | undefined) => Promise<StorageInspector>;
 
 export interface StorageOptions {
@@ -26,12 +26,12 @@ const hasLevelData = (files: readonly string[]): boolean =>
 export const storageNames = ['inmemory', 'simplefile', 'level'] as const;
 export type StorageName = (typeof storageNames)[number];
 
-/** The storages by their names in `--storage`. Only the chosen one is loaded. */
+/** Storage backends, keyed by their `--storage` name. Only the selected one is loaded. */
 export const storages: Readonly<Record<StorageName, StorageChoice>> = {
   inmemory: { needsData: false, make: async () => (await import('@raft/storage-memory')).memoryStorage() },
   simplefile: {
     needsData: true,
-    // Both storages on disk name an interrupted change `change`.
+    // Both disk backends use the name `change` for an interrupted change.
     hasData: (files) =>
       files.some((name) => name === 'store' || /^\d{10}\.(log|snapshot)$/.test(name)) ||
       (files.includes('change') && !hasLevelData(files)),
@@ -59,7 +59,7 @@ export const storages: Readonly<Record<StorageName, StorageChoice>> = {
 /** The storage backends that `raft-server storage` can inspect. */
 export const inspectableNames: readonly StorageName[] = storageNames.filter((name) => storages[name].inspect);
 
-/** Returns the name of the storage whose data a directory with these files has, or undefined. */
+/** Detects the storage backend from a directory's file names. Returns undefined if none matches. */
 export function detectStorage(files: readonly string[]): StorageName | undefined {
   return storageNames.find((name) => storages[name].hasData?.(files));
 }

@@ -8,13 +8,13 @@ export interface TransportChoice {
   /** The transport listens on an address, for other processes and for clients. */
   readonly listens: boolean;
   make(options: TransportOptions): Promise<Transport>;
-  /** Makes a connector to the other nodes' servers; absent if the transport stays within the process. */
+  /** Creates a connector to other nodes. Absent for in-process transports. */
   connector?(options: ConnectorOptions): Promise<Connector>;
 }
 
 export interface ConnectorOptions {
   readonly clusterId: string;
-  /** The node that asks; absent for a client. */
+  /** The calling node. Absent for a client. */
   readonly member?: { readonly nodeId: string; readonly clusterToken: ClusterToken | undefined };
   readonly tls?: TlsFiles;
   readonly logger: Logger;
@@ -42,7 +42,7 @@ export interface TransportOptions {
 export const transportNames = ['grpc', 'tcp', 'inmemory'] as const;
 export type TransportName = (typeof transportNames)[number];
 
-/** The transports by their names in `--transport`. Only the chosen one is loaded. */
+/** Transports, keyed by their `--transport` name. Only the selected one is loaded. */
 export const transports: Readonly<Record<TransportName, TransportChoice>> = {
   grpc: {
     listens: true,

@@ -12,7 +12,7 @@ export function describeError(error: Error, exitCode: number, program: string, a
   return JSON.stringify({ error: { code: known?.code ?? null, message, exitCode } });
 }
 
-/** Reports that stdout cannot be written, but not if its reader has ended, as `head` does. Returns the exit code. */
+/** Reports a failed write to stdout, unless the reader closed the pipe (as `head` does). Returns the exit code. */
 export function reportLostOutput(error: OutputError, program: string, asJson = false): number {
   if (!error.isReaderGone) process.stderr.write(`${describeError(error, exitCodes.failed, program, asJson)}\n`);
   return exitCodes.failed;

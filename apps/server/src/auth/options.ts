@@ -28,7 +28,7 @@ export interface ClusterToken {
 export interface AuthOptions {
   /** The file of `--auth-tokens`. */
   readonly authTokens: string | undefined;
-  /** Reads the secret, which so is in no object that a log might show. Throws {@link UsageError}. */
+  /** Reads the secret on demand, which keeps it out of objects that might be logged. Throws {@link UsageError}. */
   readonly clusterToken: ((warn?: (message: string) => void) => ClusterToken) | undefined;
   /** The file that the secret is read from. */
   readonly clusterTokenFile: NamedFile | undefined;
@@ -63,7 +63,7 @@ function readClusterToken(
       file === undefined
         ? { text: plainValue(variable ?? ''), encoding: 'utf-8' }
         : readSecretFile(file.path, file.name);
-    // A second line is for the time in which the token is replaced.
+    // A second line is used during token rotation.
     const tokens = parseSecrets(content.text, source);
     if (tokens.length === 0) {
       throw new UsageError(`${source} is empty: put a long random text there, the same for all nodes`);
@@ -100,11 +100,11 @@ export interface Exposure extends Pick<
 
 const trustedNetwork = 'keep the port on a network that you trust and say so with --insecure';
 
-/** Returns a warning about a port that strangers may use, or undefined. */
+/** Returns a warning if unauthenticated clients can use the port, or undefined. */
 export function describeExposure({ listen, needsTls, insecure, ...given }: Exposure): string | undefined {
   if (needsTls || insecure || isLoopback(listen)) return undefined;
   const hasTokens = given.authTokens !== undefined;
-  // An optional token keeps no stranger out, and neither does optional TLS.
+  // Neither an optional token nor optional TLS blocks unauthenticated clients.
   const hasClusterToken = given.clusterToken !== undefined && !given.clusterTokenOptional;
   if (hasTokens && hasClusterToken) return undefined;
   const missing = [...(hasTokens ? [] : ['--auth-tokens']), ...(hasClusterToken ? [] : ['--cluster-token-file'])];
@@ -122,7 +122,7 @@ export function describeExposure({ listen, needsTls, insecure, ...given }: Expos
   );
 }
 
-/** Returns a warning about status pages that strangers may read, or undefined. TLS does not cover them. */
+/** Returns a warning if unauthenticated clients can read the status pages, or undefined. TLS does not cover them. */
 export function describeHttpExposure({
   http,
   authTokens,

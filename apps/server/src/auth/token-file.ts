@@ -15,7 +15,7 @@ export interface TokenFile {
   close(): void;
 }
 
-/** Milliseconds between two looks at the file. Polling also notices a link that leads elsewhere, as in Kubernetes. */
+/** Polling interval. Polling also detects a retargeted symlink, which is how Kubernetes updates secrets. */
 const pollMs = 1000;
 
 /** Reads the file of `--auth-tokens`, and again whenever it changes. Throws {@link UsageError}. */
@@ -29,7 +29,7 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
   };
   let version = await versionOf(path);
   let seen = version;
-  /** The reason that was logged for the file as it was seen last. */
+  /** The failure already logged for the current version of the file. */
   let failure: string | undefined;
   if (load() === 0) throw new UsageError(`${source} has no token: make one with ${startCommand('raft-server')} token`);
   const poll = async (): Promise<void> => {
@@ -45,7 +45,8 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
       if (tokens > 0) logger('info', `read ${path} again`, { tokens });
       else logger('warn', `${source} has no token any more: every client is rejected`);
     } catch (error) {
-      // A mistake in the file must not lock everybody out. The next poll tries again, as chmod changes no version.
+      // Keep the old tokens, so that an invalid file does not lock everyone out. Retry on the next poll, because a fix
+      // with chmod does not change the file's version.
       const reason = error instanceof Error ? error.message : String(error);
       if (reason !== failure) logger('error', `${reason}; the tokens from before stay valid`);
       failure = reason;
@@ -55,7 +56,7 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
   return { tokens: table.find, poll, close: () => clearInterval(timer) };
 }
 
-/** Differs after every change of the file. A pipe never changes, as it would be empty when it is read again. */
+/** Returns a value that changes whenever the file does. It is constant for a pipe, which cannot be reread. */
 async function versionOf(path: string): Promise<string> {
   return stat(path, { bigint: true }).then(
     (state) => (state.isFIFO() ? 'pipe' : `${state.ino} ${state.size} ${state.mtimeNs}`),
@@ -63,7 +64,10 @@ async function versionOf(path: string): Promise<string> {
   );
 }
 
-/** Throws {@link UsageError}. It names only a file that exists, as an operator may have put the secret itself there. */
+/**
+ * Throws {@link UsageError}. The error includes the path only if the file exists, because an operator may have passed
+ * the secret itself as the path.
+ */
 export function readSecretFile(path: string, flag: string): TextFile {
   try {
     return readTextFile(path, `${flag} ${path}`);

@@ -8,7 +8,7 @@ export const roles: readonly KvRole[] = ['read', 'write', 'admin'];
 /** More tokens make each look-up slow. */
 const maxTokens = 1000;
 
-/** A token of 192 random bits. People and secret scanners know it by its prefix. */
+/** Generates a token with 192 random bits. The prefix makes it recognizable to people and secret scanners. */
 export function makeToken(): string {
   return `raft_${randomBytes(24).toString('base64url')}`;
 }
@@ -27,7 +27,10 @@ interface Entry {
   readonly hash: Buffer;
 }
 
-/** Reads lines as {@link tokenLine} writes them; `#` starts a comment. Throws {@link UsageError}, never with a part of a line. */
+/**
+ * Parses lines in the {@link tokenLine} format; `#` starts a comment. Throws {@link UsageError}, whose message never
+ * includes file content.
+ */
 export function parseTokens(text: string, source: string): readonly Entry[] {
   const entries: Entry[] = [];
   for (const [at, line] of text.split('\n').entries()) {
@@ -44,7 +47,7 @@ export function parseTokens(text: string, source: string): readonly Entry[] {
   return entries;
 }
 
-/** The tokens in force. Connections keep their grant, so replacing the tokens takes effect on them too. */
+/** The active tokens. Connections hold a reference to their grant, so reloading also affects open connections. */
 export class TokenTable {
   #grants: readonly { readonly hash: Buffer; readonly grant: { name: string; role: KvRole | undefined } }[] = [];
 

@@ -2,8 +2,8 @@ import { checkName, parseAddress, splitList } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 
 /**
- * Reads the members of a cluster from `1=host:port,2=host:port`. With `anyAddress`, for a transport that connects to
- * none, an address is any text. Throws {@link UsageError}, which names `flag`.
+ * Parses cluster members from `1=host:port,2=host:port`. With `anyAddress` (for in-process transports), any string is a
+ * valid address. Throws {@link UsageError} with a message that names `flag`.
  */
 export function parsePeers(text: string, flag: string, anyAddress = false): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
@@ -32,7 +32,7 @@ export function parsePeers(text: string, flag: string, anyAddress = false): Read
   return peers;
 }
 
-/** Returns the addresses in one spelling, to compare them. `localhost` stands for both loopback addresses. */
+/** Normalizes an address for comparison. `localhost` expands to both loopback addresses. */
 function placesOf({ host, port }: { host: string; port: number }): string[] {
   const name = host.toLowerCase();
   return (name === 'localhost' ? ['127.0.0.1', '::1'] : [name]).map((one) => `${one} ${port}`);

@@ -2,7 +2,7 @@ import { nearest } from '@raft/cli';
 import { Lexer, parse, Parser } from 'yaml';
 import { UsageError } from '../usage-error.js';
 
-/** Tokens of YAML in a file, of which a line with a flag has about seven, and levels of nesting. */
+/** Limits on the number of YAML tokens (about seven per flag) and on nesting depth. */
 const maxTokens = 5000;
 const maxDepth = 16;
 
@@ -11,8 +11,8 @@ export function parseConfig(text: string, source: string, names: readonly string
   checkSize(text, source);
   let content: unknown;
   try {
-    // Every scalar is a text, so that an id 007 or a cluster 1.10 stays what it is. JSON is YAML too.
-    // The warnings of the parser are off, as they would copy lines of the file to stderr.
+    // Parse every scalar as a string, to preserve values such as 007 and 1.10. JSON is also valid YAML. Parser warnings
+    // are disabled because they would copy lines of the file to stderr.
     content = parse(text, { schema: 'failsafe', prettyErrors: true, logLevel: 'error' });
   } catch (error) {
     const [reason] = (error as Error).message.split('\n');
@@ -34,7 +34,7 @@ export function parseConfig(text: string, source: string, names: readonly string
   );
 }
 
-/** `parse` recurses for each level, and V8 can abort the process when the stack ends there. This pass does not recurse. */
+/** Checks the size without recursion. `parse` recurses per nesting level, and a stack overflow can abort V8. */
 function checkSize(text: string, source: string): void {
   const parser = new Parser();
   let tokens = 0;

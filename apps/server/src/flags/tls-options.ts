@@ -30,7 +30,7 @@ export async function openCertificates(
 ): Promise<TlsFiles | undefined> {
   if (tls === undefined) return undefined;
   const files = await openTlsFiles(tls.files, { nodeId: id, optional: tls.optional });
-  // No peer connects to a host that stands for every address of the machine.
+  // Peers never connect to a wildcard address.
   const { host } = parseAddress(advertise, '--advertise');
   const isReachable = host !== '0.0.0.0' && host !== '::';
   for (const risk of files.describeRisks(isReachable ? host : undefined)) logger('warn', risk);

@@ -21,9 +21,9 @@ export interface RunningServer {
   /** The address of `/status` with the actual port. */
   readonly http: string | undefined;
   status(): NodeStatus;
-  /** Logs the progress of the start, and calls `up` at its end: see {@link logStartup}. */
+  /** Logs startup progress and calls `up` when startup completes. See {@link logStartup}. */
   announce(up: (waitsFor: string | undefined) => void): void;
-  /** Transfers leadership to another node if this one leads. Takes at most some seconds, and never rejects. */
+  /** Transfers leadership if this node is the leader. Takes at most a few seconds and never rejects. */
   transferLeadership(): Promise<void>;
   /** Stops the HTTP server, then the node, then the transport. */
   close(): Promise<void>;
@@ -38,10 +38,10 @@ export interface ComposeOptions extends ServerOptions {
   onFatal(error: RaftError): void;
 }
 
-/** Fewer characters are no long random text. */
+/** A shorter token is too short to be a strong random secret. */
 const minTokenLength = 16;
 
-/** Bytes of recent changes that the map keeps for watches; fewer if the heap is small. */
+/** Maximum bytes of change history that the key-value store keeps for watches. Reduced if the heap is small. */
 const maxHistoryBytes = 64 * 1024 * 1024;
 
 /**
@@ -123,7 +123,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     await transport.close();
   };
   try {
-    // The ports come first, so that a port in use leaves no new storage behind.
+    // Bind the ports first, so that a port conflict does not leave newly created storage behind.
     await transport.start();
     if (options.transport.listens) logClientLimit(options.limits, logger);
     if (options.http !== undefined) {
@@ -150,10 +150,10 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   };
 }
 
-/** Most milliseconds that a stopping server waits for the transfer. */
+/** Maximum time to wait for the leadership transfer during shutdown. */
 const maxTransferMs = 3000;
 
-/** Transfers leadership before a stop, so that the cluster needs no election timeout to notice. */
+/** Transfers leadership before shutdown, so that failover does not have to wait for an election timeout. */
 async function transferLeadership(node: Server, electionTimeoutMs: number, logger: Logger): Promise<void> {
   const { role, membership } = node.status();
   if (role !== 'leader' || membership.voters.every((id) => id === node.id)) return;

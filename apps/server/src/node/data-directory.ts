@@ -5,8 +5,8 @@ import { detectStorage } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 
 /**
- * Creates the directory of `--data`, and checks that it is writable and has no data of another storage: beside them the
- * node would start as a new one. Throws {@link UsageError}.
+ * Creates the `--data` directory and checks that it is writable. Rejects data from another storage backend, because the
+ * node would ignore it and start empty. Throws {@link UsageError}.
  */
 export async function prepareDirectory(directory: string, storageName: string): Promise<void> {
   let files: string[];

@@ -24,7 +24,7 @@ export async function checkEarlierData({ id, clusterId, peers, directory }: Opti
   if (directory === '') return 'none';
   const path = join(directory, markName);
   if (!(await hasData(directory))) {
-    // The mark is left from data that were deleted.
+    // Remove a stale marker left over from deleted data.
     await rm(path, { force: true }).catch(() => undefined);
     return 'none';
   }
@@ -36,7 +36,7 @@ export async function checkEarlierData({ id, clusterId, peers, directory }: Opti
   );
 }
 
-/** To be called after the storage has created its files, since that needs an empty directory. */
+/** Call this after the storage backend has created its files, because the backend requires an empty directory. */
 export async function writeFoundedMark({ peers, directory }: Options): Promise<void> {
   if (directory !== '' && peers !== undefined) await writeFile(join(directory, markName), `${listMembers(peers)}\n`);
 }

@@ -11,8 +11,8 @@ export function hasOwnHeap(): boolean {
 }
 
 /**
- * Runs the same program in a child process with a heap of this size, and returns its exit code. V8 reads the heap size
- * only at the start of a process. Each of the two processes ends with the other.
+ * Reruns this command in a child process with the given heap size and returns its exit code. V8 reads the heap size
+ * only at process startup. If either process exits, so does the other.
  */
 export async function runWithHeap(mebibytes: number): Promise<number> {
   const args = [...process.execArgv, `--max-old-space-size=${mebibytes}`, ...process.argv.slice(1)];
@@ -26,8 +26,8 @@ export async function runWithHeap(mebibytes: number): Promise<number> {
 }
 
 /**
- * Receives the parent's signals, and ends if the parent is killed. A terminal sends its signals to both processes: each
- * signal counts once.
+ * Handles signals forwarded by the parent, and exits if the parent is killed. A terminal signals both processes, so
+ * signals are deduplicated.
  */
 export function followParent(): void {
   for (const signal of signals) {
@@ -41,6 +41,6 @@ export function followParent(): void {
     });
   }
   process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
-  // The channel to the parent does not keep a process alive that has failed to start.
+  // Do not let the IPC channel keep the process alive after a failed startup.
   process.channel?.unref();
 }

@@ -11,7 +11,7 @@ export function maxViewers(): number {
 /** Requests in flight on one connection. A client that pipelines more loses the connection. */
 const maxPipelined = 32;
 
-/** Beyond a limit the oldest connection is closed and the new one is served, so that a probe always gets its answer. */
+/** Evicts the oldest connection when a limit is reached, so that health probes always get a response. */
 export function limitConnections(server: Server): void {
   // A third is for connections without a request. Viewers can take only half of those with one in flight.
   const maxIdle = maxViewers();

@@ -22,12 +22,12 @@ export interface Log {
   flush(timeoutMs: number): Promise<void>;
 }
 
-/** Bytes that may wait for a slow reader. */
+/** Maximum bytes buffered for a slow reader. */
 const maxWaitingBytes = 256 * 1024;
 
 /**
- * Writes one event per line, as a JSON object or as text for people. If the reader is slow, lines that exceed the buffer are dropped, and counted in a
- * line as soon as there is room. If the reader has ended, nothing is written.
+ * Writes one event per line, as JSON or human-readable text. If the reader is slow, lines that overflow the buffer are
+ * dropped, and their count is logged once there is space. Nothing is written after the reader closes the stream.
  */
 export function createLog(
   level: LogLevelName,
@@ -58,7 +58,7 @@ export function createLog(
 function asText(line: string): string {
   const { level, time, msg, ...fields } = JSON.parse(line) as Record<string, unknown>;
   const rest = Object.entries(fields).map(([name, value]) => {
-    // The stack of an error takes many lines, and the JSON format has it.
+    // Omit the multi-line stack trace. The JSON format includes it.
     const { message } = (value ?? {}) as { message?: unknown };
     const shown = name === 'error' && typeof message === 'string' ? message : value;
     return `${name}=${typeof shown === 'string' && /^[^\s"=]+$/.test(shown) ? shown : JSON.stringify(shown)}`;
@@ -90,7 +90,7 @@ function boundedSink(output: Output, render: (line: string) => string): Sink {
       if (isClosed) return;
       if (output.writableLength > maxWaitingBytes) {
         dropped += 1;
-        // The next line may be long in coming.
+        // Report the drop as soon as the buffer drains, because the next log line may not come for a long time.
         if (dropped === 1) output.write('', reportDropped);
         return;
       }

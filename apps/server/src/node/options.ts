@@ -168,7 +168,7 @@ export interface ServerOptions extends AuthOptions {
   readonly stopOnStdinEnd: boolean;
 }
 
-/** Checks everything that needs neither disk nor network. Throws {@link UsageError}. */
+/** Runs all validation that needs no disk or network access. Throws {@link UsageError}. */
 export function readOptions(line: CommandLine): ServerOptions {
   const id = line.require(cluster.id, 'the id of this node, such as 1');
   const values = line.read({
@@ -188,7 +188,7 @@ export function readOptions(line: CommandLine): ServerOptions {
       '--join needs an address to listen on, at which the cluster reaches this node: add --listen HOST:PORT',
     );
   }
-  // For a transport that does not listen, an address is any text.
+  // A transport that does not listen accepts any string as an address.
   if (transport.listens) for (const flag of [network.listen, network.advertise]) checkAddress(line, flag);
   checkAddress(line, monitoring.http);
   const options = {

@@ -7,8 +7,8 @@ export interface SameClusterOptions {
   readonly directory: string;
   readonly peers: ReadonlyMap<NodeId, Address> | undefined;
   /**
-   * Milliseconds to wait for answers. It should be below the election timeout, before which a node alone serves
-   * nothing.
+   * Time to wait for responses, in milliseconds. Should be less than the election timeout, because a lone node serves
+   * no requests until then.
    */
   readonly timeoutMs: number;
 }
@@ -17,9 +17,9 @@ type Own = Pick<NodeStatus, 'clusterUuid' | 'groupId' | 'stores'>;
 type Answer = 'same cluster' | 'none' | { readonly mismatch: string };
 
 /**
- * Throws {@link UsageError} if the data belong to another cluster than the nodes of `--peers`: clients would find two
- * clusters at the same addresses. Nodes without a timely answer do not count, and one of the data's own cluster is
- * enough.
+ * Throws {@link UsageError} if the data belongs to a different cluster than the `--peers` nodes, because clients would
+ * find two clusters at the same addresses. Nodes that do not respond in time are ignored. The check passes if any node
+ * belongs to the same cluster as the data.
  */
 export async function checkSameCluster(
   transport: Pick<Transport, 'probe'>,
@@ -49,10 +49,10 @@ async function probeMember(
 ): Promise<Answer> {
   try {
     const found = (await transport.probe?.(address, id))?.get(own.groupId);
-    // Earlier versions began clusters without a UUID, whose members are known by their storages.
+    // If the cluster has no UUID, identify its members by their store IDs.
     const recorded = own.stores?.[id] ?? '';
     const isNamed = found !== undefined && found.clusterUuid !== '';
-    // An empty node belongs to no cluster. A member that has no UUID yet is known by its storage.
+    // An empty node belongs to no cluster. A member without a UUID is identified by its store ID.
     if (!isNamed) return recorded !== '' && found?.storeId === recorded ? 'same cluster' : 'none';
     if (own.clusterUuid !== '' || recorded === '' || found.storeId === recorded) return 'same cluster';
     const whose = `${address} answers, but it belongs to the cluster ${found.clusterUuid}`;

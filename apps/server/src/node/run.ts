@@ -9,9 +9,9 @@ import { describeFlagMismatch, writeFoundedMark, checkEarlierData } from './earl
 import { exitCodes, UsageError } from '../usage-error.js';
 import { version } from '../version.js';
 
-/** Most milliseconds of a clean stop, including the last log lines. */
+/** Time limit for a graceful shutdown, including flushing the log. */
 const stopTimeoutMs = 8_000;
-/** The same after a fatal error, when there is less to finish. */
+/** Time limit for shutdown after a fatal error, when there is less work to finish. */
 const fatalTimeoutMs = 3_000;
 const flushTimeoutMs = 1_000;
 
@@ -110,7 +110,7 @@ async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): 
   else if (outcome.kind === 'late') log.line(`raft-server: not stopped within ${stopTimeoutMs} ms, ended by force`);
   else if (outcome.kind === 'failed') log.line(`raft-server: ${messageOf(outcome.error)}`);
   await log.flush(flushTimeoutMs);
-  // `process.exit` waits for threads that read and write files, and a broken disk can block them for ever.
+  // Use SIGKILL because `process.exit` waits for file I/O threads, which a failed disk can block forever.
   if (outcome.kind === 'late') process.kill(process.pid, 'SIGKILL');
   process.exit(exitCode(ending, outcome));
 }

@@ -1,16 +1,16 @@
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
 import type { Output } from './log.js';
 
-/** Milliseconds until a reader that had no room is tried again. */
+/** Delay before retrying a write when the reader's buffer is full. */
 const retryMs = 20;
 
 /**
- * Opens stderr for a log whose reader must not hold up the process. Node.js waits for a terminal, which stands still
- * after Ctrl-S. It waits for a pipe too, once another program that shares the pipe has made it blocking, as Node.js
- * itself does when it ends. Therefore both are opened anew, because that mode belongs to each opening.
+ * Opens stderr so that a slow reader cannot block the process. Node.js writes to a terminal synchronously, so Ctrl-S
+ * would stall the server. Pipe writes also block once another process that shares the pipe sets it to blocking mode, as
+ * Node.js does on exit. The mode belongs to the open file description, so terminals and pipes are reopened.
  */
 export function openStderr(): Output {
-  // Node.js writes its own warnings here. Without a listener, a reader that has ended would end the process.
+  // Node.js writes its own warnings here. Without an error listener, a closed pipe would crash the process.
   process.stderr.on('error', () => {});
   // Without `bigint`, Node.js 20 no longer resolves links when it imports a module.
   const isPipe = fstatSync(2, { bigint: true }).isFIFO();
@@ -19,14 +19,14 @@ export function openStderr(): Output {
     const { O_WRONLY, O_NONBLOCK, O_NOCTTY } = constants;
     return new NonBlockingOutput(openSync('/proc/self/fd/2', O_WRONLY | O_NONBLOCK | O_NOCTTY));
   } catch {
-    // Other systems than Linux have no such file, and a pipe may belong to another user.
+    // The file exists only on Linux, and the pipe may belong to another user.
     return process.stderr;
   }
 }
 
 export class NonBlockingOutput implements Output {
   readonly #fd: number;
-  /** What the reader has not taken yet. */
+  /** Output that has not been written yet. */
   #waiting: Uint8Array[] = [];
   #written: (() => void)[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -50,7 +50,10 @@ export class NonBlockingOutput implements Output {
     return this.writableLength === 0;
   }
 
-  /** A function that is made within `catch` would keep the error, its stack the timer before, and so every attempt. */
+  /**
+   * Defined here to avoid a memory leak. A closure created inside `catch` would retain the error, whose stack retains
+   * the previous timer, and therefore every earlier attempt.
+   */
   readonly #retry = (): void => this.#flush();
 
   #flush(): void {
