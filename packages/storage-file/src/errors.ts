@@ -6,8 +6,8 @@ import { CorruptionError } from '@raft/storage-common/internal';
 const fullCodes: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
 /**
- * Turns a file system's error into a {@link StorageError}. `action` completes the sentence "cannot …". With `broken`, a full disk
- * counts as any other error, because something may have been written.
+ * Converts a file system error to a {@link StorageError}. `action` completes the sentence "cannot …". With `broken`, a
+ * full disk is treated like any other I/O error, because data may have been partially written.
  */
 export function storageError(error: unknown, action: string, broken?: 'broken'): StorageError {
   if (error instanceof StorageError) return error;
@@ -21,7 +21,7 @@ export function diskFull(action: string, options?: { cause?: unknown }): Storage
   return new StorageError('RAFT_STORAGE_FULL', `cannot ${action}: the disk is full, free some space`, options);
 }
 
-/** Runs file operations, and turns their errors into {@link StorageError}s. For the other arguments see {@link storageError}. */
+/** Runs file operations and converts their errors with {@link storageError}, which documents the other arguments. */
 export async function withContext<T>(action: string, run: () => Promise<T>, broken?: 'broken'): Promise<T> {
   try {
     return await run();
@@ -33,11 +33,11 @@ export async function withContext<T>(action: string, run: () => Promise<T>, brok
 export interface DamagePlace {
   readonly path: string;
   readonly offset: number;
-  /** The log entries that cannot be read because of the damage. */
+  /** The log entries that the corruption makes unreadable. */
   readonly entries?: IndexRange | undefined;
 }
 
-/** `RAFT_STORAGE_CORRUPT`, with the place of the damage. */
+/** A `RAFT_STORAGE_CORRUPT` error that carries the location of the corruption. */
 export class DamageError extends CorruptionError {
   readonly place: DamagePlace;
 
@@ -51,7 +51,7 @@ export class DamageError extends CorruptionError {
   }
 }
 
-/** Damage in the log, with the entries that it concerns: from `nextIndex` to `lastIndex`, or to an unknown end. */
+/** Creates the error for log corruption that affects entries `nextIndex` to `lastIndex`, or to an unknown end. */
 export function logDamage(
   { path, brokenAt, nextIndex }: { readonly path: string; readonly brokenAt: number; readonly nextIndex: number },
   why: string,

@@ -35,18 +35,19 @@ import type { OpenedDirectory } from './start/open-directory.js';
 const MiB = 1024 * 1024;
 
 export interface FileStorageOptions {
-  /** The data directory; it is made if it does not exist. Only one storage at a time can open it. */
+  /** The data directory, created if it does not exist. Only one storage instance can have it open at a time. */
   readonly directory: string;
   /** Size of a log segment, from 128 KiB to 1 GiB. Default 16 MiB. A batch that needs more gets a larger segment. */
   readonly segmentBytes?: number;
   readonly logger?: Logger;
-  /** For tests: a file system that fails. Default: the process's own. */
+  /** A file system for fault injection in tests. Defaults to the real file system. */
   readonly fileSystem?: FileSystem;
 }
 
 /**
- * Keeps a log in segment files and the latest snapshot in a file of its own. Batches that arrive while a write is in flight are
- * written together, with one sync. Throws {@link InvalidArgumentError} for invalid options.
+ * Creates a storage backend that keeps the log in segment files and the latest snapshot in a separate file. Batches
+ * that arrive while a write is in flight are written together with one fsync (group commit). Throws {@link
+ * InvalidArgumentError} for invalid options.
  */
 export function fileStorage(options: FileStorageOptions): Storage {
   warnOfMisspeltOptions(options, { directory: true, segmentBytes: true, logger: true, fileSystem: true });
@@ -60,7 +61,7 @@ export function fileStorage(options: FileStorageOptions): Storage {
 
 type Release = () => Promise<void>;
 
-/** What exists only while the storage is open. */
+/** State that exists only while the storage is open. */
 interface Open {
   readonly store: SuperblockFile;
   readonly writer: LogWriter;
@@ -71,7 +72,7 @@ interface Open {
   snapshot: StoredSnapshot | undefined;
   /** The snapshot in progress. */
   writing: Promise<SnapshotWriter> | undefined;
-  /** Resolves when the work in the background is done, which runs one task at a time. */
+  /** Resolves when all background tasks have finished. They run one at a time. */
   background: Promise<void>;
 }
 
@@ -137,7 +138,8 @@ class FileStorage implements Storage {
     });
     const { state, index } = writer;
     try {
-      // The cluster may count on the restored entries from now on, so later damage to them must not pass for a torn write.
+      // Record the restored entries as durable. The cluster may rely on them from now on, so later corruption must not
+      // be mistaken for a torn write.
       await recordDurable(store, writer);
     } catch (error) {
       failure.fail(error as StorageError);
@@ -224,7 +226,10 @@ class FileStorage implements Storage {
     }
   }
 
-  /** Removes the previous snapshot once the new one is durable and in the superblock. Its readers go on, as they have the file open. */
+  /**
+   * Records the new snapshot in the superblock once it is durable, then removes the previous one. Readers of the
+   * previous snapshot are unaffected because they hold the file open.
+   */
   async #replaceSnapshot(open: Open, snapshot: StoredSnapshot): Promise<void> {
     const { directory } = this.#options;
     const previous = open.snapshot;
@@ -278,7 +283,7 @@ class FileStorage implements Storage {
     }
   }
 
-  /** A logger must not throw. If it does, its error must not replace the one that is being logged. */
+  /** Logs a message. Catches exceptions from the logger so that they cannot mask the error being logged. */
   #log(level: LogLevel, message: string): void {
     try {
       this.#logger(level, message);
@@ -296,7 +301,7 @@ class FileStorage implements Storage {
     return open;
   }
 
-  /** Runs a task after the earlier ones. Tasks that have not started when the storage is closed are left to the next start. */
+  /** Queues a background task. Tasks that have not started when the storage closes are deferred to the next startup. */
   #inBackground(task: (open: Open) => Promise<void>): void {
     const open = this.#open;
     if (open === undefined) return;

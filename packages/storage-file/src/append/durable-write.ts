@@ -3,9 +3,8 @@ import { diskFull, storageError, withContext } from '../errors.js';
 import type { ActiveSegment } from './segment-supply.js';
 
 /**
- * Writes at the end of the segment, whose file makes each write durable. Rejects with `RAFT_STORAGE_FULL` only when nothing of
- * the bytes is left on the disk. The disk can be full although the segment's blocks exist: a copy-on-write file system takes new
- * ones.
+ * Writes durably at the end of the segment. Rejects with `RAFT_STORAGE_FULL` only if no part of the write remains on
+ * disk. Even a preallocated segment can run out of space, because copy-on-write file systems allocate new blocks.
  */
 export async function writeDurably({ file, path, tail }: ActiveSegment, bytes: Buffer): Promise<void> {
   const action = `write ${path} at ${tail}`;

@@ -19,11 +19,11 @@ import { batchBytesBound, WriteEncoder } from './write-encoder.js';
 /** Batches are combined into one write up to this size. A larger batch is written alone. */
 const writeBytes = 4 * 1024 * 1024;
 /**
- * Entries leave so much room at the end of a segment. When the disk is too full for another segment, truncations and compactions
- * still fit there. Terms and votes do not need it, because they can go to the superblock.
+ * Space that entries leave free at the end of a segment, so that truncations and compactions still fit when the disk is
+ * too full for another segment. Terms and votes do not need it because they can be written to the superblock.
  */
 const reserveBytes = 64 * 1024;
-/** An upper bound of a segment's preamble and header. */
+/** Upper bound on the size of a segment's preamble and header. */
 const beginningBytes = 16 * 1024;
 
 export interface LogWriterOptions {
@@ -50,7 +50,7 @@ interface Pending {
   readonly batch: LogBatch;
   readonly change: LogChange;
   readonly control: Uint8Array;
-  /** An upper bound of its bytes in the log. */
+  /** Upper bound on the batch's encoded size in bytes. */
   readonly bound: number;
   readonly resolve: () => void;
   readonly reject: (error: StorageError) => void;
@@ -139,7 +139,7 @@ export class LogWriter {
     }
   }
 
-  /** After a full disk the storage goes on, because nothing of the queue is on the disk. Any other error ends it. */
+  /** Rejects all queued batches. A full disk is recoverable because none of them is on disk; other errors are fatal. */
   #rejectAll(error: StorageError): void {
     const { failure } = this.#options;
     const isFull = error.code === 'RAFT_STORAGE_FULL' && failure.error === undefined;
@@ -186,10 +186,11 @@ export class LogWriter {
     if (before !== undefined) await withContext(`close ${before.path}`, () => before.file.close());
   }
 
-  /** Undefined when the disk is full and `first` can go to the superblock. */
+  /** Returns the next segment, or undefined if the disk is full and `first` can be written to the superblock. */
   async #nextSegment(first: Pending): Promise<ActiveSegment | undefined> {
     const isHardState = hardStateAlone(first) !== undefined;
-    // A vote does not try again: on a full disk that takes long, and takes the last space from other programs.
+    // Do not retry the allocation for a vote. On a full disk it is slow and takes the remaining space from other
+    // applications.
     if (isHardState && this.#supply.isFull) return undefined;
     try {
       return await this.#supply.take(first.bound + beginningBytes + reserveBytes);
@@ -208,7 +209,7 @@ export class LogWriter {
     first.resolve();
   }
 
-  /** Makes the next segment once this one is half full, so that no append has to wait for it. */
+  /** Preallocates the next segment once the active one is half full, so that appends do not wait for it. */
   #prepareNext(): void {
     const active = this.#active;
     if (active === undefined || active.tail > active.bytes / 2) this.#supply.prepare();

@@ -4,7 +4,10 @@ import { diskFull, storageError, withContext } from '../errors.js';
 import { segmentPath, temporarySuffix } from '../format/layout.js';
 
 const zeros: Buffer = Buffer.alloc(1024 * 1024);
-/** On a full disk, the shortest time between two attempts in the background. Each attempt takes the last space from other programs. */
+/**
+ * Minimum interval between background allocation attempts on a full disk. Each attempt temporarily takes the remaining
+ * space from other applications.
+ */
 const retryMs = 1000;
 
 /** The segment that is appended to. */
@@ -25,13 +28,16 @@ export interface SupplyOptions {
   readonly directory: string;
   readonly segmentBytes: number;
   readonly nextId: number;
-  /** Whether that segment exists already, all zeros. */
+  /** Whether segment `nextId` already exists and is zero-filled. */
   readonly isReady: boolean;
-  /** Called at an error that ends the storage, which a full disk does not. */
+  /** Called on a fatal error. A full disk is not fatal. */
   readonly onFailure: (error: StorageError) => void;
 }
 
-/** Fills segments with zeros ahead of use. Appends then overwrite existing blocks: a sync has no metadata to write, and the space is there. */
+/**
+ * Preallocates segments by filling them with zeros. Appends then overwrite existing blocks, so the space is already
+ * reserved and fsync has no metadata to write.
+ */
 export class SegmentSupply {
   readonly #options: SupplyOptions;
   #nextId: number;
@@ -48,12 +54,12 @@ export class SegmentSupply {
     this.#readyBytes = options.isReady ? options.segmentBytes : 0;
   }
 
-  /** Whether the last attempt to make a segment found the disk full. */
+  /** Whether the last allocation failed because the disk was full. */
   get isFull(): boolean {
     return this.#making === undefined && this.#error?.code === 'RAFT_STORAGE_FULL';
   }
 
-  /** Makes the next segment in the background, unless it exists or is being made. */
+  /** Preallocates the next segment in the background, unless it exists or is already being created. */
   prepare(): void {
     if (this.#readyBytes > 0 || this.#making !== undefined) return;
     if (this.#error !== undefined && performance.now() - this.#failedAt < retryMs) return;
@@ -93,7 +99,9 @@ export class SegmentSupply {
     await this.#making;
   }
 
-  /** Never rejects: `take` throws the error of a full disk later, `onFailure` gets any other one at once. */
+  /**
+   * Creates a segment. Never rejects: `take` reports a full disk later, and other errors go to `onFailure` immediately.
+   */
   async #make(bytes: number): Promise<void> {
     const { fileSystem, directory, onFailure } = this.#options;
     const path = segmentPath(directory, this.#nextId);
@@ -123,7 +131,8 @@ export class SegmentSupply {
       if (this.#stopped) throw diskFull(`make ${path}`, { cause: new Error('the storage was closed') });
       const part = at + zeros.length <= bytes ? zeros : zeros.subarray(0, bytes - at);
       if ((await file.write(part, at)) < part.length) throw diskFull(`write ${path}`);
-      // Appends wait behind a sync, so it must be short. Once they wait for this segment, fewer syncs serve them sooner.
+      // Sync after each chunk to keep syncs short, because appends queue behind them. If appends are already waiting
+      // for this segment, sync only at the end to finish sooner.
       if (!this.#isAwaited || at + part.length === bytes) await file.sync();
     }
   }

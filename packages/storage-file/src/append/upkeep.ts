@@ -6,7 +6,10 @@ import { segmentName, segmentPath, snapshotName, storeFileName } from '../format
 import type { StoredSnapshot } from '../format/records.js';
 import type { LogWriter } from './log-writer.js';
 
-/** Records the end of the log in the superblock. A start takes damage before this position for damage, not for a torn write. */
+/**
+ * Records the end of the log in the superblock. At startup, invalid data before this position is treated as corruption
+ * instead of a torn write.
+ */
 export async function recordDurable(store: SuperblockFile, { active }: LogWriter): Promise<void> {
   if (active === undefined) return;
   const { durable } = store.superblock;
@@ -14,7 +17,7 @@ export async function recordDurable(store: SuperblockFile, { active }: LogWriter
   await store.update({ durable: { segment: active.id, offset: active.tail } });
 }
 
-/** Removes the segments that hold compacted entries only. The order is oldest first, so that a crash leaves no gap in the log. */
+/** Removes fully compacted segments, oldest first so that a crash cannot leave a gap in the log. */
 export async function removeCompactedSegments(
   fileSystem: FileSystem,
   directory: string,
@@ -30,7 +33,7 @@ export async function removeCompactedSegments(
   }
 }
 
-/** The files that the next start needs. */
+/** Returns the files required for the next startup. */
 export function requiredFiles(writer: LogWriter, snapshot: StoredSnapshot | undefined): RequiredFiles {
   const { ids, active } = writer;
   const needed = firstNeededSegment(writer);

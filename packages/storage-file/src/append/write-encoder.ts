@@ -10,7 +10,7 @@ import type { FramePlace } from '../log/sparse-index.js';
 const frameTargetBytes = 256 * 1024;
 const largestKeptBuffer = 4 * 1024 * 1024;
 
-/** An upper bound of the bytes that {@link WriteEncoder.batch} takes. */
+/** Returns an upper bound on the number of bytes that {@link WriteEncoder.batch} writes. */
 export function batchBytesBound(controlBytes: number, entries: readonly Entry[]): number {
   let bytes = controlBytes + entries.length * ENTRY_HEADER_BYTES;
   for (const entry of entries) bytes += entry.data.length;
@@ -71,8 +71,8 @@ export class WriteEncoder {
   }
 
   /**
-   * `bound` is the result of {@link batchBytesBound}. `firstIndex` is the index of the first entry; without entries, of the one that
-   * would come next. Returns where the frames with entries lie.
+   * Encodes a batch and returns the positions of the frames that contain entries. `bound` is the result of {@link
+   * batchBytesBound}. `firstIndex` is the index of the first entry, or the next index if there are no entries.
    */
   batch(control: Uint8Array, entries: readonly Entry[], firstIndex: LogIndex, bound: number): FramePlace[] {
     this.#reserve(bound);
@@ -108,7 +108,7 @@ export class WriteEncoder {
   ): void {
     const at = this.#length;
     const { controlBytes, firstIndex, count, flags, type } = fields;
-    // Every field is listed, because every write comes here, and spreading objects costs many times as much.
+    // List the fields explicitly because this is the hot write path and object spread is many times slower.
     const header = {
       segment: this.#segment,
       offset: this.#start + at,

@@ -1,26 +1,29 @@
 import type { DirectoryWatch, DirectoryWatchOptions } from '@raft/storage-common';
 
 /**
- * The file system, as far as the storage uses it. The default is the process's own; tests pass one that fails.
- * Methods reject with the system's errors (`code` such as `ENOSPC`), unless documented otherwise.
+ * The file system operations that the storage uses. Tests provide an implementation that injects faults. Unless
+ * documented otherwise, methods reject with system errors (with a `code` such as `ENOSPC`).
  */
 export interface FileSystem {
   open(path: string, mode: OpenMode): Promise<File>;
-  /** Makes a directory and its parents. */
+  /** Creates a directory and any missing parents. */
   makeDirectory(path: string): Promise<void>;
   /** Names in a directory, unordered. */
   list(directory: string): Promise<string[]>;
   /** Replaces `to`. Durable only after {@link syncDirectory}. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
-  /** The contents are durable once this has resolved, the name is not. `to` must not exist; it may share blocks with `from`. */
+  /**
+   * Copies a file. Once this resolves, the contents are durable but the directory entry is not. `to` must not exist and
+   * may share blocks with `from`.
+   */
   copy(from: string, to: string): Promise<void>;
-  /** Makes the names in a directory durable. */
+  /** Makes the directory's entries durable (fsync). */
   syncDirectory(path: string): Promise<void>;
   /**
-   * Locks a directory until the returned function is called or the process ends, however it ends. Calls `warn` when the lock
-   * cannot exclude every other process. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` when another storage has the lock, in
-   * this process or another.
+   * Locks a directory until the returned function is called or the process exits for any reason. Calls `warn` if the
+   * lock cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if another storage
+   * instance, in any process, holds the lock.
    */
   lock(directory: string, warn: (message: string) => void): Promise<() => Promise<void>>;
   /** Reports files that are deleted or replaced while the storage is open. Without it, that goes undetected. */
@@ -49,7 +52,7 @@ export interface File {
   close(): Promise<void>;
 }
 
-/** Rejects with `ENOSPC` when not all bytes were written, as a full disk is the reason for that. */
+/** Writes all of `bytes`. A short write indicates a full disk, so it rejects with `ENOSPC`. */
 export async function writeWhole(file: File, bytes: Uint8Array, offset: number): Promise<void> {
   const written = await file.write(bytes, offset);
   if (written < bytes.length) throw Object.assign(new Error('short write'), { code: 'ENOSPC' });

@@ -1,6 +1,6 @@
 import type { File } from './file-system.js';
 
-/** A buffer that shows one section of a file at a time, for reading forwards in large steps. */
+/** A sliding buffer over a file, for sequential reads in large chunks. */
 export class FileWindow {
   readonly #file: File;
   readonly #stepBytes: number;

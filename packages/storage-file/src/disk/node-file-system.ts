@@ -9,8 +9,8 @@ import type { File, FileSystem, OpenMode } from './file-system.js';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE, O_CREAT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR } = fs.constants;
 
-// On Linux a write to an O_DSYNC file replaces write and fdatasync, which saves a trip through the thread pool. Elsewhere the flag
-// is missing or, as on macOS, does not flush the drive's cache, whereas fdatasync does.
+// On Linux, O_DSYNC combines write and fdatasync, which saves a thread pool round trip. On other platforms the flag is
+// unavailable or, as on macOS, does not flush the drive's cache as fdatasync does.
 const writesThrough = process.platform === 'linux';
 
 const flags: Readonly<Record<OpenMode, number>> = {
@@ -32,7 +32,7 @@ export const nodeFileSystem: FileSystem = {
     const whole = normalize(path);
     const first = await mkdir(whole, { recursive: true, mode: 0o700 });
     if (first === undefined) return;
-    // A relative path stays one: the directories above it may be ones that the process must not read.
+    // Keep relative paths relative, because the process may lack permission to read the ancestor directories.
     for (let made = whole; made !== dirname(made); made = dirname(made)) {
       await syncDirectory(dirname(made));
       if (resolve(made) === resolve(first)) return;
@@ -53,12 +53,12 @@ export const nodeFileSystem: FileSystem = {
 type Done<T> = (error: Error | null, value: T) => void;
 
 /**
- * A write of up to this many bytes that need not reach the disk is done at once: it takes ten microseconds, and a trip through the thread
- * pool takes a hundred.
+ * Non-durable writes up to this size are synchronous. They take about 10 microseconds, compared with about 100 for a
+ * thread pool round trip.
  */
 const shortWriteBytes = 512;
 
-/** Uses the callback functions of `fs`, which are faster than file handles, as a write then costs one promise only. */
+/** Uses the `fs` callback API, which is faster than file handles because each write needs only one promise. */
 class NodeFile implements File {
   readonly #path: string;
   #fd: number | undefined;
@@ -108,7 +108,7 @@ class NodeFile implements File {
     return (await this.#run<fs.Stats>((fd, ended) => fs.fstat(fd, ended))).size;
   }
 
-  /** The descriptor's number is reused by the next file that is opened, so no operation may outlive this call. */
+  /** Waits for in-flight operations before closing, because the next opened file may reuse the descriptor number. */
   async close(): Promise<void> {
     const fd = this.#openFd();
     this.#fd = undefined;
@@ -128,7 +128,8 @@ class NodeFile implements File {
         if (error) reject(error);
         else resolve(value);
       });
-      // An operation that throws has not started, so it is counted afterwards. None ends before this turn of the event loop does.
+      // Count the operation only after it has started, because it may throw synchronously. Its callback cannot run
+      // before this line.
       this.#inFlight++;
     });
   }

@@ -41,7 +41,8 @@ export class SuperblockFile {
 
   async #write(changed: Superblock): Promise<void> {
     const before = this.#superblock;
-    // Votes and identities go into both slots: the older slot, which counts when the newer one is damaged, must not contradict them.
+    // Write hard state and identity changes to both slots. The older slot is the fallback if the newer one is corrupt,
+    // so it must not contradict them.
     const times = changed.hardState === before.hardState && changed.identity === before.identity ? 1 : 2;
     for (let i = 0; i < times; i++) {
       const next = { ...changed, generation: this.#superblock.generation + 1 };
@@ -54,7 +55,10 @@ export class SuperblockFile {
     }
   }
 
-  /** Records up to where the log is durable, without a sync: good enough for a crash of this process. Calls must not overlap. */
+  /**
+   * Records the durable end of the log without an fsync, which is enough to survive a process crash. Calls must not
+   * overlap.
+   */
   mark(place: LogPlace): Promise<void> {
     encodeMark(this.#mark, place);
     return withContext(`write ${this.#path}`, () => writeWhole(this.#file, this.#mark, MARK_OFFSET), 'broken');
@@ -66,7 +70,7 @@ export class SuperblockFile {
   }
 }
 
-/** Makes the superblock of a new store, with a random store id. */
+/** Creates the superblock of a new store, with a random store ID. */
 export async function createStore(
   fileSystem: FileSystem,
   directory: string,
@@ -76,7 +80,7 @@ export async function createStore(
   return writeNewSuperblock(fileSystem, directory, newSuperblock({ clusterId, nodeId, groupId, storeId }, storeId));
 }
 
-/** The file gets its name only once it is durable. */
+/** Writes the superblock to a temporary file and renames it once it is durable. */
 export async function writeNewSuperblock(
   fileSystem: FileSystem,
   directory: string,
@@ -92,7 +96,7 @@ export async function writeNewSuperblock(
     } finally {
       await made.close();
     }
-    // This comes first, so that a directory with a superblock is known to survive a loss of power.
+    // Sync the directory's own entry first, so that any directory with a superblock survives a power failure.
     await syncName(directory, (path) => fileSystem.syncDirectory(path));
     await fileSystem.rename(path + temporarySuffix, path);
     await fileSystem.syncDirectory(directory);
@@ -110,7 +114,10 @@ export async function reopenSuperblock(
   return new SuperblockFile(await withContext(`open ${path}`, () => fileSystem.open(path, 'write')), path, superblock);
 }
 
-/** Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` when the directory belongs to another node, `RAFT_STORAGE_CORRUPT` for damage. */
+/**
+ * Opens the superblock. Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if the directory belongs to another node,
+ * or `RAFT_STORAGE_CORRUPT` if the superblock is corrupt.
+ */
 export async function openSuperblock(
   fileSystem: FileSystem,
   directory: string,

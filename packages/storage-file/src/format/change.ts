@@ -24,7 +24,7 @@ export interface DirectoryChange {
 export interface FileChange {
   readonly name: string;
   readonly removed: boolean;
-  /** The file is replaced by one of so many zeros before the writes. 0: the file exists and is kept. */
+  /** If nonzero, the file is replaced with this many zero bytes before the writes. If 0, the existing file is kept. */
   readonly madeBytes: number;
   readonly writes: readonly FileWrite[];
 }
@@ -43,7 +43,9 @@ export function encodeChangeFile({ what, files }: DirectoryChange): Buffer {
   return encodeMessageFile(envelope, raftV1.DirectoryChange.encode(message).finish());
 }
 
-/** Undefined when the change is complete. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when the file is damaged. */
+/**
+ * Returns undefined if the change is complete. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for a corrupt file.
+ */
 export function decodeChangeFile(file: Buffer, path: string): DirectoryChange | undefined {
   const isComplete = file[0] === 0;
   if (isComplete) changeMagic.copy(file, 0, 0, 1);

@@ -19,17 +19,17 @@ import { crc32 } from 'node:zlib';
  *   48       payload: the message, then entries
  *            0 to 7 zeros, and the byte 0xA5
  *
- * A frame is valid in one place only: segment, offset and the checksum of the previous frame are covered by its checksum, and
- * the checksums start from a number of the store's own (the salt). So neither the remains of an older write nor a misplaced
- * block is taken for a frame. A write begins only once all earlier ones are durable, so the field at 20 shows how much was
- * durable when the frame was written. Header and frame end in a byte that is never zero: a write whose end is missing can
- * thereby be distinguished from one that was damaged later.
+ * A frame is valid at only one position: its checksum covers the segment, the offset, and the previous frame's
+ * checksum, and is seeded with a per-store salt. Stale data and misplaced blocks therefore cannot pass as frames. A
+ * write starts only after all earlier writes are durable, so the field at offset 20 shows how much of the log was
+ * durable at the time. Both the header and the frame end in a nonzero byte, which distinguishes a torn write from later
+ * corruption.
  */
 
 export const FRAME_HEADER_BYTES = 48;
 const END_MARK = 0xa5;
 
-/** These numbers are on disks: never reuse one. */
+/** These values are part of the on-disk format. Never reuse one. */
 export const FrameType = {
   store: 1,
   segment: 2,
@@ -89,7 +89,7 @@ export function sealFrame(buffer: Buffer, at: number, payloadBytes: number, fiel
   return headerCrc;
 }
 
-/** Undefined unless a valid header for this place lies at `at`. The payload is not checked. */
+/** Returns the header at `at`, or undefined if it is not valid for this position. Does not verify the payload. */
 export function readHeader(
   buffer: Buffer,
   at: number,
@@ -121,7 +121,7 @@ export function payloadIsIntact(buffer: Buffer, at: number, header: FrameHeader,
   return crc32(buffer.subarray(at + FRAME_HEADER_BYTES, at + header.length), salt) === header.payloadCrc;
 }
 
-/** The number that the checksums of a store's frames start from; a snapshot adds a nonce of its own. */
+/** Returns the checksum seed for a store's frames. Each snapshot mixes in its own nonce. */
 export function saltOf(frameKey: string, nonce = 0): number {
   return crc32(frameKey, nonce);
 }

@@ -44,7 +44,7 @@ export function snapshotPath(directory: string, id: number): string {
   return join(directory, snapshotName(id));
 }
 
-/** Whether the storage itself made this `.tmp` file. Files of other programs are left alone. */
+/** Returns whether the storage created this `.tmp` file. Files from other applications are left alone. */
 export function isTemporary(name: string): boolean {
   return /^(store|change|\d{10}\.(log|snapshot))\.tmp$/.test(name);
 }

@@ -2,8 +2,9 @@ import { configurationFromProto, configurationToProto, decodeMessage, raftV1 } f
 import { StorageError } from '@raft/core';
 import type { HardState, SnapshotMeta, StoreIdentity, TermRun } from '@raft/core';
 
-// The Protocol Buffers messages in the frames, translated from and to the core's types. proto/raft/v1/raft.proto describes them,
-// from `StoreHeader` on. A message is decoded only after the checksums of its frame were found right.
+// Converts between the Protocol Buffers messages in frames and the Raft core's types. The messages are defined in
+// proto/raft/v1/raft.proto, starting at `StoreHeader`. A message is decoded only after its frame's checksums are
+// verified.
 
 /** A position in the files of the log. */
 export interface LogPlace {
@@ -27,7 +28,9 @@ export interface Superblock {
   readonly snapshot: StoredSnapshot | undefined;
   /** Term and vote are written here when the disk is too full for the log. */
   readonly hardState: HardState | undefined;
-  /** The checksums of all other files start from this text. It is the first store id, which a repair may replace. */
+  /**
+   * Seeds the checksums of all other files. It is the original store ID, and is kept when a repair replaces that ID.
+   */
   readonly frameKey: string;
 }
 
@@ -62,8 +65,8 @@ export interface SnapshotRecord {
 }
 
 /**
- * Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for bytes that are no such message: a checksum may be right by
- * chance, or by intent.
+ * Decodes a message. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if it is malformed, which is possible because a
+ * checksum can match by chance or be forged.
  */
 export function decodeRecord<T>(type: Parameters<typeof decodeMessage<T>>[0], bytes: Uint8Array): T {
   try {

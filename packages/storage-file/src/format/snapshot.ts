@@ -10,7 +10,7 @@ import { PREAMBLE_BYTES } from './preamble.js';
  *    end frame       the SnapshotHeader message again; `first index` is the size of the data, `number of entries` that of chunks
  *    footer          u64 offset of the end frame, and the preamble again
  *
- * As the end repeats the beginning, a damaged header does no harm.
+ * The metadata is stored at both ends of the file, so a corrupt header is recoverable.
  */
 
 export const FOOTER_BYTES: number = 8 + PREAMBLE_BYTES;

@@ -43,9 +43,12 @@ export interface SuperblockContent {
   readonly superblock: Superblock;
   /** Up to here the log is known to be durable, by the superblock or by the mark. */
   readonly durable: LogPlace;
-  /** The mark is damaged. Then more than `durable` may have been acknowledged, and a torn write cannot be distinguished from damage. */
+  /**
+   * Whether the mark is corrupt. If so, writes beyond `durable` may have been acknowledged, and a torn write cannot be
+   * distinguished from corruption.
+   */
   readonly isMarkDamaged: boolean;
-  /** A sentence for each part that was damaged and could be spared. */
+  /** One message for each corrupt part that could be safely ignored. */
   readonly repairs: readonly string[];
 }
 

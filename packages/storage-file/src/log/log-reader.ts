@@ -63,7 +63,7 @@ export class LogReader {
     throw new StorageError('RAFT_STORAGE_COMPACTED', `entry ${from} is compacted: the log begins at ${firstIndex}`);
   }
 
-  /** False when the limit of bytes is reached. */
+  /** Reads the entries of one extent. Returns false when the byte limit is reached. */
   async #readFrom({ point, through, bytes }: Extent, reading: Reading): Promise<boolean> {
     const { fileSystem, directory } = this.#options;
     const path = segmentPath(directory, point.segment);

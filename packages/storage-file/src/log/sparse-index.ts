@@ -15,14 +15,14 @@ export interface Extent {
   readonly point: IndexPoint;
   /** The last wanted entry that is reached from the point. */
   readonly through: LogIndex;
-  /** They lie within so many bytes from the point; Infinity where only the end of the file bounds them. */
+  /** The entries are within this many bytes of the point, or Infinity if only the end of the file bounds them. */
   readonly bytes: number;
 }
 
 /** Where a frame with entries was written: its first entry, and its offset in the segment. */
 export type FramePlace = Pick<IndexPoint, 'index' | 'offset'>;
 
-/** Points are at least so many bytes of log apart. */
+/** Minimum distance between index points, in bytes. */
 const spacingBytes = 64 * 1024;
 
 /**
@@ -45,7 +45,7 @@ export class SparseIndex {
     return this.#points[0]?.segment;
   }
 
-  /** Follows a batch. `state` is the log after it, `frames` are those of the batch. */
+  /** Updates the index for a batch. `state` is the log after the batch, and `frames` are the batch's frames. */
   apply(
     { resetTo, truncateFrom, compactTo }: ControlRecord,
     state: { readonly firstIndex: LogIndex; readonly lastIndex: LogIndex },

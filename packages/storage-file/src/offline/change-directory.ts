@@ -20,8 +20,8 @@ export interface ChangeTask {
 }
 
 /**
- * Applies to the directory what `work` does to the file system that it is given, completely or not at all (see finish-change.ts).
- * Throws {@link InvalidArgumentError} when `copyTo` exists.
+ * Runs `work` on a staged file system and applies its changes to the directory atomically (see finish-change.ts).
+ * Throws {@link InvalidArgumentError} if `copyTo` exists.
  */
 export async function changeDirectory(
   fileSystem: FileSystem,

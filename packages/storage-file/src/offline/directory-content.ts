@@ -15,12 +15,12 @@ import { examineLog } from '../start/log-examination.js';
 import type { Examination } from '../start/log-examination.js';
 import { superblockFromFiles } from './superblock-from-files.js';
 
-/** The content of a directory, as far as it can be read. The three kinds of damage are those that stop a start. */
+/** The readable contents of a directory. Each of the three kinds of corruption prevents startup. */
 export interface DirectoryContent {
   readonly names: readonly string[];
   /**
-   * If the superblock is damaged, this is made from the headers of the other files. Undefined when they are damaged too: then
-   * nothing can be read, as the key of the checksums is unknown.
+   * The superblock, rebuilt from the other files' headers if it is corrupt. Undefined if those are corrupt too, in
+   * which case nothing can be read because the checksum key is unknown.
    */
   readonly store: SuperblockContent | undefined;
   readonly storeDamage: DamageError | undefined;
@@ -69,7 +69,7 @@ export async function checkSound(fileSystem: FileSystem, directory: string): Pro
   if (damage) throw new Error(`it would not be sound afterwards (${damage.message}), so nothing was changed`);
 }
 
-/** The result, or the damage that prevented it. */
+/** Returns the result of `work`, or the corruption error that it threw. */
 async function damageOf<T>(work: () => Promise<T>): Promise<[T | undefined, DamageError | undefined]> {
   try {
     return [await work(), undefined];
@@ -96,7 +96,7 @@ async function readStore(
   });
 }
 
-/** Where a torn write begins that a start would cut off; undefined when there is none. */
+/** Returns the start of the torn write that startup would truncate, if any. */
 export function tornPlace({ log, logDamage }: DirectoryContent): LogPlace | undefined {
   if (logDamage) return undefined;
   const last = log.scanned.at(-1);

@@ -61,7 +61,7 @@ async function* snapshotRecords(
   }
 }
 
-/** A sentence about damage to the latest snapshot, if there is any. A damaged header does not count, as the end repeats it. */
+/** Describes any corruption in the latest snapshot. Ignores a corrupt header, because the end frame has a copy. */
 export async function damageOfSnapshot(
   fileSystem: FileSystem,
   directory: string,

@@ -28,13 +28,14 @@ const readBytes = 1024 * 1024;
 
 export interface InspectOptions {
   readonly directory: string;
-  /** For tests: a file system that fails. Default: the process's own. */
+  /** A file system for fault injection in tests. Defaults to the real file system. */
   readonly fileSystem?: FileSystem;
 }
 
 /**
- * Opens the directory of a stopped node for the operator's tools, and completes an interrupted repair or recovery in it. Throws
- * {@link StorageError} `RAFT_STORAGE_IN_USE`, and `RAFT_STORAGE_IO` when the directory holds no file storage.
+ * Opens a stopped node's data directory for offline tools and completes any interrupted repair or recovery. Throws
+ * {@link StorageError} `RAFT_STORAGE_IN_USE` if the directory is locked, or `RAFT_STORAGE_IO` if it does not contain
+ * file storage.
  */
 export async function inspectFileStorage(options: InspectOptions): Promise<StorageInspector> {
   const { directory, fileSystem = nodeFileSystem } = options;

@@ -21,7 +21,7 @@ export interface LogRecordsOptions {
 
 type State = StorageRecord['state'];
 
-/** Lists the segments frame by frame. Bytes that are no frame make one record, up to the next valid frame. */
+/** Lists the segments frame by frame. Invalid bytes up to the next valid frame are reported as one record. */
 export async function* logRecords(options: LogRecordsOptions): AsyncGenerator<StorageRecord> {
   let previous: number | undefined;
   for (const id of options.ids) {
@@ -47,7 +47,7 @@ async function* segmentRecords(
   const file = segmentName(id);
   const end = (await window.lastNonZero(0)) + 1;
   let previous = before;
-  // The preamble is no frame and has no checksum. The examination of the log reports a damaged one.
+  // Skip the preamble, which is not a frame and has no checksum. `examineLog` reports a corrupt preamble.
   for (let offset = PREAMBLE_BYTES; offset < end;) {
     const isTorn = torn !== undefined && torn.segment === id && offset >= torn.offset;
     const header = await intactFrame(window, id, offset, salt);

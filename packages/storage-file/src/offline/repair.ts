@@ -19,7 +19,7 @@ import { writeLog } from './write-log.js';
 
 const zeros: Buffer = Buffer.alloc(1024 * 1024);
 
-/** See `StorageInspector.repair`. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for damage that cannot be repaired. */
+/** See `StorageInspector.repair`. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for unrepairable corruption. */
 export async function repair(
   fileSystem: FileSystem,
   directory: string,
@@ -62,7 +62,7 @@ async function cutLog(fileSystem: FileSystem, directory: string, cut: Cut): Prom
   });
 }
 
-/** Records what remains. Before that it begins a new log, if the old one is gone and a snapshot remains. */
+/** Records the repaired state in the superblock. If only a snapshot remains, first starts a new log after it. */
 async function updateSuperblock(
   fileSystem: FileSystem,
   directory: string,
@@ -97,7 +97,7 @@ function openSuperblock(
   return writeNewSuperblock(fileSystem, directory, newSuperblock(superblock.identity, superblock.frameKey));
 }
 
-/** The latest snapshot by the superblock, or, if that is damaged, by the files. */
+/** Returns the latest snapshot according to the superblock, or according to the files if the superblock is corrupt. */
 function snapshotOf({ store, storeDamage, snapshot, snapshotId }: DirectoryContent): Superblock['snapshot'] {
   if (storeDamage === undefined) return store!.superblock.snapshot;
   return snapshot && { id: snapshotId, last: { index: snapshot.index, term: snapshot.term } };
