@@ -24,7 +24,7 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 /** Commands that show their progress, or print while they run. */
 const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'list', 'watch']);
 
-/** Commands that have a result for each server, and so end before it is known what the servers speak. */
+/** Commands that report errors per server, and therefore return before protocol detection finishes. */
 const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);
 
 /** The environment of the program, which a test replaces. */
@@ -35,9 +35,9 @@ export interface ProgramContext {
   /** Resolves when the output is written. Rejects with an {@link OutputError}. */
   stdout(output: string | Uint8Array): void | Promise<void>;
   stderr(line: string): void;
-  /** Returns a signal that aborts when the user interrupts. From the call on, an interrupt does not end the program. */
+  /** Returns a signal that aborts on Ctrl-C. After this call, Ctrl-C no longer terminates the process. */
   interrupted?(): AbortSignal;
-  /** Shows a line about the progress; absent if stderr is not a terminal. */
+  /** Shows a progress line. Absent if stderr is not a terminal. */
   progress?(line: string): void;
 }
 
@@ -51,7 +51,7 @@ export async function runClient(args: readonly string[], context: ProgramContext
   }
 }
 
-/** Does the same over a connection that the next line may use too. */
+/** Like {@link runClient}, but reuses connections across command lines. */
 export async function runLine(
   args: readonly string[],
   context: ProgramContext,
@@ -115,7 +115,7 @@ async function perform(
   const noteSilence = async (suffix = ''): Promise<void> => {
     if (attempts.hasOnlyFailed) context.note(`${await attempts.explain('')}${suffix}`);
   };
-  // A watch outlasts a cluster that is away for a minute, but does not keep quiet about it for so long.
+  // A watch tolerates a one-minute outage, but tells the user about it sooner.
   const isPatient = request.command === 'watch' && !given.isTimeoutGiven;
   const reminder = isPatient ? setTimeout(() => void noteSilence('; still trying'), given.timeoutMs) : undefined;
   try {
@@ -130,7 +130,7 @@ async function perform(
     }
     return result;
   } catch (error) {
-    // That is the whole reason, and questions to the servers would only wait behind those bytes.
+    // Skip further diagnosis: the slow transfer explains the failure, and probes would queue behind it.
     if (error instanceof RaftError && wasStillMoving(error)) {
       error.message = error.message.replace('raise the timeout', 'give more time with --timeout');
       throw error;

@@ -3,7 +3,7 @@ import { outputTo, progressOn } from '@raft/cli';
 import { runClient } from './cli.js';
 import type { ProgramContext } from './cli.js';
 
-// Node.js cannot end while the system looks a name up, which takes ten seconds or more if a name server is silent.
+// Limit DNS timeouts. Node.js cannot exit during a lookup, which takes 10 seconds or more if a name server is down.
 process.env['RES_OPTIONS'] ??= 'timeout:2 attempts:2';
 
 const stdout = outputTo(process.stdout);

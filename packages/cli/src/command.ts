@@ -27,7 +27,7 @@ export function commandFor(name: keyof typeof programs, { env, file, directory }
   const isInClone = env['npm_package_name'] === 'raft-for-typescript';
   const [, agent, version] = /^(npm|pnpm|yarn|bun)\/(\S+)/.exec(env['npm_config_user_agent'] ?? '') ?? [];
   if (agent === 'pnpm') {
-    // A pnpm that npx has fetched is not on the PATH afterwards.
+    // When pnpm is run through npx, it is not on the PATH afterward.
     const isFetched = env['npm_lifecycle_event'] === 'npx' || /[\\/]_npx[\\/]/.test(env['npm_execpath'] ?? '');
     return `${isFetched ? `npx -y pnpm@${version}` : 'pnpm'} ${isInClone ? script : `exec ${name}`}`;
   }

@@ -8,14 +8,14 @@ export interface Completion {
   readonly flags: readonly string[];
 }
 
-/** Of a program by itself, and of each of its commands. */
+/** Completions for the top-level command and each subcommand. */
 export type Completions = Completion & { readonly commands: Readonly<Record<string, Completion>> };
 
 const shells = { bash: bashFunction, zsh: zshFunction };
 
 /**
- * Returns what makes a shell complete the command lines of these programs. The shell does that by itself: it starts no
- * program at a key. Throws {@link UsageError} for an unknown shell.
+ * Returns a static shell completion script, which starts no process on a key press. Throws {@link UsageError} for an
+ * unknown shell.
  */
 export function completionScript(shell: string | undefined, programs: Readonly<Record<string, Completions>>): string {
   const write = Object.entries(shells).find(([name]) => name === shell)?.[1];
@@ -25,7 +25,7 @@ export function completionScript(shell: string | undefined, programs: Readonly<R
     .join('');
 }
 
-/** Sets `names` and `flags` by the first word. What is not named there has the flags of the program. */
+/** Sets `names` and `flags` based on the first word, falling back to the top-level flags. */
 function casesOf({ commands, ...program }: Completions): string {
   const line = (pattern: string, { names, flags }: Completion): string =>
     `    ${pattern}) names='${names.join(' ')}' flags='${flags.map((flag) => `--${flag}`).join(' ')}' ;;\n`;

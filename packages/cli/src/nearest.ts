@@ -1,12 +1,9 @@
-/**
- * Finds the name that a misspelt one probably means, or undefined if none is similar. Case, `-` and `_` make no
- * difference.
- */
+/** Returns the closest match for a misspelled name, or undefined if none is similar. Ignores case, `-` and `_`. */
 export function nearest(typed: string, names: readonly string[]): string | undefined {
   const plain = plainName(typed);
   const most = Math.max(1, Math.floor(plain.length / 3));
   const near = names
-    // It takes as many steps at least. So a word of any length takes no longer than a short one.
+    // The length difference is a lower bound on the edit distance, so filtering on it keeps very long input cheap.
     .filter((name) => Math.abs(name.length - plain.length) <= most)
     .map((name) => ({ name, steps: distance(plain, plainName(name)) }))
     .filter(({ steps }) => steps <= most)

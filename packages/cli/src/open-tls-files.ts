@@ -3,7 +3,7 @@ import type { TlsFileNames } from './tls-flags.js';
 
 /** Reads the files. Rejects with a {@link UsageError}, which names the file and says what to do. */
 export async function openTlsFiles(names: TlsFileNames, options?: TlsFilesOptions): Promise<TlsFiles> {
-  // Loaded only for this: most commands need no certificates.
+  // Import lazily, because most commands do not need certificates.
   const loaded = await import('./tls-files.js');
   return new loaded.TlsFiles(names, options);
 }

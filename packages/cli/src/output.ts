@@ -1,7 +1,7 @@
 import { fstatSync, writeSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 
-/** Standard output, whose reader may end early and whose disk may be full. */
+/** Standard output, with error handling for closed pipes and full disks. */
 export interface Output {
   /** Resolves when the text is written. Rejects with an {@link OutputError} after the first failed write. */
   write(text: string | Uint8Array): Promise<void>;
@@ -10,7 +10,7 @@ export interface Output {
 /** The program's output cannot be written. */
 export class OutputError extends Error {
   override readonly name = 'OutputError';
-  /** The reader has ended, as `head` does. The program reports that by its exit code only. */
+  /** The reader closed the pipe, as `head` does. This is reported only through the exit code. */
   readonly isReaderGone: boolean;
 
   constructor(cause: NodeJS.ErrnoException) {
@@ -21,8 +21,8 @@ export class OutputError extends Error {
 
 /** Writes to `stream`: stdout, or its replacement in a test. */
 export function outputTo(stream: Writable & { readonly fd?: number }): Output {
-  // Once a pipe was looked at without `bigint`, Node.js 20 takes links for what they lead to when it imports a module, and in packages that
-  // pnpm has installed nothing finds its dependencies.
+  // Use `bigint` to avoid a Node.js 20 bug: after a regular stat of a pipe, imports stop resolving symlinks, so
+  // packages installed by pnpm cannot find their dependencies.
   const isFile = stream.fd !== undefined && fstatSync(stream.fd, { bigint: true }).isFile();
   const file = isFile ? stream.fd : undefined;
   let failure: OutputError | undefined;

@@ -5,14 +5,14 @@ export interface ProgressOutput {
   write(text: string): unknown;
 }
 
-/** A line on a terminal, in place of the one before. */
+/** A terminal line that is updated in place. */
 export interface Progress {
   show(line: string): void;
   /** To be called before anything else is written to the terminal. */
   clear(): void;
 }
 
-/** Returns undefined if the output is no terminal: files and other programs get no progress. */
+/** Returns undefined if the output is not a terminal, so that files and pipes receive no progress lines. */
 export function progressOn(output: ProgressOutput): Progress | undefined {
   if (output.isTTY !== true) return undefined;
   let isShown = false;
@@ -30,7 +30,7 @@ export function progressOn(output: ProgressOutput): Progress | undefined {
   };
 }
 
-/** Shows each second that `what` has not ended, until the returned function is called. */
+/** Shows once per second that `what` is still pending, until the returned function is called. */
 export function showWait(what: string, show: (line: string) => void): () => void {
   const begunAt = performance.now();
   const timer = setInterval(() => {

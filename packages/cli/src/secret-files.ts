@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import type { NamedFile } from './tls-flags.js';
 import { UsageError } from './usage-error.js';
 
-/** Returns a warning if every user of this machine can read a file with a secret. */
+/** Returns a warning if a secret file is world-readable. */
 export function describeOpenFile({ name, path }: NamedFile): string | undefined {
   // Windows has no such modes. A file that is missing is reported where it is read: an error of `statSync` would
   // show the path, which may be the secret itself.

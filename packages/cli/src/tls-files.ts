@@ -20,14 +20,14 @@ interface Loaded {
   readonly leaf: X509Certificate;
 }
 
-/** The files are looked at so often for changes. */
+/** Polling interval for file changes. */
 const lookEveryMs = 1000;
 const dayMs = 86_400_000;
-/** Days before the end of a certificate from which on the log warns of it. */
+/** Start logging warnings this many days before a certificate expires. */
 const warnDays = 14;
 
 export interface TlsFilesOptions {
-  /** The node whose certificate it has to be; peers have to prove their ids too. Default: a client. */
+  /** The node ID that the certificate must match. Peers must then prove their IDs too. Omit for a client. */
   readonly nodeId?: string;
   readonly optional?: boolean;
 }
@@ -39,10 +39,10 @@ export class TlsFiles implements MutualTls {
   readonly #names: TlsFileNames;
   readonly #nodeId: string | undefined;
   #loaded: Loaded;
-  /** The state of the files that were loaded, and the one that was seen last. */
+  /** The version of the loaded files, and the most recently observed version. */
   #version: string;
   #seen: string;
-  /** The reason that was logged for the files as they were seen last. */
+  /** The error already logged for the most recently observed version. */
   #failure: string | undefined;
   #warned = false;
 
@@ -69,7 +69,7 @@ export class TlsFiles implements MutualTls {
     return this.#loaded.key;
   }
 
-  /** Returns warnings about files that can be used. `host` is where others reach this side, if they do. */
+  /** Returns warnings about valid but risky files. `host` is the advertised host, if any. */
   describeRisks(host?: string): string[] {
     const { cert, key } = this.#names;
     const { leaf } = this.#loaded;
@@ -82,8 +82,8 @@ export class TlsFiles implements MutualTls {
   }
 
   /**
-   * Reads the files anew when they change, until the returned function is called. Files that cannot be used are logged,
-   * and the earlier ones stay in use.
+   * Reloads the files when they change, until the returned function is called. If the new files are invalid, logs the
+   * error and keeps using the previous ones.
    */
   watch(logger: Logger): () => void {
     const timer = setInterval(() => void this.#look(logger), lookEveryMs).unref();
@@ -93,10 +93,10 @@ export class TlsFiles implements MutualTls {
 
   async #look(logger: Logger): Promise<void> {
     this.#warnOfEnd(logger);
-    // `stat` follows links, so a link that is turned to another directory counts as a change, as in Kubernetes.
+    // `stat` follows symlinks, so retargeting a link, as Kubernetes does, counts as a change.
     const states = tlsParts.map(async (part) => versionOf(await stat(this.#names[part].path).catch(() => undefined)));
     const version = (await Promise.all(states)).join();
-    // Three files are seldom replaced at once: they are read when they have stayed the same for a while.
+    // The three files are rarely replaced atomically, so wait until they are unchanged between two polls.
     const isStable = version === this.#seen;
     this.#seen = version;
     if (!isStable) this.#failure = undefined;
@@ -133,7 +133,7 @@ function reading<T>({ name, path }: NamedFile, part: TlsPart, read: (path: strin
     return read(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // An operator may have put the key itself there, in any encoding, or a bundle with it: only a file that exists is named.
+    // Include the path only if the file exists. The value may be the key itself, in any encoding or in a bundle.
     throw new UsageError(
       existsSync(path)
         ? `${name} ${path} cannot be read (${code}): give the file with ${tlsContents[part]}`
@@ -153,7 +153,7 @@ function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
       `${names.key.name} ${names.key.path} does not belong to ${name} ${path}: give the key of that certificate`,
     );
   }
-  // While authorities are replaced, the old one is still in the file.
+  // During CA rotation, the file still contains the old CA.
   const authorities = parseCertificates(ca, names.ca, 'ca');
   checkTimes(
     authorities.reduce((latest, one) => (endOf(one) > endOf(latest) ? one : latest)),
@@ -188,12 +188,12 @@ function parseCertificates(
     const [first, ...more] = blocks.map((block) => new X509Certificate(block));
     if (first !== undefined) return [first, ...more];
   } catch {
-    // A damaged one is reported like one that is missing.
+    // Report a corrupt certificate the same way as a missing one.
   }
   throw new UsageError(`${name} ${path} has no certificate in PEM: give a file with ${tlsContents[part]}`);
 }
 
-/** In Node.js 20, `toLegacyObject` breaks `node:tls` for good where that is loaded later. */
+/** Avoids `toLegacyObject`, which in Node.js 20 permanently breaks `node:tls` if that module is loaded later. */
 function namesOf({ subject, subjectAltName, keyUsage }: X509Certificate): CertificateNames {
   const common = [...subject.matchAll(/^CN=(.*)$/gm)].map(([, name = '']) => name);
   return { subject: { CN: common }, subjectaltname: subjectAltName, ext_key_usage: keyUsage };

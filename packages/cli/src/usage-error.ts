@@ -1,4 +1,4 @@
-/** The program was started with something that cannot work: one line on stderr, exit code 2, no stack trace. */
+/** Invalid arguments or configuration. Reported as one line on stderr with exit code 2 and no stack trace. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }

@@ -20,12 +20,12 @@ export const variables: readonly string[] = [
   ...['CLUSTER_TLS', 'CLUSTER_TLS_CA', 'CLUSTER_TLS_CERT', 'CLUSTER_TLS_KEY'],
 ];
 
-/** Most variables that a warning names. */
+/** Maximum number of variables listed in a warning. */
 const maxNamed = 10;
 
 /**
- * Returns a warning about `RAFT_` variables that no program knows, with the names that were probably meant, or
- * undefined if there are none. They are no error, since they may belong to another program.
+ * Returns a warning with suggestions for unknown `RAFT_` variables, or undefined if there are none. They are not an
+ * error, because they may belong to another application.
  */
 export function describeUnknownVariables(env: Readonly<Record<string, string | undefined>>): string | undefined {
   const unknown = findUnknown(env);

@@ -4,18 +4,19 @@ import { LineError, linesOf } from './lines.js';
 import { readLine } from './record.js';
 import type { Entry } from './record.js';
 
-/** The most entries, and about the most bytes, that are written at a time. */
+/** Maximum entries and approximate maximum bytes per batch. */
 export const maxBatchEntries = 512;
 const maxBytes = 4 * 1024 * 1024;
 
 interface NumberedEntry extends Entry {
-  /** From 1. */
+  /** The 1-based line number. */
   readonly line: number;
 }
 
 /**
- * Yields the entries of an export in batches, in which no key comes twice: the order of writes in flight is open. What
- * precedes a bad line comes before the error, a {@link UsageError} that names the line.
+ * Yields the entries of an export in batches. A batch never contains a key twice, because concurrent writes may be
+ * applied in any order. On an invalid line, yields the preceding entries and then throws a {@link UsageError} that
+ * names the line.
  */
 export async function* batchesOf(
   chunks: AsyncIterable<Uint8Array>,
@@ -52,7 +53,7 @@ async function* entriesOf(
   let hasEnd = true;
   try {
     for await (const text of linesOf(chunks)) {
-      // The first line says whether there must be a last one.
+      // Always parse the first line: it determines whether a trailer is required.
       if ((line === 1 || line >= fromLine) && text.trim() !== '') {
         const entry = readLine(text);
         if (entry === 'begin' || entry === 'end') hasEnd = entry === 'end';

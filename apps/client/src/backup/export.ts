@@ -15,9 +15,9 @@ interface ExportContext {
 }
 
 /**
- * Prints the map as it is at one revision, in memory that does not grow with it. The pages of a listing show different
- * revisions, so each is followed by what has changed meanwhile in the keys that are printed already; later pages show
- * the rest. A key that has changed comes again, and its last line counts.
+ * Prints a consistent copy of the store in constant memory. Each page is read at a different revision, so it is
+ * followed by the intervening changes to keys that were already printed. Later pages cover the other keys. A changed
+ * key appears more than once, and its last line wins.
  */
 export async function exportMap(
   { prefix }: Extract<Request, { command: 'export' }>,
@@ -38,7 +38,7 @@ export async function exportMap(
       after = items.at(-1)?.key ?? after;
       count += items.length;
       for (const item of items) text += `${entryLine(item, item.revision, encoding)}\n`;
-      // The page shows no later revision than this.
+      // An upper bound on the revision of the page.
       const last = (await client.changes(select, 0)).next;
       do {
         const found = await client.changes(select, next);

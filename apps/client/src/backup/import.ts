@@ -9,7 +9,7 @@ import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 import { batchesOf } from './batches.js';
 
-/** Milliseconds for a write without `--timeout`: an import outlasts an election. */
+/** Default write timeout, long enough for an import to survive an election. */
 const writeTimeoutMs = 60_000;
 
 interface ImportContext {
@@ -18,7 +18,7 @@ interface ImportContext {
   progress?(line: string): void;
 }
 
-/** Writes the entries of an export, a batch at a time. An error names the line from which another import goes on. */
+/** Imports an export in batches. Errors include the line number to resume from. */
 export async function importMap(
   { file, fromLine }: Extract<Request, { command: 'import' }>,
   client: Pick<KvClient, 'set' | 'delete'>,
@@ -52,7 +52,7 @@ export async function importMap(
   return result(options, `imported ${count} entries\n`, { entries: count });
 }
 
-/** Returns the error of a write with the line from which another import goes on. */
+/** Adds the line number to resume from to a write error. */
 function atLine(line: number, error: unknown): unknown {
   const where = `stopped at line ${line}, go on with --from-line ${line}`;
   if (error instanceof TimeoutError) {
@@ -64,7 +64,7 @@ function atLine(line: number, error: unknown): unknown {
 
 interface Input {
   readonly chunks: AsyncIterable<Uint8Array>;
-  /** Returns how much of the file is read, for people. */
+  /** Returns how much of the file has been read, for display. */
   share(): string;
 }
 

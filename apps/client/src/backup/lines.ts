@@ -1,16 +1,16 @@
-/** A line that cannot be imported. The message goes on after the number of the line. */
+/** A line that cannot be imported. The caller prefixes the message with the line number. */
 export class LineError extends Error {
   override readonly name = 'LineError';
 }
 
-/** The most bytes of a line: those of the largest value, each of which may take six in JSON, and a key. */
+/** Fits a key and the largest value, allowing six bytes of JSON escaping per byte. */
 const maxLineBytes = 16 * 1024 * 1024;
 
 const lineFeed = 0x0a;
 
 /**
- * Yields the lines of a stream. Only a line feed ends one: `node:readline` also takes other characters, which a value may
- * have. Throws {@link LineError} for the line after the last one that it has yielded.
+ * Yields the lines of a stream, splitting only on line feeds. `node:readline` also splits on other characters that can
+ * occur in values. A {@link LineError} refers to the line after the last one yielded.
  */
 export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string, void, void> {
   let parts: Uint8Array[] = [];

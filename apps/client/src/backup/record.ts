@@ -2,14 +2,14 @@ import { asUtf8, toBase64 } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 import { LineError } from './lines.js';
 
-/** One line of an export: what holds of a key at a revision. */
+/** One line of an export: the state of a key at a revision. */
 export interface Entry {
   readonly key: Uint8Array;
   /** Undefined for a key that was deleted. */
   readonly value: Uint8Array | undefined;
 }
 
-/** The first line of an export. A later format that this program cannot read has another number. */
+/** The header of an export. The number is the format version. */
 export const firstLine: string = '{"export":1}';
 
 /** The last line, without which an export is incomplete. */
@@ -17,7 +17,7 @@ export function lastLine(revision: number): string {
   return JSON.stringify({ end: true, revision });
 }
 
-/** Formats an entry as a line. What is not UTF-8 comes as base64 in a field of another name. */
+/** Formats an entry as a line. Data that is not UTF-8 is base64-encoded under a different field name. */
 export function entryLine({ key, value }: Entry, revision: number, encoding: Encoding): string {
   return JSON.stringify({
     ...(value === undefined ? { type: 'delete' } : {}),
@@ -55,7 +55,7 @@ function parse(line: string): Readonly<Record<string, unknown>> {
   try {
     fields = JSON.parse(line);
   } catch {
-    // Reported below, like JSON that is no object.
+    // Reported below, together with JSON that is not an object.
   }
   if (typeof fields === 'object' && fields !== null && !Array.isArray(fields)) return { ...fields };
   const begin = line.length > 40 ? `${line.slice(0, 40)}…` : line;
@@ -73,7 +73,7 @@ function bytesOf(name: 'key' | 'value', fields: Readonly<Record<string, unknown>
   const text = encoded ?? given;
   if (typeof text !== 'string') throw new LineError(`has a ${name} that is no text: put it in quotes`);
   const bytes = Buffer.from(text, isText ? 'utf8' : 'base64');
-  // Node.js replaces half a character, and skips what is not base64: the text is valid only if it comes back.
+  // Validate with a round trip, because Node.js silently replaces lone surrogates and skips invalid base64.
   const back = isText ? bytes.toString('utf8') : bytes.toString('base64').replace(/=+$/, '');
   if (back === (isText ? text : text.replace(/=+$/, ''))) return bytes;
   throw new LineError(`has a ${name} that is ${isText ? 'no Unicode text: give it as base64' : 'not base64'}`);

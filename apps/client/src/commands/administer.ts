@@ -14,7 +14,7 @@ export type AdministeredCluster = Pick<
   'status' | 'members' | 'previewMembers' | 'changeMembers' | 'transferLeadership' | 'snapshot' | 'configure'
 >;
 
-/** Default timeout of a change of members, which waits until new voters have caught up. */
+/** Default timeout for a membership change, which waits for new voters to catch up. */
 const changeTimeoutMs = 60_000;
 const snapshotTimeoutMs = 600_000;
 

@@ -10,7 +10,7 @@ import type { Result } from '../output/result.js';
 interface BenchContext {
   /** Ends the benchmark early; it reports what it has measured. */
   interrupted?(): AbortSignal;
-  /** Shows a line about the progress; absent if stderr is not a terminal. */
+  /** Shows a progress line. Absent if stderr is not a terminal. */
   progress?(line: string): void;
 }
 

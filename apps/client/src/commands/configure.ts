@@ -14,8 +14,8 @@ import type { AdministeredCluster } from './administer.js';
 type Answer = { readonly address: string } & ({ readonly settings: NodeSettings } | ServerFailure);
 
 /**
- * Changes settings of one server, or of all, and shows what holds there now. All that answer are asked first what holds, so that none is changed
- * if one would reject the changes. Throws {@link InvalidArgumentError} then.
+ * Changes settings on one or all servers and shows the resulting values. First reads the settings of every reachable
+ * server. If any would reject the changes, throws {@link InvalidArgumentError} without changing anything.
  */
 export async function configure(
   { server, changes }: ConfigureRequest,

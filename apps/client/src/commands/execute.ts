@@ -21,7 +21,7 @@ export type Client = AdministeredCluster &
   Pick<KvClient, 'get' | 'set' | 'delete' | 'compareAndSet' | 'list' | 'listPage' | 'watch' | 'changes' | 'check'>;
 
 export interface CommandContext extends StreamContext {
-  /** Prints a remark for people to stderr. */
+  /** Prints a human-readable notice to stderr. */
   note(text: string): void;
   progress?(line: string): void;
 }
@@ -90,9 +90,7 @@ async function remove(key: Uint8Array, client: Client, options: CommonOptions): 
   return existed ? result(options, 'ok\n', { done: true, revision }) : absent(key, options);
 }
 
-/**
- * With JSON output, an absent key is an answer like any other; otherwise stdout stays empty and stderr has the reason.
- */
+/** Reports a missing key: as a normal result with JSON output, otherwise on stderr with stdout left empty. */
 function absent(key: Uint8Array, options: CommonOptions): Result {
   if (options.output !== 'json') {
     throw new NotDoneError(`the key ${shown(key, options.encoding)} is not there`, exitCodes.keyNotFound);

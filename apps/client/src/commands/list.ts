@@ -5,7 +5,7 @@ import { itemLine, jsonOf } from '../output/print.js';
 import type { Request } from '../flags/request.js';
 import type { Result } from '../output/result.js';
 
-/** Characters that are written together. */
+/** Number of characters to buffer before writing. */
 const chunkLength = 65_536;
 
 /** Prints the items as they arrive, in JSON as chunks of one document. If the first page fails, nothing is printed. */

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RaftError } from '@raft/core';
 import type { BenchRequest } from '../flags/request.js';
 
-/** The map under load. */
+/** The key-value store under test. */
 export interface Target {
   write(key: Uint8Array, value: Uint8Array): Promise<unknown>;
   read(key: Uint8Array): Promise<unknown>;
@@ -38,7 +38,7 @@ export interface LoadReport {
  */
 const pauseAfterErrorMs = 10;
 
-/** Milliseconds that operations in flight have to end after an interrupt. */
+/** Grace period for in-flight operations after an interrupt. */
 const lastAnswersMs = 1000;
 
 export interface LoadOptions {
@@ -140,7 +140,7 @@ async function call({ request, target, tally, keys, value }: Caller): Promise<vo
 }
 
 function countError({ errorCodes, measuring }: Tally, error: unknown): void {
-  // Any other error is a mistake in this program, and ends it.
+  // Any other error is a bug and terminates the command.
   if (!(error instanceof RaftError)) throw error;
   // Unknown outcomes count even outside the measurement.
   if (measuring || error.code === 'RAFT_UNKNOWN_OUTCOME')

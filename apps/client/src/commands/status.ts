@@ -27,8 +27,8 @@ export async function askAll(addresses: readonly string[], client: Pick<KvClient
 const lastAnswerMs = 500;
 
 /**
- * Explains why nothing was done, from the status of the servers that answer: they have no leader, or were removed.
- * Undefined if the reason is another.
+ * Uses the status of the reachable servers to explain a failure: they have no leader, or were removed. Returns
+ * undefined if neither applies.
  */
 export async function explainNoLeader(
   addresses: readonly string[],
@@ -58,7 +58,7 @@ async function ask(address: string, client: Pick<KvClient, 'status'>, timeoutMs?
 /** Synced writes that take longer than this are reported, in milliseconds. */
 const slowWriteMs = 100;
 
-/** Formats one row per server, in the given order. An error or a slow disk follows its row, and widens no column. */
+/** Formats one row per server, in order. Errors and slow-disk warnings follow the row without widening columns. */
 export function statusTable(answers: readonly Answer[]): string {
   const head = ['ADDRESS', 'ID', 'ROLE', 'TERM', 'LEADER', 'COMMIT', 'APPLIED', 'LOG', 'SNAPSHOT', 'LAG', 'VERSION'];
   const lags = lagsOf(answers);
@@ -71,7 +71,7 @@ export function statusTable(answers: readonly Answer[]): string {
   return [first, ...rows.map((line, at) => `${line}${remarks[at]}`)].join('\n');
 }
 
-/** The number of entries that each follower lacks, as the leader of the latest term reports it. */
+/** Returns each follower's lag in entries, as reported by the leader with the highest term. */
 function lagsOf(answers: readonly Answer[]): ReadonlyMap<string, number> {
   const leaders = answers.flatMap((answer) =>
     'status' in answer && answer.status.role === 'leader' ? [answer.status] : [],

@@ -8,7 +8,7 @@ import type { Cluster } from './transports.js';
 /** Milliseconds to wait for checks that are in progress at the deadline. */
 const lastAnswersMs = 500;
 
-/** The reason of a server that was reached, and has not answered before a deadline. */
+/** The failure reason for a server that was reached but did not respond before the deadline. */
 const tooSlow = 'reached, but gave no answer in time';
 
 /**
@@ -31,7 +31,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** What to do when all servers failed for the same kind of reason, or else what is worth a look anyway. */
+/** Returns specific advice if all servers failed for the same kind of reason, otherwise general advice. */
 function advise(reasons: readonly string[]): string {
   if (reasons.every((reason) => reason === tooSlow)) {
     return 'the servers may be busy, or the link slow: give more time with --timeout';
@@ -56,10 +56,10 @@ function adviseToSpeak(spoken: string): string {
 export class Attempts implements Connector {
   readonly #cluster: Cluster;
   readonly #connector: Connector;
-  /** The error of each server that has not answered, with its own reason if it gave one. */
+  /** The last error of each failed server, including the server's reason if it sent one. */
   readonly #failures = new Map<Address, string>();
   readonly #answered = new Set<Address>();
-  /** What servers speak instead of what this client speaks to them; undefined while that is being checked. */
+  /** The protocol detected on each mismatched server; undefined while detection is in progress. */
   readonly #speaks = new Map<Address, string | undefined>();
   readonly #checks: Promise<void>[] = [];
   #rejectAll: (error: RaftError) => void = () => {};
@@ -90,7 +90,7 @@ export class Attempts implements Connector {
     };
   }
 
-  /** Servers were tried, and the last attempt at each has failed. */
+  /** Whether at least one server was tried and the last attempt on every server failed. */
   get hasOnlyFailed(): boolean {
     return this.#failures.size > 0 && this.#answered.size === 0;
   }
@@ -100,7 +100,7 @@ export class Attempts implements Connector {
     await Promise.all(this.#checks);
   }
 
-  /** Returns the reason of a failed call with what was tried at each server. `reason` is that of the call itself. */
+  /** Returns `reason`, the call's own failure reason, with the outcome of the attempts on each server. */
   async explain(reason: string): Promise<string> {
     await Promise.race([this.checked(), sleep(lastAnswersMs, undefined, { ref: false })]);
     const { transport } = this.#cluster;
@@ -111,7 +111,7 @@ export class Attempts implements Connector {
       return `${address} ${spoken === undefined ? `(${why})` : `speaks ${spoken}`}`;
     });
     if (this.#answered.size > 0) return `${reason}; not reached over ${transport}: ${each.join(', ')}`;
-    // A server that runs says more about the cluster than those that are down.
+    // A running server is more informative than servers that are down.
     const spoken = failures.map(([address]) => this.#speaks.get(address)).find((one) => one !== undefined);
     const advice = spoken === undefined ? advise(failures.map(([, why]) => why)) : adviseToSpeak(spoken);
     return `no server answers over ${transport}: ${each.join(', ')}; ${advice}`;
@@ -128,7 +128,7 @@ export class Attempts implements Connector {
     this.#checks.push(this.#check(address, isForeign));
   }
 
-  /** Finds out what a server speaks. */
+  /** Detects the protocol of a server. */
   async #check(address: Address, isForeign: boolean): Promise<void> {
     const { addresses, transport, tls } = this.#cluster;
     const other = otherTransport[transport];

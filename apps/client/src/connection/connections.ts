@@ -22,11 +22,11 @@ export interface ConnectOptions {
   readonly token: string | undefined;
   /** The working directory, in which `raft-cluster` may have left its state. */
   readonly directory: string;
-  /** Prints a remark for people. */
+  /** Prints a human-readable notice. */
   note(text: string): void;
 }
 
-/** Keeps one connection to a cluster, for all commands that ask for the same. */
+/** Caches one cluster connection and reuses it for commands with the same connection options. */
 export class Connections {
   #current: (Connection & { readonly key: string; stopReloading(): void }) | undefined;
 
@@ -43,7 +43,7 @@ export class Connections {
       peers: cluster.addresses,
       connector: attempts,
       token,
-      // The client extends only its own default.
+      // Pass only an explicit timeout, because the client extends only its default timeout.
       timeoutMs: given.isTimeoutGiven ? given.timeoutMs : undefined,
       // The servers check their own limits.
       maxKeyBytes: 2 ** 16,
@@ -57,7 +57,7 @@ export class Connections {
     return this.#current;
   }
 
-  /** Ends the calls in flight at once. The next command gets another connection. */
+  /** Aborts in-flight calls immediately. The next command opens a new connection. */
   abort(): void {
     this.#current?.client.close();
     this.#forget();

@@ -10,7 +10,7 @@ import { parseServers } from '../flags/addresses.js';
 import { suggestsOtherTransport, otherTransport, shortReason, probeServer } from './transports.js';
 import type { Cluster, TransportName } from './transports.js';
 
-/** Addresses where a local cluster may listen, and the transport that it has there by default. */
+/** Candidate addresses of a local cluster, with their default transport. */
 export interface Place extends Cluster {
   readonly name: string;
   /** The certificates with which `raft-cluster` has started it. */
@@ -75,7 +75,7 @@ function recordedPlace(file: string, directory: string): Place | undefined {
   throw new UsageError(`${name} names no cluster: name the servers with --peers, or remove it`);
 }
 
-/** Opens the certificates of each place, unless others are given. Rejects with a {@link UsageError}. */
+/** Loads each candidate's certificates, unless others are given. Rejects with a {@link UsageError}. */
 export async function withCertificates(
   places: readonly Place[],
   given: TlsFiles | undefined,
@@ -92,7 +92,7 @@ export interface Search {
   readonly places: readonly Place[];
   /** The required transport; undefined for either. */
   readonly transport: TransportName | undefined;
-  /** Milliseconds to wait for a cluster, which may have been started just now. */
+  /** How long to wait for a cluster, which may still be starting. */
   readonly timeoutMs: number;
   /** Receives a remark if the chosen cluster is not the obvious one. */
   note(text: string): void;
@@ -104,7 +104,7 @@ type Failures = Map<
   { readonly why: string; readonly isRejection: boolean; readonly isOtherTransport?: boolean }
 >;
 
-/** Returns the first place where a cluster answers. Rejects with {@link TimeoutError}. */
+/** Returns the first candidate cluster that responds. Rejects with {@link TimeoutError}. */
 export async function findCluster({ places, transport, timeoutMs, note }: Search): Promise<Cluster> {
   const deadline = performance.now() + timeoutMs;
   const failures: Failures = new Map();
@@ -143,7 +143,7 @@ async function explain(
   return `${reasons && `${reasons}; `}looked at ${names}: start one with ${startCommand('raft-cluster')}, or say where it is with --peers HOST:PORT,HOST:PORT`;
 }
 
-/** Returns the places where a cluster answers, in the given order. */
+/** Returns the candidate clusters that respond, in the given order. */
 async function checkPlaces(
   places: readonly Place[],
   transport: TransportName | undefined,
@@ -155,7 +155,7 @@ async function checkPlaces(
     for (const [at, check] of checks.entries()) {
       const first = await check;
       if (first === undefined) continue;
-      // Another program may listen at the other places and never answer.
+      // An unrelated process may be listening on the other addresses and never respond.
       const rest = Promise.all(checks.slice(at + 1));
       const others = (await Promise.race([rest, sleep(othersMs, undefined, { ref: false })])) ?? [];
       return [first, ...others.filter((one) => one !== undefined)];

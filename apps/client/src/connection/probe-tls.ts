@@ -1,7 +1,7 @@
-/** Milliseconds that a server has for its handshake. */
+/** TLS handshake timeout. */
 const answerMs = 1000;
 
-/** Whether a server speaks TLS. It is asked for nothing, so its certificate does not matter. */
+/** Checks whether a server uses TLS. No request is sent, so the certificate is not verified. */
 export async function probeTls(address: string): Promise<boolean> {
   const { connect } = await import('node:tls');
   const [, host = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];

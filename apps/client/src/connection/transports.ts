@@ -14,7 +14,7 @@ export interface Cluster {
   readonly tls?: TlsFiles | undefined;
 }
 
-/** Only the transport in use is loaded, which halves the time of a command. */
+/** Loads only the transport in use, which halves the run time of a command. */
 export async function connectorFor({ transport, tls }: Pick<Cluster, 'transport' | 'tls'>): Promise<Connector> {
   const options = tls === undefined ? {} : { tls };
   return transport === 'grpc'
@@ -45,7 +45,7 @@ export async function probeServer(
     await client.status(address, { signal });
     return undefined;
   } catch (error) {
-    // A server that asks for a token answers; the command itself brings one.
+    // An authentication error proves that the server is up. The actual command sends the token.
     if (error instanceof RaftError) return error.code === 'RAFT_UNAUTHENTICATED' ? undefined : error;
     throw error;
   } finally {
@@ -53,7 +53,7 @@ export async function probeServer(
   }
 }
 
-/** Shortens a transport's error for a text that has the address already. */
+/** Shortens a transport error for a message that already includes the address. */
 export function shortReason(error: unknown, address: string): string {
   if (error instanceof ChannelError && error.failure === 'noListener') return 'connection refused';
   const message = error instanceof Error ? error.message : String(error);

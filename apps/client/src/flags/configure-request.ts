@@ -4,9 +4,9 @@ import { findDuplicate, startCommand } from '@raft/cli/internal';
 
 /** The request of `configure …`. */
 export interface ConfigureRequest {
-  /** Id or address; undefined: all servers, those of the membership included. */
+  /** A node ID or address. Undefined selects all servers, including those discovered from the membership. */
   readonly server: string | undefined;
-  /** Empty: only asks what holds. */
+  /** If empty, the request only reads the current settings. */
   readonly changes: Partial<NodeSettings>;
 }
 

@@ -4,8 +4,8 @@ import { startCommand } from '@raft/cli/internal';
 import type { Environment } from '@raft/cli/internal';
 
 /**
- * Returns the token in the file of `--token-file`, or in RAFT_TOKEN. It is no flag of its own, because everybody on a
- * machine can read the command lines of its processes. Throws {@link UsageError}, which shows nothing of the token.
+ * Returns the token from `--token-file` or RAFT_TOKEN. There is no flag for the token itself, because command lines are
+ * visible to all local users. Throws a {@link UsageError} that never includes the token.
  */
 export function readToken(file: NamedFile | undefined, env: Environment): string | undefined {
   const name = file?.name ?? 'RAFT_TOKEN';

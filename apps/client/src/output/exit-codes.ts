@@ -3,7 +3,7 @@ import { OutputError, UsageError } from '@raft/cli';
 
 export const exitCodes = {
   done: 0,
-  /** Failed, and certainly not done. */
+  /** The request failed and definitely did not take effect. */
   failed: 1,
   /** The command line is invalid. */
   usage: 2,
@@ -12,7 +12,7 @@ export const exitCodes = {
   keyNotFound: 4,
   /** A watch cannot continue without a gap. */
   historyGone: 5,
-  /** The result could not be written to stdout; a change may be done. */
+  /** The result could not be written to stdout. A change may still have taken effect. */
   output: 6,
 } as const;
 

@@ -16,7 +16,7 @@ export function readHistory(): string[] {
   }
 }
 
-/** Keeps the lines for the next prompt. They may hold values, so only the user can read them. */
+/** Saves the history. It may contain stored values, so the file is readable only by its owner. */
 export function writeHistory(latestFirst: readonly string[]): void {
   try {
     writeFileSync(
@@ -28,6 +28,6 @@ export function writeHistory(latestFirst: readonly string[]): void {
       { mode: 0o600 },
     );
   } catch {
-    // The prompt works without it.
+    // History is optional, so ignore write errors.
   }
 }

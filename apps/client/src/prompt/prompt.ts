@@ -82,7 +82,7 @@ async function run(line: string, connections: Connections, context: ProgramConte
     if (/(^import|value.file[= ]) ?-( |$)/i.test(words.join(' '))) {
       throw new UsageError('stdin is this prompt: give the name of a file instead of -');
     }
-    // The servers may have gone: the next command looks for them anew.
+    // The servers may be gone, so make the next command rediscover them.
     if ((await runLine(words, context, connections)) === exitCodes.failed) await connections.close();
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

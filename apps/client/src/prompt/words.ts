@@ -1,8 +1,8 @@
 import { UsageError } from '@raft/cli';
 
 /**
- * Splits a line as a shell does: quotes keep a text together, and a backslash the character after it, but not between
- * single quotes. Nothing else is special. Throws {@link UsageError}.
+ * Splits a line like a shell: quotes group text, and a backslash escapes the next character except inside single
+ * quotes. No other characters are special. Throws {@link UsageError}.
  */
 export function splitWords(line: string): string[] {
   const words: string[] = [];

@@ -10,7 +10,7 @@ export interface Arguments {
   readonly unknown?: string;
 }
 
-/** Reads what `tidyArguments` returns. What follows `--` are words; so are dashes alone and negative numbers. */
+/** Parses the output of `tidyArguments`. Bare dashes, negative numbers and everything after `--` are positional. */
 export function readArguments(
   tidy: readonly string[],
   flags: Readonly<Record<string, { readonly switch?: true }>>,
