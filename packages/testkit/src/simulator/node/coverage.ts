@@ -3,7 +3,7 @@ import type { SharedSituation } from '../shared/coverage.js';
 import { featureNames, mayMeet } from './features.js';
 import type { Features } from './features.js';
 
-/** The situations that only the node level counts. */
+/** Coverage counters specific to the node-level simulator. */
 const situations = [
   // Consensus.
   'leaderChanges',
@@ -72,7 +72,7 @@ const situations = [
 
 export type Situation = SharedSituation | (typeof situations)[number];
 
-/** Situations that only the key-value map can produce. */
+/** Situations that only the key-value store can produce. */
 const mapOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions']);
 
 export type Counts = Record<Situation, number>;
@@ -85,7 +85,7 @@ export class Coverage extends SituationCounter<Situation> {
 
   readonly #isMap: boolean;
 
-  /** `isMap`: whether the cluster replicates the key-value map. */
+  /** `isMap` is true if the cluster replicates the key-value store. */
   constructor(faults: readonly string[], { isMap = true }: { readonly isMap?: boolean } = {}) {
     super(situations);
     this.#isMap = isMap;

@@ -37,9 +37,9 @@ export function drawFeatures(dice: Dice): Features {
 export const featuresIn = (features: Features): Feature[] => featureNames.filter((name) => features[name]);
 
 /**
- * Faults with the feature that excludes them. A clock jump violates the assumption behind leases. With a changing membership, the only
- * remaining voter could not replace a damaged snapshot. A member that moves before it learns of a new leader cannot report its address to
- * that leader: an operator has to.
+ * Maps each fault to the feature that excludes it. A clock jump violates the assumption behind leases. Membership
+ * changes can leave a single voter, which could not replace a corrupt snapshot. A member that moves before it learns of
+ * a new leader cannot report its address to that leader, so an operator would have to.
  */
 const exclusions: Readonly<Record<string, Feature>> = {
   clockJump: 'lease',

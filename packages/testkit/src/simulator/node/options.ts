@@ -7,21 +7,26 @@ import type { OwnMachine } from './clients/own-machine.js';
 
 export interface SimulationOptions extends RunOptions {
   /**
-   * A state machine to replicate instead of the key-value map, with the options of its suite. Clients use sessions if it has a `resultCodec`.
-   * It may await promises and turns of the event loop, but no real I/O or timers: virtual time does not wait for them.
+   * A state machine to replicate instead of the key-value store, with its test suite options. Clients use sessions if
+   * it has a `resultCodec`. It may await promises and event-loop iterations, but not real I/O or timers, because
+   * virtual time does not wait for them.
    */
   readonly stateMachine?: OwnMachine | undefined;
   /**
-   * Whether the state machine keeps its state across restarts, as one with `appliedIndex` does. A crash may take what it has applied since its
-   * last snapshot. Default: false, so each start restores it.
+   * Whether the state machine persists its state across restarts, as one with `appliedIndex` does. A crash may lose the
+   * commands applied since its last snapshot. Default: false, so the state is restored on every start.
    */
   readonly stateOnDisk?: boolean | undefined;
   /**
-   * A storage to test beside the simulated disks, with the options of its suite. It gets every write that becomes durable, and must restore
-   * the same data after every crash; `supports.crash` enables real power failures. It may do real I/O: virtual time waits for it.
+   * A storage backend to test alongside the simulated disks, with its test suite options. It receives every write that
+   * becomes durable and must restore the same data after every crash; `supports.crash` enables real power failures. It
+   * may perform real I/O, which virtual time waits for.
    */
   readonly storage?: OwnStorage | undefined;
-  /** Gets the cluster after each event that changes it, without timers, reads and lost messages. The run stays the same. */
+  /**
+   * Called with a view of the cluster after each event that changes it. Views omit timers, reads and lost messages.
+   * Observing a run does not affect it.
+   */
   readonly onView?: ((view: ClusterView) => void) | undefined;
 }
 

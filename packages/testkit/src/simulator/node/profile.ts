@@ -36,7 +36,7 @@ export interface LoadProfile {
   readonly keys: number;
   readonly maxValueBytes: number;
   readonly timeoutMs: Range;
-  /** All clients are active for `workMs`, then pause for `restMs`, in turns. */
+  /** All clients alternate between working for `workMs` and pausing for `restMs`. */
   readonly workMs: number;
   readonly restMs: number;
 }
@@ -53,7 +53,7 @@ export interface Profile {
   readonly node: NodeProfile;
   readonly network: NetworkProfile;
   readonly disk: DiskProfile;
-  /** Delay from an event to the turn of the event loop that handles it, in milliseconds. */
+  /** Delay between an event and the event-loop iteration that handles it, in milliseconds. */
   readonly turnDelayMs: Range;
   readonly clockDrift: number;
   readonly load: LoadProfile;

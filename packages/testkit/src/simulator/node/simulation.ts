@@ -34,15 +34,15 @@ import { Traffic } from './checks/traffic.js';
 import { messageOf, must, Violation } from '../shared/violation.js';
 
 /**
- * Simulates one cluster from a seed. It runs under faults first. Then all faults end, and the cluster must elect a leader, converge, serve
- * requests and still hold every acknowledged write. Throws a RangeError for invalid options.
+ * Simulates one cluster from a seed. It runs under faults first. Then all faults end, and the cluster must elect a
+ * leader, converge, serve requests and still hold every acknowledged write. Throws a RangeError for invalid options.
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
   checkOptions(options, drawProfile);
   return new Simulation(options).run();
 }
 
-/** Turns of the event loop that the simulation grants to pending promises before it advances the virtual time. */
+/** Event-loop iterations allowed for pending promises to settle before virtual time advances. */
 const IDLE_TURNS = 4;
 
 const turn = (): Promise<void> => new Promise((resolve) => systemClock().defer(resolve));
@@ -194,7 +194,7 @@ class Simulation implements World, NodeScene, LoadScene {
     );
   }
 
-  /** Writes through the new leader, then reads from deposed leaders that do not know it yet: they must not return stale data. */
+  /** Writes through the new leader, then checks that leaders unaware of being deposed do not serve stale reads. */
   async #readFromDeposedLeaders(leader: Member, others: readonly Member[]): Promise<void> {
     const name = `doubter ${++this.coverage.counts.leadersDoubted}`;
     const doubter = this.application.createClient(name, this.#dice.fork(), this);
@@ -211,8 +211,9 @@ class Simulation implements World, NodeScene, LoadScene {
 
   async #runUntil(time: number): Promise<void> {
     for (;;) {
-      // All promises of a step settle before the next step, so that their effects belong to it. A state machine may yield to the event
-      // loop, as the map does between blocks of a snapshot: it gets a few turns even if no event is due.
+      // Let all promises settle before the next step, so that their effects are attributed to this one. A state machine
+      // may yield to the event loop, as the key-value store does between snapshot blocks, so allow a few iterations
+      // even if no event is due.
       if (!this.agenda.isDue(time))
         for (let turns = 0; turns < IDLE_TURNS && !this.agenda.isDue(time); turns++) await turn();
       if (!this.agenda.isDue(time)) break;
@@ -323,7 +324,7 @@ class Simulation implements World, NodeScene, LoadScene {
 
   // Faults
 
-  /** The leader of the highest term: deposed leaders may not know it yet. */
+  /** The leader with the highest term. Deposed leaders may still consider themselves leaders. */
   get leader(): Member | undefined {
     let best: Member | undefined;
     let bestTerm = -1;
@@ -395,7 +396,10 @@ class Simulation implements World, NodeScene, LoadScene {
     must(difference === undefined, () => `the cluster has not converged ${when}: ${difference}`);
   }
 
-  /** The entries that expire sessions may leave no room for the write, which the node then rejects as overloaded. One retry is enough. */
+  /**
+   * Retries once, because session expiry entries may put the node at capacity and make it reject the write as
+   * overloaded.
+   */
   async #lastWrite(client: Caller, leader: Member): Promise<Outcome<unknown>> {
     const outcome = await client.lastWrite(leader);
     if (outcome.end === 'done' || !(outcome.error instanceof OverloadedError)) return outcome;

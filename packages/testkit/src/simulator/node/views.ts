@@ -6,7 +6,10 @@ import type { Member } from './cluster/member.js';
 import type { Flight } from '../shared/links.js';
 import type { Network } from './cluster/network.js';
 
-/** Reports a view of a simulated cluster whenever it has changed. A run has thousands, so they share what stays the same. */
+/**
+ * Reports a view of the simulated cluster after each change. A run produces thousands of views, so they share unchanged
+ * data.
+ */
 export class Views {
   readonly #members: readonly Member[];
   readonly #network: Network;

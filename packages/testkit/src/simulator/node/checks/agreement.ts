@@ -11,8 +11,8 @@ function participants(members: readonly Member[], { membership }: NodeStatus): M
 }
 
 /**
- * Returns why the cluster has not converged, or undefined if it has: all members follow one leader and have applied the same log, and no
- * message or write is in flight.
+ * Returns why the cluster has not converged, or undefined if it has: all members follow one leader and have applied the
+ * same log, and no message or write is in flight.
  */
 export function disagreement(members: readonly Member[], leader: Member | undefined): string | undefined {
   const leading = leader?.status;

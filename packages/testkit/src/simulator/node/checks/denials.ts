@@ -9,10 +9,10 @@ export interface EntryPosition {
 }
 
 /**
- * Checks that a node reports an appended entry as "not applied" only once the committed log decides its fate.
+ * Checks that a node reports an appended entry as "not applied" only after the committed log rules it out.
  *
- * The checks at the end of a run notice a false report only if the entry is really committed later, which takes a rare
- * sequence of elections (paper, figure 8). This check fails as soon as the report is premature.
+ * The end-of-run checks detect a false report only if the entry is actually committed later, which requires a rare
+ * sequence of elections (paper, figure 8). This check fails on any premature report.
  */
 export class Denials {
   readonly #ledger: Ledger;
@@ -41,7 +41,7 @@ export class Denials {
     this.forget(id);
   }
 
-  /** Drops the reports of a process that ended in the middle of a step: the ledger may lack what it committed then. */
+  /** Discards the reports of a process that exited mid-step, because the ledger may be missing that step's commits. */
   forget(id: NodeId): void {
     this.#pending.delete(id);
   }

@@ -3,7 +3,10 @@ import type { Process } from '../../shared/process.js';
 import type { NodeProfile } from '../profile.js';
 import { must } from '../../shared/violation.js';
 
-/** A leader releases a stuck follower after four election timeouts. The fifth allows for the delay of its event loop. */
+/**
+ * A leader stops retaining entries for a stalled follower after four election timeouts. The fifth allows for event-loop
+ * delay.
+ */
 const STUCK_TIMEOUTS = 5;
 
 interface ObservedPeer {
@@ -13,7 +16,7 @@ interface ObservedPeer {
   neededSnapshotAt: number;
 }
 
-/** Checks that one process reports its role and its health truthfully, and that no stuck follower holds back its log. */
+/** Checks that a process reports its role and health accurately, and that no stalled follower blocks log compaction. */
 export class HealthChecks {
   readonly #process: Process;
   readonly #options: NodeProfile;
@@ -23,7 +26,7 @@ export class HealthChecks {
   #leaderTerm: Term | undefined;
   readonly #peers = new Map<NodeId, ObservedPeer>();
   #snapshotIndex: LogIndex = 0;
-  /** The compaction that the leader's latest snapshot calls for, and its commit index at that time. */
+  /** The compaction expected after the leader's latest snapshot, and the commit index at that time. */
   #due: { readonly through: LogIndex; readonly commitIndex: LogIndex } | undefined;
 
   constructor(process: Process, options: NodeProfile) {
@@ -35,7 +38,7 @@ export class HealthChecks {
     this.#role = event;
   }
 
-  /** `hungSince` is when the state machine's call that hangs now began. */
+  /** `hungSince` is the start time of the currently hung state machine call. */
   stepped(status: NodeStatus, hungSince: number | undefined): void {
     this.#checkRole(status);
     this.#checkHang(status, hungSince);
@@ -53,7 +56,7 @@ export class HealthChecks {
   #checkHang({ id, healthy }: NodeStatus, hungSince: number | undefined): void {
     const { min, max } = this.#options.electionTimeoutMs;
     const { pauses } = this.#process;
-    // The wall clock does not jump, so it shows how long the node has really had to notice.
+    // Use the wall clock, which does not jump, to measure how long the node has had to detect the hang.
     const at = this.#process.wallNow();
     if (hungSince === undefined || this.#process.now() < hungSince + max) this.#overdue = undefined;
     else if (this.#overdue?.pauses !== pauses) this.#overdue = { at, pauses };
@@ -81,7 +84,7 @@ export class HealthChecks {
     this.#due = undefined;
   }
 
-  /** Records the peers' progress, and returns whether one of them has a claim to the entries up to `through`. */
+  /** Records the peers' progress and returns whether the entries up to `through` must be retained for one of them. */
   #isCatchingUp({ peers }: NodeStatus, through: LogIndex): boolean {
     const now = this.#process.now();
     for (const { id, matchIndex, state } of peers) {

@@ -32,7 +32,9 @@ interface ObservedNode {
   /** The index up to which the log was checked against the ledger; below `commitIndex` if the node's own log lags. */
   checkedIndex: LogIndex;
   appliedIndex: LogIndex;
-  /** Index of the last command that the state machine applied, or of the end of the snapshot that it was restored from. */
+  /**
+   * Index of the last command that the state machine applied, or of the end of the snapshot that it was restored from.
+   */
   machineIndex: LogIndex;
   /** The disk was full or has failed, so the written log is older than the one in the node's memory. */
   isLagging: boolean;
@@ -44,13 +46,19 @@ interface ObservedNode {
   batches: AppliedBatch[];
 }
 
-/** Checks every step of every node against the safety properties of Raft (paper, figure 3; thesis, sections 3.8 and 10.2.1). */
+/**
+ * Checks every step of every node against the safety properties of Raft (paper, figure 3; thesis, sections 3.8 and
+ * 10.2.1).
+ */
 export class Invariants {
   readonly ledger: Ledger = new Ledger();
   readonly denials: Denials = new Denials(this.ledger);
   readonly #disks: ReadonlyMap<NodeId, Disk>;
   readonly #seen = new Map<NodeId, ObservedNode>();
-  /** Hash of the command and its result at each index, the same on every node; undefined: the state machines did not get the entry. */
+  /**
+   * Hash of the command and its result at each index, which must match on every node. Undefined if the entry was not
+   * passed to the state machines.
+   */
   readonly #outcomes: (number | undefined)[] = [];
   /** The commands that the state machines applied, in log order. */
   readonly commands: AppliedCommand[] = [];
@@ -59,7 +67,7 @@ export class Invariants {
 
   readonly #describe: (result: unknown) => string;
 
-  /** `describe` must return equal texts for equal results. */
+  /** `describe` must return equal strings for equal results. */
   constructor(disks: ReadonlyMap<NodeId, Disk>, describe: (result: unknown) => string) {
     this.#disks = disks;
     this.#describe = describe;
@@ -97,7 +105,8 @@ export class Invariants {
       for (const entry of cutBack) this.ledger.checkDropped(id, term, entry);
       this.#node(id).cutBack = cutBack;
     }
-    // A full disk may have rejected the entries before these, and the node may not know yet. The storage then rejects these too.
+    // A full disk may have rejected the entries before these, and the node may not know yet. The storage then rejects
+    // these too.
     const isLagging = resetTo === undefined && truncateFrom === undefined && this.#node(id).isLagging;
     const first = isLagging ? undefined : entries[0];
     let previous = first && this.#termBefore(written, first.index, resetTo?.index, resetTo?.term);
@@ -116,7 +125,8 @@ export class Invariants {
       seen.isLagging = true;
       seen.isTrying = false;
     } else if (entries.length > 0 || truncateFrom !== undefined || resetTo !== undefined) {
-      // The first write only probes for free space. The node sends the changes since then when that write has completed.
+      // The first write only probes for free space. The node sends the changes since then when that write has
+      // completed.
       seen.isTrying = seen.isLagging && !seen.isTrying;
       seen.isLagging = seen.isTrying;
     }
@@ -140,7 +150,7 @@ export class Invariants {
     this.#node(id).batches.push({ restoredTo: this.#disk(id).durable.snapshot?.meta.index ?? 0 });
   }
 
-  /** The state machine has kept its state up to `index`. */
+  /** Records that the state machine persisted its state up to `index`. */
   continued(id: NodeId, index: LogIndex): void {
     this.#node(id).batches.push({ restoredTo: index });
   }
@@ -204,7 +214,8 @@ export class Invariants {
       const { stores } = written.configuration();
       this.ledger.elect(term, id, { ...membership, stores }, written, this.#node(id).isLagging);
     }
-    // A leader sends entries while it writes them, and its own disk may still reject them: so its log in memory counts.
+    // Use the in-memory log, because a leader replicates entries while writing them and its own disk may still reject
+    // them.
     this.ledger.leaderGrew(term, lastIndex);
   }
 
@@ -233,13 +244,15 @@ export class Invariants {
     seen.checkedIndex = Math.max(seen.checkedIndex, until);
   }
 
-  /** Counts a replaced disk too: the voter acknowledged the entry before, and the simulation keeps enough other copies. */
+  /**
+   * Counts a replaced disk too: the voter acknowledged the entry before, and the simulation keeps enough other copies.
+   */
   #isDurable(id: NodeId, index: LogIndex, term: Term): boolean {
     const disk = this.#disks.get(id);
     return disk?.durable.holds(index, term) === true || disk?.lost?.holds(index, term) === true;
   }
 
-  /** Finds the entry on the disks of other nodes if the leader's own disk was full: the leader may commit it all the same. */
+  /** Falls back to other nodes' disks if the leader's disk was full, because the leader can still commit the entry. */
   #entryToCommit(id: NodeId, written: Content, index: LogIndex): Entry {
     const own = written.entry(index);
     if (own !== undefined) return own;

@@ -42,7 +42,10 @@ export class Traffic implements NetworkWatcher {
     trace.note(agenda.now, () => `${node}  has lost ${peer}`);
   }
 
-  /** Whether the leader of the term announced in its last heartbeat that it quiesces, and has been silent for several intervals since. */
+  /**
+   * Whether the leader of the term announced in its last heartbeat that it quiesces, and has been silent for several
+   * intervals since.
+   */
   isQuiescent(id: NodeId, term: Term): boolean {
     const last = this.#lastHeartbeats.get(id);
     if (last?.term !== term || !last.quiesce) return false;

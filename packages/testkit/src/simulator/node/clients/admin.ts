@@ -6,10 +6,13 @@ import type { LoadScene } from './caller.js';
 import { LostCallError } from '../cluster/member.js';
 import type { Member, SimulatedNode } from '../cluster/member.js';
 
-/** Longest pause between two requests of the operator, in election timeouts. */
+/** Maximum pause between operator requests, in election timeouts. */
 const GAP = 4;
 
-/** A simulated operator that requests snapshots, leadership transfers and membership changes, as far as the profile enables them. */
+/**
+ * A simulated operator that requests snapshots, leadership transfers and membership changes, as far as the profile
+ * enables them.
+ */
 export class Admin {
   readonly #dice: Dice;
   readonly #scene: LoadScene;
@@ -56,7 +59,7 @@ export class Admin {
     const { counts } = this.#scene.coverage;
     const change = this.#someChange([...membership.voters], [...membership.learners]);
     const next = votersAfter(membership.voters, change);
-    // Of two voters, one without its data would block the cluster for ever. An operator must not request that.
+    // Skip this change: with fewer than three voters, one that lost its data would block the cluster forever.
     if (next.length < 3 && next.some((id) => this.#scene.awaitsReadmission(id))) return;
     const expected = this.#dice.chance(0.3) ? { expected: membership.index } : {};
     const failIfBehind = this.#dice.chance(0.2);

@@ -10,9 +10,9 @@ export interface Application {
   /** Whether the machine's results can be stored, as sessions require. */
   readonly keepsResults: boolean;
   createClient(name: string, dice: Dice, scene: LoadScene): Caller;
-  /** Returns equal texts for equal results. */
+  /** Returns equal strings for equal results. */
   describe(result: unknown): string;
-  /** Returns equal texts for equal states. */
+  /** Returns equal strings for equal states. */
   contents(machine: Machine): Promise<string>;
   /** Throws {@link Violation} if the results that clients received contradict the applied commands. */
   check(scene: LoadScene, applied: readonly AppliedCommand[]): Promise<void>;

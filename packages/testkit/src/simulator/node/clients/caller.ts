@@ -20,7 +20,7 @@ export interface LoadScene {
   /** The current addresses of members. */
   addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
   readonly profile: Pick<Profile, 'load' | 'features' | 'node' | 'clockDrift' | 'voters'>;
-  /** Number of voters after the membership change in progress; undefined: none is in progress. */
+  /** Number of voters after the pending membership change, or undefined if there is none. */
   votersAsked: number | undefined;
   /** Whether the node's disk was replaced and some voter has not recorded the new storage yet. */
   awaitsReadmission(id: NodeId): boolean;
@@ -31,14 +31,14 @@ export interface LoadScene {
   /** The highest log index of the writes that were acknowledged by that tick. */
   acknowledgedBy(tick: number): LogIndex;
   acknowledged(index: LogIndex): void;
-  /** The virtual time in nanoseconds. Each call returns a later one, so that no two events coincide. */
+  /** The virtual time in nanoseconds. Strictly increasing, so that no two events share a timestamp. */
   tick(): number;
   readonly now: number;
   sleep(ms: number): Promise<void>;
   note(text: () => string): void;
 }
 
-/** The outcome of a call. `no`: it certainly had no effect. */
+/** The outcome of a call. `no` means that it definitely had no effect. */
 export type Outcome<T> =
   | { readonly end: 'done'; readonly value: T }
   | { readonly end: 'no' | 'unknown'; readonly error: unknown };
@@ -82,7 +82,7 @@ export abstract class Caller {
     this.#hasSessions = scene.profile.features.sessions && dice.chance(0.6);
   }
 
-  /** Makes one random call. `client` names the sequence of calls that it belongs to: they do not overlap. */
+  /** Makes one random call. `client` identifies the sequence of non-overlapping calls that it belongs to. */
   protected abstract once(member: Member, client: string): Promise<unknown>;
   abstract lastWrite(member: Member): Promise<Outcome<unknown>>;
   /** `client` defaults to the name of this client, `level` to linearizable. */
@@ -271,7 +271,7 @@ export abstract class Caller {
     return this.patient ? timeoutMs.max : this.dice.within(timeoutMs);
   }
 
-  /** Picks the leader most of the time, and sometimes a deposed one that does not know it yet. */
+  /** Usually picks the leader, and occasionally a leader that is unaware of being deposed. */
   #chooseMember(): Member {
     const { members, leader } = this.scene;
     const leaders = members.filter((member) => member.status?.role === 'leader');
@@ -285,7 +285,7 @@ const codeOf = (error: unknown): string | undefined => (error instanceof RaftErr
 
 const isExpired = (error: unknown): boolean => codeOf(error) === 'RAFT_SESSION_EXPIRED';
 
-/** Whether a failed call may have taken effect. Rethrows an error that no call may end with. */
+/** Whether a failed call may have taken effect. Rethrows unexpected errors. */
 export function mayBeDone(error: unknown): boolean {
   if (error instanceof LostCallError) return error.maybeDone;
   if (!(error instanceof RaftError)) throw error;

@@ -13,7 +13,7 @@ import type { AppliedCommand } from '../checks/invariants.js';
 import type { Member } from '../cluster/member.js';
 import { must } from '../../shared/violation.js';
 
-/** Replicates the key-value map. The checkers verify the histories of its clients. */
+/** Replicates the key-value store. The checkers verify its clients' histories. */
 export function kvApplication(): Application {
   return {
     createMachine: () => new KvStateMachine(),
@@ -166,7 +166,7 @@ function checkHistory({ history, placed }: LoadScene, applied: readonly AppliedC
 interface Parsed {
   /** The unique value of the command; undefined for a deletion. */
   readonly name: string | undefined;
-  /** Undefined: the command changed nothing. */
+  /** Undefined if the command changed nothing. */
   readonly write: Write | undefined;
 }
 

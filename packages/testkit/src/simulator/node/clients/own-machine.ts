@@ -26,11 +26,14 @@ interface SubmittedCommand {
   readonly tag: number;
   readonly operation: PlacedOperation;
   readonly end: 'done' | 'no' | 'unknown';
-  /** Description of the result that the client received; undefined: none arrived. */
+  /** Description of the result that the client received, or undefined if none arrived. */
   readonly received: string | undefined;
 }
 
-/** Replicates any state machine. The check replays the log on a new machine and compares its results with those that clients received. */
+/**
+ * Replicates any state machine. The check replays the log on a new machine and compares its results with those that
+ * clients received.
+ */
 export class OwnApplication implements Application {
   readonly own: OwnMachine;
   readonly submitted: SubmittedCommand[] = [];
@@ -92,8 +95,8 @@ export class OwnApplication implements Application {
   }
 
   /**
-   * Replays the log on a new machine, which must return the same results. Returns, as writes, the log index from which each query has each
-   * answer.
+   * Replays the log on a new state machine, which must return the same results. Returns each change in a query's result
+   * as a write at the log index where it occurred.
    */
   async #replay(applied: readonly AppliedCommand[]): Promise<Write[]> {
     const machine = this.createMachine();

@@ -2,8 +2,8 @@ import { replaceSurroundings } from '../../../surroundings.js';
 import type { Machine } from '../cluster/machine.js';
 
 /**
- * Wraps a state machine so that it sees the time of `now` (milliseconds) when it reads a clock. This holds only until the machine first
- * awaits a promise, because other nodes run in the meantime.
+ * Wraps a state machine so that it sees the time of `now` (milliseconds) when it reads a clock. This holds only until
+ * the machine first awaits a promise, because other nodes run in the meantime.
  */
 export function withWallClock(machine: Machine, now: () => number): Machine {
   const withClock = <T>(work: () => T): T => {

@@ -11,7 +11,7 @@ export interface DiskProfile {
   readonly readMs: Range;
 }
 
-/** The operations of a storage, each of which can fail. */
+/** The storage operations that can be made to fail. */
 export const diskOperations = [
   'open',
   'append',
@@ -32,7 +32,7 @@ interface Write {
   readonly canTear: boolean;
   readonly apply: (content: Content) => void;
   readonly done: () => void;
-  /** Repeats the write on the mirror, once it is durable. */
+  /** Replays the write on the mirror once it is durable. */
   readonly mirror?: (mirror: Mirror) => void;
 }
 
@@ -42,7 +42,10 @@ export interface CrashReport {
   readonly torn: boolean;
 }
 
-/** A simulated disk, which survives the processes that use it. A crash may lose writes that were not synced, the latest first. */
+/**
+ * A simulated disk, which survives the processes that use it. A crash may lose writes that were not synced, the latest
+ * first.
+ */
 export class Disk {
   readonly profile: DiskProfile;
   readonly #agenda: Agenda;
@@ -63,11 +66,11 @@ export class Disk {
   /** Factor by which all operations are slower than in the profile. */
   slowness = 1;
   isFull = false;
-  /** Whether a full disk still has room for the hard state. */
+  /** Whether a full disk still has reserved space for the hard state. */
   hasReserve = true;
-  /** The kind of operation that fails the next time. */
+  /** The kind of operation that will fail on its next call. */
   failing: DiskOperation | undefined;
-  /** Damage to the next snapshot that is committed. */
+  /** Corruption to inject into the next committed snapshot. */
   rotNext: Rot | undefined;
   /** Repairs that the storage reports at its next start. */
   repairs: string[] = [];
@@ -127,7 +130,7 @@ export class Disk {
     return { lost: unsynced.length - survived, survived, torn };
   }
 
-  /** Whether a snapshot on the disk is damaged, or the next one will be. */
+  /** Whether a snapshot on the disk is corrupt, or the next one will be. */
   get isRotten(): boolean {
     return (
       [this.durable, this.written].some(({ snapshot }) => snapshot?.rot !== undefined) || this.rotNext !== undefined

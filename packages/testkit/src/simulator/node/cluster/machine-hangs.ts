@@ -7,7 +7,7 @@ export class MachineHangs {
   #hangs = 0;
   #held: { readonly since: number; readonly resume: () => void } | undefined;
 
-  /** When the call that hangs now began, on the clock of its process; undefined if no call hangs. */
+  /** Start time of the currently hung call on its process's clock, or undefined if there is none. */
   get since(): number | undefined {
     return this.#held?.since;
   }

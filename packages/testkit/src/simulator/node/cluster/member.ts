@@ -44,7 +44,7 @@ export interface World {
 /** The connection of a call ended before the response arrived. */
 export class LostCallError extends Error {
   override readonly name = 'LostCallError';
-  /** False: the call never reached the node. */
+  /** False if the call never reached the node. */
   readonly maybeDone: boolean;
 
   constructor(maybeDone: boolean) {
@@ -79,7 +79,7 @@ export class Member implements NodeVictim {
   readonly #calls = new Set<() => void>();
   /** Whether a node of another cluster runs under this id and address. */
   isReplaced = false;
-  /** The disk has failed under the current process, so the node may stop by itself. */
+  /** The disk failed during the current process, so the node is allowed to shut down. */
   #mayFail = false;
   /** A restart was requested after such an error, while the process was still running. */
   #mustRestart = false;
@@ -176,7 +176,7 @@ export class Member implements NodeVictim {
     });
   }
 
-  /** The process ended by itself. Only a disk error permits that. */
+  /** Handles an unrequested process exit, which is only allowed after a disk error. */
   #endedByItself(process: Process, why: unknown): void {
     if (process !== this.#process || this.#state !== 'up') return;
     this.#note(() => 'ends');
@@ -222,8 +222,8 @@ export class Member implements NodeVictim {
   }
 
   /**
-   * Crashes the node and gives it another address for its next start. Returns false for a node that did not bootstrap the cluster, as its
-   * flags name no other member, and for one whose cluster has not started.
+   * Crashes the node and gives it another address for its next start. Returns false for a node that did not bootstrap
+   * the cluster, as its flags name no other member, and for one whose cluster has not started.
    */
   move(): boolean {
     const { coverage, profile } = this.#world;
@@ -343,7 +343,7 @@ export class Member implements NodeVictim {
       refused: (batch) => {
         coverage.counts.writesRefusedByFullDisk++;
         invariants.appended(this.id, batch, false);
-        // A node cannot start if its disk has no room for its first entry.
+        // A node cannot start if its disk is too full to store its first entry.
         if (this.#node?.status().state !== 'running') this.#mayFail = true;
         this.#note(() => 'its disk is full and rejects that');
       },

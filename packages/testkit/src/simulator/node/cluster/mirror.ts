@@ -12,8 +12,9 @@ export type OwnStorage = Pick<StorageSuiteOptions, 'open' | 'supports'>;
 type RestoredState = Omit<Restored, 'storeId' | 'repairs'>;
 
 /**
- * Runs a storage under test beside a simulated disk. The storage gets every write that becomes durable on the disk, in the same order, and
- * every read, and must return the same data, also after a crash. The simulated disk alone determines delays and failures.
+ * Runs a storage under test beside a simulated disk. The storage gets every write that becomes durable on the disk, in
+ * the same order, and every read, and must return the same data, also after a crash. The simulated disk alone
+ * determines delays and failures.
  */
 export class Mirror {
   readonly #id: NodeId;
@@ -72,7 +73,10 @@ export class Mirror {
     });
   }
 
-  /** Compares a range of entries. `expected` is undefined if the first entry is compacted, which the storage must report. */
+  /**
+   * Compares a range of entries. `expected` is undefined if the first entry is compacted, which the storage must
+   * report.
+   */
   entries(from: LogIndex, to: LogIndex, maxBytes: number, expected: readonly Entry[] | undefined): void {
     this.#use('read entries', async (storage) => {
       const what = `entries ${from} to ${to} within ${maxBytes} bytes`;

@@ -13,12 +13,12 @@ export interface NetworkProfile extends LinkProfile {
   readonly alone: boolean;
   /** Bandwidth of each link, in bytes per millisecond. Frames queue for it. */
   readonly bytesPerMs: number;
-  /** Time without a sign of life after which a transport considers a peer disconnected. */
+  /** Time since last contact after which a transport considers a peer disconnected. */
   readonly silenceMs: number;
 }
 
 export interface NetworkWatcher {
-  /** The node passes messages to its transport; none has left yet. */
+  /** Called when the node passes messages to its transport, before any of them is sent. */
   sending(from: NodeId, messages: readonly Message[]): void;
   delivering(to: NodeId, messages: readonly Message[], bytes: number): void;
   /** The transport of a node reports that a peer is disconnected. */
@@ -38,7 +38,7 @@ interface Endpoint {
   readonly foundElsewhere: Map<NodeId, boolean>;
 }
 
-/** Gives whole nodes a transport on simulated links, with addresses, connections and encoded messages. */
+/** Provides nodes with a transport over simulated links, including addresses, connections and message encoding. */
 export class Network extends Links<NetworkProfile> {
   declare protected readonly counts: Counts;
   readonly #watcher: NetworkWatcher;
@@ -53,7 +53,10 @@ export class Network extends Links<NetworkProfile> {
     this.#watcher = watcher;
   }
 
-  /** Creates the transport of one process. It receives messages at `address` from its start until it is closed or the process ends. */
+  /**
+   * Creates the transport of one process. It receives messages at `address` from its start until it is closed or the
+   * process ends.
+   */
   transport(id: NodeId, address: Address, process: Process): Transport {
     const endpoint: Endpoint = {
       id,
@@ -88,8 +91,8 @@ export class Network extends Links<NetworkProfile> {
   }
 
   /**
-   * Finds a live member as a real transport does, which tries all known addresses in turn. A member is known by its configured addresses,
-   * and by its own address if it can connect to this node and announce itself.
+   * Finds a live member as a real transport does, which tries all known addresses in turn. A member is known by its
+   * configured addresses, and by its own address if it can connect to this node and announce itself.
    */
   #locate(from: Endpoint, to: NodeId): Address | undefined {
     const isAlive = (address: Address): boolean => {
@@ -136,7 +139,7 @@ export class Network extends Links<NetworkProfile> {
     });
   }
 
-  /** Both ends notice the cut by a timeout if it lasts. */
+  /** Cuts the link. If the cut lasts long enough, both ends detect it through a timeout. */
   override cut(from: NodeId, to: NodeId): void {
     super.cut(from, to);
     const link = this.link(from, to);
@@ -147,12 +150,15 @@ export class Network extends Links<NetworkProfile> {
     });
   }
 
-  /** A process has ended. Its peers notice at once if the operating system closes the connections, or later by a timeout. */
+  /**
+   * Handles a process exit. Peers detect it immediately if the operating system closes the connections, or otherwise
+   * after a timeout.
+   */
   ended(id: NodeId): void {
     this.agenda.after(this.dice.between(0, this.profile.silenceMs), () => this.#loseAll(id));
   }
 
-  /** A process is paused. Its peers notice by a timeout if the pause lasts. */
+  /** Handles a process pause. If it lasts long enough, peers detect it through a timeout. */
   paused(id: NodeId, process: Process): void {
     const { pauses } = process;
     this.agenda.after(this.profile.silenceMs, () => {
@@ -164,7 +170,10 @@ export class Network extends Links<NetworkProfile> {
     for (const other of this.#endpoints.values()) if (other.id !== id) this.breakConnection(id, other.id);
   }
 
-  /** Ends a connection. Frames in flight are lost, and both ends are notified after everything that was delivered before. */
+  /**
+   * Ends a connection. Frames in flight are lost, and both ends are notified after everything that was delivered
+   * before.
+   */
   breakConnection(from: NodeId, to: NodeId): void {
     this.reset(from, to);
     this.#notifyLoss(to, from);

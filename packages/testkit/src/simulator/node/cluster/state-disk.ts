@@ -2,7 +2,9 @@ import type { Applied, LogIndex } from '@raft/core';
 import type { Dice } from '../../shared/dice.js';
 import type { Machine } from './machine.js';
 
-/** The disk of a state machine that keeps its own state: a copy of the whole state, and the commands that were applied since. */
+/**
+ * The disk of a persistent state machine. It holds a full copy of the state and the commands applied since that copy.
+ */
 export class StateDisk {
   readonly #dice: Dice;
   #storeId = '';
@@ -10,14 +12,17 @@ export class StateDisk {
   #commands: Applied<Uint8Array>[] = [];
   /** The part that survives a crash. */
   #syncedIndex: LogIndex = 0;
-  /** Number of the current process. What a machine of an earlier one still does has no effect. */
+  /** Generation number of the current process. Operations by state machines of earlier processes are ignored. */
   #life = 0;
 
   constructor(dice: Dice) {
     this.#dice = dice;
   }
 
-  /** A process starts. The last one may not have synced its latest commands, and a node whose log is lost begins with an empty state too. */
+  /**
+   * Prepares the disk for a new process. Commands that the previous process did not sync may be lost. If the node lost
+   * its log, the state is cleared too.
+   */
   restart(storeId: string): void {
     this.#life++;
     if (storeId !== this.#storeId) {
@@ -30,7 +35,7 @@ export class StateDisk {
     this.#commands.length = this.#dice.whole(synced, this.#commands.length);
   }
 
-  /** Returns the machine with the state of this disk. `continued` gets the index from which it goes on. */
+  /** Returns the state machine backed by this disk. `continued` is called with the index from which it resumes. */
   attach(machine: Machine, continued: (index: LogIndex) => void): Machine {
     const life = this.#life;
     return {
@@ -62,7 +67,10 @@ export class StateDisk {
     };
   }
 
-  /** Requests the first chunk when it is asked for its own, so that the machine shows the state of that moment. */
+  /**
+   * Pulls the first source chunk as soon as the consumer requests one, so that the snapshot captures the state at that
+   * moment.
+   */
   async *#syncing(chunks: AsyncIterable<Uint8Array>, life: number): AsyncGenerator<Uint8Array> {
     yield* chunks;
     if (life === this.#life) this.#syncedIndex = this.#commands.at(-1)?.index ?? this.#copy.index;

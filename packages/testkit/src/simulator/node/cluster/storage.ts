@@ -27,7 +27,7 @@ export interface StorageWatcher {
   /** An operation failed because of an injected fault. */
   failed(operation: DiskOperation): void;
   compacting(): void;
-  /** The damaged part of a snapshot was read. */
+  /** The corrupt part of a snapshot was read. */
   readRot(): void;
 }
 
@@ -38,7 +38,10 @@ export class SimulatedStorage implements Storage {
   readonly #agenda: Agenda;
   readonly #watcher: StorageWatcher | undefined;
   #state: 'new' | 'open' | 'broken' | 'closed' = 'new';
-  /** Number of rejected batches whose callers do not know yet. Later batches would leave a gap in the log, so they are rejected too. */
+  /**
+   * Number of rejected batches whose callers have not been notified yet. Later batches are rejected too, because they
+   * would leave a gap in the log.
+   */
   #refusals = 0;
   #writer: object | undefined;
 
@@ -251,7 +254,10 @@ export class SimulatedStorage implements Storage {
     if (this.#writer !== writer) throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was committed or aborted');
   }
 
-  /** Returns the error of an operation that is not possible at the moment. An injected fault takes effect here and breaks the storage. */
+  /**
+   * Returns the error of an operation that is not possible at the moment. An injected fault takes effect here and
+   * breaks the storage.
+   */
   #errorOf(operation: DiskOperation): StorageError | undefined {
     if (this.#state === 'closed' || (this.#state === 'new' && operation !== 'open'))
       return new StorageError('RAFT_STORAGE_CLOSED', 'the storage is not open');

@@ -12,8 +12,9 @@ import { uncheckedNode } from './unchecked-node.js';
 const CLUSTER_UUID = '00000000-0000-4000-8000-000000000000';
 
 /**
- * Starts a member of another cluster under the id and address of a simulated node, as if an operator had started it with the wrong data
- * directory. Its configuration names the simulated nodes. Its log and its term may be ahead of theirs, or behind. Returns a function that ends it.
+ * Starts a member of another cluster under the id and address of a simulated node, as if an operator had started it
+ * with the wrong data directory. Its configuration names the simulated nodes. Its log and its term may be ahead of
+ * theirs, or behind. Returns a function that ends it.
  */
 function startStranger({ id, address }: Member, ids: readonly NodeId[], dice: Dice, world: World): () => void {
   const disk = new Disk(world.profile.disk, world.agenda, dice.fork());
@@ -36,10 +37,13 @@ function startStranger({ id, address }: Member, ids: readonly NodeId[], dice: Di
   };
 }
 
-/** Replaces one node at a time, and only while all others have stored the UUID of their cluster: a node without it accepts any leader. */
+/**
+ * Replaces one node at a time, and only while all others have stored the UUID of their cluster: a node without it
+ * accepts any leader.
+ */
 export class Strangers {
   readonly #world: World;
-  /** The node that is replaced at the moment. */
+  /** The node that is currently replaced. */
   #present: NodeId | undefined;
 
   constructor(world: World) {
@@ -54,7 +58,9 @@ export class Strangers {
     return this.#present === id;
   }
 
-  /** Replaces a node and returns a function that ends this. Returns undefined if it is not possible at the moment. */
+  /**
+   * Replaces a node and returns a function that undoes the replacement, or undefined if it is not currently possible.
+   */
   replace(members: readonly Member[], victim: NodeVictim, dice: Dice): (() => void) | undefined {
     const member = members.find((one) => one === victim);
     const others = members.filter((one) => one !== victim);

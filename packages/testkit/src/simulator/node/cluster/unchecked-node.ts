@@ -14,7 +14,9 @@ export interface UncheckedNode {
   readonly transport: Transport;
 }
 
-/** Creates a node that is not a member of the simulated cluster, so no invariant checks its steps. The caller starts it. */
+/**
+ * Creates a node that is not a member of the simulated cluster, so no invariant checks its steps. The caller starts it.
+ */
 export function uncheckedNode(world: World, id: NodeId, address: Address, disk: Disk, dice: Dice): UncheckedNode {
   const { agenda, application, network, profile } = world;
   const process = new Process(agenda, dice.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });

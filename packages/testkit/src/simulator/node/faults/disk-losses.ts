@@ -16,8 +16,9 @@ export class DiskLosses {
   }
 
   /**
-   * Permits the replacement of one disk at a time, and only if every voter has recorded the identities of all storages. Before that, a voter
-   * with a new disk and one that was isolated from the start look like two nodes that bootstrap a new cluster.
+   * Permits the replacement of one disk at a time, and only if every voter has recorded the identities of all storages.
+   * Before that, a voter with a new disk and one that was isolated from the start look like two nodes that bootstrap a
+   * new cluster.
    */
   canLoseDisk(victim: NodeVictim): boolean {
     const { members, leader } = this.#scene;
@@ -37,8 +38,8 @@ export class DiskLosses {
   }
 
   /**
-   * Permits damage to one snapshot at a time, and only while no disk is lost and the membership is fixed: a node that becomes the only
-   * voter could not get an intact snapshot from a peer.
+   * Allows one corrupt snapshot at a time, and only while no disk is lost and the membership is fixed. A node that
+   * became the only voter could not fetch an intact snapshot from a peer.
    */
   canLoseSnapshot(victim: NodeVictim): boolean {
     const { members, profile } = this.#scene;
@@ -58,7 +59,10 @@ export class DiskLosses {
     for (const id of this.#replaced) if (voters.includes(id)) this.#scene.coverage.counts.nodesReadmitted++;
   }
 
-  /** Whether a current or pending configuration has fewer than three voters: one without its data could then block the others for ever. */
+  /**
+   * Whether a current or pending configuration has fewer than three voters. A voter that lost its data could then block
+   * the cluster forever.
+   */
   #mayBecomeFew(): boolean {
     const isFew = ({ voters, outgoing }: Pick<Configuration, 'voters' | 'outgoing'>): boolean =>
       outgoing.length > 0 || (voters.length > 0 && voters.length < 3);

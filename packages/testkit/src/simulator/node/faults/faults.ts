@@ -14,7 +14,7 @@ import type { NodeScene, NodeVictim } from './scene.js';
 import { shortTerms } from './short-terms.js';
 import { fullAfterSnapshot, hangMachine } from './sick-member.js';
 
-/** The faults of the node level. Their order affects which ones a seed draws. */
+/** The node-level faults. Their order affects which ones a seed selects. */
 export const faultTable: FaultTable<NodeScene> = {
   ...crashFaults,
   /** Restarts a node at another address, which the other members must discover. */
@@ -67,7 +67,7 @@ export const faultTable: FaultTable<NodeScene> = {
       },
     };
   },
-  /** The cluster is later replaced by this backup, and loses everything that it has done since. */
+  /** Takes a backup that later replaces the cluster, discarding all subsequent changes. */
   restoreBackup(scene, dice) {
     const member = dice.pick(scene.members);
     scene.backUp(member, dice);
@@ -96,7 +96,10 @@ export const faultTable: FaultTable<NodeScene> = {
       },
     };
   },
-  /** Damages the present snapshot, or the next one. The node meets the damage when it reads the snapshot: to send, install or restore it. */
+  /**
+   * Corrupts the current or next snapshot. The node detects the corruption when it reads the snapshot to send, install
+   * or restore it.
+   */
   rotSnapshot(scene, dice) {
     const member = oftenLeader(scene, dice, 0.5);
     if (!scene.canLoseSnapshot(member)) return undefined;
@@ -140,7 +143,7 @@ function fillDisk({ coverage }: NodeScene, dice: Dice, { id, disk }: NodeVictim)
   };
 }
 
-/** Makes the next operation of one kind fail. The node then stops by itself, and its supervisor restarts it. */
+/** Makes the next operation of one kind fail. The node then shuts down, and its supervisor restarts it. */
 function diskError(dice: Dice, member: NodeVictim): Fault {
   const { id, disk } = member;
   const operation = dice.pick(diskOperations);

@@ -27,8 +27,8 @@ interface Started {
 }
 
 /**
- * A backup of one disk, taken during the faults. At the end of the run, when the cluster has long moved on, it is
- * recovered twice as a new cluster. Neither may reuse an index or honor a session of a cluster before it.
+ * A backup of one disk, taken during the fault phase. At the end of the run, when the backup is stale, it is recovered
+ * twice as a new cluster. Neither new cluster may reuse an index or accept a session from an earlier one.
  */
 export class Backup {
   readonly #scene: Scene;
@@ -84,7 +84,7 @@ export class Backup {
     return session;
   }
 
-  /** Does to a copy of the backup what `storage recover` does. */
+  /** Applies the equivalent of `storage recover` to a copy of the backup. */
   #recoveredDisk(): Disk {
     const { agenda, profile } = this.#scene;
     const disk = new Disk(profile.disk, agenda, this.#dice.fork());

@@ -4,7 +4,7 @@ import type { Network } from '../cluster/network.js';
 import type { Dice } from '../../shared/dice.js';
 import type { FaultScene, Victim } from '../../shared/faults.js';
 
-/** A node, as far as faults can affect it. */
+/** The operations that faults can perform on a node. */
 export interface NodeVictim extends Victim {
   readonly disk: Disk;
   readonly isUp: boolean;
@@ -19,20 +19,20 @@ export interface NodeVictim extends Victim {
   hangMachine(): () => void;
 }
 
-/** The cluster, as far as faults can affect it. */
+/** The operations that faults can perform on the cluster. */
 export interface NodeScene extends FaultScene<NodeVictim> {
   readonly network: Network;
   readonly coverage: Coverage;
   /** Whether the cluster survives the loss of this node's disk, and can detect it. */
   canLoseDisk(victim: NodeVictim): boolean;
   /**
-   * Stops this node and runs one of another cluster at its address, until the returned function is called. Returns undefined if that is not
-   * possible at the moment.
+   * Stops this node and runs one of another cluster at its address, until the returned function is called. Returns
+   * undefined if that is not possible at the moment.
    */
   replaceByStranger(victim: NodeVictim, dice: Dice): (() => void) | undefined;
   /** Copies this node's disk, to be restored as a new cluster at the end of the run. */
   backUp(victim: NodeVictim, dice: Dice): void;
-  /** Whether the cluster survives damage to this node's snapshot. */
+  /** Whether the cluster can tolerate corruption of this node's snapshot. */
   canLoseSnapshot(victim: NodeVictim): boolean;
   /** Starts a write on this node from a new client. */
   writeThrough(victim: NodeVictim, dice: Dice): void;

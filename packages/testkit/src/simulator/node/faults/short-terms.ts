@@ -9,8 +9,8 @@ import type { NodeScene } from './scene.js';
  *
  * The network drops the messages that carry entries and delivers the small ones, as a path with a wrong MTU does. A cut
  * link cannot do that: a follower that learns the index of a forwarded command also receives its entry. Each leader is
- * isolated after a short while, until another one is elected. The regular clients soon all wait for a result, so new ones
- * keep writing through one node.
+ * isolated after a short while, until another one is elected. The regular clients soon all wait for a result, so new
+ * ones keep writing through one node.
  */
 export function shortTerms(scene: NodeScene, dice: Dice): Fault | undefined {
   const { network, members, electionTimeoutMs } = scene;

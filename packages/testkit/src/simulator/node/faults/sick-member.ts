@@ -5,8 +5,8 @@ import type { NodeScene, NodeVictim } from './scene.js';
 // Faults after which a member still answers heartbeats, but does no useful work.
 
 /**
- * Election timeouts for which a fault is extended and no other fault begins, in runs with snapshots. A follower only
- * holds back the log if the same leader stays in office for that long.
+ * Number of election timeouts by which a fault is extended, with no other fault starting, in runs with snapshots. A
+ * follower only delays log compaction if the leader stays the same for that long.
  */
 export const quietTimeouts: Readonly<Record<string, number>> = { fullAfterSnapshot: 12 };
 
