@@ -1,7 +1,7 @@
 import type { Machine } from './machine.js';
 import type { Process } from '../../shared/process.js';
 
-/** Makes a member's `apply` and `restore` hang, like those of a state machine that waits for a locked database. */
+/** Makes a member's `apply` and `restore` hang, as if the state machine were waiting on a locked database. */
 export class MachineHangs {
   /** Number of faults in progress. They outlast a restart of the member. */
   #hangs = 0;

@@ -112,7 +112,7 @@ export class Backup {
     return { node, machine, started: node.start(), kill };
   }
 
-  /** The state must be that of the backup's whole log, if the lost cluster is known to have committed all of it. */
+  /** Checks that the state reflects the backup's whole log, if the lost cluster is known to have committed it all. */
   async #checkState(machine: Machine): Promise<void> {
     const { application, invariants, members } = this.#scene;
     const { lastIndex, hardState } = this.#content;
