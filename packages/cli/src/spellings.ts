@@ -1,7 +1,7 @@
 import { UsageError } from './usage-error.js';
 
 /**
- * Reads the value of a switch: true, yes, on, 1, or their opposites. `name` is that of the flag or variable. Throws
+ * Reads the value of a switch: true, yes, on, 1, or their opposites. `name` identifies the flag or variable. Throws
  * {@link UsageError}.
  */
 export function readSwitch(text: string, name: string): boolean {

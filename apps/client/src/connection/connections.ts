@@ -83,7 +83,7 @@ async function clusterFor({ request, given, directory, note }: ConnectOptions): 
   for (const risk of tls?.describeRisks() ?? []) note(risk);
   if (addresses !== undefined) return { addresses, transport: transport ?? 'grpc', tls };
   const places = await withCertificates(localPlaces(directory), tls);
-  // `status` shows the present state and does not wait for a cluster to start.
+  // `status` shows the current state and does not wait for a cluster to start.
   if (request.command !== 'status') return findCluster({ places, transport, timeoutMs, note });
   const found = await findCluster({ places, transport, timeoutMs: 0, note }).catch((error: unknown) => {
     if (error instanceof TimeoutError) return undefined;

@@ -15,7 +15,7 @@ type SettingName =
   | ('snapshot-threshold' | 'snapshot-threshold-bytes' | 'retained-entries')
   | ('max-entry-bytes' | 'max-pending' | 'max-uncommitted-bytes');
 
-/** The settings by their names on the command line: those of `raft-server`'s flags, where it has one. */
+/** The settings by command-line name. Names match the `raft-server` flags where such a flag exists. */
 export const settingNames: Readonly<Record<SettingName, keyof NodeSettings>> = {
   'heartbeat-interval': 'heartbeatIntervalMs',
   'election-timeout': 'electionTimeoutMs',

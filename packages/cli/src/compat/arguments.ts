@@ -2,7 +2,7 @@
 export interface Arguments {
   /** The positional arguments. */
   readonly words: readonly string[];
-  /** The values of each flag in the order given; those of a switch are `true` or `false`. */
+  /** The values of each flag in the order given; a switch has the value `true` or `false`. */
   readonly values: Readonly<Record<string, readonly string[]>>;
   /** A flag without a value. */
   readonly missing?: string;
