@@ -4,11 +4,11 @@ import { join } from 'node:path';
  * THE DATA DIRECTORY (format `simplefile`, version 1)
  *
  *   LOCK                 empty; the process that has the storage open holds a lock on it
- *   store                the superblock: whose data these are, and how much is known to be durable
+ *   store                the superblock: the identity of the store and the known durable position
  *   0000000001.log …     the segments of the log, numbered without gaps; the last one may still be all zeros
  *   0000000001.snapshot  the latest snapshot
- *   change               a repair or a recovery that was decided but interrupted; the next opening finishes it
- *   *.tmp                a file that was being made when the process ended; the next opening removes it
+ *   change               a repair or recovery that was committed but interrupted; the next open completes it
+ *   *.tmp                a file that was being created when the process exited; the next open removes it
  *
  * CONTENTS OF THE FILES                                                                               described in
  *

@@ -11,12 +11,12 @@ import type { SuperblockContent } from '../format/superblock.js';
 
 type Owner = Pick<Superblock, 'identity' | 'frameKey'>;
 
-/** More than a header takes. */
+/** Upper bound on the size of a header. */
 const headBytes = 64 * 1024;
 
 /**
- * Replaces a damaged superblock by what the other files know: each segment and snapshot begins with the identity of the store and
- * the key of its checksums. The newest file counts. None knows how much of the log was durable.
+ * Rebuilds a corrupt superblock from the other files. Every segment and snapshot starts with the store's identity and
+ * checksum key, and the newest file takes precedence. The durable position of the log cannot be recovered.
  */
 export async function superblockFromFiles(
   fileSystem: FileSystem,
@@ -70,7 +70,10 @@ function ownerInSnapshot(head: Buffer): Owner | undefined {
   });
 }
 
-/** The key of the checksum is itself in the message. So the message is decoded first, and used only if the checksum is right. */
+/**
+ * Decodes the message before verifying it, because it contains the checksum key. Returns it only if the checksum
+ * matches.
+ */
 function ownerIn<T extends Owner>(
   head: Buffer,
   decode: (bytes: Buffer) => T,
@@ -83,7 +86,7 @@ function ownerIn<T extends Owner>(
     const owner = decode(head.subarray(payload, payload + controlBytes));
     return isIntact(owner) ? owner : undefined;
   } catch {
-    // Damaged bytes are usually no message at all.
+    // Corrupt bytes usually fail to decode.
     return undefined;
   }
 }

@@ -40,8 +40,8 @@ function recordProblem(
 ): StorageProblem {
   const isData = kind === 'chunk' || kind === 'snapshotEnd';
   const message = `${file}, offset ${offset}, ${size} bytes: ${note ?? 'damaged'}`;
-  // If the log itself is sound, the damage lies after the last record of a segment, where it costs nothing. A damaged header of a
-  // snapshot costs nothing either.
+  // If the log itself is intact, the corruption is after the last record of a segment and no data is lost. A corrupt
+  // snapshot header loses no data either.
   const otherwise = logDamage && kind !== 'snapshot' ? 'corrupt' : 'torn';
   return { kind: isData ? 'snapshot' : otherwise, file, offset, entries: undefined, message };
 }

@@ -6,9 +6,9 @@ import type { StoredSnapshot, Superblock } from '../format/records.js';
 import { openSnapshotFile } from './snapshot-reader.js';
 
 /**
- * Compares the newest snapshot file with the superblock, which knows the latest durable snapshot. `id` is 0 when there is no file,
- * `last` is the last entry that the file covers, if that was read. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when the
- * snapshot is missing, or another one has its name.
+ * Checks the newest snapshot file against the latest durable snapshot recorded in the superblock. `id` is 0 if there is
+ * no file. `last` is the last entry that the file covers, if known. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT`
+ * if the snapshot is missing or the file contains a different snapshot.
  */
 export function checkLatestSnapshot(
   directory: string,
@@ -35,8 +35,8 @@ export interface LatestSnapshot {
 }
 
 /**
- * Finds the latest snapshot at a start, and removes older ones that a crash has left. Its data are verified later, when they are
- * read. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when the snapshot is missing or its metadata are damaged.
+ * Finds the latest snapshot at startup and removes older ones left by a crash. The data is verified later, when it is
+ * read. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the snapshot is missing or its metadata is corrupt.
  */
 export async function findLatestSnapshot(
   fileSystem: FileSystem,

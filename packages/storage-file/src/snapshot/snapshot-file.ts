@@ -24,13 +24,13 @@ export interface SnapshotFile {
   readonly path: string;
   readonly salt: number;
   readonly record: SnapshotRecord;
-  /** Bytes of data. If the end of the file is damaged, those of the complete chunks. */
+  /** Size of the data in bytes. If the end of the file is corrupt, only complete chunks are counted. */
   readonly size: number;
   /** Offset of the first chunk. */
   readonly start: number;
   /** Offset of the end frame. */
   readonly end: number;
-  /** Harmless as long as the end is sound, which repeats the header. */
+  /** Header corruption, which is harmless if the copy in the end frame is intact. */
   readonly headDamage: DamageError | undefined;
   readonly endDamage: DamageError | undefined;
 }
@@ -52,7 +52,7 @@ export async function readSnapshotFile(file: File, path: string, frameKey: strin
     if (version !== undefined) checkVersion(version, path);
     throw new DamageError({ path, offset: 0 }, 'it does not begin as a snapshot does');
   }
-  // Either preamble may be damaged, and with it the number that the checksums start from. So each is tried.
+  // Try the checksum seed from each preamble, because either one may be corrupt.
   for (const { extra } of known) {
     const salt = saltOf(frameKey, extra);
     const first = decodeHeader(head.subarray(PREAMBLE_BYTES), PREAMBLE_BYTES, salt, FrameType.snapshot);
@@ -92,7 +92,10 @@ function decodeHeader(
   return { header, record };
 }
 
-/** The header of the frame that fills the beginning of the buffer and lies at `offset` of the file; undefined if it is damaged. */
+/**
+ * Returns the header of the frame at the start of `buffer`, read from file position `offset`, or undefined if the frame
+ * is corrupt.
+ */
 export function intactFrame(buffer: Buffer, offset: number, salt: number): FrameHeader | undefined {
   const place = placeInSnapshot(offset);
   if (offset < 0 || buffer.length < FRAME_HEADER_BYTES) return undefined;

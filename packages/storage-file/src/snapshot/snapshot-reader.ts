@@ -6,7 +6,10 @@ import { FRAME_HEADER_BYTES, FrameType, frameBytes } from '../format/frame.js';
 import { intactFrame, readSnapshotFile } from './snapshot-file.js';
 import type { SnapshotFile } from './snapshot-file.js';
 
-/** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for damaged metadata. Damaged data are found when they are read. */
+/**
+ * Opens a snapshot. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if its metadata is corrupt. Corrupt data is
+ * detected when it is read.
+ */
 export async function openSnapshotFile(
   fileSystem: FileSystem,
   path: string,
@@ -63,7 +66,7 @@ export class SnapshotFileReader implements SnapshotReader {
     return { offset: 0, bytes: start, isEnd: false, damage: headDamage };
   }
 
-  /** Every chunk, damaged ones included, and the end. Throws `RAFT_STORAGE_IO` only. */
+  /** Yields every chunk, including corrupt ones, and then the end of the file. Throws only `RAFT_STORAGE_IO`. */
   async *parts(): AsyncIterable<SnapshotPart> {
     const { size, record, endDamage } = this.#snapshot;
     for (let at = 0; at < size; at += record.chunkBytes) {

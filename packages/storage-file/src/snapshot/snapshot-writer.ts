@@ -12,7 +12,7 @@ import { placeInSnapshot } from '../format/snapshot.js';
 
 const chunkBytes = 256 * 1024;
 const chunkFrameBytes = frameBytes(chunkBytes);
-/** Bytes between two syncs. Appends share the disk, so a sync must be short. */
+/** Bytes written between syncs. Syncs must be short because log appends share the disk. */
 const syncEveryBytes = 1024 * 1024;
 
 interface Frame {
@@ -46,7 +46,7 @@ export async function createSnapshotFile(options: SnapshotWriterOptions): Promis
   return writer;
 }
 
-/** A full disk aborts the snapshot only. Any other error of a write ends the storage. */
+/** Runs a write. A full disk aborts only the snapshot; any other error is fatal to the storage. */
 async function writing<T>(failure: FailStop, action: string, run: () => Promise<T>): Promise<T> {
   failure.check();
   try {
@@ -118,7 +118,7 @@ class SnapshotFileWriter implements SnapshotWriter {
         await this.#file.sync();
         await fileSystem.rename(this.#path, path);
       });
-      // From here on the next start would find the snapshot, so it cannot be aborted, and every error ends the storage.
+      // From this point the next startup would find the snapshot, so it cannot be aborted and every error is fatal.
       this.#ended = true;
       try {
         await this.#file.close();
@@ -151,7 +151,7 @@ class SnapshotFileWriter implements SnapshotWriter {
     }
   }
 
-  /** An error aborts the snapshot at once, so that a full disk gets its space back. */
+  /** Queues an operation. An error aborts the snapshot immediately, to free its space if the disk is full. */
   #next(work: () => Promise<void>): Promise<void> {
     const done = this.#last.then(async () => {
       if (this.#ended)

@@ -7,16 +7,16 @@ import type { DirectoryChange, FileChange, FileWrite } from '../format/change.js
 import { changeName, temporarySuffix } from '../format/layout.js';
 
 /*
- * A repair or a recovery changes several files, and must happen completely or not at all. So all its writes are listed in the file
- * `change` first. Once that file is durable under its name, the change is decided: the next opening of the directory carries out
- * the list before anything else, again if necessary.
+ * A repair or recovery changes several files and must be atomic, so all its writes are first recorded in the `change`
+ * file. The change is committed once that file and its directory entry are durable. From then on, opening the directory
+ * replays the writes before doing anything else, repeatedly if necessary.
  */
 
 const zeros: Buffer = Buffer.alloc(1024 * 1024);
 
 /**
- * Completes a change that was decided. Returns a sentence about it, or undefined if it was complete already. Throws
- * {@link StorageError} `RAFT_STORAGE_CORRUPT` when the file `change` is damaged.
+ * Completes a committed change. Returns a message describing it, or undefined if it was already complete. Throws {@link
+ * StorageError} `RAFT_STORAGE_CORRUPT` if the `change` file is corrupt.
  */
 export async function finishChange(fileSystem: FileSystem, directory: string): Promise<string | undefined> {
   const path = join(directory, changeName);
@@ -37,7 +37,7 @@ async function readChange(fileSystem: FileSystem, path: string): Promise<Directo
   }
 }
 
-/** Carries out the change in the file `change`, and removes that file. */
+/** Applies the change recorded in the `change` file, then removes that file. */
 export async function carryOut(fileSystem: FileSystem, directory: string, { files }: DirectoryChange): Promise<void> {
   const sync = (): Promise<void> => fileSystem.syncDirectory(directory);
   // This decides the change, also for a machine that stops now.
@@ -71,7 +71,7 @@ async function changeFile(
   }
 }
 
-/** Makes a file that gets its name only once its contents are durable. */
+/** Writes a temporary file and renames it once its contents are durable. */
 export async function replaceFile(
   fileSystem: FileSystem,
   path: string,
@@ -104,8 +104,8 @@ async function removeIfExists(fileSystem: FileSystem, path: string): Promise<voi
 }
 
 /**
- * Marks the change as complete before removing its file. A loss of power can undo the removal, and the change must not be carried
- * out again on newer data.
+ * Marks the change as complete before removing its file. A power failure can undo the removal, and the change must not
+ * be replayed on newer data.
  */
 async function removeChange(fileSystem: FileSystem, directory: string): Promise<void> {
   const path = join(directory, changeName);

@@ -7,17 +7,17 @@ export interface ScanStart {
   readonly salt: number;
   /** Offset of the first frame. */
   readonly offset: number;
-  /** Checksum of the frame before it; undefined when that frame is in no remaining file. */
+  /** Checksum of the preceding frame, or undefined if its segment has been removed. */
   readonly previous: number | undefined;
 }
 
-/** The end has two places, because a batch may be unfinished: it counts only once all its frames are there. */
+/** The end of a scan. It has two positions because a batch takes effect only when all its frames are present. */
 export interface ScanEnd {
   /** The end of the last complete batch. */
   readonly offset: number;
   /** Checksum of the last frame before `offset`. */
   readonly previous: number;
-  /** Offset at which the write began that wrote the last frame before `offset`; 0 when there is none. */
+  /** Start offset of the write that contained the last frame before `offset`, or 0 if there is none. */
   readonly writeOffset: number;
   /** The end of the last valid frame. Equal to `offset` unless a batch is unfinished. */
   readonly brokenAt: number;
@@ -28,11 +28,11 @@ export interface ScanEnd {
 /** Called for each frame. Its header lies at `at` in `buffer`, which is valid until the call returns. */
 export type FrameVisitor = (header: FrameHeader, buffer: Buffer, at: number) => 'go on' | 'stop';
 
-/** Reads the frames of a segment up to the first place where no valid next frame lies. */
+/** Reads a segment's frames up to the first position without a valid next frame. */
 export async function scanFrames(window: FileWindow, start: ScanStart, visit: FrameVisitor): Promise<ScanEnd> {
   let offset = start.offset;
   let previous = start.previous;
-  // The header of a segment is written together with its first batch, so until then no write counts.
+  // The segment header is written together with the first batch, so no write is complete until that batch is.
   let end = { offset, previous: previous ?? 0, writeOffset: 0 };
   for (;;) {
     const header = await nextFrame(window, start, offset, previous);

@@ -26,10 +26,10 @@ export interface Scanned {
   readonly end: ScanEnd;
 }
 
-/** A last segment without records: made ahead of use, or with a torn first write. */
+/** A final segment without records: either preallocated or with a torn first write. */
 export type Spare = { readonly id: number; readonly bytes: number; readonly content: 'zeros' | 'torn' };
 
-/** The content of the segments, up to the first damage. */
+/** The contents of the segments, up to the first corruption. */
 export interface Examination {
   readonly builder: LogBuilder;
   /** The segments with records, in order. */
@@ -40,8 +40,8 @@ export interface Examination {
 }
 
 /**
- * Reads the whole log and changes nothing. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for damage; `found` then holds what
- * was read before it.
+ * Reads the whole log without modifying it. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` on corruption, in which
+ * case `found` holds everything read up to that point.
  */
 export async function examineLog(
   options: ExaminationOptions,
@@ -79,7 +79,7 @@ function uncertain(place: BrokenPlace): StorageError {
   return logDamage(place, 'the mark in the store’s file is damaged too, so this may have been durable');
 }
 
-/** Adds a segment with records to `scanned`, and returns one without. */
+/** Adds the segment to `scanned` if it has records. Otherwise returns it as a spare. */
 async function scanSegment(
   options: ExaminationOptions,
   builder: LogBuilder,

@@ -11,7 +11,7 @@ import { examineLog } from './log-examination.js';
 import type { ExaminationOptions, Scanned, Spare } from './log-examination.js';
 
 export interface RecoveryOptions extends ExaminationOptions {
-  /** Size of the segments that are made ahead of use. */
+  /** Size of preallocated segments. */
   readonly segmentBytes: number;
 }
 
@@ -28,8 +28,8 @@ export interface RecoveredLog {
 }
 
 /**
- * Reads the whole log, cuts a torn write from its end, and makes the rest durable. Resolves with undefined when there has never
- * been a log. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for damage.
+ * Reads the whole log, truncates a torn write at its end, and makes the rest durable. Resolves with undefined if no log
+ * was ever written. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` on corruption.
  */
 export async function recoverLog(options: RecoveryOptions): Promise<RecoveredLog | undefined> {
   const { directory, segmentBytes } = options;
@@ -41,7 +41,7 @@ export async function recoverLog(options: RecoveryOptions): Promise<RecoveredLog
   }
   const ready = spare?.content === 'zeros' && spare.bytes === segmentBytes ? spare.id : undefined;
   if (spare && ready === undefined) await removeSpare(options, spare);
-  // This comes last: nothing after it can fail and leave the file open.
+  // Open the file last, so that no later failure can leak it.
   const active = await openActive(options, last, torn);
   const repairs: string[] = [];
   if (torn > 0)
@@ -83,7 +83,7 @@ async function openActive(
  */
 async function settleTail(active: ActiveSegment, torn: number, writeOffset: number, durable: LogPlace): Promise<void> {
   const { file, tail, path } = active;
-  // The last byte of the frame's header goes first. If a crash interrupts the zeros, the rest still looks torn.
+  // Zero the last byte of the frame header first, so that the write still looks torn if a crash interrupts the zeroing.
   if (torn >= FRAME_HEADER_BYTES) await writeAll(file, Buffer.alloc(1), tail + FRAME_HEADER_BYTES - 1, path);
   if (torn > 0) await writeAll(file, Buffer.alloc(torn), tail, path);
   if (durable.segment === active.id && durable.offset >= tail) return;

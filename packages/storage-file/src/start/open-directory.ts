@@ -16,8 +16,9 @@ export interface OpenedDirectory {
 }
 
 /**
- * The first part of a start: completes an interrupted repair, reads the superblock or makes a new one, and removes temporary files.
- * The caller holds the lock. Throws {@link StorageError} `RAFT_STORAGE_IDENTITY`, `RAFT_STORAGE_CORRUPT`.
+ * Runs the first phase of startup: completes an interrupted repair, reads or creates the superblock, and removes
+ * temporary files. The caller must hold the lock. Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` or
+ * `RAFT_STORAGE_CORRUPT`.
  */
 export async function openDirectory(
   fileSystem: FileSystem,
@@ -40,7 +41,7 @@ export async function openDirectory(
   }
   const { store, content } = await openSuperblock(fileSystem, directory, identity);
   try {
-    // Only the superblock shows that the directory belongs to this node, so nothing is removed before it was read.
+    // Remove files only after the superblock has confirmed that the directory belongs to this node.
     await removeTemporary(fileSystem, directory, all);
   } catch (error) {
     await store.close().catch(() => undefined); // the first error says more

@@ -6,15 +6,16 @@ import type { FrameHeader } from '../format/frame.js';
 import type { ScanEnd } from './frame-scan.js';
 
 /*
- * TORN WRITE OR DAMAGE?
+ * TORN WRITE OR CORRUPTION?
  *
- * The log ends where no valid frame follows. If only zeros lie there, it ended cleanly. Otherwise there are two explanations. A
- * crash may have torn the last write: then the write was never acknowledged, and the log is cut. Or an acknowledged write was
- * damaged later: then the log must not be cut, because the node would forget entries that the cluster counts on.
+ * The log ends at the first position without a valid frame. If only zeros follow, it ended cleanly. Otherwise there are
+ * two possibilities. If a crash tore the last write, that write was never acknowledged and can be truncated. If an
+ * acknowledged write was corrupted later, the log must not be truncated, because the node would lose entries that the
+ * cluster relies on.
  *
- * It is damage if one of these holds:
+ * The data is corrupt if any of the following is true:
  *
- * - The place lies before a position that is known to be durable, by the superblock or its mark.
+ * - It is before a position that the superblock or its mark records as durable.
  * - A valid frame of a later write follows. A write begins only once all earlier ones are durable.
  * - Nothing is missing from the frame. Segments are filled with zeros before use, so a torn write shows zeros where it did not get:
  *   in whole sectors, or from some byte to the end. A frame without such a gap was written whole, and changed afterwards.
@@ -33,9 +34,9 @@ export interface Tail extends ScanEnd {
 }
 
 /**
- * Examines what follows the last valid frame. Resolves with the number of bytes of a torn write, which the caller overwrites with
- * zeros; 0 when there is none. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for damage. `isSurelyTorn`: the caller has found
- * a gap at the broken place already.
+ * Examines the data after the last valid frame. Resolves with the size of the torn write in bytes, which the caller
+ * overwrites with zeros, or 0 if there is none. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` on corruption.
+ * `isSurelyTorn` means that the caller has already found a gap at `tail.brokenAt`.
  */
 export async function inspectTail(window: FileWindow, tail: Tail, isSurelyTorn = false): Promise<number> {
   if (tail.offset < tail.durableOffset) {
@@ -51,7 +52,7 @@ export async function inspectTail(window: FileWindow, tail: Tail, isSurelyTorn =
   return lastByte + 1 - tail.offset;
 }
 
-/** The last valid frame between the broken place and `lastByte`. */
+/** Returns the last valid frame between `tail.brokenAt` and `lastByte`. */
 async function lastFrame(window: FileWindow, tail: Tail, lastByte: number): Promise<FrameHeader | undefined> {
   let found: FrameHeader | undefined;
   for (let offset = tail.brokenAt; offset + FRAME_HEADER_BYTES <= lastByte + 1; offset += 8) {
@@ -66,7 +67,7 @@ async function lastFrame(window: FileWindow, tail: Tail, lastByte: number): Prom
   return found;
 }
 
-/** Whether a part of the frame at the broken place is missing. */
+/** Returns whether part of the frame at `tail.brokenAt` is missing. */
 async function isTorn(window: FileWindow, tail: Tail): Promise<boolean> {
   const offset = tail.brokenAt;
   const left = window.size - offset;
@@ -80,7 +81,7 @@ async function isTorn(window: FileWindow, tail: Tail): Promise<boolean> {
   return hasMissingPart(frame, offset);
 }
 
-/** Whether a whole sector is zero, or the last byte of the frame, which never is in a complete one. */
+/** Returns whether a whole sector or the frame's last byte is zero. A complete frame never ends in zero. */
 function hasMissingPart(bytes: Buffer, offset: number): boolean {
   if (bytes[bytes.length - 1] === 0) return true;
   let at = 0;
