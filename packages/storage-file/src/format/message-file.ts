@@ -2,7 +2,7 @@ import { FRAME_HEADER_BYTES, frameBytes, payloadIsIntact, readHeader, sealFrame 
 import type { FrameType } from './frame.js';
 import { FORMAT_VERSION, PREAMBLE_BYTES, readPreamble, writePreamble } from './preamble.js';
 
-/** The frame around a message that is stored by itself: a slot of the superblock, or the file `change`. */
+/** The framing of a standalone message: a superblock slot or the `change` file. */
 export interface Envelope {
   readonly magic: Buffer;
   readonly type: FrameType;

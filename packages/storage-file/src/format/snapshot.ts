@@ -7,7 +7,8 @@ import { PREAMBLE_BYTES } from './preamble.js';
  *    snapshot frame  a SnapshotHeader message
  *    chunk frames    the data in chunks of equal size, the last one excepted;
  *                    `first index` is the chunk's offset in the data, `number of entries` its bytes
- *    end frame       the SnapshotHeader message again; `first index` is the size of the data, `number of entries` that of chunks
+ *    end frame       the SnapshotHeader message again; `first index` is the data size,
+ *                    `number of entries` is the chunk count
  *    footer          u64 offset of the end frame, and the preamble again
  *
  * The metadata is stored at both ends of the file, so a corrupt header is recoverable.

@@ -81,8 +81,8 @@ export class LogState extends LogBounds {
 }
 
 /**
- * The later one of the hard states in the log and in the superblock. The superblock's commit index may refer to entries that the
- * full disk had no room for, so it is limited to the log.
+ * Returns the newer of the hard states in the log and the superblock. The superblock's commit index may refer to
+ * entries that were not written because the disk was full, so it is capped at the end of the log.
  */
 export function restoredHardState({ hardState, lastIndex }: LogState, superblock: HardState | undefined): HardState {
   if (superblock === undefined) return hardState;

@@ -18,7 +18,7 @@ export class StagedFiles {
   /** The changed files by name; undefined for a removed one. */
   readonly #files = new Map<string, StagedFile | undefined>();
 
-  /** `names` are those of the existing files. */
+  /** `names` lists the existing files. */
   constructor(fileSystem: FileSystem, directory: string, names: readonly string[]) {
     this.#fileSystem = fileSystem;
     this.#directory = directory;
