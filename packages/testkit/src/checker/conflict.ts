@@ -2,9 +2,10 @@ import { seenBy, staysOf } from './stays.js';
 import type { Operations, Stay } from './stays.js';
 
 /**
- * Finds calls that contradict each other, without a search. The register would have held two values at once (overlapping zones: Gibbons
- * and Korach, 1997), or a read returned a value before its write began, or one that no call wrote. Returns the indices of a few such
- * calls. Undefined proves nothing if some value was written more than once.
+ * Finds contradictory calls without searching. Calls conflict if the register would have to hold two values at the same
+ * time (overlapping zones: Gibbons and Korach, 1997), or if a read returned a value that was never written or whose
+ * write had not started. Returns the indices of a few conflicting calls. A result of undefined is inconclusive if any
+ * value was written more than once.
  */
 export function findConflict(operations: Operations): readonly number[] | undefined {
   const { byValue, bySets, conflict } = staysOf(operations);
@@ -14,7 +15,8 @@ export function findConflict(operations: Operations): readonly number[] | undefi
     if (value !== undefined && !byValue.has(value)) return [place];
   }
   const stays = [...new Set(byValue.values())].filter((stay) => stay !== 'several');
-  // The zones of plain sets give the shorter counterexample: a compare-and-set's value also involves the writes that it derives from.
+  // The zones of plain sets give the shorter counterexample: a compare-and-set's value also involves the writes that it
+  // derives from.
   return findOverlap(bySets) ?? findOverlap(stays);
 }
 

@@ -1,12 +1,15 @@
-/** A command with a unique name, and its outcome: `done`: acknowledged; `no`: certainly not applied; `maybe`: unknown. */
+/**
+ * A uniquely named command and its outcome: `done` (acknowledged), `no` (definitely not applied) or `maybe` (unknown).
+ */
 export interface NamedCommand {
   readonly name: string;
   readonly end: 'done' | 'no' | 'maybe';
 }
 
 /**
- * Checks that the state machine applied every acknowledged command exactly once, every rejected one never, every other at most once, and
- * no command that no client sent. `applied` lists the names in the order of application. Returns one line per problem.
+ * Checks that the state machine applied acknowledged commands exactly once, commands with an unknown outcome at most
+ * once, and no rejected or unsent commands. `applied` lists the names in the order they were applied. Returns one line
+ * per problem.
  */
 export function checkExactlyOnce(commands: readonly NamedCommand[], applied: readonly string[]): string[] {
   const times = new Map<string, number>();

@@ -1,6 +1,11 @@
-/** One call on one key of the map, as its caller observed it; one line of a history file. Times are in nanoseconds. */
+/**
+ * One call on a single key, as observed by the client. Each is one line of a history file. Times are in nanoseconds.
+ */
 export interface Operation {
-  /** The client that made the call. Its calls are sequential: each begins after the previous one returned or was abandoned. */
+  /**
+   * The client that made the call. Its calls are sequential: each begins after the previous one returned or was
+   * abandoned.
+   */
   readonly client: string;
   readonly op: 'get' | 'set' | 'delete' | 'cas';
   readonly key: string;
@@ -15,7 +20,10 @@ export interface Operation {
   readonly call: number;
   /** Null: no response arrived, so the operation may have taken effect at any time since the call, or never. */
   readonly return: number | null;
-  /** `fail`: the operation certainly had no effect, and checkers ignore it. Default: `ok`, or `unknown` without a return. */
+  /**
+   * `fail`: the operation certainly had no effect, and checkers ignore it. Default: `ok`, or `unknown` without a
+   * return.
+   */
   readonly outcome?: 'ok' | 'fail' | 'unknown';
 }
 
@@ -24,7 +32,9 @@ export function writeHistory(history: readonly Operation[]): string {
   return history.map((operation) => `${JSON.stringify(operation)}\n`).join('');
 }
 
-/** Reads the format of {@link writeHistory} and skips empty lines. Throws an Error that names the first malformed line. */
+/**
+ * Reads the format of {@link writeHistory} and skips empty lines. Throws an Error that names the first malformed line.
+ */
 export function readHistory(text: string): Operation[] {
   return text.split('\n').flatMap((line, place) => {
     if (line.trim() === '') return [];
@@ -62,7 +72,7 @@ function validateOperation(value: unknown): string | undefined {
   return undefined;
 }
 
-/** Describes the operation in one line, for people. */
+/** Returns a one-line, human-readable description of the operation. */
 export function describeOperation(operation: Operation): string {
   const { client, op, key, value, expected, output, ok, call } = operation;
   const end = isUnknown(operation) ? 'no answer' : operation.return;

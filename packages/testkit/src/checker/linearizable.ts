@@ -7,8 +7,9 @@ import type { Operations } from './stays.js';
 import { hasWitness } from './witness.js';
 
 /**
- * Two searches alternate: a depth-first one for a single valid order, with a budget of choices, and an exhaustive one, with a budget of
- * states. Each round multiplies both budgets by ten, up to the highest effort, which takes about a minute.
+ * Two searches alternate: a depth-first one for a single valid order, with a budget of choices, and an exhaustive one,
+ * with a budget of states. Each round multiplies both budgets by ten, up to the highest effort, which takes about a
+ * minute.
  */
 const CHOICES_PER_CALL = 5;
 /** Upper limit for long histories: a larger budget rarely decides them. */
@@ -28,13 +29,13 @@ interface Config {
 }
 
 /**
- * Checks whether the calls on one key are linearizable (Herlihy and Wing, 1990): some order explains every response, and each call takes
- * effect between its invocation and its return. Returns the index of the first call whose return no order explains, or undefined if the
- * calls are linearizable.
+ * Checks whether the calls on one key are linearizable (Herlihy and Wing, 1990): some order explains every response,
+ * and each call takes effect between its invocation and its return. Returns the index of the first call whose return no
+ * order explains, or undefined if the calls are linearizable.
  *
- * The exhaustive search visits the returns in order and keeps every possible configuration (just-in-time linearization, Lowe 2017). Of two
- * configurations that differ only in the calls without a response that they used, the one that used a subset covers the other: it can
- * still use the rest later, or never. Throws an Error if the budget does not suffice.
+ * The exhaustive search visits the returns in order and keeps every possible configuration (just-in-time linearization,
+ * Lowe 2017). Of two configurations that differ only in the calls without a response that they used, the one that used
+ * a subset covers the other: it can still use the rest later, or never. Throws an Error if the budget does not suffice.
  */
 export function firstUnexplained(operations: readonly Operation[], highestEffort: number): number | undefined {
   const simple = simplify(operations);
@@ -105,7 +106,10 @@ class Search {
     return this.#operations[place] as Operation;
   }
 
-  /** Linearizes at once every read that the current value explains: a read changes nothing, so this excludes no other order. */
+  /**
+   * Eagerly linearizes every read that matches the current value. Reads have no effect, so this rules out no other
+   * order.
+   */
   #readAll(config: Config, last: number): Config {
     let { early } = config;
     for (const place of this.#inFlight) {
@@ -116,7 +120,10 @@ class Search {
     return { ...config, early };
   }
 
-  /** Returns the configurations that one more call leads to. Those in which `last` takes effect go to `after`: the search ends there. */
+  /**
+   * Returns the configurations that one more call leads to. Those in which `last` takes effect go to `after`: the
+   * search ends there.
+   */
   #next(config: Config, last: number, after: Frontier): Config[] {
     const value = step(this.#operation(last), config.value);
     if (value !== undefined) {
@@ -135,7 +142,9 @@ class Search {
     return next;
   }
 
-  /** Whether a call with a response may need another value. Only then does the search try the calls without a response. */
+  /**
+   * Whether a call with a response may need another value. Only then does the search try the calls without a response.
+   */
   #waitsForValue(config: Config, last: number): boolean {
     for (const place of this.#inFlight) {
       if (place === last || config.early.includes(place)) continue;
@@ -145,7 +154,7 @@ class Search {
     return false;
   }
 
-  /** Tries the calls without a response. Of several with the same effect, the first is enough. */
+  /** Tries the calls that have no response. If several have the same effect, only the first is tried. */
   #nextUnanswered(config: Config): Config[] {
     const next: Config[] = [];
     const values = new Set<Value>();
@@ -197,16 +206,17 @@ const includesAll = (all: readonly number[], some: readonly number[]): boolean =
 /** A key whose calls are not linearizable. */
 export interface Anomaly {
   readonly key: string;
-  /** A small subset of the calls that is not linearizable by itself; it needs every one of them. */
+  /** A small subset of the calls that is not linearizable on its own. Every call in it is needed. */
   readonly counterexample: readonly Operation[];
-  /** The counterexample for people, one call per line. */
+  /** The counterexample in human-readable form, one call per line. */
   readonly report: string;
 }
 
 /**
- * Checks a history for linearizability, each key by itself: linearizability is a local property. Returns an empty array if the history is
- * linearizable. The check is fast, even for 50 clients on one key, if each value is written only once and most calls have a response.
- * Otherwise it may take a minute, and it throws an Error if it cannot decide.
+ * Checks a history for linearizability. Keys are checked independently, because linearizability is a local property.
+ * Returns an empty array if the history is linearizable. The check is fast, even for 50 clients on one key, if each
+ * value is written only once and most calls have a response. Otherwise it may take a minute, and throws an Error if the
+ * result is inconclusive.
  */
 export function checkLinearizable(history: readonly Operation[]): Anomaly[] {
   return [...byKey(history.filter(({ outcome }) => outcome !== 'fail'))].flatMap(([key, operations]) => {
@@ -253,13 +263,14 @@ function until(operations: readonly Operation[], time: number): Operation[] {
   });
 }
 
-/** Limits for shortening a counterexample: all checks, and those that end undecided. */
+/** Limits on shrinking a counterexample: the total number of checks, and the number of inconclusive checks. */
 const MAX_CHECKS = 3000;
 const MAX_HARD = 50;
 
 /**
- * Shortens a counterexample while it stays one. Each step only removes constraints: it drops a read, or the response of a write, and then
- * the writes that no read can have observed. The result is therefore not linearizable by itself.
+ * Shrinks a counterexample as long as it remains non-linearizable. Each step only removes constraints: it drops a read
+ * or the response of a write, and then any writes that no read could have observed. The result is therefore a valid
+ * counterexample on its own.
  */
 function shorten(operations: readonly Operation[]): Operation[] {
   let checks = 0;
@@ -292,7 +303,10 @@ function shorten(operations: readonly Operation[]): Operation[] {
   return rest.sort((a, b) => a.call - b.call);
 }
 
-/** Picks sets with a response as possible starts of a shorter history: the last one, the second last, the fourth last and so on. */
+/**
+ * Picks sets with a response as possible starts of a shorter history: the last one, the second last, the fourth last
+ * and so on.
+ */
 function lastSets(operations: readonly Operation[]): Operation[] {
   const sets = operations.filter((operation) => operation.op === 'set' && !isUnknown(operation));
   sets.sort((a, b) => b.call - a.call);

@@ -9,9 +9,10 @@ interface Finished {
 }
 
 /**
- * Checks a history for linearizability when the log gives the order of the writes: a write's `index` is its log index. Each call must take
- * effect after every call that returned before it began. Returns one line per problem. The check is fast and suits any data: a key can
- * stand for any result of a read, and `writes` lists the log index from which the read returns each value.
+ * Checks a history for linearizability when the log gives the order of the writes: a write's `index` is its log index.
+ * Each call must take effect after every call that returned before it began. Returns one line per problem. The check is
+ * fast and suits any data: a key can stand for any result of a read, and `writes` lists the log index from which the
+ * read returns each value.
  */
 export function checkLogOrder(history: readonly PlacedOperation[], writes: readonly Write[]): string[] {
   const keys = writesByKey(writes);

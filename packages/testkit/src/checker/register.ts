@@ -5,8 +5,8 @@ import { isUnknown } from './history.js';
 export type Value = string | null;
 
 /**
- * The sequential specification of a register: returns the value after the operation, or undefined if the response is impossible on the
- * value before. An operation without a known response is possible on every value.
+ * The sequential specification of a register: returns the value after the operation, or undefined if the response is
+ * impossible on the value before. An operation without a known response is possible on every value.
  */
 export function step(operation: Operation, before: Value): Value | undefined {
   const { op, value = null, expected = null, output, ok } = operation;
@@ -32,7 +32,10 @@ export function isReadOnly(operation: Operation): boolean {
   return operation.op === 'get' || (operation.ok === false && !isUnknown(operation));
 }
 
-/** Whether this is a compare-and-set that returned, but did not report whether it swapped: it is possible on every value. */
+/**
+ * Whether this is a compare-and-set that returned, but did not report whether it swapped: it is possible on every
+ * value.
+ */
 export function isUnsure(operation: Operation): boolean {
   return operation.op === 'cas' && operation.ok === undefined && !isUnknown(operation);
 }
@@ -50,12 +53,12 @@ export function madeBy(operation: Operation): Value | undefined {
   return operation.op === 'delete' ? null : (operation.value ?? null);
 }
 
-/** Replaces every value that no response can distinguish from others. */
+/** Placeholder for all values that no response can tell apart. */
 const UNSEEN = '\0unseen';
 
 /**
- * Reduces the calls for the search. A call that constrains nothing becomes undefined: a read without a response, or a write without one
- * whose value no call can have observed. All values that no call can have observed become one.
+ * Reduces the calls for the search. A call that constrains nothing becomes undefined: a read without a response, or a
+ * write without one whose value no call can have observed. All values that no call can have observed become one.
  */
 export function simplify(operations: readonly Operation[]): (Operation | undefined)[] {
   // Some response reveals only that the key existed, or held another value than expected. Any write may explain it.

@@ -20,10 +20,10 @@ export interface PlacedOperation extends Operation {
 }
 
 /**
- * Checks that reads from single replicas are sequentially consistent (Lamport 1979; thesis, section 6.4). All clients observe the writes in
- * log order, each client observes its own calls in program order, and a read that names a log index observes at least that state. A client
- * is the scope of this guarantee: one caller of `local` reads on one node, or one caller of `atLeast` reads on any node. Returns one line
- * per problem.
+ * Checks that reads from single replicas are sequentially consistent (Lamport 1979; thesis, section 6.4). All clients
+ * observe the writes in log order, each client observes its own calls in program order, and a read that names a log
+ * index observes at least that state. A client is the scope of this guarantee: one caller of `local` reads on one node,
+ * or one caller of `atLeast` reads on any node. Returns one line per problem.
  */
 export function checkSequential(history: readonly PlacedOperation[], writes: readonly Write[]): string[] {
   const keys = writesByKey(writes);

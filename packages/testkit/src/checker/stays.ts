@@ -6,8 +6,8 @@ import type { Value } from './register.js';
 export type Operations = readonly (Operation | undefined)[];
 
 /**
- * The zone of a value that was written once (Gibbons and Korach, 1997): the register held it for one contiguous time. A chain of such
- * values, each of which a compare-and-set made from the previous one, also forms one zone.
+ * The zone of a value that was written once (Gibbons and Korach, 1997): the register held it for one contiguous time. A
+ * chain of such values, each of which a compare-and-set made from the previous one, also forms one zone.
  */
 export interface Stay {
   /** Indices of the calls that wrote it; empty for the initial value. */
@@ -27,7 +27,10 @@ export interface Stays {
   readonly bySets: readonly Stay[];
   /** Indices of the compare-and-sets that certainly swapped: a call observed the value that only they wrote. */
   readonly swapped: ReadonlySet<number>;
-  /** Indices of calls that contradict each other: one read a value before its write began, or two swapped the same single write. */
+  /**
+   * Indices of calls that contradict each other: one read a value before its write began, or two swapped the same
+   * single write.
+   */
   readonly conflict: readonly number[] | undefined;
 }
 
@@ -78,7 +81,10 @@ function writtenOnce(operations: Operations): Map<Value, Stay | 'several'> {
   return stays;
 }
 
-/** Joins the zones of each chain of compare-and-sets. An observed value was certainly written, and so was the one that it replaced. */
+/**
+ * Joins the zones of each chain of compare-and-sets. An observed value was certainly written, and so was the one that
+ * it replaced.
+ */
 function join(operations: Operations, stays: Map<Value, Stay | 'several'>, seen: Value[]): Omit<Stays, 'bySets'> {
   const madeFrom = new Map<Value, number>();
   const before = new Map<Stay, Stay>();

@@ -19,9 +19,10 @@ interface Frame {
 }
 
 /**
- * Searches depth-first, with backtracking, for one order that explains the calls on one key (Wing and Gong 1993, with the memoization of
- * Lowe 2017). True proves that the calls are linearizable. False proves nothing: the budget of choices ran out, or the heuristics excluded
- * the order. A long linearizable history usually takes about as many choices as it has writes.
+ * Searches depth-first, with backtracking, for one order that explains the calls on one key (Wing and Gong 1993, with
+ * the memoization of Lowe 2017). True proves that the calls are linearizable. False proves nothing: the budget of
+ * choices ran out, or the heuristics excluded the order. A long linearizable history usually takes about as many
+ * choices as it has writes.
  */
 export function hasWitness(operations: Operations, budget: number): boolean {
   // Neither heuristic suits all histories: the second one is better if many calls have no response.
@@ -30,7 +31,10 @@ export function hasWitness(operations: Operations, budget: number): boolean {
 
 class Search {
   readonly #operations: Operations;
-  /** Whether writes that need the current value come first. Many deletes make a key absent, but each for only one compare-and-set. */
+  /**
+   * Whether writes that need the current value come first. Many deletes make a key absent, but each for only one
+   * compare-and-set.
+   */
   readonly #consumersFirst: boolean;
   readonly #isDone: Uint8Array;
   readonly #unknown: readonly number[];
@@ -42,7 +46,9 @@ class Search {
   readonly #byReturn: Cursor;
   /** Writes with a lower priority value are tried first; see {@link prioritiesOf}. */
   readonly #priorities: Float64Array;
-  /** Hash of the set of linearized calls: the sum of their codes. A collision can only make the search miss an order. */
+  /**
+   * Hash of the set of linearized calls: the sum of their codes. A collision can only make the search miss an order.
+   */
   #code = 0;
   readonly #codes: Float64Array;
   readonly #tried = new Set<string>();
@@ -136,8 +142,8 @@ class Search {
   }
 
   /**
-   * Returns the writes that may come next, in the order to try them. If the call that returns next needs another value, the writes of that
-   * value come first. Writes without a response count only if a call observes their value.
+   * Returns the writes that may come next, in the order to try them. If the call that returns next needs another value,
+   * the writes of that value come first. Writes without a response count only if a call observes their value.
    */
   #writes(): number[] {
     const { first } = this.#byReturn;
@@ -162,7 +168,10 @@ class Search {
     return found;
   }
 
-  /** Linearizes every read that the current value explains. This excludes no order, and it may let later calls take effect. */
+  /**
+   * Linearizes every read that the current value explains. This excludes no order, and it may let later calls take
+   * effect.
+   */
   #readAll(): number[] {
     const done: number[] = [];
     for (let isMore = true; isMore;) {
@@ -208,8 +217,8 @@ class Search {
 }
 
 /**
- * Orders the writes by the later bound of their value's zone (see {@link staysOf}). If a set wrote each value, and only once, the search
- * then never backtracks (Gibbons and Korach 1997).
+ * Orders the writes by the later bound of their value's zone (see {@link staysOf}). If a set wrote each value, and only
+ * once, the search then never backtracks (Gibbons and Korach 1997).
  */
 function prioritiesOf(operations: Operations, byValue: Stays['byValue']): Float64Array {
   return Float64Array.from(operations, (operation) => {

@@ -42,18 +42,18 @@ export interface ClusterSetup {
   readonly logs: Map<NodeId, readonly Term[]>;
   readonly hardStates: Map<NodeId, Partial<HardState>>;
   readonly options: Partial<RaftOptions>;
-  /** Draws the election timeouts. */
+  /** The source of randomness for election timeouts. */
   random: Random;
-  /** Whether each storage has an id, so that the cluster detects a replaced one. */
+  /** Whether each storage backend has an ID, which lets the cluster detect a replaced disk. */
   hasIdentities: boolean;
 }
 
-/** An event of the cluster, together with all that the node does about it before the next one. */
+/** A cluster event, including all the processing it triggers on the node before the next event. */
 export type ClusterEvent =
   | { readonly type: 'arrival'; readonly node: NodeId; readonly envelope: Envelope }
   | { readonly type: 'deadline'; readonly node: NodeId };
 
-/** Events as they happen: the cluster goes on when its caller asks for the next one. */
+/** A lazy sequence of events. The cluster advances only when the caller requests the next event. */
 export type ClusterEvents = Generator<ClusterEvent, void>;
 
 /** A cluster in which time passes, messages arrive and disks fail only when the script says so. */
@@ -163,13 +163,13 @@ export class ScriptedCluster {
     this.#paused.add(id);
   }
 
-  /** Resumes a paused process, whose clock went on. */
+  /** Resumes a paused process. Its clock kept running during the pause. */
   wake(id: NodeId): void {
     this.#paused.delete(id);
     this.#tick(id);
   }
 
-  /** Runs turns of this node until it has no more effects. Its disk completes writes at once unless it is frozen. */
+  /** Steps the node until it produces no more effects. Writes complete immediately unless its disk is frozen. */
   turn(id: NodeId): void {
     const node = this.node(id);
     for (let steps = 0; ; steps++) {
@@ -221,7 +221,9 @@ export class ScriptedCluster {
     yield { type: 'deadline', node: id };
   }
 
-  /** Advances the time by `ms` and handles every deadline on the way. With `deliver`, messages arrive at once. */
+  /**
+   * Advances time by `ms`, handling every deadline that expires. With `deliver`, messages are delivered immediately.
+   */
   *pass(ms: number, deliver: boolean): ClusterEvents {
     const end = this.now + ms;
     for (let steps = 0; steps < MAX_STEPS; steps++) {
@@ -236,7 +238,10 @@ export class ScriptedCluster {
     throw new Error('time does not advance: each deadline is followed by another one at the same time');
   }
 
-  /** Yields events without end: the oldest message arrives, or else time passes to the next deadline. */
+  /**
+   * Yields events indefinitely. Each one delivers the oldest message or, if there is none, advances to the next
+   * deadline.
+   */
   *run(): ClusterEvents {
     for (;;) {
       yield* this.settle();
@@ -287,7 +292,7 @@ export class ScriptedCluster {
     return this.#paused.has(id);
   }
 
-  // Callers
+  // Client requests
 
   propose(id: NodeId, text: string): void {
     const { raft } = this.node(id);

@@ -27,7 +27,7 @@ export class Stage {
     return this.#cluster;
   }
 
-  /** Starts the cluster that the setup commands describe, unless it runs. */
+  /** Starts the cluster described by the setup commands, unless it is already running. */
   *start(): Generator<ScenarioEvent, void> {
     if (this.isSetUp) return;
     this.#cluster = new ScriptedCluster(this.setup);
@@ -49,13 +49,13 @@ export type ScenarioEvent =
   | ClusterEvent
   /** The cluster as the setup describes it. */
   | { readonly type: 'start' }
-  /** A line that is an event by itself, such as `crash 1`. */
+  /** A script line that is itself an event, such as `crash 1`. */
   | { readonly type: 'command'; readonly line: string };
 
-/** Returns the events that the command lets happen one by one; nothing if it is an event by itself. */
+/** Runs a command. Returns the events it triggers, or nothing if the command is itself the event. */
 type Command = (stage: Stage, words: string[], line: string) => ClusterEvents | void;
 
-/** A command that runs after its arguments are validated. */
+/** Wraps a command so that its arguments are validated before it runs. */
 const takes =
   (form: readonly Form[], play: Command): Command =>
   (stage, words, line) => {
@@ -63,7 +63,9 @@ const takes =
     return play(stage, words, line);
   };
 
-/** Matches messages by a link (`1->2`, `1->*` or `*->2`) and an optional kind; with a number, only that one of them. */
+/**
+ * Matches messages by link (`1->2`, `1->*` or `*->2`) and optionally by kind. A number N selects only the Nth match.
+ */
 function route([link = '', kind, number]: readonly string[]): Route {
   const [from, to] = endsOf(link);
   let count = 0;
@@ -92,7 +94,7 @@ function links(nodes: readonly NodeId[], word: string): [NodeId, NodeId][] {
   ]);
 }
 
-/** Runs the turn that begins a requested change or transfer, and records why it was rejected. */
+/** Runs the step that starts a membership change or leadership transfer, and records the reason if it is rejected. */
 function begin(cluster: ScriptedCluster, id: NodeId, refusal: { readonly why: string } | undefined): void {
   cluster.refusal = refusal?.why;
   cluster.turn(id);
@@ -114,7 +116,7 @@ const setups: Readonly<Record<string, Command>> = {
       void setup.hardStates.set(id, { ...setup.hardStates.get(id), commitIndex: numberIn(index) }),
   ),
   identities: takes([], ({ setup }) => void (setup.hasIdentities = true)),
-  /** Election timeouts are drawn from this seed; without it, all are alike. */
+  /** Seeds the random election timeouts. Without a seed, all timeouts are equal. */
   seed: takes(['number'], ({ setup }, [seed = '']) => void (setup.random = seededRandom(numberIn(seed)))),
   option: takes(['text', 'text'], ({ setup }, words) => void Object.assign(setup.options, options(words))),
 };
@@ -142,7 +144,7 @@ const actions: Readonly<Record<string, Command>> = {
   cut: takes(['links+'], ({ cluster, nodes }, words) => {
     for (const word of words) for (const [from, to] of links(nodes, word)) cluster.network.cut(from, to);
   }),
-  /** `split 1,2 3,4,5`: only nodes of one group reach each other. Those that it does not name are another group. */
+  /** `split 1,2 3,4,5` partitions the network into groups. Unlisted nodes form one additional group. */
   split: takes(['nodes+'], ({ cluster: { network }, nodes }, words) => {
     const groupOf = (id: NodeId): number => words.findIndex((word) => word.split(',').includes(id));
     network.mend();
@@ -204,7 +206,7 @@ const actions: Readonly<Record<string, Command>> = {
   expect: takes(['text+'], ({ cluster, nodes }, words, line) => expectation(cluster, nodes, words, line)),
 };
 
-/** Plays one line, an event at a time. Throws an Error if the line is invalid or an expectation fails. */
+/** Runs one script line, yielding each event. Throws an Error if the line is invalid or an expectation fails. */
 export function* play(stage: Stage, line: string): Generator<ScenarioEvent, void> {
   const [name = '', ...words] = line
     .replaceAll(/[:]/g, ' ')

@@ -53,7 +53,7 @@ function same(line: string, wanted: string, found: string): void {
   if (wanted !== found) throw new Error(`${line.trim()}: found ${found === '' ? 'nothing' : found}`);
 }
 
-/** The leaders of the latest term: deposed leaders may not know it yet. */
+/** Returns the leaders of the latest term, ignoring stale leaders that have not stepped down yet. */
 function leaders(cluster: ScriptedCluster): NodeId[] {
   const all = cluster.ids.filter((id) => cluster.node(id).raft.role === 'leader');
   const latest = Math.max(...all.map((id) => cluster.node(id).raft.term));

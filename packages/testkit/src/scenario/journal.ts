@@ -1,7 +1,7 @@
 import type { ScenarioStep } from './run.js';
 import type { ClusterView, NodeView } from './view.js';
 
-/** Returns an event as a line: when, what, which nodes it has changed, and which messages left. */
+/** Formats an event as one line: its time, what happened, which nodes changed, and which messages were sent. */
 export function describeStep(before: ClusterView | undefined, { event }: ScenarioStep, after: ClusterView): string {
   const sent = after.messages.filter(({ id }) => !before?.messages.some((one) => one.id === id));
   const parts = [

@@ -6,7 +6,7 @@ import { scenarioPurpose } from './run.js';
 const folder = fileURLToPath(new URL('../../scenarios/', import.meta.url));
 const known = readdirSync(folder).map((file) => file.replace(/\.txt$/, ''));
 
-/** Plays scenarios of this package, or scripts in files, and prints what happens. Returns the exit code. */
+/** Runs built-in scenarios or script files and prints their events. Returns the exit code. */
 function main(names: readonly string[]): number {
   const paths = names.map((name) => (known.includes(name) ? `${folder}${name}.txt` : name));
   const missing = paths.find((path) => !existsSync(path));

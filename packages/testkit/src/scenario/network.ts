@@ -1,7 +1,7 @@
 import type { Message, NodeId } from '@raft/core';
 import { kindOf } from './node.js';
 
-/** A message on its way. */
+/** A message in flight. */
 export interface Envelope {
   /** Unique among the messages of a cluster. */
   readonly id: number;
@@ -9,15 +9,15 @@ export interface Envelope {
   readonly kind: string;
 }
 
-/** Selects messages. It is called with each of them once, the oldest first. */
+/** A predicate that selects messages. It is called once per message, oldest first. */
 export type Route = (envelope: Envelope) => boolean;
 
-/** The links between scripted nodes, and the messages on them. */
+/** The links between scripted nodes, and the messages in flight. */
 export class ScriptedNetwork {
-  /** The oldest first. */
+  /** Ordered from oldest to newest. */
   inFlight: Envelope[] = [];
   parked: Envelope[] = [];
-  /** Messages that came to a cut link or a dead node since the last event, for those who show the cluster. */
+  /** Messages dropped since the last event because the link was cut or the node was down. Used for display. */
   lost: Envelope[] = [];
   readonly #cuts = new Set<string>();
   #count = 0;
@@ -35,7 +35,7 @@ export class ScriptedNetwork {
     return found;
   }
 
-  /** The same, and removes them. */
+  /** Removes and returns the matching messages. Throws if there are none. */
   take(from: 'inFlight' | 'parked', matches: Route): Envelope[] {
     const taken = this.find(from, matches);
     for (const envelope of taken) this.remove(from, envelope);

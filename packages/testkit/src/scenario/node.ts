@@ -39,7 +39,7 @@ export class ScriptedNode extends Host {
     this.#restore();
   }
 
-  /** Runs one turn without handling deadlines, and returns its effects. Reads of the disk complete by the next turn. */
+  /** Runs one step without handling deadlines, and returns its effects. Disk reads complete by the next step. */
   step(now: number): Effects {
     const { effects, installed, applied } = this.turn(now, { ignoreTime: true });
     for (const request of effects.loads)
@@ -56,7 +56,7 @@ export class ScriptedNode extends Host {
     if (write === undefined) return false;
     const { entries, truncateFrom, resetTo } = write.batch;
     if (this.disk.isFull && (entries.length > 0 || truncateFrom !== undefined || resetTo !== undefined)) {
-      // The writes after it would leave a gap in the log.
+      // Discard the later writes, which would leave a gap in the log.
       this.disk.unsynced.length = 0;
       this.refused = write.sequence;
     } else this.persisted = this.disk.sync();
@@ -69,7 +69,7 @@ export class ScriptedNode extends Host {
     this.takeSnapshot([new TextEncoder().encode(JSON.stringify(this.applied))]);
   }
 
-  /** The messages that carry the present snapshot to `peer`, in two chunks. */
+  /** Returns the messages that send the current snapshot to `peer` in two chunks. */
   snapshotChunks(peer: NodeId, streamId: number): Message[] {
     const { snapshot } = this.disk;
     if (snapshot === undefined) return [];
@@ -85,7 +85,7 @@ export class ScriptedNode extends Host {
           ...part,
           snapshot: snapshot.meta,
           streamId,
-          // No script damages data.
+          // Scripts never corrupt data, so no real checksum is needed.
           checksum: 0,
         }) ?? [],
     );

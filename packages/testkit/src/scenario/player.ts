@@ -6,17 +6,18 @@ import type { ScenarioStep } from './run.js';
 import { viewCluster } from './view.js';
 import type { ClusterView } from './view.js';
 
-/** An event, and what it led to. */
+/** An event and its result. */
 export interface PlayedStep extends ScenarioStep {
-  /** The cluster after it. */
+  /** The cluster state after the event. */
   readonly view: ClusterView;
-  /** The event in one line. */
+  /** A one-line description of the event. */
   readonly text: string;
 }
 
 /**
- * Plays a scenario script an event at a time, for those who watch, and lets them take part. The same script with the
- * same interventions at the same events gives the same cluster, so a step back is a new player that goes less far.
+ * Plays a scenario script interactively, one event at a time. Playback is deterministic: the same script with the same
+ * interventions at the same events produces the same cluster state. To step backward, create a new player and replay
+ * fewer events.
  */
 export class ScenarioPlayer {
   readonly #stage = new Stage();
@@ -34,8 +35,9 @@ export class ScenarioPlayer {
   }
 
   /**
-   * The next event of the script. After its end: the oldest message arrives, or else time passes to the next deadline.
-   * Undefined: nothing will happen by itself. Throws `ScenarioError` if a line of the script fails.
+   * Plays the next event of the script. Once the script has ended, delivers the oldest message or, if there is none,
+   * advances to the next deadline. Returns undefined if no events remain. Throws `ScenarioError` if a script line
+   * fails.
    */
   next(): PlayedStep | undefined {
     this.#forgetLost();
@@ -49,7 +51,7 @@ export class ScenarioPlayer {
     return undefined;
   }
 
-  /** Leaves the script and plays one line, such as `crash 1`. Throws an Error if that is impossible. */
+  /** Abandons the script and runs one command, such as `crash 1`. Throws an Error if the command cannot be run. */
   intervene(line: string): PlayedStep {
     this.#script = undefined;
     this.#future = undefined;

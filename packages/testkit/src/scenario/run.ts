@@ -1,10 +1,10 @@
 import { play, Stage } from './commands.js';
 import type { ScenarioEvent } from './commands.js';
 
-/** A line of a script is invalid, or its expectation fails. */
+/** Thrown when a script line is invalid or its expectation fails. */
 export class ScenarioError extends Error {
   override readonly name = 'ScenarioError';
-  /** From 1. */
+  /** The 1-based line number. */
   readonly line: number;
 
   constructor(line: number, text: string, cause: unknown) {
@@ -13,7 +13,7 @@ export class ScenarioError extends Error {
   }
 }
 
-/** The comment at the beginning of a script, which says what the script guards against. Empty if there is none. */
+/** Returns the script's leading comment, which describes what it tests, or an empty string if there is none. */
 export function scenarioPurpose(script: string): string {
   const lines = script.split('\n');
   const end = lines.findIndex((line) => !line.startsWith('#'));
@@ -24,13 +24,13 @@ export function scenarioPurpose(script: string): string {
     .trim();
 }
 
-/** Runs a script on a cluster of the pure consensus. Throws {@link ScenarioError} at the first line that fails. */
+/** Runs a script on a cluster of Raft cores. Throws {@link ScenarioError} at the first line that fails. */
 export function runScenario(script: string): void {
   for (const step of steps(new Stage(), script)) void step;
 }
 
 export interface ScenarioStep {
-  /** The line of the script, from 1; undefined for what happens by itself after its end. */
+  /** The 1-based line number, or undefined for events that occur after the script has ended. */
   readonly line: number | undefined;
   readonly event: ScenarioEvent;
 }

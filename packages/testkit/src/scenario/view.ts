@@ -6,18 +6,18 @@ import type { Host } from '../simulator/core/host.js';
 import type { ScriptedCluster } from './cluster.js';
 import type { Envelope } from './network.js';
 
-/** A cluster at one moment, as plain data, for programs that show it. */
+/** The state of a cluster at one point in time, as plain data for visualization. */
 export interface ClusterView {
   /** In milliseconds. */
   readonly now: number;
   readonly nodes: readonly NodeView[];
-  /** Messages on their way, the oldest first. */
+  /** Messages in flight, oldest first. */
   readonly messages: readonly Envelope[];
   /** Messages that are held back until a command releases them. */
   readonly parked: readonly Envelope[];
-  /** Messages that have not arrived since the view before. */
+  /** Messages lost since the previous view. */
   readonly lost: readonly Envelope[];
-  /** Links that carry nothing, such as `1->2`. */
+  /** Links that are cut, such as `1->2`. */
   readonly cuts: readonly string[];
   readonly reads: readonly ReadView[];
   /** Why the last command, change or transfer was rejected; undefined if it was not. */
@@ -31,22 +31,22 @@ export interface ReadView {
 
 export interface NodeView {
   readonly id: NodeId;
-  /** While it is `down`, the other fields show the content of its disk. */
+  /** While the node is `down`, the other fields reflect the contents of its disk. */
   readonly state: 'up' | 'paused' | 'down';
   readonly disk: 'works' | 'stalled' | 'full';
   readonly role: Raft['role'];
   readonly term: Term;
   readonly votedFor: NodeId | undefined;
   readonly leaderId: NodeId | undefined;
-  /** Index of the last entry that only the snapshot has; 0 if there is none. */
+  /** Index of the last compacted entry, or 0 if the log has not been compacted. */
   readonly compactedTo: LogIndex;
-  /** The entries after that. */
+  /** The entries after `compactedTo`. */
   readonly log: readonly EntryView[];
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
   /** On a leader: the last entry that each follower has acknowledged as durable and equal to the leader's. */
   readonly followers: readonly { readonly id: NodeId; readonly matchIndex: LogIndex }[];
-  /** When the node acts by itself, on the clock of `ClusterView.now`; undefined: never. */
+  /** When the node's next timer fires, on the same clock as `ClusterView.now`. Undefined if no timer is set. */
   readonly deadline: number | undefined;
   readonly configuration: Pick<Configuration, 'voters' | 'outgoing' | 'learners'>;
 }
@@ -55,7 +55,7 @@ export interface EntryView {
   readonly index: LogIndex;
   readonly term: Term;
   readonly type: 'empty' | 'command' | 'configuration' | 'session';
-  /** The command, if it is a text. */
+  /** The command, if it is text. */
   readonly text: string;
 }
 
@@ -93,7 +93,9 @@ interface ViewedNode {
   readonly deadline: number | undefined;
 }
 
-/** The view shares with `before` what has not changed, because a simulated run has thousands of views. */
+/**
+ * Builds the view of a node. Unchanged parts are shared with `before`, because a simulated run has thousands of views.
+ */
 export function viewNode({ id, disk, host, isPaused, isStalled, deadline }: ViewedNode, before?: NodeView): NodeView {
   const raft = host?.raft;
   const { term, votedFor, commitIndex } = raft ?? disk.hardState;
@@ -137,7 +139,7 @@ const types: Readonly<Record<EntryType, EntryView['type']>> = {
   [EntryType.sessionCommand]: 'command',
 };
 
-/** Empty for bytes that are no text, such as those of the simulator. */
+/** Returns an empty string for binary data, such as the simulator's commands. */
 function textOf(data: Uint8Array): string {
   const text = new TextDecoder().decode(data);
   return /[\p{Cc}\uFFFD]/u.test(text) ? '' : text;

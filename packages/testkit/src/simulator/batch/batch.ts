@@ -18,7 +18,10 @@ export interface BatchOptions {
   readonly level?: 'node' | 'core' | undefined;
   /** Number of nodes. Default: each seed determines its own, from 1 to 9. */
   readonly nodes?: number | undefined;
-  /** Number of threads. Default: one per processor. With 1, all runs share the calling thread, and no timeout ends a run that hangs. */
+  /**
+   * Number of threads. Default: one per CPU. With 1, all runs use the calling thread, so a run that hangs cannot time
+   * out.
+   */
   readonly workers?: number | undefined;
   readonly onlyFaults?: readonly number[] | undefined;
   /** As in {@link SimulationOptions}. With a state machine or storage under test, all runs share the calling thread. */
@@ -30,13 +33,18 @@ export interface BatchOptions {
   readonly hashes?: boolean | undefined;
   /** Whether to print every event of each run. Default: false. */
   readonly printLog?: boolean | undefined;
-  /** Whether to report only the seed and message of a failure, without shrinking it or writing its log. Default: false. */
+  /**
+   * Whether to report only the seed and message of a failure, without shrinking it or writing its log. Default: false.
+   */
   readonly brief?: boolean | undefined;
   /** Folder for the log of a failed run. Default: `reports`. */
   readonly logFolder?: string | undefined;
   /** Timeout for each seed in a separate thread, in milliseconds; most take less than one second. Default: 300,000. */
   readonly seedTimeoutMs?: number | undefined;
-  /** The shell command that runs a batch. The report of a failure shows it. Default: the report shows a call of `simulate`. */
+  /**
+   * The shell command that runs a batch. The report of a failure shows it. Default: the report shows a call of
+   * `simulate`.
+   */
   readonly command?: string | undefined;
 }
 
@@ -47,8 +55,8 @@ interface Unfinished {
 }
 
 /**
- * Runs many seeds, stops at the first failure and reports how to reproduce it. Returns the exit code. Throws a RangeError for invalid
- * options.
+ * Runs many seeds, stops at the first failure and reports how to reproduce it. Returns the exit code. Throws a
+ * RangeError for invalid options.
  */
 export async function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
   const { level = 'node', stateMachine, storage } = options;
@@ -83,7 +91,7 @@ export async function simulateMany(options: BatchOptions, print: (line: string) 
   return options.demandCoverage === true && coverage.missing.length > 0 ? 1 : 0;
 }
 
-/** Prints the seed first: shrinking the failure may take long, and may itself fail if the run hangs. */
+/** Reports a failure. The seed is printed first, because shrinking can be slow and can itself fail if the run hangs. */
 async function report(
   options: BatchOptions,
   failed: RunResult | Unfinished,

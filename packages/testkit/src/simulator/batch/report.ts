@@ -10,7 +10,7 @@ import { shrink } from './shrink.js';
 /** Number of log lines to print. The file contains all of them. */
 const LAST_LINES = 40;
 
-/** The situations that the last line of a summary shows, if the level counts them. */
+/** The coverage counters shown on the last line of a summary, if the simulation level tracks them. */
 const highlights = {
   leaderChanges: 'leader changes',
   snapshotsInstalled: 'snapshot installs',
@@ -53,12 +53,15 @@ export async function failureReport(
   ];
 }
 
-/** Returns the address at which the page plays a run of the core level. */
+/** Returns the URL that replays a core-level run on the web page. */
 export function pageLink({ seed, nodes }: Run, faults: readonly number[]): string {
   return `#seed=${seed}${nodes === undefined ? '' : `&nodes=${nodes}`}&faults=${faults.join() || 'none'}`;
 }
 
-/** Returns the command, or the call of `simulate`, that reproduces a run. `faults` is undefined if the run had all planned faults. */
+/**
+ * Returns the command, or the call of `simulate`, that reproduces a run. `faults` is undefined if the run had all
+ * planned faults.
+ */
 export function replay(
   { level, seed, nodes }: Run,
   faults: readonly number[] | undefined,
@@ -76,7 +79,9 @@ export function replay(
   return `${command}${level === 'core' ? ' --level core' : ''} --from ${seed} --seeds 1${count}${only}`;
 }
 
-/** Summarizes a batch: faults by feature, the count of each situation, the situations that never occurred, and totals. */
+/**
+ * Summarizes a batch: faults by feature, the count of each situation, the situations that never occurred, and totals.
+ */
 export function summary(totals: Totals, coverage: SituationCounter, seconds: number): string[] {
   const { counts, missing } = coverage;
   const hoursPerMinute = totals.virtualMs / 3_600_000 / (seconds / 60);

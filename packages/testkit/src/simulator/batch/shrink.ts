@@ -6,8 +6,8 @@ import type { Run } from './levels.js';
 const MAX_RUNS = 100;
 
 /**
- * Removes as many planned faults as possible while the run still fails (delta debugging). Any failure counts, because the same bug may
- * show elsewhere with fewer faults. Returns the failing run with the fewest faults.
+ * Removes as many planned faults as possible while the run still fails (delta debugging). Any failure counts, because
+ * the same bug may show elsewhere with fewer faults. Returns the failing run with the fewest faults.
  */
 export async function shrink(
   options: Run,

@@ -5,7 +5,7 @@ import { execute } from './levels.js';
 import type { Run } from './levels.js';
 import { failureReport } from './report.js';
 
-/** A task for a thread of a batch. */
+/** A task for a worker thread. */
 export type Task =
   | { readonly run: Run }
   /** Shrinks a failed run and returns the lines of its report. */
@@ -15,7 +15,7 @@ export type Task =
       readonly logFolder: string;
       readonly command: string | undefined;
     }
-  /** Repeats a run that hangs, and writes each event to a file at once. */
+  /** Reruns a simulation that hangs, writing each event to a file immediately. */
   | { readonly record: Run; readonly path: string };
 
 async function answer(task: Task): Promise<unknown> {

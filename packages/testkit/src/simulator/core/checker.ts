@@ -9,10 +9,10 @@ import type { Disk } from './disk.js';
 import type { Host, Turn } from './host.js';
 import { ReadChecker } from './reads.js';
 
-/** What the Raft core adds to the data of an entry when it counts bytes against a limit. */
+/** The per-entry overhead that the Raft core adds when it checks size limits. */
 const ENTRY_OVERHEAD_BYTES = 64;
 
-/** The state of a node as observed after its last turn. */
+/** The state of a node as observed after its last step. */
 interface Seen {
   /** The log in memory, including the entries that the node has compacted. */
   readonly log: Content;
@@ -30,7 +30,7 @@ interface Seen {
 
 type FlowLimits = Pick<Limits, 'maxInflightMessages' | 'maxInflightBytes' | 'maxMessageBytes'>;
 
-/** Checks every turn of every node against Raft's invariants (paper, figure 3; thesis, sections 3.8, 6.4, 10.2.1). */
+/** Checks every step of every node against Raft's invariants (paper, figure 3; thesis, sections 3.8, 6.4, 10.2.1). */
 export class Checker {
   readonly ledger: Ledger;
   readonly reads: ReadChecker = new ReadChecker();
@@ -77,7 +77,7 @@ export class Checker {
     this.reads.step++;
     const seen = this.#seen.get(host.id) as Seen;
     const led = seen.role === 'leader' && host.raft.role === 'leader' && seen.term === host.raft.term;
-    // A leader that is deposed in this turn may have committed just before.
+    // A leader deposed in this step may have committed entries just before stepping down.
     const ledIn = host.raft.role === 'leader' ? host.raft.term : seen.role === 'leader' ? seen.term : undefined;
     this.#followLog(host, seen, led);
     if (turn.effects.write !== undefined) this.#checkWrite(host.id, seen, turn.effects.write.batch);
@@ -94,7 +94,7 @@ export class Checker {
     this.#checkWindows(host);
     for (const { id, index } of turn.effects.reads) {
       if (index !== undefined && turn.reads.has(id)) this.#checkLease(host);
-      // If the configuration changed in this turn, a quorum of the old one may have confirmed the read.
+      // If the configuration changed in this step, a quorum of the old one may have confirmed the read.
       const configurations = [host.raft.configuration, seen.configuration];
       this.reads.ended(id, index, ledIn === undefined ? undefined : { id: host.id, term: ledIn, configurations });
     }
@@ -102,7 +102,7 @@ export class Checker {
     seen.configuration = host.raft.configuration;
   }
 
-  /** Mirrors the entries that the node has dropped and appended since its last turn. */
+  /** Mirrors the entries that the node has dropped and appended since its last step. */
   #followLog({ id, raft }: Host, { log }: Seen, led: boolean): void {
     this.#followReset(id, raft, log, led);
     const { entries } = log;
@@ -171,7 +171,9 @@ export class Checker {
     this.ledger.leaderGrew(raft.term, raft.lastIndex);
   }
 
-  /** A follower keeps the entries that it has acknowledged, and the leader remembers that. */
+  /**
+   * Checks that a follower keeps the entries it has acknowledged, and that the leader does not forget acknowledgments.
+   */
   #checkKept({ id, raft }: Host, seen: Seen, led: boolean): void {
     const { acknowledged } = seen;
     must(
@@ -256,7 +258,7 @@ export class Checker {
     );
   }
 
-  /** Adds to the checks of both levels those that need the log in memory or the heartbeat rounds. */
+  /** Runs the shared message checks, plus those that need the in-memory log or the heartbeat rounds. */
   #checkMessage({ id, raft, disk }: Host, seen: Seen, message: Message, isLeaving: boolean): void {
     checkMessage(this.ledger, { id, durable: disk, storeId: disk.storeId }, raft, message);
     if (message.type === 'appendEntries') {
@@ -296,7 +298,7 @@ export class Checker {
     this.#largestMessageBytes = Math.max(this.#largestMessageBytes, bytes);
   }
 
-  /** Compares the node's whole log with its mirror. This is too slow to run after each turn. */
+  /** Compares the node's entire log with its mirror. This is too slow to run after every step. */
   checkWholeLog({ id, raft }: Host): void {
     const { log } = this.#seen.get(id) as Seen;
     for (const entry of log.entries)

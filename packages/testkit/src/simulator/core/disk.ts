@@ -10,12 +10,15 @@ interface Write {
   readonly batch: LogBatch;
 }
 
-/** The durable content of a disk under the Raft core, and a queue of writes that become durable when its owner calls `sync`. */
+/**
+ * The durable content of a disk under the Raft core, and a queue of writes that become durable when its owner calls
+ * `sync`.
+ */
 export class Disk extends Content {
   readonly storeId: string;
   /** The disk of the same node that this one replaces. */
   readonly before: Disk | undefined;
-  /** Whether the disk has no room for entries. */
+  /** Whether the disk is full and rejects new entries. */
   isFull = false;
   /** Writes that are not durable yet, oldest first. */
   readonly unsynced: Write[] = [];
@@ -43,7 +46,9 @@ export class Disk extends Content {
     return write.sequence;
   }
 
-  /** Rejects the oldest write that has entries, and all later ones, as a full disk does. Returns its sequence number. */
+  /**
+   * Rejects the oldest write that has entries, and all later ones, as a full disk does. Returns its sequence number.
+   */
   refuse(): number | undefined {
     const first = this.unsynced.findIndex(({ batch }) => batch.entries.length > 0);
     return first < 0 ? undefined : this.unsynced.splice(first)[0]?.sequence;

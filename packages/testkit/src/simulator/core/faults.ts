@@ -43,8 +43,8 @@ export const faultTable: FaultTable<CoreScene> = {
     return { description: `wipe ${member.id}`, undo: () => {} };
   },
   /**
-   * Cuts one follower off from the leader before the others. It must get no votes until their leases expire, even if they
-   * restart. Proposals stop meanwhile, so that its log stays up to date and it could win.
+   * Cuts one follower off from the leader before the others. It must get no votes until their leases expire, even if
+   * they restart. Proposals stop meanwhile, so that its log stays up to date and it could win.
    */
   leaderLostOneByOne(scene, dice) {
     const { leader } = scene;

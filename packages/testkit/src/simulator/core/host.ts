@@ -11,7 +11,7 @@ export interface Proposed {
   readonly term: Term;
 }
 
-/** The results of one turn. */
+/** The results of one step. */
 export interface Turn {
   /** Messages that were handled. */
   readonly received: readonly Message[];
@@ -21,9 +21,9 @@ export interface Turn {
   /** Commands that were refused. */
   readonly refused: readonly { readonly id: number; readonly why: string }[];
   readonly applied: readonly Entry[];
-  /** Reads that started in this turn. */
+  /** Reads that started in this step. */
   readonly reads: ReadonlySet<number>;
-  /** Last index of a snapshot that was installed in this turn. */
+  /** Last index of the snapshot installed in this step, if any. */
   readonly installed: LogIndex | undefined;
 }
 
@@ -34,8 +34,9 @@ export interface TurnOptions {
 }
 
 /**
- * Drives a {@link Raft} as `RaftNode` does: it queues events, and in each turn passes them on, flushes once and applies. Its owner (the
- * simulator, a scenario or a unit test) decides when a turn runs and what happens to its effects.
+ * Drives a {@link Raft} the way `RaftNode` does. It queues events, and each step passes them to the core, flushes once
+ * and applies committed entries. The owner (the simulator, a scenario or a unit test) decides when a step runs and how
+ * its effects are handled.
  */
 export class Host {
   readonly id: NodeId;
@@ -47,12 +48,12 @@ export class Host {
   readonly loaded: { readonly request: LoadRequest; readonly entries: readonly Entry[] }[] = [];
   readonly proposals: { readonly id: number; readonly data: Uint8Array }[] = [];
   readonly reads: { readonly id: number; readonly level: ReadLevel }[] = [];
-  /** Other calls to make in the next turn. */
+  /** Additional calls to make in the next step. */
   readonly calls: ((raft: Raft, now: number) => void)[] = [];
   /** The last write that the disk has reported as durable. */
   persisted = 0;
   #persistedSeen = 0;
-  /** The first write that the disk has refused since the last turn. */
+  /** The first write that the disk has rejected since the last step. */
   refused: number | undefined;
   /** The snapshot that is being received, with the offset of the next byte. */
   #stream: { readonly key: string; readonly chunks: Uint8Array[]; offset: number } | undefined;
@@ -67,8 +68,8 @@ export class Host {
   }
 
   /**
-   * With `dice`, the kinds of events are handled in random order, which the core must tolerate. With `ignoreTime`, deadlines are not
-   * handled. With `onTime`, the core does not treat the elapsed time as a pause of the process.
+   * With `dice`, the kinds of events are handled in random order, which the core must tolerate. With `ignoreTime`,
+   * deadlines are not handled. With `onTime`, the core does not treat the elapsed time as a pause of the process.
    */
   turn(now: number, { dice, ignoreTime = false, onTime = ignoreTime }: TurnOptions = {}): Turn {
     const proposed: Proposed[] = [];
@@ -115,7 +116,7 @@ export class Host {
     for (const call of this.calls.splice(0)) call(this.raft, now);
   }
 
-  /** Takes a snapshot of the applied state. It is durable at once, and reported in the next turn. */
+  /** Takes a snapshot of the applied state. It is durable immediately and is reported in the next step. */
   takeSnapshot(chunks: readonly Uint8Array[] = []): void {
     const index = this.appliedIndex;
     const term = this.raft.termAt(index);
@@ -126,7 +127,9 @@ export class Host {
     this.calls.push((raft, now) => raft.snapshotTaken(meta, now));
   }
 
-  /** Writes a chunk of the leader's snapshot. The last one makes the snapshot visible, and restores the machine. */
+  /**
+   * Writes a chunk of the leader's snapshot. The last chunk makes the snapshot visible and restores the state machine.
+   */
   #take({ from, term, streamId, offset, data, done, snapshot }: InstallSnapshot): void {
     const key = `${from}/${term}/${streamId}`;
     if (this.#stream?.key !== key) this.#stream = { key, chunks: [], offset: 0 };

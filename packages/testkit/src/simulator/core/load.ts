@@ -24,7 +24,7 @@ export interface LoadScene {
   takeId(): number;
 }
 
-/** Plans commands, reads, snapshots, and changes of members and leader, as long as the storm lasts. */
+/** Schedules commands, reads, snapshots, membership changes and leadership transfers for the fault injection phase. */
 export function planLoad(scene: LoadScene): void {
   const { proposalGapMs, readGapMs, proposalBurst, maxDataBytes } = scene.profile;
   const again = (gapMs: number, task: () => void): void => {
@@ -64,8 +64,9 @@ function change(scene: LoadScene): void {
   for (const id of scene.profile.ids)
     if (scene.dice.chance(likely)) scene.dice.pick([add, add, remove, learners]).push(id);
   someMember(scene).call((raft, now) => {
-    // While a member is wiped, removing others could leave no quorum that has the log. After the storm, some members stay down
-    // for good, chosen by the configurations of that time, and a leader that was paused may only get here then.
+    // Skip the change while a member is wiped, because removing others could leave no quorum that has the log. Also
+    // skip it after the fault injection phase, which a paused leader may reach before running this callback. By then
+    // some members are permanently down, and they were chosen based on the configurations at the end of that phase.
     if (scene.hasUnrecordedWipe || !scene.isStorm) return;
     const members = membersOf(raft.configuration);
     const change = { add, remove: remove.filter((id) => members.has(id)), learners };
@@ -73,7 +74,7 @@ function change(scene: LoadScene): void {
   });
 }
 
-/** Picks the leader most of the time, and sometimes a deposed one that does not know it yet. */
+/** Usually picks the leader, but sometimes a stale leader that has not stepped down yet. */
 function someMember(scene: LoadScene): Member {
   const leaders = scene.members.filter((member) => member.isUp && member.host.raft.role === 'leader');
   if (leaders.length > 0 && scene.dice.chance(0.7))

@@ -15,11 +15,11 @@ import { observeTurn } from './observer.js';
 import type { Profile } from './profile.js';
 import { Streams } from './streams.js';
 
-/** Follows a run turn by turn, to display it. */
+/** Observes each step of a run, for visualization. */
 export interface Spectator {
   /** Called before the first event. */
   started(cluster: Pick<World, 'agenda' | 'profile'> & { network: Links; members: readonly Member[] }): void;
-  /** Called after the messages of a turn are sent, and before the turn is checked. */
+  /** Called after a step's messages are sent and before the step is checked. */
   turned(member: Member, turn: Turn): void;
 }
 
@@ -35,7 +35,7 @@ export interface World {
   takeId(): number;
   /** Called when the member's disk is replaced. */
   replaced(member: Member): void;
-  /** Called after each turn of each member. */
+  /** Called after every step of every member. */
   turned(member: Member, turn: Turn): void;
 }
 
@@ -121,7 +121,7 @@ export class Member {
     this.#planTurn();
   }
 
-  /** Makes a call with the next turn. */
+  /** Queues a call for the next step. */
   call(make: (raft: Raft, now: number) => void): void {
     if (!this.isUp) return;
     this.host.calls.push(make);
@@ -170,7 +170,7 @@ export class Member {
     this.#note(() => `restarts in term ${this.host.raft.term}, commit ${this.host.raft.commitIndex}`);
   }
 
-  /** The process does not run; events are queued. */
+  /** Pauses the process. Events are queued until it resumes. */
   pause(): void {
     if (!this.isRunning) return;
     this.#world.coverage.counts.pauses++;
@@ -301,7 +301,7 @@ export class Member {
     }
   }
 
-  /** One sync at a time; writes that arrive meanwhile share the next. */
+  /** Runs one sync at a time. Writes that arrive in the meantime are batched into the next sync. */
   #sync(): void {
     const count = this.disk.unsynced.length;
     if (this.#syncing || this.#stalls > 0 || count === 0 || !this.isUp) return;

@@ -5,7 +5,7 @@ import type { Host, Turn } from './host.js';
 
 type Before = Pick<Raft, 'role' | 'configuration'>;
 
-/** Counts the situations that occurred in a turn. */
+/** Updates the coverage counters for one step. */
 export function observeTurn({ raft, disk }: Host, turn: Turn, before: Before, { counts }: CoreCoverage): void {
   const { write, messages, reads, roleChange } = turn.effects;
   const isNewLeader = raft.role === 'leader' && before.role !== 'leader';

@@ -13,7 +13,7 @@ export interface Profile {
   readonly ids: readonly NodeId[];
   /** The initial configuration. Other nodes start with an empty disk. */
   readonly configuration: Configuration;
-  /** Whether storages have ids. */
+  /** Whether storage backends have IDs. */
   readonly hasStores: boolean;
   readonly priorities: Readonly<Record<NodeId, number>>;
   readonly snapshotGapMs: number;
@@ -25,9 +25,9 @@ export interface Profile {
   readonly network: LinkProfile;
   readonly syncMs: Range;
   readonly loadMs: Range;
-  /** Delay from an event to the turn that handles it. */
+  /** Delay between an event and the step that handles it. */
   readonly turnDelayMs: Range;
-  /** Whether the kinds of events in a turn come in any order. */
+  /** Whether each step handles the event types in random order. */
   readonly shuffled: boolean;
   readonly clockDrift: number;
   readonly proposalGapMs: number;

@@ -10,7 +10,10 @@ interface Confirmer {
   readonly configurations: readonly Configuration[];
 }
 
-/** Checks that reads miss no acknowledged write, and that a quorum has confirmed the leader since they began (thesis, section 6.4). */
+/**
+ * Checks that reads miss no acknowledged write, and that a quorum has confirmed the leader since they began (thesis,
+ * section 6.4).
+ */
 export class ReadChecker {
   /** The highest index that was acknowledged to a client. */
   ackedIndex: LogIndex = 0;

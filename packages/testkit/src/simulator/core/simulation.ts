@@ -31,8 +31,8 @@ interface CoreOptions extends RunOptions {
 }
 
 /**
- * Simulates a cluster of bare Raft cores from a seed. It runs under faults first. Then the faults end, and the cluster must converge.
- * Throws a RangeError for invalid options.
+ * Simulates a cluster of bare Raft cores from a seed. It runs under faults first. Then the faults end, and the cluster
+ * must converge. Throws a RangeError for invalid options.
  */
 export function simulateCore(options: CoreOptions): RunResult {
   checkOptions(options, drawProfile);
@@ -160,7 +160,10 @@ class Simulation implements World, CoreScene, LoadScene {
     this.#wiped.add(id);
   }
 
-  /** Permits one wipe at a time, and only if every possible leader has recorded the old storage: it would count the new one's votes otherwise. */
+  /**
+   * Allows one wipe at a time, and only if every potential leader has recorded the old storage ID. Otherwise a leader
+   * would count votes cast with the new disk.
+   */
   mayWipe({ id, disk }: Member): boolean {
     this.forgetRecordedWipes();
     if (this.#wiped.size > 0 || !this.profile.hasStores || !this.#isEnough((other) => other !== id)) return false;
@@ -241,7 +244,7 @@ class Simulation implements World, CoreScene, LoadScene {
 
   // Faults
 
-  /** Ends all faults. In some runs a minority then stays broken, which must not keep the others from converging. */
+  /** Ends all faults. In some runs a minority stays down, which must not prevent the other nodes from converging. */
   #calm(): void {
     this.isStorm = false;
     this.#faults.endAll();
@@ -284,7 +287,7 @@ class Simulation implements World, CoreScene, LoadScene {
   /** A member that loses contact for a while and comes back must not depose the leader. */
   #isolateForAWhile(): void {
     const { preVote, checkQuorum, electionTimeoutMs } = this.profile.raft;
-    // On an ordered link a late message of the storm delays those after it.
+    // Wait for messages delayed by the fault injection phase, because on an ordered link they block later messages.
     this.agenda.runUntil(this.agenda.now + this.profile.network.lateMs);
     this.#converge('after the last late message');
     const leader = this.leader as Member;
@@ -316,7 +319,10 @@ class Simulation implements World, CoreScene, LoadScene {
     if (!preVote) back();
   }
 
-  /** Restarts a member without a lost connection, as when a process restarts one of many groups. If the group is quiescent, it must ask for the leader. */
+  /**
+   * Restarts a member without a lost connection, as when a process restarts one of many groups. If the group is
+   * quiescent, it must ask for the leader.
+   */
   #restartUnseen(): void {
     if (!this.profile.raft.quiesce) return;
     this.agenda.runUntil(this.agenda.now + 6 * this.profile.raft.electionTimeoutMs.max);
@@ -349,7 +355,9 @@ class Simulation implements World, CoreScene, LoadScene {
   }
 }
 
-/** The founding members begin with the configuration, in a snapshot or as their first entry. Other nodes begin empty. */
+/**
+ * The founding members begin with the configuration, in a snapshot or as their first entry. Other nodes begin empty.
+ */
 function initialDisks({ ids, base, configuration, hasStores }: Profile): Map<NodeId, Disk> {
   const disks = new Map(ids.map((id) => [id, new Disk(hasStores ? `${id}.1` : '')]));
   const hardState = { term: Math.max(1, base.term), votedFor: undefined, commitIndex: base.index };

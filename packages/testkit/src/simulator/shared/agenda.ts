@@ -1,6 +1,8 @@
 import { must } from './violation.js';
 
-/** A run has fewer than 200 events at one instant. Many more reveal a timer that is always set to the past. */
+/**
+ * Detects timers that are repeatedly scheduled in the past. A normal run has fewer than 200 events at the same instant.
+ */
 const MAX_SIMULTANEOUS = 10_000;
 
 /** A scheduled event. */

@@ -10,9 +10,9 @@ export interface StoredSnapshot {
 }
 
 export interface Rot {
-  /** Position of the damage as a fraction of the snapshot's size. */
+  /** Position of the corruption, as a fraction of the snapshot's size. */
   readonly at: number;
-  /** Whether the storage detects the damage when it reads it. Otherwise it returns the wrong data. */
+  /** Whether the storage backend detects the corruption on read. If not, it returns corrupt data. */
   readonly isSeen: boolean;
 }
 

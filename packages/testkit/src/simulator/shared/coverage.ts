@@ -51,7 +51,9 @@ export type SharedSituation = (typeof sharedSituations)[number];
 
 export type SharedCounts = Record<SharedSituation, number>;
 
-/** Counts situations. A batch of runs should cover each at least once: a bug in one that never occurs would stay hidden. */
+/**
+ * Counts how often each situation occurs. A batch should cover each at least once, or bugs in it would go undetected.
+ */
 export class SituationCounter<Own extends string = string> {
   readonly counts: Record<SharedSituation | Own, number>;
 

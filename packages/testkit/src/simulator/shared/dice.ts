@@ -7,8 +7,9 @@ export interface Range {
 }
 
 /**
- * The only source of randomness in a simulation, so that a seed reproduces the whole run. It uses only additions, multiplications and
- * divisions: their results are the same on every machine, which powers and logarithms do not guarantee.
+ * The only source of randomness in a simulation, so that a seed reproduces the whole run. It uses only additions,
+ * multiplications and divisions: their results are the same on every machine, which powers and logarithms do not
+ * guarantee.
  */
 export class Dice {
   readonly random: Random;
@@ -17,7 +18,9 @@ export class Dice {
     this.random = seededRandom(seed);
   }
 
-  /** Draws a seed for an independent stream. With a stream of its own, a component does not change the random numbers of others. */
+  /**
+   * Generates a seed for an independent stream, so that one component does not affect the random numbers of another.
+   */
   seed(): number {
     return Math.floor(this.random() * 4_294_967_296);
   }

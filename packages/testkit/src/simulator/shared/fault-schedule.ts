@@ -2,7 +2,7 @@ import { Dice } from './dice.js';
 import type { Fault, FaultScene, FaultTable } from './faults.js';
 import type { Timing } from './profile.js';
 
-/** A planned fault. It has a random seed of its own, so that it stays the same when other faults are left out. */
+/** A planned fault. It has its own random seed, so it behaves the same when other faults are omitted. */
 export interface PlannedFault {
   readonly name: string;
   readonly atMs: number;
@@ -13,7 +13,10 @@ export interface PlannedFault {
 /** Extra time for a kind of fault: `extraMs` extends it, and no other fault begins for `quietMs`. */
 type Allowance = (name: string) => { readonly extraMs: number; readonly quietMs: number };
 
-/** Plans the faults of a run. Many runs mix most kinds; some have only a few kinds, whose effects then show in isolation. */
+/**
+ * Plans the faults of a run. Many runs mix most kinds; some have only a few kinds, whose effects then show in
+ * isolation.
+ */
 export function drawFaults(
   dice: Dice,
   possible: readonly string[],

@@ -3,7 +3,7 @@ import type { SharedCounts } from './coverage.js';
 import type { Dice, Range } from './dice.js';
 import type { Links } from './links.js';
 
-/** A node, as far as the faults of both levels can affect it. */
+/** The node interface used by faults at both simulation levels. */
 export interface Victim {
   readonly id: NodeId;
   crash(): void;
@@ -14,12 +14,12 @@ export interface Victim {
   stallDisk(): () => void;
 }
 
-/** A cluster, as far as the faults of both levels can affect it. */
+/** The cluster interface used by faults at both simulation levels. */
 export interface FaultScene<Member extends Victim = Victim> {
   readonly network: Pick<Links, 'cut' | 'mend'>;
   readonly coverage: { readonly counts: SharedCounts };
   readonly members: readonly Member[];
-  /** The leader of the highest term: deposed leaders may not know it yet. */
+  /** The leader with the highest term. Stale leaders may not have stepped down yet. */
   readonly leader: Member | undefined;
   readonly electionTimeoutMs: Range;
   after(delayMs: number, task: () => void): void;
@@ -32,7 +32,10 @@ export interface Fault {
   undo(): void;
 }
 
-/** Faults by name. Each one injects the fault and returns how to undo it, or undefined if it does not apply at the moment. */
+/**
+ * Faults by name. Each one injects the fault and returns how to undo it, or undefined if it does not apply at the
+ * moment.
+ */
 export type FaultTable<Scene = FaultScene> = Readonly<Record<string, (scene: Scene, dice: Dice) => Fault | undefined>>;
 
 export const crashFaults: FaultTable = {
@@ -43,7 +46,7 @@ export const crashFaults: FaultTable = {
     for (const member of scene.members) member.crash();
     return { description: 'crash all', undo: () => scene.members.forEach((member) => member.restart()) };
   },
-  /** Restarts a node at once: it loses only the writes that were not synced. */
+  /** Restarts a node immediately. Only unsynced writes are lost. */
   bounce(scene, dice) {
     const member = dice.pick(scene.members);
     member.crash();
@@ -71,7 +74,10 @@ export const networkFaults: FaultTable = {
     return split(scene, ids.slice(0, dice.whole(1, Math.max(1, ids.length - 1))));
   },
   leaderInMinority: (scene, dice) => splitLeader(scene, dice, (count) => Math.floor((count - 1) / 2)),
-  /** Isolates the leader and stalls its disk: its writes are still in flight when the new leader makes it truncate its log. */
+  /**
+   * Isolates the leader and stalls its disk: its writes are still in flight when the new leader makes it truncate its
+   * log.
+   */
   stalledLeaderInMinority(scene, dice) {
     const { leader } = scene;
     const cut = splitLeader(scene, dice, (count) => Math.floor((count - 1) / 2));

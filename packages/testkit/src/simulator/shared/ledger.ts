@@ -8,7 +8,10 @@ const keyOf = (term: Term, index: LogIndex): number => term * 1_048_576 + index;
 
 interface Leadership {
   readonly id: NodeId;
-  /** The terms in the leader's log at its election, without the compacted part. All later entries have the leader's own term. */
+  /**
+   * The terms in the leader's log at its election, without the compacted part. All later entries have the leader's own
+   * term.
+   */
   readonly electedTerms: readonly TermRun[];
   readonly electedIndex: LogIndex;
   /** The leader's disk was full at its election, so it does not show the leader's whole log. */
@@ -26,18 +29,25 @@ export function membersOf({ voters, outgoing, learners }: Configuration): Set<No
   return new Set([...voters, ...outgoing, ...learners]);
 }
 
-/** Whether a majority of the voters has something; in a joint configuration, also a majority of the outgoing voters. */
+/**
+ * Whether a majority of voters satisfies `has`. A joint configuration also requires a majority of the outgoing voters.
+ */
 export function isQuorum({ voters, outgoing }: Membership, has: (id: NodeId) => boolean): boolean {
   return [voters, outgoing].every((set) => set.length === 0 || set.filter(has).length * 2 > set.length);
 }
 
-/** The global history of votes, leaders and committed entries, against which the safety properties are checked (paper, figure 3). */
+/**
+ * The global history of votes, leaders and committed entries, against which the safety properties are checked (paper,
+ * figure 3).
+ */
 export class Ledger {
   /** The entry after which all logs began. It counts as committed. */
   readonly base: TermRun;
   readonly #isSameData: typeof isSame;
   readonly #entries = new Map<number, { readonly entry: Entry; readonly previousTerm: Term | undefined }>();
-  /** Votes by term, then by voter and storage: a voter with a replaced storage has lost its votes and may vote again. */
+  /**
+   * Votes by term, then by voter and storage: a voter with a replaced storage has lost its votes and may vote again.
+   */
   readonly #votes = new Map<Term, Map<string, NodeId>>();
   readonly #leaderships = new Map<Term, Leadership>();
   readonly #committed: { readonly entry: Entry; readonly byTerm: Term }[] = [];
@@ -76,7 +86,9 @@ export class Ledger {
     return this.#configurations.findLast((entry) => entry.index <= index);
   }
 
-  /** Log Matching: entries with the same index and term are equal, and so, by induction, are all entries before them. */
+  /**
+   * Log Matching: entries with the same index and term are equal, and so, by induction, are all entries before them.
+   */
   recordEntry(id: NodeId, entry: Entry, previousTerm: Term | undefined): void {
     const key = keyOf(entry.term, entry.index);
     const known = this.#entries.get(key);
@@ -154,7 +166,9 @@ export class Ledger {
     return this.#leaderships.get(term)?.id === id;
   }
 
-  /** The term of an entry in the log of the leader of `term`. `none`: the leader has no such entry; undefined: unknown. */
+  /**
+   * The term of an entry in the log of the leader of `term`. `none`: the leader has no such entry; undefined: unknown.
+   */
   leaderTermAt(term: Term, index: LogIndex): Term | 'none' | undefined {
     const leadership = this.#leaderships.get(term);
     if (leadership === undefined || index > leadership.lastIndex) return 'none';

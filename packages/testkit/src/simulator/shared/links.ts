@@ -27,7 +27,7 @@ export interface Frame {
   interrupted?(): void;
 }
 
-/** One copy of a frame on its way. */
+/** One in-flight copy of a frame. */
 export interface Flight {
   readonly messages: readonly Message[];
 }
@@ -81,7 +81,7 @@ export class Links<Profile extends LinkProfile = LinkProfile> {
     return this.link(a, b).cuts === 0 && this.link(b, a).cuts === 0;
   }
 
-  /** Cuts the link in one direction. It takes as many calls of `mend` to restore it. */
+  /** Cuts the link in one direction. Cuts are counted, so each needs a matching call to `mend`. */
   cut(from: NodeId, to: NodeId): void {
     const link = this.link(from, to);
     if (link.cuts++ === 0) link.outage++;

@@ -12,7 +12,7 @@ interface Sender {
   readonly storeId: string;
 }
 
-/** Everything that a message promises must be durable before the message leaves. */
+/** Checks that all state a message depends on is durable before the message is sent. */
 export function checkMessage(
   ledger: Ledger,
   sender: Sender,
@@ -85,7 +85,8 @@ function checkTerm(id: NodeId, message: Message, durableTerm: Term): void {
   // A pre-vote is requested and granted for a term that has not begun.
   if (message.type === 'requestVote' && message.preVote) return;
   if (message.type === 'requestVoteResponse' && message.preVote && message.granted) return;
-  // Nodes exchange administrative calls directly, without waiting for their disks. These promise nothing about a vote or the log.
+  // Nodes exchange administrative calls directly, without waiting for their disks. These promise nothing about a vote
+  // or the log.
   if ('admin' in message && message.admin !== undefined) return;
   must(
     message.term <= durableTerm,

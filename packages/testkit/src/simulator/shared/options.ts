@@ -8,13 +8,16 @@ export interface RunOptions {
   readonly seed: number;
   /** Number of initial voters, from 1 to 9. Default: the seed determines it. */
   readonly nodes?: number | undefined;
-  /** Whether to keep a log of all events, or a function that gets each line at once. Logging is slow. Default: false. */
+  /**
+   * Whether to keep a log of all events, or a callback that receives each line immediately. Logging is slow. Default:
+   * false.
+   */
   readonly log?: boolean | ((line: string) => void) | undefined;
   /** Numbers of the planned faults to inject, counted from 0. Default: all. */
   readonly onlyFaults?: readonly number[] | undefined;
 }
 
-/** What a run reports at both levels. Only whole nodes have clients, and so a history. */
+/** The result of a run at either level. Only node-level runs have clients, and therefore a history. */
 export interface RunResult {
   readonly seed: number;
   /** Hash of all events. It is equal for equal seeds, on every machine. */

@@ -5,11 +5,13 @@ import type { Dice, Range } from './dice.js';
 export interface ProcessProfile {
   /** Speed of the process's clock relative to virtual time. */
   readonly clockRate: number;
-  /** Delay from an event to the turn of the event loop that handles it, in milliseconds. */
+  /** Delay between an event and the event-loop iteration that handles it, in milliseconds. */
   readonly turnDelayMs: Range;
 }
 
-/** After a pause, an event loop runs the expired timers first, then the handlers of received data, then deferred tasks. */
+/**
+ * After a pause, an event loop runs the expired timers first, then the handlers of received data, then deferred tasks.
+ */
 const order = { timer: 0, arrival: 1, deferred: 2 } as const;
 export type Kind = keyof typeof order;
 
@@ -66,8 +68,8 @@ export class Process implements Clock {
   }
 
   /**
-   * The wall clock that the state machine sees. It differs by years between processes, and runs a thousand times as fast as
-   * {@link Process.now}, so that a lease of seconds expires within a run.
+   * The wall clock that the state machine sees. It differs by years between processes, and runs a thousand times as
+   * fast as {@link Process.now}, so that a lease of seconds expires within a run.
    */
   wallTime(): number {
     return Math.floor(this.#wallStart + this.now() * 1000);
@@ -98,7 +100,7 @@ export class Process implements Clock {
     this.#agenda.after(this.#dice.within(this.#profile.turnDelayMs), () => this.run('deferred', task));
   }
 
-  /** Runs a task at once, or after the current pause. A process that has ended drops it. */
+  /** Runs a task immediately, or after the current pause. The task is dropped if the process has exited. */
   run(kind: Kind, task: () => void): void {
     if (!this.isAlive) return;
     if (this.isPaused) {

@@ -1,6 +1,6 @@
 import type { LogBatch, Message, NodeId } from '@raft/core';
 
-/** Records a run: always as a hash, which is equal for equal runs, and on request as a readable log. */
+/** Records a run as a deterministic hash and, optionally, as a readable log. */
 export class Trace {
   /** The log, with one line per event; undefined if it is not kept. */
   readonly lines: string[] | undefined;
@@ -9,7 +9,7 @@ export class Trace {
 
   readonly #write: ((line: string) => void) | undefined;
 
-  /** `log`: whether to keep the lines, or a function that gets each line at once. */
+  /** `log` is either a flag to keep the lines, or a callback that receives each line immediately. */
   constructor({ log }: { readonly log: boolean | ((line: string) => void) }) {
     const lines: string[] = [];
     this.lines = log === true ? lines : undefined;
