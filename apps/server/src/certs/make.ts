@@ -10,14 +10,14 @@ import type { CertificateRequest, Issuer } from './x509.js';
 
 export interface CertificatesOptions {
   readonly directory: string;
-  /** The hosts at which nodes are reached, by id. */
+  /** The host of each node, keyed by node ID. */
   readonly nodes: ReadonlyMap<string, string>;
   /** Names of clients. */
   readonly clients: readonly string[];
   readonly days: number;
 }
 
-/** Files with a certificate and its key. */
+/** Paths of a certificate and its key. */
 interface Pair {
   readonly cert: string;
   readonly key: string;
@@ -25,7 +25,7 @@ interface Pair {
 
 const authorityName = 'raft test authority';
 const authorityDays = 3650;
-/** Each node is reached under these too, by clients on its own machine. */
+/** Added to every node certificate, so that local clients can connect. */
 const localNames = ['localhost', '127.0.0.1', '::1'];
 
 export const authorityFile = 'ca.pem';
@@ -35,8 +35,8 @@ export function pairOf(directory: string, name: string): Pair {
 }
 
 /**
- * Makes an authority and what it signs, and returns a line for each. Files that are there are never changed: another
- * call adds to them. Throws {@link UsageError}.
+ * Creates a CA and the node and client certificates, and returns one output line for each. Existing files are never
+ * overwritten, so a later call only adds certificates. Throws {@link UsageError}.
  */
 export async function makeCertificates({ directory, nodes, clients, days }: CertificatesOptions): Promise<string[]> {
   await makeDirectory(directory).catch((error: NodeJS.ErrnoException) => {
@@ -59,7 +59,7 @@ export async function makeCertificates({ directory, nodes, clients, days }: Cert
   return lines;
 }
 
-/** Makes a certificate, unless it is there. */
+/** Creates a certificate unless it already exists. */
 async function provide({ cert, key }: Pair, request: CertificateRequest, issuer?: Issuer): Promise<string> {
   const isThere = existsSync(cert) && existsSync(key);
   if (!isThere) {

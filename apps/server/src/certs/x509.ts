@@ -2,14 +2,14 @@ import { createHash, createPublicKey, generateKeyPairSync, randomBytes, sign } f
 import type { KeyObject } from 'node:crypto';
 import { isIP, isIPv4 } from 'node:net';
 
-// Node.js reads certificates and writes none. What follows is the part of DER and of RFC 5280 that ours need.
+// Node.js can parse certificates but not create them. This file implements the subset of DER and RFC 5280 needed here.
 
 export interface CertificateRequest {
   readonly commonName: string;
   readonly days: number;
-  /** `ca` signs others. A `node` is both server and client, and a `client` is never taken for a node. */
+  /** A `ca` signs other certificates. A `node` is both server and client. A `client` cannot authenticate as a node. */
   readonly kind: 'ca' | 'node' | 'client';
-  /** Further names: hosts and IP addresses. */
+  /** Subject alternative names: host names and IP addresses. */
   readonly names?: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export interface Issued {
   readonly key: string;
 }
 
-/** Makes a key pair and its certificate. Without an issuer it signs itself. */
+/** Generates a key pair and its certificate. The certificate is self-signed if there is no issuer. */
 export function issue(request: CertificateRequest, issuer?: Issuer): Issued {
   const pair = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const { commonName, key } = issuer ?? { commonName: request.commonName, key: pair.privateKey };
@@ -33,7 +33,7 @@ export function issue(request: CertificateRequest, issuer?: Issuer): Issued {
     integer(Buffer.concat([Buffer.from([1]), randomBytes(15)])),
     ecdsaWithSha256,
     name(commonName),
-    // The clocks of other machines may be behind.
+    // Backdate by an hour to allow for clock skew.
     sequence(time(now - 3_600_000), time(now + request.days * 86_400_000)),
     name(request.commonName),
     pair.publicKey.export({ type: 'spki', format: 'der' }),
@@ -99,7 +99,7 @@ function extension(id: string, isCritical: boolean, value: Uint8Array): Buffer {
   return sequence(oid(id), ...(isCritical ? [yes] : []), octets(value));
 }
 
-/** The usual identifier of a key: the hash of its point, which ends the encoded key. */
+/** Computes the key identifier: the hash of the EC point, which is at the end of the encoded key. */
 function keyId(key: KeyObject): Buffer {
   const encoded = key.export({ type: 'spki', format: 'der' });
   return createHash('sha1')
@@ -113,7 +113,7 @@ function alternativeName(text: string): Buffer {
 
 function addressBytes(address: string): Buffer {
   if (isIPv4(address)) return Buffer.from(address.split('.').map(Number));
-  // A URL has it without an IPv4 part.
+  // URL parsing normalizes an embedded IPv4 address to hexadecimal groups.
   const [head = '', tail] = new URL(`http://[${address}]/`).hostname.slice(1, -1).split('::');
   const groups = (text = ''): string[] => (text === '' ? [] : text.split(':'));
   const [first, last] = [groups(head), groups(tail)];

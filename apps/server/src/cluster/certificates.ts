@@ -10,7 +10,7 @@ export interface ClusterCertificates {
   readonly client: TlsFlagValues;
 }
 
-/** Makes what is missing. Returns undefined for a cluster without TLS. Throws {@link UsageError}. */
+/** Creates any missing certificates. Returns undefined for a cluster without TLS. Throws {@link UsageError}. */
 export async function certificatesFor({
   tls,
   nodes,
@@ -18,7 +18,8 @@ export async function certificatesFor({
 }: ClusterOptions): Promise<ClusterCertificates | undefined> {
   if (tls === undefined) return undefined;
   if (tls !== 'make') {
-    // A key in the place of its file's name must reach neither cluster.json nor the command lines of the nodes.
+    // Validate first, so that a key passed instead of a file name cannot leak into cluster.json or the nodes'
+    // arguments.
     await openTlsFiles(tls);
     const { ca, cert, key } = tls;
     const given = { 'tls-ca': resolve(ca.path), 'tls-cert': resolve(cert.path), 'tls-key': resolve(key.path) };

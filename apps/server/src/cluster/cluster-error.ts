@@ -1,4 +1,4 @@
-/** A started process does not work; the message says why, and where to read more. */
+/** A spawned process failed. The message gives the cause and where to find details. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
 }

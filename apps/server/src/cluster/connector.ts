@@ -12,7 +12,7 @@ export interface ClusterConnector {
   readonly certificates: TlsFiles | undefined;
 }
 
-/** Reaches the nodes as any client does. Throws {@link UsageError}. */
+/** Creates an ordinary client connector for the cluster's nodes. Throws {@link UsageError}. */
 export async function connectorFor({ transport, clusterId, tls }: ClusterState): Promise<ClusterConnector> {
   const files = tls && readTlsFlags((flag) => ({ name: `--${flag}`, path: tls[flag] }));
   const certificates = files && (await openTlsFiles(files));

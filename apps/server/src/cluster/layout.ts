@@ -14,8 +14,8 @@ export const clusterId = 'local';
 const ownFile = /^(cluster\.json(\.new)?|node-\d\.log(\.1)?|\d-nodes-\d+|certs)$/;
 
 /**
- * Returns the folder of the nodes' data. Their log has the members with their addresses, so clusters of other sizes and
- * ports need other folders.
+ * Returns the nodes' data directory. The log records the members and their addresses, so each combination of cluster
+ * size and base port needs a separate directory.
  */
 export function dataFolder({ nodes, basePort }: ClusterOptions): string {
   return `${nodes}-nodes-${basePort}`;

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '@raft/monitor';
 import type { NodeState } from './state.js';
 
-/** Waits until every node answers and all agree on a leader. Undefined after the timeout. */
+/** Waits until all nodes respond and agree on a leader. Returns undefined on timeout. */
 export async function waitForLeader(
   nodes: readonly NodeState[],
   timeoutMs: number,

@@ -2,17 +2,17 @@ import type { Connector } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import type { ClusterState } from './state.js';
 
-/** Writes a second that the page offers. */
+/** Write rates offered by the web page, in writes per second. */
 export const loads: readonly number[] = [0, 20, 500];
 
 const everyMs = 50;
-/** Writes that may wait for their answers; beyond them, no more are made. */
+/** Maximum number of in-flight writes. No new writes are sent at the limit. */
 const maxWaiting = 100;
 const keys = 1000;
-/** Writes to a leader that stands still end after this, and others reach the next one. */
+/** Times out writes to a stalled leader, so that later writes can reach the new leader. */
 const timeoutMs = 1000;
 
-/** Writes to the cluster like its clients, at a steady rate. */
+/** Generates client writes at a constant rate. */
 export class Load {
   readonly #client: KvClient;
   #timer: NodeJS.Timeout | undefined;
@@ -26,14 +26,14 @@ export class Load {
       peers: Object.fromEntries(nodes.map(({ id, address }) => [id, address])),
       connector,
       timeoutMs,
-      // A write whose outcome is unknown is not repeated: the page shows what becomes of it.
+      // Do not retry a write whose outcome is unknown, so that the page can show what happens to it.
       sessions: false,
     });
   }
 
   set(perSecond: number): void {
     clearInterval(this.#timer);
-    // Writes that still wait would reach the cluster later.
+    // Cancel pending writes, which would otherwise reach the cluster later.
     this.#changed.abort();
     this.#changed = new AbortController();
     this.perSecond = perSecond;
@@ -47,7 +47,7 @@ export class Load {
   #write(): void {
     this.#waiting++;
     const ended = (): void => void this.#waiting--;
-    // A write that fails is what the page is there to show.
+    // Failed writes are expected: the page exists to demonstrate them.
     const { signal } = this.#changed;
     this.#client.set(`raft-cluster/load/${this.#count++ % keys}`, 'x'.repeat(100), { signal }).then(ended, ended);
   }

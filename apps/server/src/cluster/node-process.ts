@@ -14,7 +14,7 @@ import type { ClusterState, NodeState, TlsFlagValues } from './state.js';
 const serverProgram = fileURLToPath(new URL('main.js', import.meta.url));
 const clusterProgram = fileURLToPath(new URL('cluster.js', import.meta.url));
 
-/** In the foreground, `raft-cluster` starts itself with this word for each node: see `supervised-node.ts`. */
+/** In the foreground, `raft-cluster` spawns itself with this subcommand for each node. See `supervised-node.ts`. */
 export const supervisedCommand = 'supervised-node';
 
 /** A server process of this cluster. */
@@ -22,12 +22,12 @@ export interface NodeProcess {
   readonly node: NodeState;
   readonly identity: ProcessIdentity;
   readonly logFile: string;
-  /** Resolves with a description of its end: `exit code 1`, `SIGKILL`. */
+  /** Resolves with a description of how the process exited, such as `exit code 1` or `SIGKILL`. */
   readonly ended: Promise<string>;
   kill(signal: NodeJS.Signals): void;
-  /** Cuts the node off from its peers, or ends that. Only in the foreground. */
+  /** Partitions the node from its peers, or reconnects it. Foreground mode only. */
   setIsolated(isIsolated: boolean): void;
-  /** Returns the entries that a leader has last replaced in its log. Only in the foreground. */
+  /** Returns the entries that a leader most recently overwrote in this node's log. Foreground mode only. */
   dropped(): DroppedEntries | undefined;
   /** Allows this process to end before the server. */
   release(): void;
@@ -44,8 +44,8 @@ export function startNode(
   if (existsSync(logFile)) renameSync(logFile, `${logFile}.1`);
   const log = openSync(logFile, 'a');
   try {
-    // In a session of its own the server does not receive Ctrl-C from the terminal: this process stops it. Its stdin
-    // ends when this process ends for any reason, so no server is left behind unintentionally.
+    // Run the server in a separate session, so that Ctrl-C reaches only this process, which then stops the server. The
+    // server's stdin closes when this process exits for any reason, which prevents orphaned servers.
     const child = spawn(process.execPath, [...serverArguments(node, state, options), ...tlsArguments(tls)], {
       detached: true,
       stdio: options.detach ? ['ignore', log, log] : ['pipe', log, log, 'ipc'],
@@ -73,7 +73,7 @@ export function tlsArguments(tls: TlsFlagValues | undefined): string[] {
   return Object.entries(tls ?? {}).flatMap(([flag, file]) => [`--${flag}`, file]);
 }
 
-/** Removes variables for single servers from the environment of the cluster's servers. */
+/** Returns the environment for the cluster's servers, without the variables meant for a standalone server. */
 function cleanEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('RAFT_')));
 }
@@ -93,7 +93,7 @@ function watch(child: ChildProcess, node: NodeState, logFile: string): NodeProce
     identity: identity ?? { pid: child.pid ?? 0, started: '' },
     logFile,
     ended,
-    // Signals through the handle of the child, which has no effect once it has ended.
+    // Signal through the child handle, which is a no-op after the child has exited.
     kill: (signal) => void child.kill(signal),
     // The message fails only if the child has ended, which `ended` reports.
     setIsolated: (isIsolated) => void child.send(isIsolated ? 'isolate' : 'reconnect', () => {}),
@@ -102,7 +102,7 @@ function watch(child: ChildProcess, node: NodeState, logFile: string): NodeProce
   };
 }
 
-/** Returns the last line of a log file, which has the reason of a server's end; empty if there is none. */
+/** Returns the last line of a log file, which says why the server exited, or an empty string. */
 export function lastLine(file: string): string {
   try {
     return readFileSync(file, 'utf8').trimEnd().split('\n').at(-1) ?? '';

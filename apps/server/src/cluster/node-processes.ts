@@ -2,14 +2,14 @@ import type { LocalReport } from '@raft/monitor/internal';
 import type { NodeProcess } from './node-process.js';
 import type { NodeState } from './state.js';
 
-/** What the page can do to a node. */
+/** Actions that the web page can perform on a node. */
 export const nodeActions = ['kill', 'pause', 'resume', 'start', 'isolate', 'reconnect'] as const;
 export type NodeAction = (typeof nodeActions)[number];
 
 interface Slot {
   readonly process: NodeProcess;
   state: LocalReport['processes'][string];
-  /** It was ended from the page, which may start it again. */
+  /** Whether the node was killed from the web page, which can restart it. */
   wasKilled: boolean;
   isIsolated: boolean;
 }
@@ -28,11 +28,11 @@ interface Hooks {
   start(node: NodeState): NodeProcess;
   onRestart(process: NodeProcess): void;
   onEnd(process: NodeProcess, how: string): void;
-  /** None is left, and not all were ended from the page. */
+  /** Called when all nodes have exited, unless all of them were killed from the web page. */
   onAllEnded(): void;
 }
 
-/** The processes of the nodes. One that has ended can be started again. */
+/** Manages the node processes. A node that has exited can be restarted. */
 export class NodeProcesses {
   readonly #hooks: Hooks;
   readonly #slots = new Map<string, Slot>();
@@ -71,7 +71,7 @@ export class NodeProcesses {
     return process;
   }
 
-  /** Returns false if the node is unknown, or in no state for this. */
+  /** Returns false if the node is unknown or the action is invalid in its current state. */
   act(id: string, action: NodeAction): boolean {
     const slot = this.#slots.get(id);
     if (slot === undefined || !isPossible[action](slot)) return false;
@@ -90,10 +90,10 @@ export class NodeProcesses {
     return true;
   }
 
-  /** Resolves when all have ended; those that do not within `timeoutMs` are killed. */
+  /** Stops all nodes and resolves when they have exited. Kills any that are still running after `timeoutMs`. */
   async stop(timeoutMs: number): Promise<void> {
     const { all } = this;
-    // A paused process takes the first signal only with the second.
+    // A paused process handles SIGTERM only after SIGCONT.
     for (const signal of ['SIGTERM', 'SIGCONT'] as const) for (const process of all) process.kill(signal);
     const timer = setTimeout(() => all.forEach((process) => process.kill('SIGKILL')), timeoutMs);
     await Promise.all(all.map(async ({ ended }) => ended));

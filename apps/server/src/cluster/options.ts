@@ -8,9 +8,9 @@ import { transportNames, transports } from '../transports.js';
 import type { TransportName } from '../transports.js';
 import { UsageError } from '../usage-error.js';
 
-/** The port of a node's status page is this much above the node's own. */
+/** Offset from a node's Raft port to its HTTP status port. */
 export const httpPortOffset = 100;
-/** The page of the cluster comes before them. */
+/** Port offset of the cluster's web page, just below the status ports. */
 export const pagePortOffset = 99;
 
 const flags = {
@@ -60,7 +60,7 @@ export interface ClusterOptions {
   readonly fresh: boolean;
   readonly basePort: number;
   readonly detach: boolean;
-  /** `make`: with certificates of its own. Undefined: without TLS. */
+  /** `make` generates certificates. Undefined disables TLS. */
   readonly tls: 'make' | TlsFileNames | undefined;
   /** Arguments that each server receives unchanged. */
   readonly serverArguments: readonly string[];

@@ -13,9 +13,9 @@ import type { NodeProcesses } from './node-processes.js';
 import type { ClusterState } from './state.js';
 
 /**
- * Serves the page of the whole cluster, which outlives each node, and what only it can do: end, pause, isolate and start
- * nodes, and write to them. No `raft-server` has these routes. Takes another port if `port` is in use.
- * `logger` receives what becomes of renewed certificates.
+ * Serves the cluster's web page, which stays up when nodes exit, and the routes that kill, pause, isolate, start and
+ * write to nodes. `raft-server` does not expose these routes. Falls back to another port if `port` is in use.
+ * Certificate reloads are logged to `logger`.
  */
 export async function servePage(
   layout: ClusterState,

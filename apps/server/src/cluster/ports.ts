@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 
-/** Returns the addresses `host:port` on which nothing can listen now. */
+/** Returns the `host:port` addresses that cannot currently be bound. */
 export async function busyAddresses(addresses: readonly string[]): Promise<string[]> {
   const free = await Promise.all(addresses.map(isFree));
   return addresses.filter((_, at) => free[at] === false);

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-/** Identifies a process, and distinguishes it from a later one with the same number. */
+/** Identifies a process even if its PID is later reused. */
 export interface ProcessIdentity {
   readonly pid: number;
   /** When the process started, in the format of the operating system. */
@@ -17,7 +17,7 @@ export function identify(pid: number): ProcessIdentity | undefined {
 /** Whether the identified process still runs. */
 export function isRunning({ pid, started }: ProcessIdentity): boolean {
   if (identify(pid)?.started === started) return true;
-  // Earlier versions wrote the time in the zone of the terminal.
+  // A start time without the zone suffix is in the terminal's time zone.
   return process.platform !== 'linux' && !started.endsWith(zone) && startedByPs(pid, process.env) === started;
 }
 
@@ -32,7 +32,7 @@ export function signal(known: ProcessIdentity, name: NodeJS.Signals): boolean {
   }
 }
 
-/** Returns the ticks since the boot with the id of the boot, since the count restarts with each one. */
+/** Returns the start time in ticks since boot, plus the boot ID, because the tick count resets on reboot. */
 function startedOnLinux(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

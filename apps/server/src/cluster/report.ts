@@ -19,7 +19,7 @@ export interface Started {
   readonly times: Times;
 }
 
-/** Describes the cluster for the person who has started it, line by line. */
+/** Returns the lines of the startup summary. */
 export function describeCluster(
   layout: ClusterState,
   options: ClusterOptions,
@@ -48,7 +48,7 @@ export function describeCluster(
   ];
 }
 
-/** Returns the next useful commands, in the form in which this program was started. */
+/** Returns suggested next commands, matching the way this command was invoked. */
 function hints(layout: ClusterState, options: ClusterOptions): string[] {
   const start = { env: process.env, file: process.argv[1] ?? '', directory: process.cwd() };
   const client = commandFor('raft-client', start);

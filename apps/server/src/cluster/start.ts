@@ -22,9 +22,9 @@ const leaderTimeoutMs = 30_000;
 export type Print = (line: string) => Promise<void>;
 
 /**
- * Starts the nodes, waits for a leader, writes and reads a key, and prints a summary. In the foreground it serves a page
- * and runs until `stop` aborts, and stops the nodes; in the background it returns. Throws {@link ClusterError} after
- * stopping all nodes.
+ * Starts the nodes, waits for a leader, writes and reads a key, and prints a summary. In the foreground, it then serves
+ * the web page until `stop` aborts, and stops the nodes. In the background, it returns. On failure, it stops all nodes
+ * and throws {@link ClusterError}.
  */
 export async function startCluster(options: ClusterOptions, print: Print, stop: AbortSignal): Promise<void> {
   const plain = await layOut(options);
@@ -36,7 +36,7 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
   let isUp = false;
   let saving = Promise.resolve();
   const save = async (): Promise<void> => {
-    // One after the other, as each takes the place of the file.
+    // Serialize the saves, because each one replaces the file.
     saving = saving.then(async () => writeState(options.directory, withProcesses(layout, nodes.all, options.detach)));
     return saving;
   };

@@ -18,7 +18,7 @@ export interface ClusterState {
   readonly nodes: readonly NodeState[];
 }
 
-/** Files by the flags of `raft-server` and `raft-client` that name them. */
+/** File paths, keyed by the corresponding `raft-server` and `raft-client` flag. */
 export type TlsFlagValues = Readonly<Record<TlsFlag, string>>;
 
 export interface NodeState {

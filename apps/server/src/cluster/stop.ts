@@ -25,9 +25,9 @@ export async function stopCluster(directory: string): Promise<string> {
   return `the cluster in ${directory} is stopped${forced}`;
 }
 
-/** Sends SIGTERM, waits, and kills the remaining processes. Returns those. */
+/** Sends SIGTERM, waits, and kills any remaining processes. Returns the processes that had to be killed. */
 export async function stopProcesses(processes: readonly ProcessIdentity[]): Promise<ProcessIdentity[]> {
-  // A paused process takes the first signal only with the second.
+  // A paused process handles SIGTERM only after SIGCONT.
   for (const name of ['SIGTERM', 'SIGCONT'] as const) for (const known of processes) signal(known, name);
   const late = await waitForEnd(processes, stopTimeoutMs);
   for (const known of late) signal(known, 'SIGKILL');

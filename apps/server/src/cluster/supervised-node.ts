@@ -8,8 +8,9 @@ import { version } from '../version.js';
 import { delegate } from './delegate.js';
 
 /**
- * Runs a server that its parent can cut off from its peers, and that reports to it which entries it drops. This file is
- * part of `raft-cluster` alone, so no flag or request makes a `raft-server` lose messages. Throws {@link UsageError}.
+ * Runs a server that its parent can partition from its peers and that reports dropped log entries to the parent. Only
+ * `raft-cluster` includes this file, so no flag or request can make `raft-server` drop messages. Throws
+ * {@link UsageError}.
  */
 export async function runSupervisedNode(args: readonly string[]): Promise<never> {
   const values = await readFlags(program, args, {}, version);
@@ -18,7 +19,7 @@ export async function runSupervisedNode(args: readonly string[]): Promise<never>
   const { transport, storage } = options;
   let isIsolated = false;
   process.on('message', (message) => (isIsolated = message === 'isolate'));
-  // If the parent has ended, so does this process, with its stdin.
+  // Ignore send errors: if the parent has exited, stdin closes and this process exits too.
   const report = (dropped: DroppedEntries): void => void process.send?.(dropped, undefined, {}, () => {});
   return runServer(
     {
@@ -30,7 +31,7 @@ export async function runSupervisedNode(args: readonly string[]): Promise<never>
   );
 }
 
-/** Loses the messages of Raft in both directions. Clients still reach the node, like those on its side of a partition. */
+/** Drops Raft messages in both directions. Clients can still connect, as if on the node's side of a partition. */
 function isolable(transport: Transport, isIsolated: () => boolean): Transport {
   return delegate(transport, {
     send(group, messages) {
@@ -45,7 +46,7 @@ function isolable(transport: Transport, isIsolated: () => boolean): Transport {
   });
 }
 
-/** A status does not show that entries were replaced, as the log may be longer afterwards. */
+/** Reports overwritten entries. The node's status cannot reveal them, because the log may be longer afterward. */
 function reportingDrops(storage: Storage, report: (dropped: DroppedEntries) => void): Storage {
   let lastIndex = 0;
   return delegate(storage, {

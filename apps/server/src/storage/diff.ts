@@ -10,7 +10,7 @@ interface Side {
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** The damage, if any: the log may then have continued after its last readable entry. */
+  /** The corruption found, if any. A corrupt log may extend past its last readable entry. */
   readonly damage: string | null;
 }
 
@@ -22,10 +22,7 @@ interface Difference {
   readonly right: string;
 }
 
-/**
- * Compares the logs of two nodes. The exit code is 1 if they differ, if one is damaged, and if they have no entry in
- * common.
- */
+/** Compares the logs of two nodes. The exit code is 1 if they differ, either is corrupt, or they do not overlap. */
 export async function diff(
   left: StorageInspector,
   right: StorageInspector,
@@ -76,7 +73,7 @@ async function findDifference(
           right: `${other.data.length} bytes`,
         };
       }
-      // Later entries are not compared, and may be damaged.
+      // Stop here: later entries are not compared and may be corrupt.
       if (one.index === to) return undefined;
     }
     return undefined;

@@ -5,7 +5,7 @@ import type { Print, StorageOptions } from './options.js';
 
 const typeNames = new Map<number | undefined, string>(Object.entries(EntryType).map(([name, type]) => [type, name]));
 
-/** Prints a line for each record. The exit code is 1 if one is damaged. */
+/** Prints one line per record. The exit code is 1 if any record is corrupt. */
 export async function dump(inspector: StorageInspector, { asJson }: StorageOptions, print: Print): Promise<number> {
   if (!asJson) await print(line(['FILE', 'OFFSET', 'SIZE', 'STATE', 'KIND', 'INDEX', 'TERM', 'TYPE', 'NOTE']));
   let damaged = 0;
@@ -22,7 +22,7 @@ function describeRecord({ file, offset, size, state, kind, index, term, type, no
   return line([file, String(offset), String(size), state, kind, ...numbers, note ?? '']);
 }
 
-/** Formats columns of a fixed width, since later lines are unknown. A longer cell shifts the rest of its line. */
+/** Uses fixed-width columns because the output is streamed. An oversized cell shifts the rest of its line. */
 function line(cells: readonly string[]): string {
   const widths = [24, 10, 8, 8, 10, 10, 6, 14];
   return cells

@@ -7,8 +7,8 @@ import { UsageError } from '../usage-error.js';
 import type { StorageOptions } from './options.js';
 
 /**
- * Opens the storage in a directory. Throws {@link UsageError} if there is none, if it is of another kind than
- * requested, or in use.
+ * Opens the storage in a directory. Throws {@link UsageError} if it is missing, in use, or belongs to a different
+ * backend than requested.
  */
 export async function openStorage(
   directory: string,
@@ -19,7 +19,7 @@ export async function openStorage(
     return await storages[name].inspect!(directory, groupId);
   } catch (error) {
     if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IN_USE') throw error;
-    // The advice in the storage's own message is for a server.
+    // Replace the backend's message, whose advice applies only to a server.
     throw new UsageError(`${directory} is in use: stop the server first`, { cause: error });
   }
 }

@@ -54,7 +54,7 @@ export type Print = (line: string) => Promise<void> | void;
 export interface StorageOptions {
   readonly command: StorageCommand;
   readonly directory: string;
-  /** The kind of storage that the directories must have; undefined for any. */
+  /** The storage backend that the directories must use. Undefined accepts any backend. */
   readonly storage: { readonly name: StorageName; readonly flag: string } | undefined;
   readonly groupId: string | undefined;
   /** The second directory of a diff. */
