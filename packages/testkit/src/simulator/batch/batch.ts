@@ -14,7 +14,7 @@ import type { Task } from './worker.js';
 export interface BatchOptions {
   readonly from: number;
   readonly seeds: number;
-  /** What to simulate: whole nodes, or only their Raft cores, which is faster. Default: `node`. */
+  /** The simulation level: whole nodes, or only their Raft cores, which is faster. Default: `node`. */
   readonly level?: 'node' | 'core' | undefined;
   /** Number of nodes. Default: each seed determines its own, from 1 to 9. */
   readonly nodes?: number | undefined;

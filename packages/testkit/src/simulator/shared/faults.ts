@@ -181,7 +181,7 @@ function splitLeader(scene: FaultScene, dice: Dice, sizeOfSide: (count: number) 
   return split(scene, [leader.id, ...others.slice(0, size - 1)]);
 }
 
-/** Cuts and restores a link so often that no election or connection settles. */
+/** Cuts and restores a link too quickly for elections or connections to stabilize. */
 function flap(scene: FaultScene, dice: Dice): Fault | undefined {
   const [from, to] = dice.shuffled(idsOf(scene)) as [NodeId, NodeId | undefined];
   if (to === undefined) return undefined;
