@@ -12,7 +12,7 @@ import {
 } from './wire.js';
 import type { WireReader } from './wire.js';
 
-// The bodies of the two messages that every write and every read takes, encoded and decoded by hand.
+// Hand-written codecs for AppendEntries and its response, which are on the hot path of reads and writes.
 
 export type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
@@ -54,7 +54,7 @@ export function appendBytes(message: AppendEntries): number {
   );
 }
 
-/** Writes what {@link appendBytes} has measured, and returns the position after it. */
+/** Writes a message already measured by {@link appendBytes}, and returns the end position. */
 export function writeAppend(out: Uint8Array, start: number, message: AppendEntries): number {
   const { entries, recordedStoreId } = message;
   let at = writeVarintField(out, start, Append.prevLogIndex, message.prevLogIndex);
@@ -85,7 +85,7 @@ function rejectionBytes({ prevLogIndex, hintIndex, hintTerm }: Rejection): numbe
   return varintFieldBytes(prevLogIndex) + varintFieldBytes(hintIndex) + varintFieldBytes(hintTerm);
 }
 
-/** Writes what {@link appendResponseBytes} has measured, and returns the position after it. */
+/** Writes a message already measured by {@link appendResponseBytes}, and returns the end position. */
 export function writeAppendResponse(out: Uint8Array, start: number, message: AppendEntriesResponse): number {
   const { rejection } = message;
   let at = writeVarintField(out, start, Response.round, message.round);

@@ -14,15 +14,15 @@ import {
 export type EncodedCall = {
   readonly id: number;
   readonly payload: Uint8Array;
-  /** Cancels the earlier call with this id, whose answer is no longer needed. The payload is empty. Default false. */
+  /** Cancels the earlier call with this id. The payload is empty. Default: false. */
   readonly cancel?: boolean | undefined;
 };
 
-/** The end of a call. Exactly one of `payload` and `error` is set. */
+/** The outcome of a call. Exactly one of `payload` and `error` is set. */
 export type EncodedReply = {
   readonly id: number;
   readonly payload: Uint8Array | undefined;
-  /** Why the application gave no answer. */
+  /** Why the application did not return a response. */
   readonly error: string | undefined;
 };
 
@@ -95,7 +95,7 @@ export function encodeReplies(replies: readonly EncodedReply[]): Uint8Array {
   return out;
 }
 
-/** Encodes what comes before the payload in a ReplyBatch of one reply, so that a long payload need not be copied. */
+/** Encodes the bytes that precede the payload in a single-reply ReplyBatch, to avoid copying a large payload. */
 export function encodeReplyHead(id: number, payloadBytes: number): Uint8Array {
   const bytes = varintFieldBytes(id) + bytesFieldBytes(payloadBytes);
   const out = allocate(bytesFieldBytes(bytes) - payloadBytes);
@@ -118,7 +118,10 @@ function replyBytes(reply: EncodedReply, errorBytes: number): number {
   return varintFieldBytes(reply.id) + bytesFieldBytes(outcome);
 }
 
-/** Decodes a ReplyBatch. The payloads are views on `bytes`. Throws {@link DecodeError}, also for a reply without an outcome. */
+/**
+ * Decodes a ReplyBatch. The payloads are views of `bytes`. Throws {@link DecodeError} if the batch is malformed or a
+ * reply has no outcome.
+ */
 export function decodeReplies(
   bytes: Uint8Array,
 ): { id: number; payload: Uint8Array | undefined; error: string | undefined }[] {

@@ -1,4 +1,4 @@
-/** Malformed bytes. The sender is broken or hostile, so the receiver closes the connection. */
+/** Thrown for malformed input. The sender is faulty or malicious, so the receiver closes the connection. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }

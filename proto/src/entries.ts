@@ -30,7 +30,7 @@ export function packEntries(out: Uint8Array, at: number, entries: readonly Entry
 /** Reads the entries `first`, `first + 1`, …; their data are views on `packed`. Throws {@link DecodeError}. */
 export function unpackEntries(packed: Uint8Array, first: LogIndex): Entry[] {
   const entries: Entry[] = [];
-  // Reading `buffer` is a call into the engine.
+  // Read `buffer` only once, because each access calls into the JavaScript engine.
   const { buffer, byteOffset } = packed;
   let position = 0;
   while (position < packed.length) {

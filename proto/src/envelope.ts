@@ -50,7 +50,7 @@ interface Plan {
   readonly bodyBytes: number;
   /** The body of a message that may be large, other than AppendEntries. */
   readonly bulk: Bulk | undefined;
-  /** The whole encoded message, if it is small and rare: the generated code encodes those. */
+  /** The fully encoded message, for small and infrequent messages, which use the generated encoder. */
   readonly encoded: Uint8Array | undefined;
 }
 
@@ -59,7 +59,7 @@ export function encodeEnvelope(groupId: GroupId, messages: readonly Message[]): 
   return encodeEnvelopeWith(allocate, groupId, messages);
 }
 
-/** Like {@link encodeEnvelope}, in the memory that `allocator` returns. */
+/** Like {@link encodeEnvelope}, but writes into a buffer from `allocator`. */
 export function encodeEnvelopeWith(
   allocator: (bytes: number) => Uint8Array,
   groupId: GroupId,
@@ -114,7 +114,10 @@ function writeMessage(out: Uint8Array, start: number, plan: Plan): number {
   return writeOptionalString(out, at, Tag.clusterUuid, uuidOf(plan.message));
 }
 
-/** An empty UUID in a response tells the leader that this follower knows of UUIDs, which the first release does not. */
+/**
+ * Returns the UUID to send. An empty UUID in a response tells the leader that this follower supports cluster UUIDs,
+ * which the first release does not.
+ */
 function uuidOf({ type, clusterUuid }: Message): string | undefined {
   return clusterUuid === '' && type !== 'appendEntriesResponse' ? undefined : clusterUuid;
 }
@@ -134,24 +137,24 @@ function writeBody(out: Uint8Array, start: number, { message, bodyBytes, bulk }:
 }
 
 /**
- * Decodes an envelope. The data of its entries are views on `bytes`, which must not change while they are in use.
- * Throws {@link DecodeError} if the bytes are not an envelope or one of another version, for a message without a body,
- * integers beyond 2^53 - 1, and truncated or unknown entries.
+ * Decodes an envelope. Entry data is returned as views of `bytes`, which must not be modified while they are in use.
+ * Throws {@link DecodeError} for a malformed envelope, a different protocol version, a message without a body, an
+ * integer above 2^53 - 1, or a truncated or unknown entry.
  */
 export function decodeEnvelope(bytes: Uint8Array): { groupId: GroupId; messages: Message[] } {
   try {
     const usual = decodeAppends(bytes);
     if (usual !== undefined) return usual;
   } catch (error) {
-    // The generated code has the last word on what is malformed.
+    // Fall back to the generated decoder, which decides whether the input is malformed.
     if (!(error instanceof DecodeError)) throw error;
   }
   return decodeAny(bytes);
 }
 
 /**
- * Decodes the usual envelope: AppendEntries and their acknowledgements, with the fields in the order of their numbers.
- * Returns undefined for any other.
+ * Fast path for the common envelope: only AppendEntries and their acknowledgments, with fields in field-number order.
+ * Returns undefined for any other envelope.
  */
 function decodeAppends(bytes: Uint8Array): ReturnType<typeof decodeEnvelope> | undefined {
   const envelope = new WireReader(bytes);

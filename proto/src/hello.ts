@@ -27,27 +27,27 @@ export type Hello = {
   readonly foundAt?: string | undefined;
   /** This is the peer's second connection, for large messages. Default false. */
   readonly bulk?: boolean;
-  /** The secret by which a client wants to be known. */
+  /** The client's authentication token. */
   readonly token?: string | undefined;
-  /** Random bytes of this connection, and the proof that the sender knows the cluster's token. */
+  /** A random nonce for this connection. `proof` shows that the sender knows the cluster token. */
   readonly nonce?: Uint8Array;
   readonly proof?: Uint8Array;
-  /** The proof that the answer has to hold. It does not travel. */
+  /** The proof that the reply must contain. Not sent on the wire. */
   readonly expectedProof?: Uint8Array;
 };
 
 export type HelloReply = {
   readonly accepted: boolean;
-  /** The cluster and id of the answering node. */
+  /** The cluster id and node id of the responding node. */
   readonly clusterId: string;
   readonly nodeId: string;
   /** Why the connection is rejected; empty if it is accepted. */
   readonly reason: string;
-  /** The answering node's identities, as in {@link Hello}. */
+  /** The responding node's identities, as in {@link Hello}. */
   readonly identities?: readonly GroupIdentity[] | undefined;
   /** The peer may open a second connection for large messages. Default false. */
   readonly takesBulk?: boolean;
-  /** The proof that the answering node knows the cluster's token. */
+  /** Proof that the responding node knows the cluster token. */
   readonly proof?: Uint8Array;
 };
 
@@ -60,7 +60,10 @@ export function encodeHello(hello: Hello): Uint8Array {
   return raftV1.Hello.encode({ ...hello, ...added, kind, version: PROTOCOL_VERSION }).finish();
 }
 
-/** Accepts any protocol version, so that the answer can name the supported one. Throws {@link DecodeError}. */
+/**
+ * Decodes a Hello of any protocol version, so that the reply can state the supported version. Throws
+ * {@link DecodeError}.
+ */
 export function decodeHello(bytes: Uint8Array): Hello & { readonly version: number } {
   const decoded = decodeMessage(raftV1.Hello, bytes, 'hello');
   const { version, kind, clusterId, nodeId, targetId, address, identities, probe, foundAt, bulk } = decoded;

@@ -1,2 +1,2 @@
-/** @internal Shared with the other packages of this project, and outside the compatibility promise. */
+/** @internal Shared with the other packages of this project. Not covered by compatibility guarantees. */
 export { encodeEnvelopeWith } from './envelope.js';

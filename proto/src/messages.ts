@@ -23,8 +23,8 @@ const outcomes = ['continue', 'installed', 'refused', 'damaged'] as const;
 const rejections = [undefined, 'notLeader', 'overloaded', 'transferring', 'diskFull'] as const;
 
 /**
- * Converts a small message for the generated encoder. Large and frequent ones are encoded by hand. Throws RangeError for numbers
- * that are not integers from 0 to 2^53 - 1.
+ * Converts a small message for the generated encoder. Large and frequent ones are encoded by hand. Throws RangeError
+ * for numbers that are not integers from 0 to 2^53 - 1.
  */
 export function toProto(message: SmallMessage): raftV1.Message.$Properties {
   const { from, to, term, clusterUuid } = message;
@@ -75,12 +75,12 @@ function proposeResponse(message: ProposeResponse): raftV1.ProposeResponse.$Prop
   return { id, index, accepted, count, refusal: rejections.indexOf(refusal) };
 }
 
-/** Throws RangeError: the generated code would encode any number without an error. */
+/** Throws RangeError for invalid integers, which the generated encoder would silently accept. */
 export function checkIntegers(...values: number[]): void {
   for (const value of values) varintBytes(value);
 }
 
-/** Forwarded commands in the format of entries, whose index and term have no meaning. */
+/** Wraps forwarded commands as entries. Their index and term are unused. */
 export function commandEntries(commands: readonly ForwardedCommand[]): Entry[] {
   return commands.map(({ type, data }, i) => ({ index: i + 1, term: 0, type, data }));
 }
@@ -105,7 +105,8 @@ export function fromProto(message: raftV1.Message): Message {
   return fromRareProto(message, header);
 }
 
-// These two often share an envelope with others, and are made field by field: spreading objects costs many times as much.
+// These two message types often share an envelope with others. Build them field by field, because object spread is many
+// times slower.
 
 function appendFrom({ from, to, term, clusterUuid }: raftV1.Message, body: raftV1.AppendEntries): AppendEntries {
   const { prevLogIndex, prevLogTerm, leaderCommit, round, quiesce, recordedStoreId } = body;

@@ -1,4 +1,4 @@
-/** Whether a text can be a token: one word of printable ASCII, which every transport can carry. */
+/** Whether `text` is a valid token: printable ASCII without spaces, which every transport can carry. */
 export function isToken(text: string): boolean {
   return /^[!-~]{1,1024}$/.test(text);
 }

@@ -1,21 +1,24 @@
 import { DecodeError } from './decode-error.js';
 
-// The parts of the Protocol Buffers encoding that hand-written encoders use, over byte arrays and positions.
+// Protocol Buffers primitives for the hand-written codecs. They operate on byte arrays and offsets.
 
 export const WireType = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-// A browser has none.
+// Buffer is not available in browsers.
 const { Buffer } = globalThis as Partial<Pick<typeof globalThis, 'Buffer'>>;
 
-/** Returns memory of its own with any content, for an encoder that writes every byte: zeros would cost as much as the encoding. */
+/**
+ * Allocates an unpooled, uninitialized buffer. The caller must write every byte. Zero-filling would cost as much as the
+ * encoding itself.
+ */
 export function allocate(bytes: number): Uint8Array {
   return Buffer === undefined ? new Uint8Array(bytes) : Buffer.allocUnsafeSlow(bytes);
 }
 
-/** Like {@link allocate}, for bytes that are soon copied: small ones are a view on Node's pool, which is far cheaper. */
+/** Like {@link allocate}, for short-lived data. Small buffers come from the Node.js pool, which is much cheaper. */
 export function allocatePooled(bytes: number): Uint8Array {
   return Buffer === undefined ? new Uint8Array(bytes) : Buffer.allocUnsafe(bytes);
 }
@@ -112,7 +115,7 @@ function decodeString(bytes: Uint8Array): string {
   }
 }
 
-/** The ids that were read last, each in the slot of its hash. */
+/** A cache of recently decoded ids, indexed by hash. */
 const recentIds: string[] = Array.from({ length: 4096 }, () => '');
 const maxIdBytes = 64;
 
@@ -178,7 +181,7 @@ export class WireReader {
     return this.take(tag) ? this.id() : '';
   }
 
-  /** Reads a length and returns a reader for that many bytes, which this one skips. */
+  /** Reads a length-delimited field and returns a reader for its content. This reader advances past it. */
   message(): WireReader {
     const start = this.#skipLength();
     return new WireReader(this.#bytes, start, this.#position);
@@ -199,7 +202,9 @@ export class WireReader {
     return decodeString(this.bytes());
   }
 
-  /** Reads a string that most messages repeat. Comparing it with a recent one costs a fraction of decoding it. */
+  /**
+   * Reads a string that recurs in most messages. Comparing it with a cached string is much cheaper than decoding it.
+   */
   id(): string {
     const start = this.#skipLength();
     const bytes = this.#bytes;

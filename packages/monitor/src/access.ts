@@ -8,9 +8,9 @@ export function hostOf(address: string): string {
 }
 
 /**
- * Returns why a request may come from a page of another origin, or undefined. Such a page can point its own host name at
- * this server (DNS rebinding), and the browser then treats it as same-origin. It cannot do that with an IP address or
- * with one of this server's names, so all other names are rejected.
+ * Returns the reason to reject a possibly cross-origin request, or undefined to allow it. A page from another origin
+ * can point its host name at this server (DNS rebinding), and the browser then treats its requests as same-origin. That
+ * is not possible with an IP address or one of this server's names, so all other host names are rejected.
  */
 export function foreignOrigin(headers: IncomingHttpHeaders, hosts: readonly string[]): string | undefined {
   const { host, origin } = headers;

@@ -1,4 +1,4 @@
-/** @internal Shared with `raft-server` and `raft-cluster`, and outside the compatibility promise. */
+/** @internal Shared with `raft-server` and `raft-cluster`. Not covered by compatibility guarantees. */
 export { foreignOrigin, hostOf } from './access.js';
 export type { DroppedEntries, LocalReport } from './live/report.js';
 export { isViewer, LiveStream } from './live/stream.js';

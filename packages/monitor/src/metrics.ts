@@ -4,7 +4,7 @@ import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom
 
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
 
-/** Seconds, from a write in memory to one that waits for an election. */
+/** Latency buckets in seconds, ranging from an in-memory write to a write that waits for an election. */
 const buckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 /** Only every Nth proposal is timed, which keeps the cost off the write path. */
 const sampling = 16;
@@ -23,7 +23,9 @@ function processMetrics(): Registry {
   return processRegistry;
 }
 
-/** The Prometheus metrics of one node. Only the node refers to their listeners, so they are collected with it. */
+/**
+ * The Prometheus metrics of one node. Only the node references their listeners, so they are garbage-collected with it.
+ */
 export class Metrics {
   readonly #metrics = new Registry();
   readonly #node: ObservedNode;
@@ -106,7 +108,7 @@ export class Metrics {
         if (isMember(peer)) trips.observe({ peer }, ms / 1000);
       },
     });
-    // Otherwise each replaced machine would leave its series behind.
+    // Drop the series of removed members, so that they do not accumulate as nodes are replaced.
     this.#node.on('membership', (membership) => {
       const before = Object.keys(addresses);
       ({ addresses } = membership);
@@ -121,7 +123,7 @@ export class Metrics {
     result.then(ended, ended);
   }
 
-  /** Resolves with the text format of Prometheus. */
+  /** Resolves with the metrics in the Prometheus text format. */
   async render(): Promise<string> {
     const status = this.#node.status();
     for (const [gauge, read] of this.#gauges) gauge.set(read(status));

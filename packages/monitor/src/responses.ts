@@ -25,7 +25,7 @@ export function sendText(
 
 export const privateHeaders: OutgoingHttpHeaders = {
   'cache-control': 'no-store',
-  // A page of another origin cannot even embed it.
+  // Prevent pages from other origins from embedding the response.
   'cross-origin-resource-policy': 'same-origin',
   'x-content-type-options': 'nosniff',
 };

@@ -1,8 +1,8 @@
 import { allocatePooled } from '@raft/proto/wire';
 
 /**
- * Returns bytes that can be kept for long. A received message is a view on everything that arrived with it: a short
- * view is copied, so that it does not keep the rest in memory; one that fills most of its memory stays as it is.
+ * Returns bytes that are safe to retain. A received message is a view of a larger receive buffer, so a small view is
+ * copied to avoid keeping that buffer alive. A view that covers most of its buffer is returned unchanged.
  */
 export function detached(bytes: Uint8Array): Uint8Array {
   if (bytes.length * 4 >= bytes.buffer.byteLength) return bytes;

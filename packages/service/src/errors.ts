@@ -1,8 +1,8 @@
 import { RaftError } from '@raft/core';
 
 /**
- * A log index in the request, such as a revision or membership index, belongs to another history: the cluster was restored from a backup, or
- * restarted with empty storage. The request was not applied.
+ * A log index in the request, such as a revision or membership index, belongs to another history: the cluster was
+ * restored from a backup, or restarted with empty storage. The request was not applied.
  */
 export class HistoryChangedError extends RaftError {
   /** Identifies the cluster's current history. */

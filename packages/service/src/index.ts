@@ -1,5 +1,5 @@
-// A request goes from client/dispatcher.ts through wire/, which encodes it, to server/call-handler.ts, which passes it to
-// the route for its type.
+// A request goes from client/dispatcher.ts through wire/, which encodes it, to server/call-handler.ts, which passes it
+// to the route for its type.
 
 // For servers.
 export { nodeService } from './server/node-service.js';

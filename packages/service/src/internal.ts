@@ -1,4 +1,4 @@
-/** @internal The parts from which @raft/kv builds its service and client. They are outside the compatibility promise. */
+/** @internal Building blocks for the @raft/kv service and client. Not covered by compatibility guarantees. */
 export { checkTimeout } from './check-timeout.js';
 export { ClusterClient } from './client/cluster-client.js';
 export { Dispatcher } from './client/dispatcher.js';

@@ -22,26 +22,26 @@ export interface ServerStatus {
   readonly version: string;
   /** The disk is full: the node accepts no entries. */
   readonly diskFull: boolean;
-  /** The node's disk answers in time, and its event loop is not blocked. */
+  /** The node's disk responds in time, and its event loop is not blocked. */
   readonly healthy: boolean;
-  /**
-   * Milliseconds that a synced write takes on the node's disk: an average in which recent writes count most. 0 before
-   * the first write.
-   */
+  /** Latency of a synced disk write in milliseconds, as a weighted moving average. 0 before the first write. */
   readonly writeMs?: number;
   /**
-   * Milliseconds within which 99 of 100 writes of the last seconds were answered by this server. 0 if there were none, or
-   * if the server does not time them.
+   * The p99 latency of recent writes on this server, in milliseconds. 0 if there were no recent writes or the server
+   * does not measure them.
    */
   readonly writeP99Ms?: number;
-  /** The candidate that has the node's vote in this term. */
+  /** The candidate that the node voted for in the current term. */
   readonly votedFor?: NodeId | undefined;
-  /** The first entry in the log of each of its last 16 terms, the oldest first. */
+  /** The first log entry of each of the last 16 terms, oldest first. */
   readonly terms?: NodeStatus['terms'];
-  /** Messages that the node has sent. A server may count only while its status is in demand: compare two answers. */
+  /**
+   * Counts of sent messages. A server may count only while its status is being polled, so use the difference between
+   * two responses.
+   */
   readonly sent?: readonly { readonly to: NodeId; readonly kind: string; readonly count: number }[] | undefined;
   /** The node was removed from the cluster. */
   readonly removed: boolean;
-  /** Bytes of heap that the server's process may use; undefined if it does not report them. */
+  /** The heap limit of the server process in bytes, or undefined if the server does not report it. */
   readonly memoryLimitBytes?: number | undefined;
 }

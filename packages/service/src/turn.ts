@@ -1,9 +1,9 @@
 import { systemClock } from '@raft/core';
 
-/** Runs `task` in a later turn of the event loop. */
+/** Runs `task` in a later event-loop iteration. */
 export function inNextTurn(task: () => void): void {
   const { setImmediate } = globalThis as Partial<Pick<typeof globalThis, 'setImmediate'>>;
-  // A browser has none.
+  // Browsers do not have setImmediate.
   if (setImmediate === undefined) systemClock().defer(task);
   else setImmediate(task);
 }

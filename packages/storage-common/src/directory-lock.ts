@@ -5,13 +5,14 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 
-// The kernel holds these locks and releases them when the process ends, however it ends. So a lock is never stale. A lock file with
-// a process id cannot promise that: ids are reused, and differ between containers.
+// The kernel releases these locks when the process exits for any reason, so a lock is never stale. A PID file cannot
+// guarantee that, because PIDs are reused and differ between containers.
 //
-// Node has no call for flock(2). macOS, the BSDs and Windows can lock a file while opening it. On Linux two locks are taken. One is
-// a socket in the abstract namespace, named after the directory's device and inode. It needs no other program, but excludes only
-// processes in the same network namespace. The other is flock(2), taken by the program flock(1), which inherits the descriptor: the
-// lock belongs to the open file, which this process keeps open. Where that program is missing, the caller is warned.
+// Node.js does not expose flock(2). macOS, the BSDs and Windows can lock a file when opening it. Linux uses two locks.
+// The first is a socket in the abstract namespace, named after the directory's device and inode. It needs no external
+// command, but only excludes processes in the same network namespace. The second is flock(2), acquired by running
+// flock(1) with an inherited descriptor. That lock belongs to the open file, so it lasts while this process keeps the
+// file open. If flock(1) is not installed, the caller gets a warning.
 
 const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
   // O_EXLOCK | O_NONBLOCK
@@ -25,9 +26,9 @@ const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
 type Release = () => Promise<void>;
 
 /**
- * Locks an existing directory until the returned function is called or the process ends, however it ends. Calls `warn` when the
- * lock cannot exclude every other process. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` when the directory is locked, by this
- * process or another.
+ * Locks an existing directory until the returned function is called or the process exits. Calls `warn` if the lock
+ * cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if this or another process has
+ * already locked the directory.
  */
 export async function lockDirectory(directory: string, warn: (message: string) => void): Promise<Release> {
   return process.platform === 'linux' ? lockOnLinux(directory, warn) : lockByOpening(directory);
@@ -86,7 +87,7 @@ async function bindSocket(directory: string): Promise<Release> {
   return () => new Promise((resolve) => server.close(() => resolve()));
 }
 
-/** False when the program flock is missing. */
+/** Locks `fd` with flock(1). Resolves with false if that command is not installed. */
 function flock(directory: string, fd: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const child = spawn('flock', ['-n', '-x', '3'], { stdio: ['ignore', 'ignore', 'pipe', fd] });

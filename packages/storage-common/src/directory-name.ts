@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 
 /**
- * Makes the name of a directory durable, by a sync of its parent. A parent that this user may not read cannot be synced: then another
- * user has made the directory earlier, and its name is taken for durable.
+ * Makes a directory's entry durable by fsyncing its parent. An unreadable parent cannot be fsynced. In that case
+ * another user created the directory earlier, so the entry is assumed to be durable.
  */
 export async function syncName(directory: string, sync: (path: string) => Promise<void>): Promise<void> {
   try {

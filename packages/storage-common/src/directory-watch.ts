@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 
-/** The files without which a restart would lose data, relative to the data directory. */
+/** The files that a restart needs in order to recover all data. Paths are relative to the data directory. */
 export interface RequiredFiles {
   /** Files that the storage holds open. Each must remain the same file. */
   readonly open: readonly string[];

@@ -1,9 +1,9 @@
 import { InvalidArgumentError, StorageError } from '@raft/core';
 import type { StorageIdentity } from '@raft/core';
 
-/** `RAFT_STORAGE_CORRUPT`. The offline tools report `what` alone, because they give their own advice. */
+/** A `RAFT_STORAGE_CORRUPT` error. The offline tools report only `what`, because they give their own advice. */
 export class CorruptionError extends StorageError {
-  /** Names the file or key, and what is wrong with it. */
+  /** Identifies the corrupt file or key and describes the problem. */
   readonly what: string;
 
   constructor(what: string, advice: string, options?: { cause?: unknown }) {

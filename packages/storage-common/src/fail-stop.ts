@@ -1,8 +1,8 @@
 import { StorageError } from '@raft/core';
 
 /**
- * Ends the storage at its first error. After a failed write the disk may hold any part of it, and after a failed fsync a repeated
- * one may succeed although the data are lost. So nothing is written or acknowledged any more.
+ * Stops the storage backend at its first error. A failed write may be partially on disk, and retrying a failed fsync
+ * may succeed even though the data is lost. Nothing is written or acknowledged after such an error.
  */
 export class FailStop {
   #error: StorageError | undefined;
@@ -22,8 +22,8 @@ export class FailStop {
   }
 
   /**
-   * Keeps the first error and returns it, also when called with later ones. `RAFT_STORAGE_FULL` becomes `RAFT_STORAGE_IO`: the
-   * caller could otherwise believe that freeing some space is enough.
+   * Records the first error and returns it on this and all later calls. Converts `RAFT_STORAGE_FULL` to
+   * `RAFT_STORAGE_IO`, so that the caller does not assume that freeing disk space is enough to continue.
    */
   fail(error: StorageError): StorageError {
     if (!this.#error) {
@@ -33,7 +33,7 @@ export class FailStop {
       try {
         this.#onFailure(this.#error);
       } catch {
-        // An error of the logger must not replace this one, which every caller gets.
+        // Ignore logger errors, so that callers still get the storage error.
       }
     }
     return this.#error;

@@ -1,4 +1,4 @@
-// The parts that both storages on disks share.
+// Code shared by the two disk storage backends.
 
 export { lockDirectory } from './directory-lock.js';
 export { syncName } from './directory-name.js';

@@ -1,4 +1,4 @@
-/** @internal Shared by the disk storage backends, and outside the compatibility promise. */
+/** @internal Shared by the disk storage backends. Not covered by compatibility guarantees. */
 export { checkConsistency } from './consistency.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
 export { planRecovery, repairFirstError } from './recovery-plan.js';

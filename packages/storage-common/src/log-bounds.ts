@@ -1,11 +1,11 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { HardState, LogBatch, LogIndex, Term, TermRun } from '@raft/core';
 
-/** The hard state, the bounds and the terms of a log, which a storage keeps in memory. */
+/** The log metadata that a storage backend keeps in memory: hard state, index bounds and terms. */
 export class LogBounds {
   hardState: HardState = { term: 0, votedFor: undefined, commitIndex: 0 };
   lastIndex: LogIndex = 0;
-  /** Begins with the entry before the first one. */
+  /** The first run starts at the entry that precedes the log's first entry. */
   protected runs: TermRun[] = [{ index: 0, term: 0 }];
 
   get base(): TermRun {
@@ -30,7 +30,10 @@ export class LogBounds {
     return this.runs.findLast((run) => run.index <= index)!.term;
   }
 
-  /** The index after a reset and a truncation. Throws {@link InvalidArgumentError} if they do not fit the log. */
+  /**
+   * Returns the next index to append after the batch's reset and truncation. Throws {@link InvalidArgumentError} if
+   * they are invalid for this log.
+   */
   protected nextIndex({ resetTo, truncateFrom }: Partial<LogBatch>): LogIndex {
     const start = (resetTo ?? this.base).index + 1;
     const next = (resetTo?.index ?? this.lastIndex) + 1;
@@ -39,7 +42,7 @@ export class LogBounds {
     throw new InvalidArgumentError(`cannot truncate from ${truncateFrom}: the log holds ${start} to ${next - 1}`);
   }
 
-  /** What a batch does before it appends entries. It must fit the log. */
+  /** Applies a batch's hard state, reset and truncation, which precede its appends. The batch must be valid. */
   protected begin({ hardState, resetTo, truncateFrom }: Partial<LogBatch>): void {
     if (hardState) this.hardState = { ...hardState };
     if (resetTo) {

@@ -44,7 +44,7 @@ export function planRecovery(
   const changes = new Map<GroupId, GroupRecovery>();
   const steps: string[] = [];
   for (const { groupId, hardState, last, snapshotIndex } of groups) {
-    // The next start would drop the log in favor of the snapshot, and the new entry with it.
+    // Otherwise the next startup would discard the log, including the new entry, in favor of the snapshot.
     if (snapshotIndex > last.index) {
       const message = `group ${groupId} has a snapshot that is not fully installed: start the node once with its current cluster id, then recover`;
       throw new StorageError('RAFT_STORAGE_CORRUPT', message);

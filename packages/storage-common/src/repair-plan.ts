@@ -22,8 +22,9 @@ export function chooseRepair({ log, snapshot }: Remains): RepairAction {
 }
 
 /**
- * Returns the hard state for a group that may have lost writes. One of them may have been a vote, so the node moves to a
- * term in which it cannot have voted. `highestTerm` is the highest in any record, including those that the repair removes.
+ * Returns the hard state for a group that may have lost writes. A lost write may have been a vote, so the node advances
+ * to a term in which it cannot have voted. `highestTerm` is the highest term in any record, including those that the
+ * repair removes.
  */
 export function hardStateAfterLoss(known: HardState, highestTerm: Term, lastIndex: LogIndex): HardState {
   return {

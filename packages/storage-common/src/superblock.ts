@@ -48,7 +48,7 @@ export function readMark(file: Buffer, salt: number): Buffer | 'none' | 'corrupt
   return crc32(mark.subarray(4), salt) === mark.readUInt32LE(0) ? mark : 'corrupt';
 }
 
-/** Describes the corruption that a start tolerates, one sentence per part. */
+/** Describes superblock corruption that is tolerated at startup, with one message per corrupt part. */
 export function superblockRepairs(path: string, isOtherSlotTorn: boolean, isMarkCorrupt: boolean): string[] {
   const repairs: string[] = [];
   if (isOtherSlotTorn) repairs.push(`one of the two slots of ${path} was torn`);

@@ -1,7 +1,10 @@
 import { open } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
 
-/** Longer than a connection without a handshake stays open, so that such connections cannot stop the storage. */
+/**
+ * Exceeds the handshake timeout, so that idle connections that exhaust file descriptors cannot stop the storage
+ * backend.
+ */
 const retryForMs = 15_000;
 const retryEveryMs = 50;
 

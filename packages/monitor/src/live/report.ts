@@ -1,6 +1,6 @@
 import type { ServerStatus } from '@raft/service';
 
-/** What the page shows of a node. */
+/** The node status fields that the page displays. */
 export type LiveStatus = Omit<ServerStatus, 'id' | 'clusterId' | 'storeId' | 'version' | 'memoryLimitBytes'>;
 
 export interface LiveNode {
@@ -9,11 +9,13 @@ export interface LiveNode {
   readonly status?: LiveStatus | undefined;
   /** Whether the last request got no response in time. */
   readonly isSilent: boolean;
-  /** Why the status cannot be fetched from a node that may well be running, such as one without a service. */
+  /** Why the status is unavailable for a node that may still be running, such as a node without a service. */
   readonly unavailable?: string | undefined;
 }
 
-/** An event of the stream: the cluster as the reporting program knows it. The page has the same in `src/live/report.ts`. */
+/**
+ * One event in the stream: the reporter's view of the cluster. The page declares the same type in `src/live/report.ts`.
+ */
 export interface LiveReport {
   readonly clusterId: string;
   /** The node that reports; absent if `raft-cluster` does. */
@@ -27,13 +29,13 @@ export interface LocalReport {
   readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;
   /** The nodes that are cut off from their peers. */
   readonly isolated: readonly string[];
-  /** The entries that a leader has last replaced in each node's log. */
+  /** The entries that a leader most recently overwrote in each node's log. */
   readonly dropped: Readonly<Record<string, DroppedEntries | undefined>>;
   /** Writes per second that `raft-cluster` generates. */
   readonly load: number;
 }
 
-/** Both indexes are included. */
+/** An inclusive range of log indexes. */
 export interface DroppedEntries {
   readonly from: number;
   readonly to: number;

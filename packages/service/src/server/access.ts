@@ -1,11 +1,11 @@
 import { type Caller, RaftError } from '@raft/core';
 
-/** The rights of a client. Each role includes those before it. */
+/** A client's access level. Each role includes the permissions of the roles listed before it. */
 export type ClientRole = 'read' | 'write' | 'admin';
 
 const roles: readonly ClientRole[] = ['read', 'write', 'admin'];
 
-/** The rights of a token. Connections keep the object, so `role` is that of this moment. */
+/** The permissions of a token. Connections cache this object, so `role` must always reflect the current role. */
 export interface Grant {
   /** The name of the token, for logs and errors. */
   readonly name: string;
@@ -13,7 +13,7 @@ export interface Grant {
   readonly role: ClientRole | undefined;
 }
 
-/** Returns what a token allows, or undefined for an unknown one. */
+/** Returns the grant for a token, or undefined if the token is unknown. */
 export type Tokens = (token: string) => Grant | undefined;
 
 /** Who may send one type of request. */
@@ -24,13 +24,13 @@ export interface Permission {
   readonly isOpenToMembers?: boolean;
 }
 
-/** Decides what each client may do. Every request passes here before it is performed, whichever transport brings it. */
+/** Authorizes client requests. Every request is checked here before it runs, regardless of transport. */
 export class Access {
   readonly #tokens: Tokens | undefined;
   /** The grants of connected clients, so that their tokens are looked up once. */
   readonly #grants = new WeakMap<Caller, Grant>();
 
-  /** Without `tokens` everybody may do everything. */
+  /** If `tokens` is undefined, all requests are allowed. */
   constructor(tokens: Tokens | undefined) {
     this.#tokens = tokens;
   }
@@ -56,7 +56,7 @@ export class Access {
   }
 }
 
-/** The purpose of each role, for people who may not know that a first write opens a session. */
+/** Describes each role in error messages, because users may not know that their first write opens a session. */
 const purposes: Readonly<Record<ClientRole, string>> = {
   read: 'reading',
   write: 'writing',

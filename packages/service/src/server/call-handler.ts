@@ -6,7 +6,7 @@ import { inTurns } from './call-queue.js';
 import type { ServiceContext } from './context.js';
 import type { Route, Routes } from './route.js';
 
-/** Responses up to this size are encoded immediately. Longer ones wait for room in the connection. */
+/** Responses up to this size are encoded immediately. Larger ones are subject to connection backpressure. */
 const shortResponseBytes = 1024;
 
 /**
@@ -48,7 +48,8 @@ export function callHandler(
 
     let isCanceled = false;
     if (route.kind !== 'command') {
-      // V8 puts a function that is written into a property in the old generation, where it would keep each call alive.
+      // Create the closure in a local variable. V8 allocates a function literal that is assigned directly to a property
+      // in the old generation, where it would keep the call alive.
       const oncancel = (): void => {
         isCanceled = true;
         if (controller !== undefined) route.abort?.(controller);

@@ -5,12 +5,13 @@ import { inNextTurn } from '../turn.js';
 const callsPerTurn = 1024;
 
 /**
- * Calls that start in the iteration after one with rejections. Each iteration reads a limited number of bytes from each
- * connection. Shorter iterations read more per second, so excess requests are rejected instead of aging in socket buffers.
+ * The call limit for an iteration that follows rejections. Each iteration reads a limited number of bytes per
+ * connection, so shorter iterations drain sockets faster. Excess requests are then rejected promptly instead of waiting
+ * in socket buffers.
  */
 const callsPerOverloadedTurn = 256;
 
-/** Bounds on the memory of the queue, for all clients together. */
+/** Limits on the queue's memory use, shared by all clients. */
 const maxQueuedCalls = 16 * callsPerTurn;
 const maxQueuedBytes = 64 * 1024 * 1024;
 
@@ -20,9 +21,9 @@ interface Waiting {
 }
 
 /**
- * Starts at most {@link callsPerTurn} calls per event-loop iteration, because one frame may hold thousands. The others
- * wait in order, and are rejected only if the queue is full. Whether a command is too late is the node's decision, for
- * which `start` gets the time that the call has waited.
+ * Starts at most {@link callsPerTurn} calls per event-loop iteration, because one frame may contain thousands. The rest
+ * wait in FIFO order and are rejected only if the queue is full. `start` receives the time spent in the queue, so that
+ * the node can decide whether to shed the command.
  */
 export function inTurns(start: (call: Call, waitedMs: number) => void, reject: (call: Call) => void): CallHandler {
   let started = 0;

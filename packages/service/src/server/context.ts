@@ -22,7 +22,7 @@ import { AnswerTurns } from './turns.js';
 /** The longest timeout that a client can ask for, in milliseconds. */
 const maxTimeoutMs = 600_000;
 
-/** Bytes of responses that are encoded in one event-loop iteration, for all clients together. */
+/** Maximum response bytes encoded per event-loop iteration, across all clients. */
 const answerBytesPerTurn = 256 * 1024;
 
 /** Before a follower forwards a command, the leader must have responded within this many milliseconds. */
@@ -60,7 +60,7 @@ export class ServiceContext {
     checkTimeout(this.#defaultTimeoutMs, 'defaultTimeoutMs');
   }
 
-  /** The timeout of a request in milliseconds; 0 stands for the default. */
+  /** Returns the effective timeout of a request in milliseconds. A `timeoutMs` of 0 selects the default. */
   timeout(timeoutMs: number): number {
     return timeoutMs === 0 ? this.#defaultTimeoutMs : Math.min(timeoutMs, maxTimeoutMs);
   }
@@ -84,8 +84,8 @@ export class ServiceContext {
 
   /**
    * Performs an operation that appends to the log. A follower's node forwards it to the leader. If that leader has just
-   * died, the outcome would be unknown, so the follower first waits until a leader responds. Throws {@link NotLeaderError}
-   * on a follower unless `forward` is set.
+   * died, the outcome would be unknown, so the follower first waits until a leader responds. Throws
+   * {@link NotLeaderError} on a follower unless `forward` is set.
    */
   throughLeader<Options extends CallOptions, T>(
     forward: boolean,

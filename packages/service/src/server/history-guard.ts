@@ -2,16 +2,23 @@ import { type CallOptions, type LogIndex, NotLeaderError, SessionExpiredError } 
 import { HistoryChangedError } from '../errors.js';
 import type { ClusterNode } from './node.js';
 
-/** History ids are below this number. Session ids that include a history id are at or above it, and log indexes below. */
+/**
+ * Upper bound (exclusive) for history ids and log indexes. Session ids that include a history id are at or above this
+ * value.
+ */
 const idRange = 2 ** 52;
 
-/** Sessions whose log index is remembered as not being a valid id; ten times the default of `maxSessions`. */
+/**
+ * How many log indexes of issued sessions are remembered, so that they can be rejected as bare session ids. Ten times
+ * the default `maxSessions`.
+ */
 const maxIssued = 100_000;
 
 /**
- * Keeps numbers of another history from matching this cluster's log. A history is the life of one cluster UUID: a
- * recovery begins a new one, and so does a restart with empty storage, which also hands out the same log indexes again.
- * Nothing here is replicated state, so servers of different versions still apply the log identically.
+ * Prevents log indexes and session ids from another history from being matched against this cluster's log. A history is
+ * the lifetime of one cluster UUID. Recovery starts a new history, and so does a restart with empty storage, which also
+ * reuses log indexes. None of this state is replicated, so servers of different versions still apply the log
+ * identically.
  */
 export class HistoryGuard {
   readonly #node: ClusterNode;
@@ -25,8 +32,8 @@ export class HistoryGuard {
   }
 
   /**
-   * Checks the history id of a request, which is 0 if the client asks for it. Throws {@link HistoryChangedError}, and
-   * {@link NotLeaderError} while this node cannot tell.
+   * Validates the history id of a request; a client sends 0 to ask for the id. Throws {@link HistoryChangedError} on a
+   * mismatch, and {@link NotLeaderError} if this node does not know its history id yet.
    */
   check(claimed: number): void {
     const id = this.#currentId();
@@ -36,12 +43,12 @@ export class HistoryGuard {
   }
 
   /**
-   * Opens a session, and returns its log index shifted by the history id. In any other history, that id stands for a
-   * random index without a session, which protects clients that know nothing about histories.
+   * Opens a session and returns its id: the session's log index offset by the history id. In any other history, that id
+   * maps to a random index with no session, which protects clients that do not track histories.
    */
   async openSession(options: CallOptions): Promise<number> {
     let index = await this.#node.registerSession(options);
-    // The first leader commits the UUID right after its first entry, and a session can get in between.
+    // The first leader commits the UUID right after its first entry, so a session may be registered between the two.
     if (this.#node.status().clusterUuid === '') index = await this.#node.registerSession(options);
     const id = this.#currentId();
     if (id === 0 || index >= idRange) return index;
@@ -51,8 +58,9 @@ export class HistoryGuard {
   }
 
   /**
-   * Returns the log index of a session. Older servers hand out the bare index, which has to keep working during a rolling
-   * upgrade, unless it is known to belong to someone else. Throws {@link SessionExpiredError} and {@link NotLeaderError}.
+   * Returns the log index of a session. Older servers use the bare index as the id. To support rolling upgrades, such
+   * an id is accepted unless it is known to belong to another client. Throws {@link SessionExpiredError} and
+   * {@link NotLeaderError}.
    */
   sessionIndex(sessionId: number): LogIndex {
     if (sessionId < idRange) {
@@ -73,8 +81,8 @@ export class HistoryGuard {
   }
 
   /**
-   * Throws {@link HistoryChangedError} if the log does not reach `index`. Call it after a linearizable barrier: only then
-   * is it certain that this history cannot have handed out that index.
+   * Throws {@link HistoryChangedError} if the log does not reach `index`. Call this after a linearizable barrier,
+   * because only then does a missing index prove that it came from another history.
    */
   checkReached(index: LogIndex): void {
     if (!this.has(index)) throw new HistoryChangedError(this.#currentId());
@@ -86,13 +94,13 @@ export class HistoryGuard {
     const { clusterUuid, commitIndex, membership } = this.#node.status();
     if (!clusterUuid) return 0;
     const id = hashOf(clusterUuid);
-    // A configuration that is not committed yet may bring another UUID.
+    // Cache the id only once the configuration is committed. Until then, the UUID may still change.
     if (membership.index <= commitIndex) this.#id = id;
     return id;
   }
 }
 
-/** FNV-1a, reduced to a history id other than 0. All servers must compute the same, so it can never change. */
+/** Hashes text to a nonzero history id with FNV-1a. Never change this: all servers must compute the same id. */
 function hashOf(text: string): number {
   let hash = 0xcbf2_9ce4_8422_2325n;
   for (const byte of new TextEncoder().encode(text))

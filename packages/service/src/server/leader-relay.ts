@@ -10,7 +10,7 @@ interface SerializedRequest {
   /** The request is not safe to retry. */
   readonly isChange: boolean;
   readonly body: Uint8Array;
-  /** The token of the client that asks. */
+  /** The requesting client's token. */
   readonly token: string | undefined;
 }
 
@@ -18,9 +18,9 @@ interface SerializedRequest {
 const retryMs = 50;
 
 /**
- * Performs a request where the leader is: with `perform` if this node leads, otherwise at the leader's server. While there is no leader it
- * tries again until the deadline. Throws what the leader throws, {@link NotLeaderError}, {@link ChannelError}, and
- * {@link UnknownOutcomeError} for a change whose answer was lost.
+ * Runs a request on the leader: calls `perform` if this node is the leader, and otherwise relays the request to the
+ * leader's server. Retries until the deadline while there is no leader. Throws the leader's error,
+ * {@link NotLeaderError}, {@link ChannelError}, or {@link UnknownOutcomeError} if the response to a change was lost.
  */
 export async function performAtLeader(
   node: ClusterNode,
@@ -52,7 +52,7 @@ async function forward(
   { tag, isChange, body, token }: SerializedRequest,
   { timeoutMs = 5000, signal }: CallOptions,
 ): Promise<ResponseBody> {
-  // These requests are rare, so a connection for each costs less than one that stays open.
+  // Open a connection per request. These requests are too rare to justify a persistent connection.
   const channel = connector.connect(address, { token });
   try {
     const answer = await channel.request(serializedRequest(tag, body, timeoutMs), { timeoutMs, signal });

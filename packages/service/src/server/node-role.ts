@@ -1,10 +1,13 @@
 import { NotLeaderError, type ReadLevel } from '@raft/core';
 import type { ClusterNode } from './node.js';
 
-/** Follows whether the node leads, has a leader and is a member. Each request needs that, and `node.status()` takes longer than a write. */
+/**
+ * Tracks whether the node is the leader, knows a leader, and is a member. Every request needs this information, and
+ * calling `node.status()` costs more than a write.
+ */
 export class NodeRole {
   readonly #node: ClusterNode;
-  /** Undefined until the first request: a server makes the service before its node. */
+  /** Undefined until the first request, because a server creates the service before its node. */
   #isLeader: boolean | undefined;
   #hasLeader = false;
   #isRemoved = false;
@@ -28,7 +31,10 @@ export class NodeRole {
     if (this.#isRemoved) throw this.notLeader();
   }
 
-  /** Throws {@link NotLeaderError} for a read that would wait for a leader: the client may find one sooner at another server. */
+  /**
+   * Throws {@link NotLeaderError} if the read would have to wait for a leader, because the client may find one sooner
+   * through another server.
+   */
   checkHasLeader(level: ReadLevel): void {
     if (this.#isLeader === undefined) this.#follow();
     if (!this.#hasLeader && (level === 'linearizable' || level === 'lease')) throw this.notLeader();

@@ -12,9 +12,9 @@ import type { ServiceOptions } from './options.js';
 import type { Route, RouteOptions } from './route.js';
 
 /**
- * The deepest nesting of a client's command. Encoders recurse, and the depth at which they overflow the stack (a few
- * thousand) varies from one call to the next. So a command near that depth could pass validation and then stop a node that
- * encodes it again as a result.
+ * Maximum nesting depth of a client command. Encoders are recursive and overflow the stack at a depth of a few
+ * thousand, which varies between calls. Without this limit, a command near that depth could pass validation and then
+ * stop a node that encodes it again as a result.
  */
 const maxDepth = 500;
 
@@ -67,9 +67,9 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
 }
 
 /**
- * Decodes a client's command, or throws {@link InvalidArgumentError}. A log entry that cannot be decoded or that names an
- * unknown command would stop every node, again after each restart. So the command must pass the codec's `encode`, which is
- * where state machines validate, and the bytes that will go into the log must decode.
+ * Decodes and validates a client command, or throws {@link InvalidArgumentError}. A log entry that cannot be decoded or
+ * that names an unknown command would stop every node, even after a restart. The command must therefore pass the
+ * codec's `encode`, where state machines validate it, and the bytes to be logged must decode successfully.
  */
 function validCommand(bytes: Uint8Array | null | undefined, format: ValueFormat): unknown {
   if (!bytes) throw new InvalidArgumentError('the propose request has no command');
@@ -90,7 +90,7 @@ function checkDepth(value: unknown, depth: number, seen: Set<object>): void {
   for (const child of children) checkDepth(child, depth + 1, seen);
 }
 
-/** The command has been applied by now, so a failure must not be reported as one that changed nothing. */
+/** Encodes a command's result. The command is already applied, so an error must not imply that nothing changed. */
 function encodeResult(result: unknown, format: ValueFormat): Uint8Array | null {
   try {
     return format.encode(result);

@@ -3,11 +3,11 @@ import type { ServerStatus } from '../status.js';
 import type { Tokens } from './access.js';
 
 export interface ServiceOptions {
-  /** Milliseconds that a request may take if its client sends no timeout. Default 5000. */
+  /** Timeout in milliseconds for requests that do not specify one. Default: 5000. */
   readonly defaultTimeoutMs?: number | undefined;
   /**
-   * Serves reads of level `lease` from the leader's lease; otherwise they are linearizable like the others. A lease is safe only where the
-   * clocks of the nodes drift no more than the node's `maxClockDrift`. Default false.
+   * Serves reads at level `lease` from the leader's lease. If disabled, they are served as linearizable reads. Leases
+   * are safe only if clock drift between nodes stays within the node's `maxClockDrift`. Default: false.
    */
   readonly leaseReads?: boolean | undefined;
   /**
@@ -15,11 +15,14 @@ export interface ServiceOptions {
    * leader. Default: the follower passes them to its own node.
    */
   readonly connector?: Connector | undefined;
-  /** Clients need one of these tokens, with the role for what they ask. Default: every client may do everything. */
+  /**
+   * Requires clients to present one of these tokens, with a role that permits the request. Default: all requests are
+   * allowed.
+   */
   readonly tokens?: Tokens | undefined;
-  /** Version of the server's software, which the status shows. Default empty. */
+  /** The server version reported in the status. Default: empty. */
   readonly version?: string | undefined;
-  /** Returns the time within which 99 of 100 recent writes were answered, in milliseconds. Default: the node's own measurement. */
+  /** Returns the p99 latency of recent writes in milliseconds. Default: the node's own measurement. */
   readonly writeP99Ms?: (() => number) | undefined;
   /** Returns the counts of sent messages for the status. Default: the node's own counts. */
   readonly sent?: (() => ServerStatus['sent']) | undefined;

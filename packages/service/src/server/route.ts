@@ -1,19 +1,19 @@
 import type { Call, Caller, CallOptions, SessionPosition } from '@raft/core';
 import type { Permission } from './access.js';
 
-/** What a route knows about a request in addition to its body. */
+/** Request metadata that is passed to a route along with the body. */
 export interface RouteOptions extends CallOptions {
   readonly session?: SessionPosition | undefined;
   /** Milliseconds that the request waited in the call queue. The node uses them to shed load. */
   readonly waitedMs?: number | undefined;
   /** A follower forwards the request or waits for a leader, instead of redirecting the client. */
   readonly forward: boolean;
-  /** The client's call, whose connection sets the pace of large responses. */
+  /** The client's call. Its connection applies backpressure to large responses. */
   readonly call?: Call | undefined;
   readonly caller?: Caller | undefined;
 }
 
-/** How a service performs one type of request, whichever transport carries it. */
+/** A transport-independent handler for one request type. */
 export interface Route<Reply = unknown> extends Permission {
   /** The tag (field number and wire type) of the request's body in kv.proto's Request. */
   readonly tag: number;
@@ -29,7 +29,7 @@ export interface Route<Reply = unknown> extends Permission {
   perform(body: Uint8Array, options: RouteOptions): Reply | Promise<Reply>;
   /** Returns the serialized Response. */
   encode(reply: Reply): Uint8Array;
-  /** The approximate size of the response. A long one is encoded only when the connection has room for it. */
+  /** The approximate response size in bytes. Large responses are encoded only when the connection has capacity. */
   bytesOf?(reply: Reply): number;
   /** Called when the client cancels. Only routes with this method get a `signal`, which is too costly for the hot path. */
   abort?(controller: AbortController): void;

@@ -1,7 +1,7 @@
 import type { Call } from '@raft/core';
 import { inNextTurn, nextTurn } from '../turn.js';
 
-/** Starts at most `perTurn` tasks in each turn of the event loop; the others wait in order. */
+/** Starts at most `perTurn` tasks per event-loop iteration. The rest wait in FIFO order. */
 export class Turns {
   readonly #perTurn: number;
   #started = 0;
@@ -22,7 +22,10 @@ export class Turns {
   }
 }
 
-/** Spreads the encoding of answers over turns of the event loop: `bytesPerTurn` in each, but one answer at least; the others wait in order. */
+/**
+ * Spreads response encoding across event-loop iterations. Each iteration encodes up to `bytesPerTurn` bytes, and always
+ * at least one response. The rest wait in FIFO order.
+ */
 export class AnswerTurns {
   readonly #bytesPerTurn: number;
   #encodedBytes = 0;
@@ -32,7 +35,10 @@ export class AnswerTurns {
     this.#bytesPerTurn = bytesPerTurn;
   }
 
-  /** Runs `encode`, for an answer of about `bytes`, when the call's connection has room for it and its turn has come; perhaps at once. */
+  /**
+   * Runs `encode` once both the call's connection and the current iteration have capacity for a response of about
+   * `bytes` bytes. May run it synchronously.
+   */
   schedule(call: Call | undefined, bytes: number, encode: () => void): void {
     whenRoom(call, bytes, () => {
       if (this.#encodedBytes >= this.#bytesPerTurn || this.#waiting.length > 0) this.#waiting.push({ bytes, encode });
@@ -56,7 +62,7 @@ export class AnswerTurns {
   }
 }
 
-/** Runs `ready` when the call's connection has room for an answer of about `bytes`. */
+/** Runs `ready` when the call's connection has capacity for a response of about `bytes` bytes. */
 export function whenRoom(call: Call | undefined, bytes: number, ready: () => void): void {
   if (call?.whenRoom === undefined) ready();
   else call.whenRoom(bytes, ready);

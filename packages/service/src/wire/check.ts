@@ -17,7 +17,7 @@ export function checkFrom({ ok, index, members }: kvV1.CheckResponse.$Properties
     index: index ?? 0,
     members: (members ?? []).map(({ id, status, digest, reason }) => ({
       id: id ?? '',
-      // A status that a later version has added must not count as agreeing.
+      // Treat an unknown status from a newer version as a failure, so that it is not mistaken for agreement.
       status: statuses.find((known) => known === status) ?? 'failed',
       ...(digest ? { digest } : {}),
       ...(reason ? { reason } : {}),

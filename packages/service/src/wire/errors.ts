@@ -15,8 +15,9 @@ import type { kvV1 } from '@raft/proto';
 import { HistoryChangedError } from '../errors.js';
 
 /**
- * Whether the request that failed with this error may have taken effect. An expired session rejects this attempt for
- * certain. Only the client knows whether there were earlier ones, and if not, it retries in a new session.
+ * Whether a request that failed with this error may have taken effect. An expired session means that this attempt was
+ * definitely rejected. Only the client knows whether it made earlier attempts; if it did not, it retries in a new
+ * session.
  */
 function mayBeDone(error: RaftError): boolean {
   return error.maybeDone && error.code !== 'RAFT_SESSION_EXPIRED';
@@ -29,7 +30,7 @@ export function errorToProto(error: RaftError): kvV1.Error.$Properties {
   return { code, message, leaderId: error.leaderId ?? '', leaderAddress: error.leaderAddress ?? '' };
 }
 
-/** Restores the server's error, in its class if callers can tell the classes apart. */
+/** Reconstructs the server's error, using its specific class where callers can distinguish it. */
 export function errorFrom(proto: kvV1.Error.$Properties): { error: RaftError; maybeDone: boolean } {
   const message = proto.message || 'the server gives no reason';
   const maybeDone = proto.maybeDone ?? false;
@@ -69,7 +70,7 @@ function revive(proto: kvV1.Error.$Properties, message: string, maybeDone: boole
   }
 }
 
-/** Gives an error the server's message, for classes whose constructors compose their own. */
+/** Replaces an error's message with the server's, for classes whose constructors build their own message. */
 export function withMessage<Revived extends RaftError>(error: Revived, message: string): Revived {
   // The stack begins with the message.
   const stack = error.stack?.replace(error.message, () => message);

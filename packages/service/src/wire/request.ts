@@ -131,8 +131,8 @@ export interface ParsedRequest<Type> {
 }
 
 /**
- * Parses a request whose body has one of the tags in `types`, and returns undefined for any other. The body is a view on
- * `bytes`. Throws {@link DecodeError}.
+ * Parses a request whose body has one of the tags in `types`, or returns undefined for any other tag. The body is a
+ * view of `bytes`. Throws {@link DecodeError}.
  */
 export function parseRequest<Type extends { readonly includesTag?: boolean }>(
   bytes: Uint8Array,

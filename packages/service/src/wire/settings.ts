@@ -1,7 +1,7 @@
 import type { NodeSettings } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
 
-/** Leaves out what is undefined. */
+/** Converts settings to their wire form, omitting undefined values. */
 export function settingsToProto(settings: Partial<NodeSettings>): kvV1.Settings.$Properties {
   const given = Object.entries(settings).filter(([, value]) => value !== undefined);
   return Object.fromEntries(given) as kvV1.Settings.$Properties;

@@ -4,7 +4,10 @@ import { detached } from '../detached.js';
 /** The contents of an optional bytes field. */
 type WireValue = Uint8Array | null | undefined;
 
-/** One kind of value that a state machine exchanges with remote clients. Without a codec, values are bytes or undefined. */
+/**
+ * Encodes and decodes one kind of value that a state machine exchanges with remote clients. Without a codec, values are
+ * bytes or undefined.
+ */
 export class ValueFormat {
   readonly #codec: Codec<unknown> | undefined;
   readonly #what: string;
@@ -25,7 +28,7 @@ export class ValueFormat {
     } catch (error) {
       throw invalid(`invalid ${this.#what}`, error);
     }
-    // A codec may reuse its buffer, and the state machine may change its bytes, before they are sent.
+    // Copy the bytes, because the codec may reuse its buffer or the state machine may modify them before they are sent.
     if (bytes instanceof Uint8Array) return new Uint8Array(bytes);
     throw new InvalidArgumentError(
       `cannot encode the ${this.#what}: the state machine needs a ${this.#codecName} that returns a Uint8Array`,
@@ -56,7 +59,7 @@ export function valueFormats(
   };
 }
 
-/** Reports an error of application code. `cause` can be any value. */
+/** Wraps an error thrown by application code. `cause` can be any value. */
 export function invalid(what: string, cause: unknown): InvalidArgumentError {
   // This error class can describe any thrown value without throwing itself.
   const { message } = new CommandRejectedError(cause);
