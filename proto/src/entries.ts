@@ -27,7 +27,7 @@ export function packEntries(out: Uint8Array, at: number, entries: readonly Entry
   return position;
 }
 
-/** Reads the entries `first`, `first + 1`, …; their data are views on `packed`. Throws {@link DecodeError}. */
+/** Reads the entries `first`, `first + 1`, …; their data is a view of `packed`. Throws {@link DecodeError}. */
 export function unpackEntries(packed: Uint8Array, first: LogIndex): Entry[] {
   const entries: Entry[] = [];
   // Read `buffer` only once, because each access calls into the JavaScript engine.

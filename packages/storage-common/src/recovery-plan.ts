@@ -15,7 +15,7 @@ export interface GroupRecovery {
 }
 
 export interface PlannedRecovery {
-  /** Its indexes are those of the group `before.groupId`. */
+  /** Log indexes in the plan refer to the group `before.groupId`. */
   readonly plan: Omit<RecoverPlan, 'applied'>;
   readonly changes: ReadonlyMap<GroupId, GroupRecovery>;
 }

@@ -1,6 +1,6 @@
 import type { HardState, LogIndex, Term } from '@raft/core';
 
-/** What is left of a group after its log is truncated at the first corrupt entry. */
+/** The state that remains in a group after its log is truncated at the first corrupt entry. */
 export interface Remains {
   /**
    * - `complete`: the log starts at entry 1, so the state can be rebuilt without a snapshot;
