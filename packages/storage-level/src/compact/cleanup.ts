@@ -4,13 +4,13 @@ import type { LogState } from '../log/log-state.js';
 import type { Leftovers } from './leftovers.js';
 import type { NumberedKeys, SpaceReclaimer } from './space-reclaimer.js';
 
-/** Keys that one write deletes. Appends wait for it, so it must be short. */
+/** The number of keys deleted per write. Kept small because appends wait for the write. */
 const keysAtOnce = 500;
-/** After so many deleting writes, space is given back if that is worthwhile. */
+/** The number of delete batches between attempts to reclaim disk space. */
 const stepsBetween = 100;
-/** More chunks than any snapshot has, as these would be 4 TiB. */
+/** An upper bound on the number of chunks in a snapshot (4 TiB of data). */
 const maxChunks = 2 ** 24;
-/** More snapshots than are aborted between two committed ones. */
+/** An upper bound on the number of snapshots aborted between two committed ones. */
 const maxAborted = 1000;
 
 /** Deletes compacted entries and old snapshots of a group, in the background and in small steps. */
@@ -19,17 +19,17 @@ export class Cleanup {
   readonly #state: LogState;
   readonly #reclaimer: SpaceReclaimer;
   readonly #onFailure: (error: unknown) => void;
-  /** Entries up to here are deleted. */
+  /** The index through which entries have been deleted. */
   #deletedThrough: LogIndex;
-  /** Entries up to here are to be deleted. */
+  /** The index through which entries should be deleted. */
   #deleteThrough: LogIndex;
-  /** Deletions since space was last given back. */
+  /** The number of deletions since space was last reclaimed. */
   #deletions = 0;
-  /** The snapshots to delete, with their numbers of chunks. */
+  /** The chunk count of each snapshot to delete, by snapshot ID. */
   readonly #snapshots: Map<number, number>;
   /**
-   * The highest snapshot number that was deleted. It is unknown for an earlier opening, so the first range may include a snapshot
-   * that is being written. That does no harm: reclaiming space deletes nothing.
+   * The highest deleted snapshot ID. It is not persisted, so the initial value is an overestimate and the first range
+   * may include a snapshot that is being written. This is safe because reclaiming space does not delete keys.
    */
   #deletedSnapshot: number;
   /** The key ranges before and after the latest snapshot in which deleted chunks may still take up space. */
@@ -71,20 +71,20 @@ export class Cleanup {
     if (!this.#closed) this.#working ??= this.#work();
   }
 
-  /** Waits until all compacted entries are deleted. Resolves with false when the disk is too full for that. */
+  /** Waits until all compacted entries are deleted. Resolves to false if the disk is too full to delete them. */
   async entriesDeleted(): Promise<boolean> {
     if (this.#deletedThrough < this.#deleteThrough) this.start();
     while (this.#working) await this.#working;
     return this.#deletedThrough >= this.#deleteThrough;
   }
 
-  /** Must be called when the log is reset to an earlier entry, and {@link entriesDeleted} has resolved with true before. */
+  /** Must be called when the log is reset to an earlier index, after {@link entriesDeleted} has resolved to true. */
   wentBackTo(index: LogIndex): void {
     this.#deletedThrough = Math.min(this.#deletedThrough, index);
     this.#deleteThrough = this.#deletedThrough;
   }
 
-  /** Ends after the current step. The next opening of the group finds the rest. */
+  /** Stops after the current batch. The remaining work is found the next time the group is opened. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#working;
@@ -111,9 +111,9 @@ export class Cleanup {
   async #deleteEntries(): Promise<void> {
     const key = (index: LogIndex): Buffer => this.#keys.entry(index);
     for (let step = 1; !this.#closed && this.#deletedThrough < this.#deleteThrough; step++) {
-      // `#deleteThrough` may grow during the search. The next step takes care of that.
+      // Capture `#deleteThrough`, which may grow during the search. The next iteration handles any increase.
       const end = this.#deleteThrough;
-      // A log that was reset to a snapshot has a gap before it, which can be long. The search skips it.
+      // Seek to the next existing key, because resetting the log to a snapshot can leave a large gap.
       const next = await this.#reclaimer.firstKey({ key, from: this.#deletedThrough + 1, to: end });
       if (next === undefined) {
         this.#deletedThrough = end;
@@ -148,7 +148,7 @@ export class Cleanup {
       this.#unreclaimed.add('before').add('after');
   }
 
-  /** Small snapshots are not worth a compaction each, but many of them are. */
+  /** Reclaims the space of deleted snapshots that were too small to justify a compaction individually. */
   async #reclaimSnapshots(): Promise<void> {
     const latest = this.#state.snapshot?.id ?? 0;
     const key = (number: number): Buffer => this.#keys.chunk(Math.floor(number / maxChunks), number % maxChunks);

@@ -6,12 +6,12 @@ import type { GroupRecord } from '../format/records.js';
 
 type Level = ClassicLevel<Buffer, Buffer>;
 
-/** Data that were still to be deleted when the group was last closed, or its process ended. */
+/** Data that was still awaiting deletion when the group was last closed or its process exited. */
 export interface Leftovers {
-  /** Compacted entries remain only after `after`, and up to `through`. */
+  /** Any remaining compacted entries are in the range (`after`, `through`]. */
   readonly after: LogIndex;
   readonly through: LogIndex;
-  /** Snapshots other than the latest one, with their numbers of chunks. */
+  /** The chunk count of every snapshot except the latest, by snapshot ID. */
   readonly snapshots: ReadonlyMap<number, number>;
 }
 
@@ -32,7 +32,10 @@ export async function findLeftovers(
   return { after, through: last ? keys.indexOf(last) : base.index, snapshots };
 }
 
-/** Only the last chunk of each snapshot is looked up: LevelDB reads the values together with the keys, and chunks are large. */
+/**
+ * Counts each snapshot's chunks by looking up only the last one, because LevelDB reads values along with keys and
+ * chunks are large.
+ */
 async function chunksOf(level: Level, keys: GroupKeys, from: number, to: number): Promise<Map<number, number>> {
   const found = new Map<number, number>();
   for (let below = to; below >= from;) {

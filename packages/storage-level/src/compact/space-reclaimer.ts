@@ -7,16 +7,16 @@ import { withContext } from '../errors.js';
 import { storeKey } from '../format/keys.js';
 import { writeBufferBytes } from '../leveldb/options.js';
 
-/** An estimate of what a deletion takes in LevelDB's log. */
+/** The estimated size of a deletion in LevelDB's WAL. */
 const deletionBytes = 64;
-/** So many deletions are worth a compaction, because every iterator steps over them until then. */
+/** This many deletions justify a compaction, because iterators must skip their tombstones until then. */
 const manyDeletions = 100_000;
-/** So many bytes are worth a compaction: usually, and while data are rejected because the disk is full. */
+/** The reclaimable bytes that justify a compaction: `manyBytes` normally, `someBytes` while the disk is full. */
 const manyBytes = 16 * 1024 * 1024;
 const someBytes = 64 * 1024;
-/** The most bytes that one compaction reads. Appends may have to wait for it. */
+/** The maximum number of bytes that one compaction reads. Appends may have to wait for it. */
 const compactionBytes = 32 * 1024 * 1024;
-/** While others write, deletions take one part in so many of the time. They pause for this long at most. */
+/** While other writes are active, deletions are throttled to 1/timeShare of the time, with a cap on each pause. */
 const timeShare = 5;
 const longestPauseMs = 50;
 
@@ -28,7 +28,7 @@ export interface SpaceReclaimerOptions {
   readonly turns: WriteTurns;
 }
 
-/** A range of keys that contain consecutive numbers: those of entries, or of chunks. Both ends are included. */
+/** An inclusive range of consecutively numbered entry or chunk keys. */
 export interface NumberedKeys {
   readonly key: (number: number) => Buffer;
   readonly from: number;
@@ -36,14 +36,14 @@ export interface NumberedKeys {
 }
 
 /**
- * Deletes keys and gives back their space. LevelDB only records a deletion: the space comes back when the tables are compacted, and
- * LevelDB does that by itself only as more is written.
+ * Deletes keys and reclaims their disk space. A LevelDB deletion only writes a tombstone. The space is freed when the
+ * tables are compacted, which LevelDB does automatically only as more data is written.
  */
 export class SpaceReclaimer {
   readonly #options: SpaceReclaimerOptions;
   /** Compactions run one at a time: each occupies a thread of Node's pool, which appends need too. */
   #compacting: Promise<unknown> = Promise.resolve();
-  /** The number of write turns after the last deletion, and the duration of that deletion. */
+  /** The write count after the last deletion, and how long that deletion took. */
   #turnsTaken = 0;
   #lastMs = 0;
 
@@ -51,7 +51,7 @@ export class SpaceReclaimer {
     this.#options = options;
   }
 
-  /** The first key in the range that exists. */
+  /** Returns the first existing key in the range. */
   async firstKey({ key, from, to }: NumberedKeys): Promise<Buffer | undefined> {
     const { path, level } = this.#options;
     const range = { gte: key(from), lte: key(to), limit: 1 };
@@ -59,7 +59,7 @@ export class SpaceReclaimer {
     return found;
   }
 
-  /** Deletes a short range in one write. Resolves with false when the disk is too full for that. */
+  /** Deletes a short range in one write. Resolves to false if the disk is too full. */
   async delete({ key, from, to }: NumberedKeys, what: string): Promise<boolean> {
     const { path, level, space, turns } = this.#options;
     if (turns.taken > this.#turnsTaken) await sleep(Math.min(this.#lastMs * (timeShare - 1), longestPauseMs));
@@ -67,7 +67,7 @@ export class SpaceReclaimer {
     const start = performance.now();
     const batch = level.batch();
     for (let number = from; number <= to; number++) batch.del(key(number));
-    // All writes are synced. Of two unsynced ones a loss of power may leave only the second, which looks like damage.
+    // Fsync every write. Otherwise a power failure could lose one write but keep the next, which looks like corruption.
     await turns.take(`delete ${what} from ${path}`, () => batch.write({ sync: true }));
     this.#lastMs = performance.now() - start;
     this.#turnsTaken = turns.taken;
@@ -75,8 +75,8 @@ export class SpaceReclaimer {
   }
 
   /**
-   * Gives back the space of a range in which everything is deleted. Resolves with false when that is not worth it yet, or not
-   * possible. `deletions` counts those since the last time.
+   * Reclaims the space of a fully deleted range. Resolves to false if that is not yet worthwhile or not possible.
+   * `deletions` is the number of deletions since space was last reclaimed.
    */
   async reclaim(keys: NumberedKeys, deletions: number, isClosed: () => boolean): Promise<boolean> {
     const worth = this.#options.space.isShort ? someBytes : manyBytes;
@@ -107,14 +107,17 @@ export class SpaceReclaimer {
     return this.#compact(key(from), key(to), isClosed, bytes);
   }
 
-  /** LevelDB removes a replaced table that was being read only after its next compaction. This starts a small one. */
+  /**
+   * Triggers a small compaction. If an obsolete table was being read, LevelDB removes it only after the next
+   * compaction.
+   */
   async removeTables(isClosed: () => boolean): Promise<void> {
     await this.#compact(storeKey, storeKey, isClosed, 0);
   }
 
   /**
-   * LevelDB first writes its memory to a table, and then the merged tables. A full disk would end the database, so without room for
-   * both this does nothing and resolves with false.
+   * Compacts a range. LevelDB first flushes its memtable and then writes the merged tables. Running out of disk space
+   * would be fatal, so this does nothing and resolves to false unless there is space for both.
    */
   #compact(from: Buffer, to: Buffer, isClosed: () => boolean, bytes: number): Promise<boolean> {
     const { path, level, failure, space } = this.#options;

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 
-/** Throws when the file system does not answer. A false "no" would be fatal: callers replace what is missing. */
+/** Throws on any error except ENOENT. A false negative would lose data, because callers replace missing files. */
 export async function exists(path: string): Promise<boolean> {
   try {
     await stat(path);

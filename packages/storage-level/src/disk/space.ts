@@ -1,37 +1,37 @@
 import { statfs } from 'node:fs/promises';
 import { StorageError } from '@raft/core';
 
-/** `data` are entries and snapshots. They leave room for `control`: terms, votes, compactions and deletions. */
+/** `data` writes (entries, snapshots) leave space for `control` writes (terms, votes, compactions, deletions). */
 export type Purpose = 'data' | 'control';
 
 export interface SpaceOptions {
   readonly directory: string;
   readonly reserveBytes: number;
-  /** For tests. Default: the file system's answer. */
+  /** Overrides the free disk space, for tests. Default: the value reported by the file system. */
   readonly freeBytes?: (() => Promise<number>) | undefined;
 }
 
 /**
- * LevelDB writes merged tables before it removes the old ones, so a compaction needs space for a moment:
+ * LevelDB writes merged tables before it removes the old ones, so a compaction temporarily needs extra space:
  *
  *    108 MiB  12 tables of level 0, each a write buffer (8 MiB) and the write that did not fit into it (1 MiB)
  *     30 MiB  the tables of level 1 that overlap them (more than that would have been merged before)
  *     18 MiB  the next write buffer, as a table and as a new log
  *    156 MiB
  *
- * Compactions between other levels need less: 25 tables of 4 MiB. The rest of the reserve is for terms and votes, and for replaced
- * tables that are still being read.
+ * Compactions between other levels need less: 25 tables of 4 MiB. The rest of the reserve is for terms and votes, and
+ * for obsolete tables that are still being read.
  */
 export const defaultReserveBytes: number = 256 * 1024 * 1024;
-/** Entries leave the whole reserve free, terms and votes one part in this many. */
+/** Entries must leave the whole reserve free; terms and votes must leave only 1/controlShare of it. */
 const controlShare = 8;
 
 const checkEveryMs = 100;
 const checkEveryBytes = 1024 * 1024;
 
 /**
- * Rejects writes before the disk is full. A write that LevelDB itself cannot finish may leave a part in its log, after which the
- * database must be closed; and without space LevelDB can no longer compact its files.
+ * Rejects writes before the disk fills up. A write that fails inside LevelDB may leave a partial record in its WAL,
+ * after which the database must be closed. LevelDB also needs free space for compaction.
  */
 export class Space {
   readonly #options: SpaceOptions;
@@ -43,7 +43,7 @@ export class Space {
     this.#options = options;
   }
 
-  /** Whether there is room for `bytes` more. */
+  /** Returns whether there is enough space to write `bytes` more bytes. */
   async admits(bytes: number, purpose: Purpose): Promise<boolean> {
     const { reserveBytes } = this.#options;
     if (reserveBytes === 0) return true;
@@ -60,13 +60,13 @@ export class Space {
     return true;
   }
 
-  /** Whether a compaction may use so much for a while. Always asks the file system. */
+  /** Returns whether a compaction can temporarily use `bytes` of disk space. Never uses the cached measurement. */
   async hasRoom(bytes: number): Promise<boolean> {
     const { reserveBytes } = this.#options;
     return reserveBytes === 0 || (await this.#measure()) - bytes >= reserveBytes / controlShare;
   }
 
-  /** Whether data are being rejected, by the last known free space. */
+  /** Whether data writes are being rejected, based on the last known free space. */
   get isShort(): boolean {
     return this.#free - this.#written < this.#options.reserveBytes;
   }

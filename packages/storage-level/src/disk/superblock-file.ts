@@ -28,7 +28,7 @@ export class SuperblockFile {
     return this.#superblock.writes;
   }
 
-  /** Records durably that so many writes are durable. Calls must not overlap. */
+  /** Records the number of durable writes and fsyncs the file. Calls must not overlap. */
   async update(writes: number): Promise<void> {
     if (writes === this.#superblock.writes) return;
     const next = { ...this.#superblock, writes, generation: this.#superblock.generation + 1 };
@@ -37,12 +37,13 @@ export class SuperblockFile {
     this.#superblock = next;
   }
 
-  /** Records the same without a sync: good enough for a crash of this process. Calls must not overlap. */
+  /** Records the write count without an fsync, which is enough to survive a process crash. Calls must not overlap. */
   async mark(writes: number): Promise<void> {
-    // On macOS, LevelDB's fsync does not flush the drive's cache. Node's does, for all that the cache holds.
+    // On macOS, LevelDB's fsync does not flush the drive's cache. Node's flushes the entire cache.
     if (process.platform === 'darwin') await this.#handle.datasync();
     encodeMark(this.#mark, this.#salt, writes);
-    // Every acknowledgement waits for this. In place it takes ten microseconds, and a trip through the thread pool a hundred.
+    // Write synchronously because every acknowledgment waits for this. It takes about 10 microseconds, compared with
+    // 100 through the thread pool.
     const written = writeSync(this.#handle.fd, this.#mark, 0, MARK_BYTES, MARK_OFFSET);
     checkWhole(written, MARK_BYTES);
   }
@@ -52,7 +53,7 @@ export class SuperblockFile {
   }
 }
 
-/** Makes the superblock of a new database. The file gets its name only once it is durable. */
+/** Creates the superblock of a new database. The file is renamed into place only after it is durable. */
 export async function createSuperblock(directory: string, store: StoreRecord): Promise<SuperblockFile> {
   const path = join(directory, superblockName);
   const superblock = { ...store, generation: 0, writes: 0 };
@@ -74,7 +75,7 @@ export interface OpenSuperblock extends SuperblockContent {
   readonly file: SuperblockFile;
 }
 
-/** Undefined when the file does not exist. For the errors see {@link decodeSuperblock}. */
+/** Returns undefined if the file does not exist. See {@link decodeSuperblock} for errors. */
 export async function openSuperblock(directory: string, mode: 'read' | 'write'): Promise<OpenSuperblock | undefined> {
   const path = join(directory, superblockName);
   let handle: FileHandle;
@@ -85,7 +86,7 @@ export async function openSuperblock(directory: string, mode: 'read' | 'write'):
     throw error;
   }
   try {
-    // A file of an earlier version ends after the slots. Then the mark reads as zeros, which stand for none.
+    // If the file ends after the slots, the mark reads as zeros, which means that there is no mark.
     const bytes = Buffer.alloc(SUPERBLOCK_BYTES);
     await handle.read(bytes, 0, bytes.length, 0);
     const content = decodeSuperblock(bytes, path);
@@ -101,7 +102,7 @@ async function writeSlot(handle: FileHandle, superblock: Superblock): Promise<vo
   await writeWhole(handle, bytes, offset);
 }
 
-/** Rejects with `ENOSPC` when not all bytes were written, as a full disk is the reason for that. */
+/** Rejects with `ENOSPC` on a short write, which indicates a full disk. */
 async function writeWhole(handle: FileHandle, bytes: Buffer, offset: number): Promise<void> {
   const { bytesWritten } = await handle.write(bytes, 0, bytes.length, offset);
   checkWhole(bytesWritten, bytes.length);

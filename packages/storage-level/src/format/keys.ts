@@ -10,7 +10,8 @@ import type { GroupId, LogIndex } from '@raft/core';
  *   03 group index(8)                   an entry
  *   04 group snapshot(6) chunk(4)       a chunk of a snapshot
  *
- * `group` is the length of the group's id in UTF-8 (2 bytes), and the id. Numbers are big-endian, so that the keys sort by number.
+ * `group` is the UTF-8 length of the group ID (2 bytes) followed by the ID. Numbers are big-endian so that keys sort
+ * numerically.
  */
 
 export const Kind = { store: 0, root: 1, group: 2, entry: 3, chunk: 4 } as const;
@@ -19,7 +20,7 @@ const twoTo32 = 2 ** 32;
 export const storeKey: Buffer = Buffer.from([Kind.store]);
 export const rootKey: Buffer = Buffer.from([Kind.root]);
 
-/** A range of keys, both ends included. */
+/** An inclusive range of keys. */
 export interface KeyRange {
   readonly gte: Buffer;
   readonly lte: Buffer;
@@ -32,7 +33,7 @@ export function groupOf(key: Buffer): GroupId {
   return key.toString('utf8', 3);
 }
 
-/** The group of a key after {@link rootKey}; undefined when damage has made the key invalid. */
+/** Returns the group of a key that sorts after {@link rootKey}, or undefined if the key is malformed. */
 export function ownerOf(key: Buffer): GroupId | undefined {
   if (key[0] === Kind.group) return groupOf(key);
   const numberBytes = key[0] === Kind.entry ? 8 : key[0] === Kind.chunk ? 10 : undefined;
@@ -56,7 +57,7 @@ export class GroupKeys {
     this.#chunk = key(Kind.chunk);
   }
 
-  /** All keys of the group, also those with numbers that only damage can produce. */
+  /** The ranges of all the group's keys, including those with numbers that only corruption can produce. */
   get all(): KeyRange[] {
     const end = Buffer.alloc(10, 0xff);
     const parts = [this.#entry, this.#chunk].map((gte) => ({ gte, lte: Buffer.concat([gte, end]) }));

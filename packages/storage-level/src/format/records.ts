@@ -8,8 +8,9 @@ import type { Entry, EntryType, HardState, LogIndex, NodeId, SnapshotMeta, Term,
  *   entries   u32 checksum, u8 type, u64 term, u64 term of the previous entry, data
  *   chunks    u32 checksum, data
  *
- * The checksum is a CRC-32 of the database's id, the key, and the rest of the value. So it finds damaged values, values under a wrong
- * key, and values of another database. LevelDB has checksums of its own, but does not verify all of them. Numbers are little-endian.
+ * The checksum is a CRC-32 of the database ID, the key, and the rest of the value. It detects corrupt values, values
+ * under the wrong key, and values from another database. LevelDB has its own checksums but does not verify all of them.
+ * Numbers are little-endian.
  */
 
 /** The owner of the database. */
@@ -18,13 +19,16 @@ export interface StoreRecord {
   readonly databaseId: string;
   readonly clusterId: string;
   readonly nodeId: NodeId;
-  /** A repair may have lost whole groups. So a group without a record is not taken for a new one. */
+  /** Set if a repair may have dropped entire groups. A group without a record is then not treated as new. */
   readonly mayLackGroups?: true | undefined;
 }
 
-/** Written with every batch, as is the record of each group in it. A lost write is noticed, because it takes one of them with it. */
+/**
+ * Written with every batch, along with the record of each group in the batch. A lost write is detectable because it
+ * leaves one of these records stale.
+ */
 export interface RootRecord {
-  /** Writes since the database was made. */
+  /** The number of writes since the database was created. */
   readonly writes: number;
   /** The sum of the checksums of all groups' records, modulo 2^32. */
   readonly sum: number;
@@ -54,12 +58,12 @@ export const checksumBytes = 4;
 const entryHeaderBytes = checksumBytes + 1 + 8 + 8;
 const twoTo32 = 2 ** 32;
 
-/** The number that the checksums of a database start from. */
+/** Returns the seed for a database's checksums. */
 export function saltOf(databaseId: string): number {
   return crc32(databaseId);
 }
 
-/** Fills in the checksum, for which `value` has room at its beginning. */
+/** Writes the checksum into the bytes reserved for it at the start of `value`. */
 function seal(salt: number, key: Buffer, value: Buffer): Buffer {
   value.writeUInt32LE(crc32(value.subarray(checksumBytes), crc32(key, salt)), 0);
   return value;
@@ -79,13 +83,15 @@ export function encodeRecord(salt: number, key: Buffer, record: StoreRecord | Ro
   return seal(salt, key, Buffer.concat([Buffer.alloc(checksumBytes), Buffer.from(JSON.stringify(record))]));
 }
 
-/** Undefined when the value is damaged. */
+/** Returns undefined if the value is missing or corrupt. */
 export function decodeRecord(salt: number, key: Buffer, value: Buffer | undefined): unknown {
   if (value === undefined || !isIntact(salt, key, value)) return undefined;
   return parseJson(value.toString('utf8', checksumBytes));
 }
 
-/** Undefined unless the text is an object in JSON: a checksum may be right by chance, or by intent. */
+/**
+ * Returns undefined unless the text is a JSON object. A bad value can have a valid checksum by chance or by tampering.
+ */
 export function parseJson(text: string): object | undefined {
   try {
     const value: unknown = JSON.parse(text);
@@ -100,7 +106,10 @@ export function hardStateOf({ hardState: { term, votedFor, commitIndex } }: Grou
   return { term, votedFor, commitIndex };
 }
 
-/** The previous entry's term links the entries to a chain, whose end is in the group's record. So a replaced entry is noticed. */
+/**
+ * Encodes an entry. Storing the previous entry's term chains the entries together, and the group's record stores the
+ * end of the chain, so a replaced entry is detectable.
+ */
 export function encodeEntry(salt: number, key: Buffer, { type, term, data }: Entry, previousTerm: Term): Buffer {
   const value = Buffer.allocUnsafe(entryHeaderBytes + data.length);
   value[checksumBytes] = type;
@@ -115,7 +124,7 @@ export interface StoredEntry {
   readonly previousTerm: Term;
 }
 
-/** Undefined when the value is damaged. The data are a view of `value`. */
+/** Returns undefined if the value is corrupt. The entry's data is a view into `value`. */
 export function decodeEntry(salt: number, key: Buffer, index: LogIndex, value: Buffer): StoredEntry | undefined {
   if (value.length < entryHeaderBytes || !isIntact(salt, key, value)) return undefined;
   const data = new Uint8Array(value.buffer, value.byteOffset + entryHeaderBytes, value.length - entryHeaderBytes);
@@ -130,7 +139,7 @@ export function encodeChunk(salt: number, key: Buffer, data: Uint8Array): Buffer
   return seal(salt, key, value);
 }
 
-/** Undefined when the value is damaged. The result is a view of `value`. */
+/** Returns undefined if the value is corrupt. The result is a view into `value`. */
 export function decodeChunk(salt: number, key: Buffer, value: Buffer): Uint8Array | undefined {
   if (!isIntact(salt, key, value)) return undefined;
   return new Uint8Array(value.buffer, value.byteOffset + checksumBytes, value.length - checksumBytes);

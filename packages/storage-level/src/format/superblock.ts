@@ -11,16 +11,16 @@ import type { StoreRecord } from './records.js';
  *   slot  u32 CRC-32 of the rest of the slot, u32 bytes of JSON, JSON (`Superblock`), zeros
  *   mark  u32 CRC-32, u48 number of durable writes, zeros
  *
- * LevelDB drops what it cannot read at the end of its log, and makes a new database where it finds none. The superblock lies
- * outside of the database and counts its durable writes, so that lost ones are noticed.
+ * LevelDB silently drops unreadable records at the end of its WAL, and creates a new database if it finds none. The
+ * superblock is stored outside the database and counts its durable writes, so that lost writes are detected.
  */
 
 const SLOT_HEADER_BYTES = 8;
 
 export interface Superblock extends StoreRecord {
-  /** Counts the updates; the slot with the higher number is the newer one. */
+  /** Incremented on each update. The slot with the higher generation is newer. */
   readonly generation: number;
-  /** So many writes to the database are durable. There may be more. */
+  /** A lower bound on the number of durable writes to the database. */
   readonly writes: number;
 }
 
@@ -29,13 +29,19 @@ export interface SuperblockContent {
   readonly slot: Superblock;
   /** The slot, with the number of writes from the mark if that is higher. */
   readonly superblock: Superblock;
-  /** The mark is damaged. Then more writes may have been acknowledged, and a torn write cannot be distinguished from damage. */
+  /**
+   * Whether the mark is corrupt. If so, more writes may have been acknowledged, and a torn write is indistinguishable
+   * from corruption.
+   */
   readonly isMarkDamaged: boolean;
-  /** A sentence for each part that was damaged and could be spared. */
+  /** One message for each part that was corrupt but not essential. */
   readonly repairs: readonly string[];
 }
 
-/** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither slot is valid, `RAFT_STORAGE_IO` for a later format. */
+/**
+ * Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if neither slot is valid, or `RAFT_STORAGE_IO` if the format is
+ * newer than this version supports.
+ */
 export function decodeSuperblock(file: Buffer, path: string): SuperblockContent {
   const newest = readNewestSlot(file, decodeSlot);
   if (newest === undefined) throw corrupt(`${path} is damaged at offset 0: neither slot is intact`);

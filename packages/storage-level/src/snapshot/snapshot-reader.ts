@@ -6,7 +6,7 @@ import { decodeChunk } from '../format/records.js';
 import type { SnapshotRecord } from '../format/records.js';
 import type { Group } from '../log/group.js';
 
-/** `isClosed` says whether the storage was closed. `closed` is called once, when the reader is. */
+/** `isClosed` returns whether the storage backend is closed. `closed` is called once, when the reader closes. */
 export function snapshotReader(
   database: Database,
   group: Group,

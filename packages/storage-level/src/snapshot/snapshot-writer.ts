@@ -6,7 +6,7 @@ import type { SnapshotRecord } from '../format/records.js';
 import type { Group } from '../log/group.js';
 
 const chunkBytes = 256 * 1024;
-/** Chunks of one write. Each write is synced: of two unsynced ones a loss of power may leave only the second. */
+/** Chunks per write. Every write is fsynced; otherwise a power failure could lose one write but keep the next. */
 const chunksAtOnce = 4;
 
 export interface LevelSnapshotWriterOptions {
@@ -20,7 +20,7 @@ export interface LevelSnapshotWriterOptions {
   readonly ended: (chunks: number, snapshot: SnapshotRecord | undefined) => void;
 }
 
-/** Writes the chunks under new keys. The commit puts the snapshot into the group's record, which replaces the previous one. */
+/** Writes snapshot chunks under new keys. Committing replaces the previous snapshot in the group's record. */
 export class LevelSnapshotWriter implements SnapshotWriter {
   readonly #options: LevelSnapshotWriterOptions;
   #buffer = Buffer.alloc(chunkBytes * chunksAtOnce);
@@ -28,7 +28,7 @@ export class LevelSnapshotWriter implements SnapshotWriter {
   #chunks = 0;
   #bytes = 0;
   #ended = false;
-  /** Calls may overlap, also with the closing of the storage. Each waits for the previous one. */
+  /** Serializes calls, which may overlap with each other and with closing the storage backend. */
   #last: Promise<void> = Promise.resolve();
 
   constructor(options: LevelSnapshotWriterOptions) {
@@ -68,7 +68,7 @@ export class LevelSnapshotWriter implements SnapshotWriter {
     await this.#last.catch(() => undefined); // the caller gets the error
   }
 
-  /** An error aborts the snapshot. */
+  /** Runs `work` after the previous call. An error aborts the snapshot. */
   #next(work: () => Promise<void>): Promise<void> {
     this.#last = this.#last.then(async () => {
       const { database, isClosed } = this.#options;

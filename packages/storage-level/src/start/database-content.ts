@@ -39,9 +39,9 @@ export async function createContent(
 }
 
 /**
- * Reads the records and checks that none is missing or outdated: by the superblock's count of writes, and by the root's checksum over
- * all groups. `torn` describes the torn writes that LevelDB has dropped, for the message. Throws {@link StorageError}
- * `RAFT_STORAGE_CORRUPT`.
+ * Reads the records and verifies that none is missing or stale, using the superblock's write count and the root
+ * record's checksum over all groups. `torn` describes the torn writes that LevelDB dropped and is included in the error
+ * message. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT`.
  */
 export async function readContent(
   path: string,

@@ -8,12 +8,12 @@ import { dropLogs } from '../leveldb/log-rescue.js';
 import { lockDatabase } from '../offline/scratch.js';
 
 /*
- * A repair or a recovery replaces the database and the superblock, and must happen completely or not at all. So it makes both in
- * another directory, which is renamed to `change` once it is durable. Then the change is decided: the next opening puts the files in
- * their places before anything else, again if necessary.
+ * A repair or recovery must replace the database and the superblock atomically. It builds both in a separate directory
+ * and renames that to `change` once it is durable. The rename is the commit point: from then on, every open first moves
+ * the files into place, until that has completed.
  */
 
-/** Completes a change that was decided. The caller holds the lock of the database. */
+/** Completes a committed change. The caller must hold the database lock. */
 export async function finishChange(path: string): Promise<void> {
   const change = join(path, changeName);
   const old = join(change, 'old');
@@ -41,8 +41,8 @@ export async function finishChange(path: string): Promise<void> {
 }
 
 /**
- * Completes a change that was interrupted, and returns a sentence about it if there was one. Throws {@link StorageError}
- * `RAFT_STORAGE_IN_USE` when the database is open.
+ * Completes an interrupted change, if any, and returns a message that describes it. Throws {@link StorageError}
+ * `RAFT_STORAGE_IN_USE` if the database is open.
  */
 export async function finishInterrupted(path: string): Promise<string[]> {
   if (!(await withContext(`look into ${path}`, () => exists(join(path, changeName))))) return [];

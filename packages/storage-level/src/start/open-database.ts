@@ -20,16 +20,15 @@ import { createContent, readContent } from './database-content.js';
 import { finishInterrupted } from './finish-change.js';
 
 /**
- * Opens a database, or makes a new one. The caller checks to which node it belongs. For the errors see `Storage.open`.
- *
- * What surrounds the opening of LevelDB itself guards against its faults: see leveldb/README.md.
+ * Opens or creates a database. The caller must verify which node owns it. See `Storage.open` for errors. The steps
+ * before and after opening LevelDB work around its known faults; see leveldb/README.md.
  */
 export async function openDatabase(options: DatabaseOptions, identity: StorageIdentity): Promise<Database> {
   const { directory } = options;
   await withContext(`make ${directory}`, () => mkdir(directory, { recursive: true }));
   const path = await withContext(`find ${directory}`, () => realpath(directory));
-  // LevelDB's own lock is not enough: the process loses it when any of its descriptors of the lock file is closed, as happens when
-  // another thread tries to open the database.
+  // Take a separate lock. The process loses LevelDB's own lock when any of its descriptors for the lock file is closed,
+  // which happens when another thread tries to open the database.
   const warn = (message: string): void => options.logger('warn', message);
   const release = await withContext(`lock ${path}`, () => lockDirectory(path, warn));
   try {
@@ -66,7 +65,7 @@ async function openExisting(path: string, known: OpenSuperblock, finished: reado
     const rescued = await rescueLogs(path, level);
     await removeScratches(path);
     const content = await readContent(path, level, superblock, torn);
-    // The cluster may count on the restored state from now on, so its loss must be noticed.
+    // Record the write count: the cluster may now rely on the restored state, so losing it must be detectable.
     await file.mark(content.root.writes);
     await file.update(content.root.writes);
     await withContext(`remove the kept logs of ${path}`, () => dropLogs(path));
@@ -75,7 +74,7 @@ async function openExisting(path: string, known: OpenSuperblock, finished: reado
   });
 }
 
-/** The superblock comes last. Until it is durable, the next start begins again. */
+/** Creates a database. The superblock is written last; until it is durable, the next startup starts over. */
 async function createDatabase(path: string, identity: StorageIdentity, finished: readonly string[]): Promise<Opened> {
   await checkEmpty(path);
   const level = await openLevel(path, true);
@@ -108,15 +107,15 @@ async function openLevel(path: string, createIfMissing: boolean): Promise<Classi
     await level.open();
   } catch (error) {
     const reason = storageError(error, `open ${path}`);
-    // A process in another container has the database open (see lockDirectory) and goes on writing, so the kept logs will be outdated.
-    // After any other error the next opening may need them.
+    // Drop the saved logs if a process in another container has the database open (see lockDirectory), because its
+    // writes will make them stale. After any other error, the next open may need them.
     if (reason.code === 'RAFT_STORAGE_IN_USE') await dropLogs(path);
     throw reason;
   }
   return level;
 }
 
-/** Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` when the directory contains anything that is not ours. */
+/** Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if the directory contains unrelated files. */
 async function checkEmpty(path: string): Promise<void> {
   const names = await withContext(`list ${path}`, () => readdir(path));
   const own = new Set([databaseName, `${superblockName}.tmp`, 'LOCK', 'lost+found']);
