@@ -20,9 +20,9 @@ export interface DamagedFile {
 }
 
 /**
- * Checks LevelDB's files before LevelDB opens them: it would drop damaged parts of its logs without a word, and fail at damaged tables
- * later. A torn end of a log can come from a crash, and then holds a write that was never acknowledged. With a damaged mark that is not
- * certain, so it counts as damage.
+ * Checks LevelDB's files before it opens them, because it silently drops corrupt parts of its logs and fails on corrupt
+ * tables only later. A crash can leave a torn log tail, which holds a write that was never acknowledged. If the mark is
+ * corrupt, that cannot be confirmed, so a torn tail counts as corruption.
  */
 export async function damagedFiles(directory: string, isMarkDamaged: boolean): Promise<DamagedFile[]> {
   const database = join(directory, databaseName);
@@ -80,8 +80,8 @@ async function damagedLogs(
 }
 
 /**
- * Detects that the manifest has lost its last edits, though it ends cleanly: it then names a log that was removed. LevelDB would open the
- * database as it was before those edits, and write over the tables that they had added.
+ * Detects a manifest that ends cleanly but has lost its last edits, and therefore refers to a deleted log. LevelDB
+ * would open the database in its state before those edits and overwrite the tables they added.
  */
 async function shortManifest(
   directory: string,
@@ -92,8 +92,8 @@ async function shortManifest(
 ): Promise<DamagedFile[]> {
   const log = manifest?.log;
   if (log === undefined || names.includes(log)) return [];
-  // A process in another container may have the database open (see lockDirectory), and may have created this log since the names were
-  // read. Then LevelDB's own lock refuses the start.
+  // A process in another container may have the database open (see lockDirectory) and may have created this log after
+  // the directory was listed. In that case, LevelDB's own lock prevents startup.
   if (await exists(join(directory, databaseName, log))) return [];
   const message = `${join(directory, file)} is damaged at offset ${bytes}: its end is missing, as it names ${log}, which is gone`;
   return [{ file, kind: 'damaged', offset: bytes, bytes, message }];
@@ -101,7 +101,7 @@ async function shortManifest(
 
 async function damagedTables(directory: string, manifest: Manifest | undefined): Promise<DamagedFile[]> {
   const found: DamagedFile[] = [];
-  // All tables share one buffer: with one for each, memory would grow faster than it is collected.
+  // Reuse one buffer for all tables. Separate buffers would accumulate faster than they are garbage collected.
   let memory: Buffer = Buffer.alloc(0);
   for (const [number, range] of manifest?.tables ?? []) {
     const file = join(databaseName, tableName(number));
@@ -115,16 +115,19 @@ async function damagedTables(directory: string, manifest: Manifest | undefined):
   return found;
 }
 
-/** LevelDB would end the process at this damage, or write over other data before it notices. */
+/** Whether this corruption would make LevelDB abort the process or overwrite other data before detecting it. */
 export const mustNotBeOpened = ({ file, kind }: DamagedFile): boolean =>
   isTable(file) || (kind === 'damaged' && isManifest(file));
 
-/** The message about the damaged file that prevents LevelDB from opening the database, if it is among `files`. */
+/** Returns the message for the corrupt file in `files`, if any, that prevents LevelDB from opening the database. */
 export function unreadableFile(files: readonly DamagedFile[]): string | undefined {
   return files.find((each) => each.file === join(databaseName, currentName) || mustNotBeOpened(each))?.message;
 }
 
-/** Undefined when the file does not exist. LevelDB itself reports missing tables, and a process in another container may remove logs. */
+/**
+ * Returns undefined if the file does not exist. LevelDB reports missing tables itself, and a process in another
+ * container may remove logs.
+ */
 async function ifExists(reading: Promise<Buffer>): Promise<Buffer | undefined> {
   return reading.catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined;
@@ -149,7 +152,7 @@ async function readInto(path: string, memory: Buffer): Promise<Buffer> {
   }
 }
 
-/** Returns a sentence for each torn end of a log. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for other damage. */
+/** Returns one message per torn log tail. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for other corruption. */
 export async function checkFiles(directory: string, isMarkDamaged: boolean): Promise<string[]> {
   const repairs: string[] = [];
   for (const { kind, message, bytes, offset } of await damagedFiles(directory, isMarkDamaged)) {

@@ -1,8 +1,8 @@
 import { crc32c } from './crc32c.js';
 
 /*
- * LEVELDB'S LOG FILES (its doc/log_format.md): `*.log` and `MANIFEST-*`. A file is a sequence of blocks of 32 KiB. A record is divided
- * into parts, so that none crosses the end of a block:
+ * LEVELDB'S LOG FILES (see its doc/log_format.md): `*.log` and `MANIFEST-*`. A file is a sequence of 32 KiB blocks.
+ * Records are split into parts so that no part crosses a block boundary:
  *
  *    0  u32  masked CRC-32C of type and payload
  *    4  u16  bytes of payload
@@ -19,8 +19,9 @@ const first = 2;
 const last = 4;
 
 /**
- * Damage to the record at `offset`. It is `torn` if no record follows: then a crash may have cut off the last write, and any of its
- * pages may be missing. Writes are synced one after the other, so a record that follows proves that the damaged one had been durable.
+ * Corruption in the record at `offset`. It is `torn` if no record follows, because a crash may have interrupted the
+ * last write and lost any of its pages. Writes are fsynced sequentially, so a later record proves that the corrupt one
+ * was once durable.
  */
 export interface LogDamage {
   readonly kind: 'torn' | 'damaged';
@@ -33,8 +34,8 @@ export interface LogScan {
 }
 
 /**
- * Looks for damage in the file, which LevelDB would skip silently. `batches`: each record is a batch of numbered writes
- * (write-batch.ts). Then missing, repeated and swapped blocks are noticed too, whose checksums are right.
+ * Scans for corruption that LevelDB would silently skip. Set `batches` if each record is a write batch with sequence
+ * numbers (write-batch.ts); this also detects missing, duplicated and swapped blocks with valid checksums.
  */
 export function scanLog(bytes: Buffer, { batches }: { batches: boolean }): LogScan {
   let records = 0;
@@ -74,7 +75,7 @@ export function scanLog(bytes: Buffer, { batches }: { batches: boolean }): LogSc
   return { records, damage: start === undefined ? undefined : { kind: 'torn', offset: start } };
 }
 
-/** The records up to the first damage. */
+/** Yields the records before the first corruption. */
 export function* recordsOf(bytes: Buffer): Generator<Buffer> {
   let parts: Buffer[] = [];
   for (let offset = 0; offset < bytes.length;) {
@@ -90,7 +91,7 @@ export function* recordsOf(bytes: Buffer): Generator<Buffer> {
   }
 }
 
-/** Reads a number of variable length: seven bits in each byte, the lowest first. `end` is the offset after it. */
+/** Reads a varint (seven bits per byte, least significant first). `end` is the offset after it. */
 export function readVarint(bytes: Buffer, at: number): { value: number; end: number } {
   for (let value = 0, scale = 1, end = at; ; scale *= 128) {
     const byte = bytes[end++] ?? 0;
@@ -115,8 +116,9 @@ function readPart(bytes: Buffer, offset: number): Part | undefined {
 }
 
 /**
- * Whether a record begins after the damage. In the damaged block its offset is unknown, so every byte is tried. Later blocks begin
- * with a part, from which the next ones are found. Parts of a record that began before the damage do not count.
+ * Returns whether a record starts after the corruption. Every offset in the corrupt block is tried. Later blocks start
+ * with a fragment, from which the next ones can be found. Fragments of a record that started before the corruption do
+ * not count.
  */
 function isFollowed(bytes: Buffer, damagedAt: number): boolean {
   const blockEnd = Math.min(bytes.length, damagedAt - (damagedAt % blockBytes) + blockBytes);

@@ -12,16 +12,16 @@ import { batchesIn } from './write-batch.js';
 import type { Batch } from './write-batch.js';
 
 /*
- * When LevelDB cannot open or read its log, for whatever reason, it opens the database without it and then deletes it. (Its option
- * `paranoid_checks` prevents that, but classic-level does not offer it.) So each opening keeps the logs under other names, and removes
- * them only when it has found their last write in the database. What LevelDB has skipped is written again.
+ * If LevelDB cannot open or read its log, it opens the database without the log and then deletes it. (`paranoid_checks`
+ * prevents this, but classic-level does not expose it.) Each open therefore saves the logs under other names, replays
+ * any skipped writes, and removes the saved logs only after finding their last write in the database.
  */
 
-/** Keeps the logs of a database that is about to be opened. */
+/** Saves the logs of a database that is about to be opened. */
 export async function keepLogs(directory: string): Promise<void> {
   const partial = join(directory, partialLogsName);
   await rm(partial, { recursive: true, force: true });
-  // An earlier opening has failed before it had checked the database. Nothing was written since, so its copy is still the right one.
+  // An earlier open failed before verifying the database. Nothing has been written since, so its copy is still valid.
   if (await exists(join(directory, keptLogsName))) return;
   const database = join(directory, databaseName);
   await mkdir(partial);
@@ -36,13 +36,13 @@ export async function keepLogs(directory: string): Promise<void> {
   await rename(partial, join(directory, keptLogsName));
 }
 
-/** Writes again what LevelDB has skipped, in this opening or in one before it that failed. Returns a sentence about it. */
+/** Replays writes that LevelDB skipped in this open or an earlier failed one. Returns a message if there were any. */
 export async function rescueLogs(directory: string, level: ClassicLevel<Buffer, Buffer>): Promise<string[]> {
   const isRescued = await rescue(join(directory, keptLogsName), level);
   return isRescued ? [`LevelDB had skipped its log in ${directory}: it was written again`] : [];
 }
 
-/** Does the same in a copy of the database. The logs stay. */
+/** Like {@link rescueLogs}, but for a copy of the database. The logs are not removed. */
 export async function rescueCopy(directory: string, level: ClassicLevel<Buffer, Buffer>): Promise<void> {
   const kept = join(directory, keptLogsName);
   if (await exists(kept)) await rescue(kept, level);
@@ -55,7 +55,7 @@ export async function dropLogs(directory: string): Promise<void> {
   if (!(await exists(kept))) return;
   const partial = join(directory, partialLogsName);
   await rm(partial, { recursive: true, force: true });
-  // The rename removes them all at once. If some remained, the next opening would take them for all.
+  // Rename first to remove the logs atomically. The next open would mistake a partial set for a complete one.
   await rename(kept, partial);
   await syncDirectory(directory);
   await rm(partial, { recursive: true });
@@ -68,7 +68,7 @@ async function rescue(place: string, level: ClassicLevel<Buffer, Buffer>): Promi
   // A higher count means that the database was opened since, and written to. With several logs, the last write does not prove that
   // LevelDB has read the earlier ones.
   if (found > expected || (found === expected && logs.length === 1)) return false;
-  // All of it is one write. Otherwise a crash could leave the last batch without the earlier ones.
+  // Replay everything in one write. Otherwise a crash could leave the last batch without the earlier ones.
   await level.batch(
     batches.flatMap(({ operations }) => operations),
     { sync: true },
@@ -81,7 +81,7 @@ async function logsIn(directory: string): Promise<string[]> {
   return names.filter(isLog).toSorted((a, b) => Number.parseInt(a) - Number.parseInt(b));
 }
 
-/** The batches of each log, for the last logs that follow one another without a gap. */
+/** Returns the batches of each log in the last contiguous run of logs. */
 async function lastLogs(place: string): Promise<Batch[][]> {
   const found: Batch[][] = [];
   for (const name of (await logsIn(place)).toReversed()) {

@@ -5,11 +5,11 @@ import { readVarint, recordsOf } from './log-file.js';
 import type { TableRange } from './table.js';
 
 /*
- * LEVELDB'S MANIFEST (its version_edit.cc), a log file (log-file.ts) whose records are edits. An edit is a sequence of tags, each
- * followed by numbers and by texts with their lengths. All edits together say which tables make up the database.
+ * LEVELDB'S MANIFEST (see its version_edit.cc) is a log file (log-file.ts) whose records are edits. An edit is a
+ * sequence of tags, each followed by varints and length-prefixed strings. Together, the edits define the set of tables.
  */
 
-/** For each tag, its numbers (n) and texts (t). */
+/** The fields that follow each tag: varints (n) and strings (t). */
 const fields: Readonly<Record<number, string>> = {
   1: 't',
   2: 'n',
@@ -26,15 +26,15 @@ const newTable = 7;
 
 export interface Manifest {
   /**
-   * The oldest log that LevelDB needs. It removes a log once an edit that names a later one is durable. Undefined in a database that
-   * was just made.
+   * The oldest log that LevelDB needs. A log is removed once an edit that refers to a later one is durable. Undefined
+   * in a newly created database.
    */
   readonly log: string | undefined;
   /** The tables of the database, by their numbers. */
   readonly tables: ReadonlyMap<number, TableRange>;
 }
 
-/** Reads the edits up to the first damage. Undefined when the file is no manifest. */
+/** Reads the edits before the first corruption. Returns undefined if the file is not a manifest. */
 export function readManifest(manifest: Buffer): Manifest | undefined {
   let log = 0;
   const tables = new Map<number, TableRange & { level: number }>();

@@ -6,12 +6,13 @@ import { isTable } from './file-names.js';
 import { scanLog } from './log-file.js';
 import { findManifest, readManifest } from './manifest.js';
 
-/** With less free space LevelDB may fail to open the database, because it first makes tables of its logs. */
+/** With less free space, LevelDB may fail to open the database, because it first converts its logs to tables. */
 const enoughBytes = 64 * 1024 * 1024;
 
 /**
- * Removes tables that an interrupted compaction has left, if space is short. LevelDB removes them itself, but only after it has opened
- * the database, for which a full disk may have no room. The caller holds the directory's lock. Returns a sentence if there were any.
+ * Removes tables left by an interrupted compaction if disk space is low. LevelDB removes them only after opening the
+ * database, which may fail on a full disk. The caller must hold the directory lock. Returns a message if any were
+ * removed.
  */
 export async function removeOrphans(path: string): Promise<string[]> {
   const { bavail, bsize } = await withContext(`look for space in ${path}`, () => statfs(path));
@@ -27,13 +28,16 @@ export async function removeOrphans(path: string): Promise<string[]> {
   });
 }
 
-/** The tables that the manifest does not name. None if it is damaged, or names missing ones: LevelDB reports those. */
+/**
+ * Returns the tables not listed in the manifest. Returns none if the manifest is corrupt or lists missing tables, which
+ * LevelDB reports itself.
+ */
 async function orphansIn(database: string): Promise<string[]> {
   const names = await readdir(database);
   const manifest = await findManifest(database, names);
   if (manifest === undefined) return [];
   const edits = await readFile(manifest);
-  // The edits after the damage may name any table.
+  // Edits after the corruption could refer to any table.
   if (scanLog(edits, { batches: false }).damage !== undefined) return [];
   const live = readManifest(edits)?.tables;
   const tables = names.filter(isTable);

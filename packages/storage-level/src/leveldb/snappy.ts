@@ -1,12 +1,12 @@
 import { readVarint } from './log-file.js';
 
 /**
- * Decompresses a block by Snappy's format_description.txt: the length of the result, then elements that are literal, or repeat earlier
- * bytes of the result. Undefined when the bytes are damaged.
+ * Decompresses a block as specified in Snappy's format_description.txt: the uncompressed length, followed by literals
+ * and back-references. Returns undefined if the input is corrupt.
  */
 export function decompress(bytes: Buffer): Buffer | undefined {
   const { value: length, end } = readVarint(bytes, 0);
-  // Snappy compresses to a twentieth or so at best. This keeps a damaged length from taking all memory.
+  // Snappy's best ratio is about 20:1. Reject implausible lengths so that corruption cannot exhaust memory.
   if (!(length <= bytes.length * 64)) return undefined;
   const result = Buffer.alloc(length);
   let to = 0;

@@ -2,14 +2,14 @@ import { compareKeys, firstKeyOf, footerBytes, isIntact, keysOf, layoutOf } from
 import type { Block, TableRange } from './table.js';
 
 /*
- * LevelDB does not verify the checksums of its tables. Damage to values does no harm, as ours are verified. But a block that LevelDB
- * cannot read makes it reject all writes once it has to merge that block. And keys in the wrong order end the process by a failed
- * assertion, at every start again. So the tables are checked before LevelDB opens them.
+ * Tables are checked before LevelDB opens them, because it does not verify their checksums. Corrupt values are caught
+ * by our own checksums. However, an unreadable block makes LevelDB reject all writes once it has to compact that block,
+ * and out-of-order keys abort the process with a failed assertion on every startup.
  */
 
 /**
- * Offset of the first block that LevelDB must not read; undefined when there is none. Without a `range`, damaged keys that belong into
- * another table are not noticed.
+ * Returns the offset of the first block that LevelDB must not read, or undefined if there is none. Without `range`,
+ * corrupt keys that belong in another table are not detected.
  */
 export function findUnreadable(table: Buffer, range?: TableRange): number | undefined {
   const layout = layoutOf(table);
@@ -21,8 +21,8 @@ export function findUnreadable(table: Buffer, range?: TableRange): number | unde
 export function unreadable(table: Buffer, blocks: readonly Block[], range?: TableRange): Block[] {
   return blocks.filter((block, i) => {
     const [isFirst, isLast] = [i === 0, i === blocks.length - 1];
-    // An intact block may lie in the place of another one, and a whole table may have the name of another one. So keys are compared
-    // with the index, and at both ends of the table with the manifest.
+    // An intact block may be at the wrong offset, and an intact table may have the wrong name. To detect this, compare
+    // keys with the index and, at both ends of the table, with the manifest.
     const isEdge = range !== undefined && (isFirst || isLast);
     const keys = isIntact(table, block) && !isEdge ? [firstKeyOf(table, block)] : keysOf(table, block);
     const [first, last] = [keys?.[0], keys?.at(-1)];

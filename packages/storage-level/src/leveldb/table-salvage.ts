@@ -4,16 +4,16 @@ import { compareKeys, endOf, footerBytes, isIntact, keysOf, layoutOf, magic, tra
 import type { Block } from './table.js';
 import { unreadable } from './table-check.js';
 
-/** LevelDB's default: each 16th key of a block is written whole. */
+/** LevelDB's default: every 16th key in a block is stored without prefix compression. */
 const restartInterval = 16;
-/** The search for blocks stops after so many bytes of checksums for each byte of the table. */
+/** The block search stops after checksumming this many bytes per byte of the table. */
 const maxSearch = 1000;
-/** Reading an entry takes as long as the checksum of so many bytes. */
+/** Reading an entry costs as much as checksumming this many bytes. */
 const bytesPerEntry = 50;
 
 /**
- * Makes a table of a damaged one from which LevelDB's repair saves everything that is readable. The damaged blocks get an invalid type,
- * so that LevelDB skips them. The table has no filter.
+ * Rebuilds a corrupt table so that LevelDB's repair can recover everything readable. Corrupt blocks get an invalid type
+ * so that LevelDB skips them. The result has no filter.
  */
 export function savable(table: Buffer): Buffer {
   const blocks = layoutOf(table)?.blocks ?? searchBlocks(table);
@@ -28,14 +28,15 @@ export function savable(table: Buffer): Buffer {
   return Buffer.concat([kept, meta, index, footer]);
 }
 
-/** Finds the intact blocks of a table whose index is damaged, unless they are compressed. */
+/** Finds the intact, uncompressed blocks of a table whose index is corrupt. */
 function searchBlocks(table: Buffer): Block[] {
   const blocks: Block[] = [];
   const search = { table, left: table.length * maxSearch };
   for (let offset = 0; offset >= 0 && offset < table.length && search.left > 0;) {
     const block = blockAt(search, offset, blocks.at(-1)?.lastKey);
     if (block !== undefined) blocks.push(block);
-    // After damage, the next block can begin anywhere. Its first entry shares nothing with an earlier one, so it begins with a zero.
+    // After corruption, the next block can start anywhere. Its first entry has no shared prefix, so it starts with a
+    // zero.
     offset = block === undefined ? table.indexOf(0, offset + 1) : endOf(block);
   }
   return blocks;
@@ -89,7 +90,7 @@ function encodeIndex(blocks: readonly Block[]): Buffer {
   return block;
 }
 
-/** Writes numbers of variable length (see `readVarint`) and returns the offset after them. */
+/** Writes varints (see `readVarint`) and returns the offset after them. */
 function writeNumbers(bytes: Buffer, numbers: readonly number[]): number {
   let end = 0;
   for (const number of numbers) {

@@ -50,7 +50,7 @@ export interface TableLayout {
   readonly meta: Place[];
 }
 
-/** Undefined when the footer or the index is damaged. */
+/** Returns undefined if the footer or the index is corrupt. */
 export function layoutOf(table: Buffer): TableLayout | undefined {
   const footer = table.length - footerBytes;
   if (footer < 0 || !table.subarray(-magic.length).equals(magic)) return undefined;
@@ -80,7 +80,7 @@ export function isIntact(table: Buffer, { offset, size }: Place): boolean {
   return end + 4 <= table.length && table.readUInt32LE(end) === crc32c(table, offset, end);
 }
 
-/** The first key of an intact block. Undefined when there is none: a checksum may be right by chance. */
+/** Returns the first key of an intact block, or undefined if it has none (a checksum can match by chance). */
 export function firstKeyOf(table: Buffer, block: Place): Buffer | undefined {
   const content = contentOf(table, block);
   if (content === undefined) return undefined;
@@ -90,7 +90,7 @@ export function firstKeyOf(table: Buffer, block: Place): Buffer | undefined {
   return key.length < numberBytes ? undefined : key;
 }
 
-/** Undefined when damage has left keys that LevelDB cannot have written, or in the wrong order. */
+/** Returns undefined if corruption has left keys that are invalid or out of order. */
 export function keysOf(table: Buffer, block: Place): Buffer[] | undefined {
   const content = contentOf(table, block);
   const keys = content && readEntries(content)?.map(({ key }) => key);
@@ -99,8 +99,8 @@ export function keysOf(table: Buffer, block: Place): Buffer[] | undefined {
 }
 
 /**
- * Nobody writes 2^48 times, so a sequence number whose highest byte is not zero is damaged. LevelDB's repair would continue with it,
- * and soon run out of numbers.
+ * No real database reaches 2^48 writes, so a sequence number with a nonzero high byte is corrupt. LevelDB's repair
+ * would continue from it and soon run out of sequence numbers.
  */
 const isKey = (key: Buffer): boolean =>
   key.length >= numberBytes && key[key.length - numberBytes]! <= 1 && key.at(-1) === 0;

@@ -4,11 +4,9 @@ import { scanLog } from './log-file.js';
 import { findManifest, readManifest } from './manifest.js';
 
 /**
- * Cuts a torn edit from the end of the manifest. A loss of power can leave one, and LevelDB then refuses to open the database, unless
- * the file ends with it.
- *
- * An edit is synced before the log that it replaces is removed. So if that log is missing, the edit had been durable: then this is
- * damage, and the file is left as it is.
+ * Truncates a torn edit at the end of the manifest. A power failure can leave one, and LevelDB then refuses to open the
+ * database unless the file ends with it. An edit is fsynced before the log it replaces is removed, so if that log is
+ * missing, the edit was once durable. That is corruption, and the file is left unchanged.
  */
 export async function cutTornEdit(database: string): Promise<void> {
   const names = await readdir(database);

@@ -19,7 +19,7 @@ export interface Batch {
   readonly operations: readonly Operation[];
 }
 
-/** The batches up to the first damage, as LevelDB reads them. */
+/** Returns the batches before the first corruption, as LevelDB reads them. */
 export function batchesIn(log: Buffer): Batch[] {
   const batches: Batch[] = [];
   for (const record of recordsOf(log)) {
@@ -31,7 +31,7 @@ export function batchesIn(log: Buffer): Batch[] {
   return batches;
 }
 
-/** Undefined when the record is no batch. */
+/** Returns undefined if the record is not a batch. */
 function operationsOf(record: Buffer): Operation[] | undefined {
   const operations: Operation[] = [];
   let at = 12;

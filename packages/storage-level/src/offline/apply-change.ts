@@ -23,8 +23,8 @@ export interface PlannedChange {
 }
 
 /**
- * Makes a changed copy of the database, verifies it, and replaces the database by it. Closes the survey's copy. Before that, the old
- * files are copied to the directory `copy`. Throws {@link InvalidArgumentError} when that exists.
+ * Applies the change to a copy of the database, verifies the copy, and swaps it in. First backs up the old files to the
+ * directory `copy`. Closes the survey's copy. Throws {@link InvalidArgumentError} if the backup directory exists.
  */
 export async function applyChange(
   path: string,
@@ -50,12 +50,12 @@ export async function applyChange(
       // LevelDB's repair silently omits what it cannot save.
       const wrong = (await examine(level, undefined)).problems.find(({ kind }) => kind === 'corrupt');
       if (wrong) throw new Error(`what was made to replace it is not sound (${wrong.message}), so nothing was changed`);
-      // LevelDB's repair compresses the tables. A compaction writes them again, uncompressed.
+      // Compact to rewrite the tables uncompressed, because LevelDB's repair compresses them.
       if (salvage) await level.compactRange(Buffer.alloc(0), Buffer.alloc(1, 0xff));
     } finally {
       await level.close();
     }
-    // LevelDB does not report that it could not remove an old log. If that is damaged, the next start would reject it.
+    // LevelDB does not report a failure to remove an old log. If that log is corrupt, the next startup would reject it.
     const left = (await damagedFiles(made, false)).find(({ kind }) => kind !== 'torn');
     if (left) throw new Error(`an old log could not be removed (${left.message}), so nothing was changed: try again`);
     await writeSuperblock(made, store, writes);

@@ -8,16 +8,16 @@ import { lockName } from '../leveldb/file-names.js';
 import { finishChange } from '../start/finish-change.js';
 
 /**
- * Replaces the database and the superblock by those in the directory `made`, completely or not at all (see start/finish-change.ts).
- * The caller holds the lock of the database, and keeps it.
+ * Atomically replaces the database and the superblock with those in the directory `made` (see start/finish-change.ts).
+ * The caller must hold the database lock, which is not released.
  */
 export async function changeDirectory(path: string, made: string): Promise<void> {
   const database = join(made, databaseName);
   await withContext(`sync ${made}`, async () => {
     await rm(join(database, lockName), { force: true });
     for (const name of await readdir(database)) await syncFile(join(database, name));
-    // Both databases share one lock file, so that a process that waits for the lock of the old one does not get that of the new one.
-    // The file is linked, not opened: closing a descriptor of it would release the lock.
+    // Share one lock file between both databases, so that a process waiting for the old lock cannot acquire the new
+    // one. Link the file without opening it, because closing any descriptor for it would release the lock.
     await link(join(path, databaseName, lockName), join(database, lockName));
     await syncDirectory(database);
     await syncDirectory(made);

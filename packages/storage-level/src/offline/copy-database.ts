@@ -15,11 +15,14 @@ import { savable } from '../leveldb/table-salvage.js';
 import { cutTornEdit } from '../leveldb/torn-manifest.js';
 
 /*
- * LevelDB changes a database by opening it: it drops what it cannot read of its log, and writes new tables. So the offline tools work
- * on a copy. LevelDB never changes an existing table, so links are enough for those.
+ * Opening a LevelDB database modifies it: unreadable log records are dropped and new tables are written. Offline tools
+ * therefore work on a copy. Existing tables are immutable, so they can be hard-linked.
  */
 
-/** Copies the database into a scratch directory, replacing an earlier copy, and opens it. For `salvage` see {@link copyTo}. */
+/**
+ * Copies the database to a scratch directory, replacing any earlier copy, and opens it. See {@link copyTo} for
+ * `salvage`.
+ */
 export async function openCopy(
   directory: string,
   scratch: string,
@@ -30,7 +33,9 @@ export async function openCopy(
   return copyTo(directory, place, salvage);
 }
 
-/** Copies the database to a new directory and opens it there. `salvage`: repairs the copy, for a database that cannot be opened. */
+/**
+ * Copies the database to a new directory and opens the copy. Set `salvage` to repair a database that cannot be opened.
+ */
 export async function copyTo(
   directory: string,
   place: string,
@@ -67,7 +72,7 @@ async function copyDatabase(from: string, to: string, salvage: boolean): Promise
     const [source, target] = [join(from, name), join(to, name)];
     if (salvage && isTable(name)) await salvageTable(source, target);
     else if (salvage && isLog(name)) await salvageLog(source, target);
-    // LevelDB may write new tables over those that the manifest does not name, so these are copied.
+    // Link only tables listed in the manifest. LevelDB may overwrite the others, so they must be copied.
     else if (named?.has(name) === true) await linkOrCopy(source, target);
     else await copyFile(source, target);
   }
@@ -79,7 +84,9 @@ async function salvageTable(source: string, target: string): Promise<void> {
   else await writeFile(target, savable(table));
 }
 
-/** Copies a log up to the first damage. LevelDB's repair does not verify checksums, and would take damaged writes for good ones. */
+/**
+ * Copies a log up to the first corruption. LevelDB's repair does not verify checksums and would accept corrupt writes.
+ */
 async function salvageLog(source: string, target: string): Promise<void> {
   const log = await readFile(source);
   await writeFile(target, log.subarray(0, scanLog(log, { batches: true }).damage?.offset));

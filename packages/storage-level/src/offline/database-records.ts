@@ -5,7 +5,7 @@ import { databaseName } from '../format/layout.js';
 import { decodeChunk, decodeEntry, decodeRecord, saltOf } from '../format/records.js';
 import type { GroupRecord, RootRecord, StoreRecord } from '../format/records.js';
 
-/** Lists all records of a database in the order of their keys. With a `groupId`, those of other groups are left out. */
+/** Yields all records of a database in key order. If `groupId` is given, records of other groups are skipped. */
 export async function* databaseRecords(
   level: ClassicLevel<Buffer, Buffer>,
   databaseId: string | undefined,

@@ -10,10 +10,10 @@ type Level = ClassicLevel<Buffer, Buffer>;
 
 export interface GroupFindings {
   readonly id: GroupId;
-  /** If `isRecordLost`, this is made from the entries, which then begin with entry 1. */
+  /** If `isRecordLost` is set, this is reconstructed from the entries, which must start at index 1. */
   readonly record: GroupRecord;
   readonly isRecordLost: boolean;
-  /** The last entry before the first damage. */
+  /** The last entry before the first corruption. */
   readonly sound: { readonly index: LogIndex; readonly term: Term };
   /** The highest index and the highest term that any record contains. */
   readonly highest: { readonly index: LogIndex; readonly term: Term };
@@ -82,7 +82,7 @@ export async function examineGroup(
   return { id, record, isRecordLost: false, sound, highest, isSnapshotSound };
 }
 
-/** Examines a group whose record is lost. Undefined when its log does not begin with entry 1. */
+/** Examines a group whose record is lost. Returns undefined if its log does not start at index 1. */
 export async function examineRemains(
   level: Level,
   salt: number,

@@ -56,7 +56,7 @@ export async function examine(level: Level, superblock: Superblock | undefined):
   for await (const id of ownersOf(level)) if (!groups.has(id)) lost.add(id);
   const lostGroups: GroupId[] = [];
   for (const id of lost) {
-    // If only the key was damaged, the group may have a sound record as well.
+    // If only the key was corrupted, the group may also have an intact record.
     if (groups.has(id)) {
       add(`a second record of group ${id} is damaged`);
       continue;
@@ -83,7 +83,7 @@ async function* ownersOf(level: Level): AsyncGenerator<GroupId> {
   }
 }
 
-/** Reads one record with an iterator. `get` would rely on the filters of the tables, which may be damaged. */
+/** Reads one record with an iterator, because `get` relies on table filters, which may be corrupt. */
 async function read(level: Level, salt: number, key: Buffer): Promise<unknown> {
   for await (const value of level.values({ gte: key, lte: key })) return decodeRecord(salt, key, value);
   return undefined;

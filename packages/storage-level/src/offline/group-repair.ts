@@ -8,19 +8,22 @@ import type { GroupFindings } from './examine-group.js';
 import type { GroupChange } from './rewrite.js';
 
 export interface GroupRepair extends GroupChange {
-  /** The entries that the repair removes; an end that is undefined is unknown. */
+  /** The entries that the repair removes. An undefined bound is unknown. */
   readonly lost: IndexRange | undefined;
 }
 
 export interface PlannedGroupRepair {
   readonly steps: readonly string[];
-  /** Damage that remains. */
+  /** Corruption that remains after the repair. */
   readonly left: readonly string[];
   /** Undefined when the group needs no change. */
   readonly change: GroupRepair | undefined;
 }
 
-/** `allForget`: every group may have lost something. `losesEnd`: every group may have lost its last entries. */
+/**
+ * Plans a group's repair. `allForget` means that any group may have lost data; `losesEnd` means that any group may have
+ * lost its last entries.
+ */
 export function planGroupRepair(
   group: GroupFindings,
   { allForget, losesEnd }: { readonly allForget: boolean; readonly losesEnd: boolean },
@@ -71,9 +74,11 @@ function extentOf({ id, record: { base, snapshot }, sound, isSnapshotSound }: Gr
   const { index, term } = snapshot.meta;
   const chunks = keys.chunks(snapshot.id, snapshot.id);
   const endsBeforeSnapshot = sound.index < index;
-  // A log that ends before the snapshot without being cut belongs to an interrupted installation, and cannot replace it.
+  // An untruncated log that ends before the snapshot is left over from an interrupted snapshot installation and cannot
+  // replace the snapshot.
   const isComplete = base.index === 0 && sound.index > 0 && (isCut || !endsBeforeSnapshot);
-  // An intact snapshot supersedes a log that is cut before it. With a corrupt one, entries from 1 on are still useful.
+  // An intact snapshot supersedes a log truncated before it. If the snapshot is corrupt, a log that starts at index 1
+  // is still useful.
   const isLost = isCut && endsBeforeSnapshot && (isSnapshotSound || !isComplete);
   const usable = isComplete ? 'complete' : 'partial';
   switch (chooseRepair({ log: isLost ? 'lost' : usable, snapshot: isSnapshotSound ? 'intact' : 'corrupt' })) {

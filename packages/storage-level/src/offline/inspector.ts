@@ -36,14 +36,17 @@ import type { Survey } from './survey.js';
 
 export interface InspectOptions {
   readonly directory: string;
-  /** The group to inspect. Throws `InvalidArgumentError` when the database has only others. Default: all groups, or the only one. */
+  /**
+   * The group to inspect. `InvalidArgumentError` is thrown if the database contains only other groups. Default: all
+   * groups, or the only one.
+   */
   readonly groupId?: GroupId;
 }
 
 /**
- * Opens the directory of a stopped node for the operator's tools, and completes an interrupted repair or recovery in it. Works on a
- * copy below the directory, which `close` removes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE`, and `RAFT_STORAGE_IO` when the
- * directory holds no level storage.
+ * Opens a stopped node's data directory for offline tools and completes any interrupted repair or recovery. Works on a
+ * copy inside the directory, which `close` removes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if the directory
+ * is in use, or `RAFT_STORAGE_IO` if it does not contain LevelDB storage.
  */
 export async function inspectLevelStorage(options: InspectOptions): Promise<StorageInspector> {
   const { directory } = options;
@@ -53,7 +56,7 @@ export async function inspectLevelStorage(options: InspectOptions): Promise<Stor
     throw new StorageError('RAFT_STORAGE_IO', `${directory} holds no level storage: name the directory of one`);
   }
   const path = await withContext(`find ${directory}`, () => realpath(directory));
-  // A node that starts warns if the lock cannot exclude every process. The tool need not repeat that.
+  // Suppress the warning that the lock cannot exclude every process; the node already logs it at startup.
   const release = await withContext(`lock ${path}`, () => lockDirectory(path, () => {}));
   try {
     const inspector = new LevelInspector(path, options.groupId, release);
@@ -146,7 +149,7 @@ class LevelInspector implements StorageInspector {
     const problems = problemsOf(this.#use());
     for await (const record of this.#records(undefined)) {
       records++;
-      // The examination has reported every other kind of damage.
+      // All other kinds of corruption have already been reported.
       const { offset, note } = record;
       if (hasInvalidKey(record)) problems.push(problem('corrupt', `record ${offset} is damaged: ${note}`, { offset }));
     }
@@ -227,7 +230,7 @@ class LevelInspector implements StorageInspector {
   }
 }
 
-/** Whether damage has changed the key of a record to one that no record can have. */
+/** Returns whether corruption has made a record's key invalid. */
 function hasInvalidKey({ state, kind, file }: StorageRecord): boolean {
   return state === 'damaged' && kind === 'unknown' && file === databaseName;
 }

@@ -18,9 +18,9 @@ export interface PlannedRepair {
 }
 
 /**
- * Plans what makes the database sound again. The plan reports the losses of `groupId`, or, if that is undefined, of any group.
- * `invalid` are the records whose keys are damaged. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when it is unknown whose
- * database this is.
+ * Plans the repair of a database. The plan reports data lost by `groupId`, or by any group if it is undefined.
+ * `invalid` lists the records with corrupt keys. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the database's
+ * owner cannot be determined.
  */
 export function planRepair(
   path: string,
@@ -62,7 +62,7 @@ export function planRepair(
   }
   const isEmpty = findings.groups.size === 0 && groups.length === 0 && allForget;
   if (isEmpty) steps.push('begin with an empty log, since NOTHING of it is left');
-  // The superblock does not list the groups, so its loss alone hides none.
+  // The superblock does not list the groups, so losing only the superblock cannot hide a group.
   const mayLackGroups = losesEnd || rootProblems.length > 0 || findings.lostGroups.length > 0 || isEmpty;
   if (mayLackGroups && !store.mayLackGroups) {
     steps.push('let groups without a log wait for a leader from now on, and begin no cluster: they may be lost ones');

@@ -5,7 +5,7 @@ import type { KeyRange } from '../format/keys.js';
 import { checksumOf, encodeEntry, encodeRecord, isIntact, saltOf } from '../format/records.js';
 import type { GroupRecord, StoreRecord } from '../format/records.js';
 
-/** The changes of a repair or a recovery to a group. */
+/** The changes that a repair or recovery makes to a group. */
 export interface GroupChange {
   readonly id: GroupId;
   /** The new record; undefined to remove the group. */
@@ -15,12 +15,12 @@ export interface GroupChange {
   readonly append?: { readonly entry: Entry; readonly previousTerm: Term } | undefined;
 }
 
-/** Keys that one write deletes. */
+/** The number of keys deleted per write. */
 const keysAtOnce = 1000;
 
 /**
- * Changes groups in a copy of the database, removes invalid keys and damaged records, and writes a root that matches the result. Returns
- * the new number of writes.
+ * Applies group changes to a copy of the database, removes invalid keys and corrupt records, and writes a matching root
+ * record. Returns the new write count.
  */
 export async function rewrite(
   level: ClassicLevel<Buffer, Buffer>,

@@ -13,8 +13,9 @@ export interface Scratch {
 }
 
 /**
- * Takes LevelDB's lock of a database without opening it, as opening would change it. The lock belongs to the lock file, whatever its
- * name: so an empty database with a link to that file is opened instead. Throws LevelDB's error when the database is open.
+ * Acquires a database's LevelDB lock without opening the database, which would modify it. The lock is tied to the file
+ * rather than its name, so this opens an empty database with a hard link to the lock file. Throws LevelDB's error if
+ * the database is open.
  */
 export async function lockDatabase(directory: string): Promise<Scratch> {
   // While a change is being put in place, the database may be missing. The new one has the same lock file.

@@ -16,13 +16,13 @@ import type { Scratch } from './scratch.js';
 
 /** Everything that the offline tools find in a directory. */
 export interface Survey {
-  /** Undefined when it is missing or damaged; then `superblockProblem` says so. */
+  /** Undefined if the superblock is missing or corrupt; see `superblockProblem`. */
   readonly superblock: Superblock | undefined;
   readonly superblockProblem: string | undefined;
-  /** Damage to the superblock that a start repairs by itself. */
+  /** Superblock corruption that is repaired automatically at startup. */
   readonly superblockRepairs: readonly string[];
   readonly files: readonly DamagedFile[];
-  /** Why LevelDB cannot open the database. Then `level` is a repaired copy. */
+  /** The reason LevelDB cannot open the database. If set, `level` is a repaired copy. */
   readonly unopened: string | undefined;
   /** An open copy of the database. */
   readonly level: ClassicLevel<Buffer, Buffer>;
@@ -58,7 +58,7 @@ type KnownSuperblock = Pick<Survey, 'superblock' | 'superblockProblem' | 'superb
 };
 
 async function readSuperblock(path: string): Promise<KnownSuperblock> {
-  // Without a superblock it is unknown how much was durable, as with a damaged mark.
+  // Without a superblock, the number of durable writes is unknown, as it is with a corrupt mark.
   const unknown = { superblock: undefined, superblockRepairs: [], isMarkDamaged: true };
   try {
     const found = await openSuperblock(path, 'read');
