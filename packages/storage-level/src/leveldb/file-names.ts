@@ -6,8 +6,8 @@
  *   000005.log        the latest writes                                                    log-file.ts, write-batch.ts
  *   000007.ldb        a table: older writes, in the order of their keys                    table.ts
  *   LOCK              empty; the process that has the database open holds a lock on it
- *   LOG, LOG.old      what LevelDB reports of its own work
- *   lost/             what a repair has replaced
+ *   LOG, LOG.old      LevelDB's diagnostic output
+ *   lost/             files replaced by a repair
  */
 
 export const currentName = 'CURRENT';
