@@ -9,7 +9,7 @@ import { inLanes } from './peer/lanes.js';
 import { probe } from './peer/probe.js';
 import type { PipeListener } from './pipe/pipe.js';
 import { InboundConnections } from './server/inbound.js';
-import type { TokenOptions } from './server/strangers.js';
+import type { TokenOptions } from './server/unauthenticated.js';
 
 export interface TransportStats {
   readonly peers: Readonly<Record<NodeId, PeerStats>>;
@@ -76,11 +76,11 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
       if (cause.code !== 'EADDRINUSE') {
         throw new TransportError('RAFT_TRANSPORT', `cannot listen on ${address}: ${cause.message}`, { cause });
       }
-      const message = `${address} is in use: stop the process that listens there, or choose another port`;
+      const message = `${address} is already in use: stop the process that is listening on it, or choose another port`;
       throw new TransportError('RAFT_ADDRESS_IN_USE', message, { cause });
     });
     if (this.state === 'closed')
-      throw new TransportError('RAFT_TRANSPORT', 'the transport was closed while it started');
+      throw new TransportError('RAFT_TRANSPORT', 'the transport was closed while it was starting');
     return listener.address ?? address;
   }
 

@@ -13,4 +13,4 @@ export type { ClusterToken } from './security/cluster-secret.js';
 export type { MutualTls } from './security/tls.js';
 export { openFileBudget } from './server/open-files.js';
 export type { OpenFileBudget } from './server/open-files.js';
-export type { TokenOptions } from './server/strangers.js';
+export type { TokenOptions } from './server/unauthenticated.js';

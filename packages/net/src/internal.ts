@@ -27,4 +27,4 @@ export type { Inbound, InboundConnections } from './server/inbound.js';
 export { listen, socketOptions } from './server/listener.js';
 export { maxBytesPerIteration, ServedClient } from './server/served-client.js';
 export type { ClientContext } from './server/served-client.js';
-export { isStranger, maxStrangerBytes, strangerIdleMs } from './server/strangers.js';
+export { isStranger, maxStrangerBytes, strangerIdleMs } from './server/unauthenticated.js';

@@ -101,6 +101,7 @@ export function resolveLimits<Name extends string, Own extends Record<Name, numb
 /** Throws {@link InvalidArgumentError} for a limit that is not a positive number. */
 export function checkLimits(limits: Readonly<Record<string, number>>): void {
   for (const [name, value] of Object.entries(limits)) {
-    if (!(value > 0 && value < Infinity)) throw new InvalidArgumentError(`${name} is ${value}: give a positive number`);
+    if (!(value > 0 && value < Infinity))
+      throw new InvalidArgumentError(`${name} must be a positive number, got ${value}`);
   }
 }

@@ -54,8 +54,8 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
       logger = silent,
       random = Math.random,
     } = options;
-    if (nodeId === '') throw new InvalidArgumentError('nodeId is empty: give the id of this node');
-    if (clusterId === '') throw new InvalidArgumentError('clusterId is empty: give the name of the cluster');
+    if (nodeId === '') throw new InvalidArgumentError('nodeId must not be empty');
+    if (clusterId === '') throw new InvalidArgumentError('clusterId must not be empty');
     this.#address = formatAddress(parseAddress(options.listen));
     if (advertise !== undefined) parseAddress(advertise);
     this.receivers = new Receivers(nodeId);
@@ -82,7 +82,10 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
 
   async start(): Promise<void> {
     if (this.state !== 'new') {
-      throw new TransportError('RAFT_TRANSPORT', `this transport is ${this.state} already: make a new one`);
+      throw new TransportError(
+        'RAFT_TRANSPORT',
+        `cannot start the transport: it is already ${this.state}; create a new one`,
+      );
     }
     this.state = 'started';
     this.#address = await this.listen(this.#address);

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, seededRandom } from '@raft/core';
 import type { Call, Clock } from '@raft/core';
 import { describe, expect, test } from 'vitest';
-import { LateAnswers } from '../src/client/late-answers.js';
+import { LateAnswers } from '../src/client/late-responses.js';
 import { refuseCertificate } from '../src/compat/deprecated.js';
 import { checkLimits } from '../src/limits.js';
 import { advertised, formatAddress, parseAddress } from '../src/link/address.js';

@@ -163,8 +163,8 @@ export class AcceptedConnection {
     this.#usedAt = now;
     const progress = this.#activity.check(now, isLate);
     const { silentMs, isReceiving } = progress;
-    const isPatient = isWriteBlocked(this.socket) && silentMs < blockedTimeouts * limits.silenceTimeoutMs;
-    const isSending = progress.isSending || isPatient;
+    const isInGracePeriod = isWriteBlocked(this.socket) && silentMs < blockedTimeouts * limits.silenceTimeoutMs;
+    const isSending = progress.isSending || isInGracePeriod;
     if (isReceiving && this.reportStream?.writable === true) this.reportStream.write(new Uint8Array(0));
     let isServed = false;
     for (const check of this.#checks) isServed = check(isSending || isLate, now) || isServed;
@@ -181,7 +181,7 @@ export class AcceptedConnection {
     // A stream that is waiting for the other side has its own deadline.
     if (isAwaited) return;
     if (!isServed) this.#onIdle(this.#session, now);
-    else if (this.#isPinging && !isPatient && silentMs > limits.silenceTimeoutMs - stepMs) this.socket.destroy();
+    else if (this.#isPinging && !isInGracePeriod && silentMs > limits.silenceTimeoutMs - stepMs) this.socket.destroy();
     else if (silentMs >= limits.silenceTimeoutMs / checksPerTimeout) this.#ping(this.#session);
   }
 
@@ -199,7 +199,7 @@ export class AcceptedConnection {
       for (const { stream } of anonymous) if (stream.writableEnded) stream.resume();
       return anonymous.some(({ stream }) => stream.isPaused() && !stream.readableEnded);
     }
-    const reason = `they hold ${bytes} bytes, at most ${maxAnonymousBytes} are allowed`;
+    const reason = `too much buffered data (${bytes} bytes, limit ${maxAnonymousBytes})`;
     this.#context.log('socket', 10, 'warn', `ended the anonymous calls from ${this.#name}: ${reason}`);
     for (const { stream } of anonymous) reset(stream, constants.NGHTTP2_ENHANCE_YOUR_CALM);
     return false;
@@ -231,8 +231,8 @@ export class AcceptedConnection {
     open.incompleteSince = isAwaited ? (open.incompleteSince ?? now) : undefined;
     const { silenceTimeoutMs } = this.#context.limits;
     if (now - (open.stalledSince ?? now) < silenceTimeoutMs) return isAwaited;
-    if (isUnread) this.fail(`the client does not read its answers: ${this.unsentBytes} bytes wait`);
-    else if (kind === 'bidi') this.fail(`the rest of a request did not come within ${silenceTimeoutMs} ms`);
+    if (isUnread) this.fail(`the client is not reading its responses (${this.unsentBytes} bytes pending)`);
+    else if (kind === 'bidi') this.fail(`the rest of a request did not arrive within ${silenceTimeoutMs} ms`);
     else reset(stream, constants.NGHTTP2_CANCEL);
     return true;
   }
@@ -249,7 +249,7 @@ export class AcceptedConnection {
     if (open.wasLeftOver !== true) return (open.wasLeftOver = true);
     const unread = open.stream.writableLength;
     if (unread > 0) {
-      const reason = `it has ended with ${unread} bytes of answers unread`;
+      const reason = `it ended with ${unread} bytes of unread responses`;
       this.#context.log('socket', 10, 'warn', `reset a stream from ${this.#name}: ${reason}`);
     }
     reset(open.stream, unread > 0 ? constants.NGHTTP2_CANCEL : constants.NGHTTP2_NO_ERROR);

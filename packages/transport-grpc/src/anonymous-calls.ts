@@ -55,7 +55,7 @@ function restrict(call: BaseCall): void {
   let compressed = 0;
   call.decompressMessage = (message, encoding) => {
     if (encoding === 'identity' || ++compressed <= maxCompressedMessages) return decompress(message, encoding);
-    const details = `more than ${maxCompressedMessages} compressed messages: send them without compression`;
+    const details = `more than ${maxCompressedMessages} compressed messages; send them without compression`;
     // grpc-js sends the thrown error as the call's status.
     throw Object.assign(new Error(details), { code: Status.RESOURCE_EXHAUSTED, details });
   };

@@ -24,7 +24,7 @@ export function helloMetadata({ token, ...hello }: Hello): Metadata {
   const metadata = new Metadata();
   if (token !== undefined) {
     const value = authorization(token);
-    if (value === undefined) throw new InvalidArgumentError('the token has characters that no token has, or too many');
+    if (value === undefined) throw new InvalidArgumentError('the token is too long or contains invalid characters');
     metadata.set(tokenKey, value);
   }
   metadata.set(helloKey, asBuffer(encodeHello(hello)));
@@ -45,7 +45,7 @@ export function helloFrom(metadata: Metadata, kind: Hello['kind']): VersionedHel
   const [bytes] = metadata.get(helloKey);
   const token = tokenFrom(metadata);
   if (bytes instanceof Buffer) return { ...decodeHello(bytes), token };
-  if (kind === 'peer') throw new DecodeError('a peer has to say who it is');
+  if (kind === 'peer') throw new DecodeError('a peer must send handshake metadata');
   return { version: PROTOCOL_VERSION, kind, clusterId: '', nodeId: '', targetId: '', address: '', token };
 }
 

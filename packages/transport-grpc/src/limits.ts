@@ -28,6 +28,6 @@ export function withDefaults(limits: GrpcLimits = {}): ResolvedLimits {
   const own = { maxMessageBytes: 64 * MiB, maxHeaderBytes: 65_535, maxClientReplyBytes: 64 * MiB };
   const all = resolveLimits({ ...own, ...limits }, 'maxMessageBytes');
   // The gRPC length prefix is 32 bits wide, and Node.js limits buffer sizes as well.
-  if (all.maxMessageBytes > 0x7fff_ffff) throw new InvalidArgumentError('maxMessageBytes is beyond 2 GiB: give less');
+  if (all.maxMessageBytes > 0x7fff_ffff) throw new InvalidArgumentError('maxMessageBytes must be less than 2 GiB');
   return all;
 }

@@ -24,7 +24,7 @@ const peerConnections = 256;
 /** Maximum concurrent streams per connection, including unary calls. */
 const maxStreams = 1024;
 /** Connections checked per event-loop iteration, so that checking thousands does not block other work. */
-const checksPerTurn = 32;
+const checksPerIteration = 32;
 
 /** Accepts connections and injects them into a gRPC server, so that every socket can be tracked and closed. */
 export class Listener {
@@ -125,7 +125,7 @@ export class Listener {
 
   #evictIdle(): boolean {
     const idle = this.#idle.next(this.#clients);
-    idle?.fail('it was idle, and another connection needs its place');
+    idle?.fail('evicted while idle to admit another connection');
     return idle !== undefined;
   }
 
@@ -140,7 +140,7 @@ export class Listener {
       const bytes = raw.reduce((sum, text) => sum + text.length, 0);
       if (bytes > maxHeaderBytes) {
         stream.destroy();
-        return connection.fail(`headers of ${bytes} bytes are too long: at most ${maxHeaderBytes} are allowed`);
+        return connection.fail(`the headers are too large (${bytes} bytes, limit ${maxHeaderBytes})`);
       }
       const path = headers[':path'] ?? '';
       const kind = methodKind(this.server, path);
@@ -178,7 +178,7 @@ export class Listener {
     // Iterate over a copy, so that a connection that leaves and rejoins the set while we yield is checked only once.
     for (const connection of Array.from(inUse)) {
       if (!connection.socket.destroyed) connection.check(clock.now(), isLate);
-      if (++checked % checksPerTurn === 0) await setImmediate();
+      if (++checked % checksPerIteration === 0) await setImmediate();
     }
     this.#timer = undefined;
     if (this.#byName.size > 0 && !this.#isClosed) this.#scheduleCheck();
@@ -190,5 +190,5 @@ const badClientMagic = -903;
 
 function describe({ message, errno }: NodeJS.ErrnoException): string {
   const isForeign = errno === badClientMagic;
-  return isForeign ? 'it does not speak gRPC as this server does: has it another transport, or TLS?' : message;
+  return isForeign ? 'it is not using gRPC; check that both sides use the same transport and TLS settings' : message;
 }

@@ -7,7 +7,7 @@ export const defaultCallPath = '/kv.v1.KV/Pipeline';
 export function serviceOf(path: string): string {
   const [, service] = /^\/([\w.]+)\/\w+$/.exec(path) ?? [];
   if (service === undefined) {
-    throw new InvalidArgumentError(`${JSON.stringify(path)} is no method: write /package.Service/Method`);
+    throw new InvalidArgumentError(`invalid method path ${JSON.stringify(path)}: expected /package.Service/Method`);
   }
   return service;
 }

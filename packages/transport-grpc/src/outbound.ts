@@ -122,7 +122,7 @@ export class GrpcOutbound extends Outbound {
     else this.onReply(reply);
   }
 
-  /** A peer's stream has no responses. Whatever a later version may send on it is ignored. */
+  /** A peer stream carries no responses. Messages on it are ignored for forward compatibility. */
   #onMessage(bytes: Uint8Array): void {
     this.#bytesAtMessage = this.receivedBytes;
     if (bytes.length === 0) this.#reports++;
@@ -162,8 +162,8 @@ function repliesOf(batch: Uint8Array): EncodedReply[] {
 }
 
 /**
- * Returns the numeric address that the probe reached. grpc-js would resolve the name again, in threads that the disk
- * needs, and fails with some names.
+ * Returns the numeric address that the probe reached. Given a name, grpc-js would resolve it again on the thread
+ * pool that disk I/O also uses, and it fails to resolve some names.
  */
 function targetOf({ remoteAddress = '', remotePort = 0 }: Socket): string {
   return isIPv6(remoteAddress) ? `ipv6:[${remoteAddress}]:${remotePort}` : `ipv4:${remoteAddress}:${remotePort}`;
@@ -191,7 +191,7 @@ function plain(details: string): string {
   // The probe has shown that a server is listening.
   const known = details.replace(
     handshakeFailed,
-    'it does not speak gRPC as this side does: has it another transport, or TLS?',
+    'it did not respond with gRPC; check that both sides use the same transport and TLS settings',
   );
   return known.replace(/ \(\d{4}-[\d-]+T[\d:.]+Z\)/g, '').replace(/\. Resolution note: $/, '');
 }

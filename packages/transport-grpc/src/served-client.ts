@@ -143,7 +143,7 @@ export class GrpcServedClient extends ServedClient {
   }
 
   #dropSlowClient(): void {
-    this.#fault ??= `the client does not read its answers: ${this.pendingBytes} bytes wait`;
+    this.#fault ??= `the client is not reading its responses (${this.pendingBytes} bytes pending)`;
     this.close();
     this.#link.connection?.socket.destroy();
   }

@@ -31,7 +31,7 @@ function createChannel(hub: Hub, client: string, maxPendingBytes: number, addres
       if (pendingBytes > 0 && pendingBytes + payload.length > maxPendingBytes) {
         throw new ChannelError(
           'RAFT_CHANNEL_BUSY',
-          `${pendingBytes} bytes wait for ${address}: wait for answers`,
+          `too many pending requests to ${address} (${pendingBytes} bytes in flight); wait for responses`,
           'no',
         );
       }
@@ -39,7 +39,7 @@ function createChannel(hub: Hub, client: string, maxPendingBytes: number, addres
       pendingBytes += payload.length;
       exchanges.add(own);
       try {
-        return await own.answer;
+        return await own.response;
       } finally {
         pendingBytes -= payload.length;
         exchanges.delete(own);

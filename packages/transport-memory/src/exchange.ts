@@ -4,7 +4,7 @@ import type { Endpoint, Hub } from './hub.js';
 
 /** A request and its response. */
 export interface Exchange {
-  readonly answer: Promise<Uint8Array>;
+  readonly response: Promise<Uint8Array>;
   /** Fails the request at the client, and cancels the server's call. */
   cancel(code: ChannelErrorCode, message: string): void;
 }
@@ -26,16 +26,16 @@ export function exchange(
   const { timeoutMs = defaultTimeoutMs, signal, caller } = options;
   let arrived = false;
   let server: { readonly endpoint: Endpoint; readonly call: Call } | undefined;
-  let resolve!: (answer: Uint8Array) => void;
+  let resolve!: (response: Uint8Array) => void;
   let reject!: (error: ChannelError) => void;
   let settled = false;
-  const answer = new Promise<Uint8Array>((onAnswer, onError) => {
-    resolve = onAnswer;
+  const response = new Promise<Uint8Array>((onResponse, onError) => {
+    resolve = onResponse;
     reject = onError;
   });
 
   const timer = clock.setTimer(clock.now() + timeoutMs, () =>
-    cancel('RAFT_TIMEOUT', `${address} did not answer within ${Math.round(timeoutMs)} ms`),
+    cancel('RAFT_TIMEOUT', `${address} did not respond within ${Math.round(timeoutMs)} ms`),
   );
   const aborted = (): void => cancel('RAFT_ABORTED', 'the request was aborted');
   let unwatch: (() => void) | undefined;
@@ -78,7 +78,7 @@ export function exchange(
   function arrive(): void {
     if (settled) return;
     const endpoint = hub.endpoints.get(address);
-    if (endpoint === undefined) return fail('RAFT_CHANNEL_LOST', `nobody listens at ${address}`);
+    if (endpoint === undefined) return fail('RAFT_CHANNEL_LOST', `nothing is listening on ${address}`);
     arrived = true;
     if (!hub.clientConnected(client, endpoint.nodeId)) return;
     /** Completes the call at most once. The response is lost if the link from the server to the client is cut. */
@@ -104,5 +104,5 @@ export function exchange(
     if (signal !== undefined) unwatch = onAbort(signal, aborted);
     clock.defer(arrive);
   }
-  return { answer, cancel };
+  return { response, cancel };
 }

@@ -16,11 +16,11 @@ export interface Faults {
 export function checkFaults(faults: Faults): Faults {
   for (const name of ['dropRate', 'duplicateRate', 'reorderRate'] as const) {
     const rate = faults[name] ?? 0;
-    if (!(rate >= 0 && rate <= 1)) throw new InvalidArgumentError(`${name} is ${rate}: give a number from 0 to 1`);
+    if (!(rate >= 0 && rate <= 1)) throw new InvalidArgumentError(`${name} must be a number from 0 to 1, got ${rate}`);
   }
   const { min, max } = faults.delayMs ?? { min: 0, max: 0 };
   if (!(min >= 0 && max >= min && max < Infinity)) {
-    throw new InvalidArgumentError(`delayMs is ${min} to ${max}: give finite 0 <= min <= max`);
+    throw new InvalidArgumentError(`delayMs must be finite with 0 <= min <= max, got min ${min} and max ${max}`);
   }
   return faults;
 }

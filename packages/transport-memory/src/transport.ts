@@ -32,7 +32,7 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
       for (const receiver of receivers.values()) receiver.peerUp?.(peer);
     },
     call(call, lost) {
-      if (onCall === undefined) return call.fail(`node ${nodeId} serves no clients`);
+      if (onCall === undefined) return call.fail(`node ${nodeId} does not serve clients`);
       calls.add(lost);
       onCall(call);
     },
@@ -62,13 +62,13 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
       if (state !== 'new')
         throw new TransportError(
           'RAFT_TRANSPORT',
-          `the transport of node ${nodeId} is ${state} already: make a new one`,
+          `cannot start the transport of node ${nodeId}: it is already ${state}; create a new one`,
         );
       for (const name of names) {
         if (hub.endpoints.has(name)) {
           throw new TransportError(
             'RAFT_ADDRESS_IN_USE',
-            `${name} is on this network already: close its transport first`,
+            `${name} is already on this network: close its transport first`,
           );
         }
       }
@@ -80,7 +80,7 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
       onCall = handler;
     },
     attach(group, receiver) {
-      if (receivers.has(group)) throw new InvalidArgumentError(`group ${group} is attached already: detach it first`);
+      if (receivers.has(group)) throw new InvalidArgumentError(`group ${group} is already attached: detach it first`);
       receivers.set(group, receiver);
     },
     detach: (group) => void receivers.delete(group),

@@ -36,17 +36,17 @@ export class Connection {
    * After this many bytes, reading pauses until the next event-loop iteration. Node.js reads up to 2 MiB at a time from
    * each connection, which can be thousands of requests, and all other I/O would wait behind them.
    */
-  maxBytesPerTurn: number = Infinity;
-  #bytesInTurn = 0;
+  maxBytesPerIteration: number = Infinity;
+  #bytesInIteration = 0;
   /** Whether reading is paused until the next event-loop iteration. */
-  #isResting = false;
+  #isYielding = false;
   #isPaused = false;
   /** Closes the connection if receiving one frame, or a write that makes no progress, takes longer than this. */
   frameTime: { readonly timeoutMs: number; readonly clock: Clock } | undefined;
   /** When reading of the incomplete frame started. */
   #frameSince: number | undefined;
   /** The last observed {@link progress} while bytes were unsent, and when it was first observed. */
-  #standstill: { readonly progress: number; readonly since: number } | undefined;
+  #stall: { readonly progress: number; readonly since: number } | undefined;
   #pauseCheck: Timer | undefined;
   #report: (() => void) | undefined;
 
@@ -124,7 +124,7 @@ export class Connection {
     this.#frameSince = undefined;
     // Restart the stall timeout, because no more data may arrive to restart it.
     this.#socket.setTimeout(this.#socket.timeout ?? 0);
-    if (!this.#isResting) this.#socket.resume();
+    if (!this.#isYielding) this.#socket.resume();
   }
 
   /**
@@ -190,12 +190,12 @@ export class Connection {
     this.#pauseCheck?.cancel();
   }
 
-  #restUntilNextTurn(): void {
-    this.#isResting = true;
+  #yieldToEventLoop(): void {
+    this.#isYielding = true;
     this.#socket.pause();
     setImmediate(() => {
-      this.#isResting = false;
-      this.#bytesInTurn = 0;
+      this.#isYielding = false;
+      this.#bytesInIteration = 0;
       if (!this.#isPaused) this.#socket.resume();
     });
   }
@@ -212,13 +212,16 @@ export class Connection {
    * Closes the connection if writes have been stalled for too long. Incoming data postpones {@link onStall}, because on
    * a slow link it may be the only evidence that the other side is reading. This check bounds that delay.
    */
-  #checkStandstill(): void {
+  #checkWriteStall(): void {
     if (this.frameTime === undefined || this.unsentBytes === 0) return;
     const { timeoutMs, clock } = this.frameTime;
     const { progress } = this;
-    if (this.#standstill?.progress !== progress) this.#standstill = { progress, since: clock.now() };
-    if (clock.now() - this.#standstill.since <= timeoutMs) return;
-    this.destroy({ reason: `it has read nothing for ${timeoutMs} ms: ${this.unsentBytes} bytes wait`, fault: true });
+    if (this.#stall?.progress !== progress) this.#stall = { progress, since: clock.now() };
+    if (clock.now() - this.#stall.since <= timeoutMs) return;
+    this.destroy({
+      reason: `it has not read any data for ${timeoutMs} ms (${this.unsentBytes} bytes pending)`,
+      fault: true,
+    });
   }
 
   /**
@@ -231,19 +234,19 @@ export class Connection {
     this.#pauseCheck = clock.setTimer(clock.now() + timeoutMs / checksPerTimeout, () => {
       this.#pauseCheck = undefined;
       if (!this.#isPaused) return;
-      this.#checkStandstill();
+      this.#checkWriteStall();
       this.#checkWhilePaused();
     });
   }
 
   #onData(chunk: Buffer): void {
     if (!this.#reading) return;
-    this.#bytesInTurn += chunk.length;
-    if (this.#bytesInTurn >= this.maxBytesPerTurn && !this.#isResting) this.#restUntilNextTurn();
+    this.#bytesInIteration += chunk.length;
+    if (this.#bytesInIteration >= this.maxBytesPerIteration && !this.#isYielding) this.#yieldToEventLoop();
     try {
       this.#reader.push(chunk);
       if (this.#reader.isPartial) this.#checkFrameTime();
-      this.#checkStandstill();
+      this.#checkWriteStall();
       if (this.#reading && this.#reader.isPartial) this.#report?.();
     } catch (error) {
       if (!(error instanceof FrameError || error instanceof DecodeError)) throw error;

@@ -102,15 +102,14 @@ export class FrameReader {
   #lengthOf(header: Uint8Array, at: number): number {
     const length = readUint32(header, at);
     if (length > this.maxFrameBytes) {
-      throw new FrameError(`a frame of ${length} bytes is announced, at most ${this.maxFrameBytes} are accepted`);
+      throw new FrameError(`frame too large (${length} bytes, limit ${this.maxFrameBytes})`);
     }
     return length;
   }
 
   #emit(header: Uint8Array, at: number, payload: Uint8Array): void {
     const kind = header[at + 4] as number;
-    if (frameChecksum(kind, payload) !== readUint32(header, at + 5))
-      throw new FrameError('the checksum of a frame is wrong');
+    if (frameChecksum(kind, payload) !== readUint32(header, at + 5)) throw new FrameError('frame checksum mismatch');
     this.#onFrame(kind, payload);
   }
 }

@@ -50,14 +50,14 @@ export class TcpInbound implements Inbound {
       frame: (kind, payload) => {
         if (this.#hello !== undefined) return this.#onFrame(this.#hello, kind, payload);
         deadline.cancel();
-        if (kind !== FrameKind.hello) throw new FrameError(`a frame of kind ${kind} instead of a handshake`);
+        if (kind !== FrameKind.hello) throw new FrameError(`expected a handshake, got a frame of kind ${kind}`);
         this.#hello = inbound.handshake(this, () => decodeHello(payload));
         if (this.#hello === undefined) this.finish('the handshake was rejected or was a probe');
       },
       closed: ({ reason, fault }) => {
         deadline.cancel();
         this.#client?.close();
-        const cause = speaksTls ? 'it speaks TLS, and this server does not' : reason;
+        const cause = speaksTls ? 'it uses TLS, but this server does not' : reason;
         inbound.closed(this, fault === true ? cause : undefined);
       },
     });
@@ -107,7 +107,7 @@ export class TcpInbound implements Inbound {
     if (kind === FrameKind.envelope && hello.kind === 'peer') this.#context.inbound.receive(hello.nodeId, payload);
     else if (kind === FrameKind.calls && this.#client !== undefined) this.#client.receive(payload);
     else if (kind === FrameKind.ping) this.#onPing();
-    else throw new FrameError(`a frame of kind ${kind} does not belong here`);
+    else throw new FrameError(`unexpected frame of kind ${kind}`);
   }
 
   /** Pings that arrive together share one pong. */

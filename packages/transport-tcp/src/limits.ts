@@ -23,6 +23,6 @@ export function withDefaults(limits: TcpLimits = {}): ResolvedLimits {
   const own = { maxFrameBytes: 64 * MiB, maxHeaderBytes: maxHelloBytes, maxClientReplyBytes: 256 * MiB };
   const all = resolveLimits({ ...own, ...limits }, 'maxFrameBytes');
   // The length field in the frame header is 32 bits wide.
-  if (all.maxFrameBytes > 0xffff_ffff) throw new InvalidArgumentError('maxFrameBytes is beyond 4 GiB: give less');
+  if (all.maxFrameBytes > 0xffff_ffff) throw new InvalidArgumentError('maxFrameBytes must be less than 4 GiB');
   return all;
 }

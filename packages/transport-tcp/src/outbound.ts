@@ -23,7 +23,9 @@ export class TcpOutbound extends Outbound {
       frame: (kind, payload) => this.#onFrame(kind, payload),
       closed: (end) =>
         this.onClosed(
-          speaksHttp2 ? { ...end, reason: 'it speaks gRPC, and this side tcp', failure: 'otherTransport' } : end,
+          speaksHttp2
+            ? { ...end, reason: 'it uses the grpc transport, but this side uses tcp', failure: 'otherTransport' }
+            : end,
         ),
     });
     socket.once(options.tls === undefined ? 'connect' : 'secureConnect', () =>
@@ -72,12 +74,12 @@ export class TcpOutbound extends Outbound {
     const { limits, clock, replied } = this.options;
     if (this.state === 'handshake') {
       if (kind !== FrameKind.helloReply)
-        throw new FrameError(`a frame of kind ${kind} instead of the answer to the handshake`);
+        throw new FrameError(`expected a handshake reply, got a frame of kind ${kind}`);
       this.#connection.maxFrameBytes = limits.maxEnvelopeBytes;
       this.#connection.reportReceiving(FrameKind.ping, clock, limits.silenceTimeoutMs);
       this.onReply(decodeHelloReply(payload));
     } else if (kind === FrameKind.replies && replied !== undefined) replied(decodeReplies(ownBytes(payload)));
-    else if (kind !== FrameKind.pong) throw new FrameError(`a frame of kind ${kind} does not belong here`);
+    else if (kind !== FrameKind.pong) throw new FrameError(`unexpected frame of kind ${kind}`);
   }
 }
 

@@ -30,7 +30,7 @@ export class TcpServedClient extends ServedClient {
     this.#writer = new FrameWriter(connection, () => this.flush(targetEnvelopeBytes));
     // The lower limit also applies to a node without a token, which only sends status requests.
     if (!context.hasValidToken) connection.maxFrameBytes = Math.min(this.limits.maxEnvelopeBytes, maxStrangerBytes);
-    connection.maxBytesPerTurn = maxBytesPerIteration;
+    connection.maxBytesPerIteration = maxBytesPerIteration;
     connection.onStall(this.limits.silenceTimeoutMs, () => this.#onStall());
     connection.onDrain(() => this.#writer.flush());
   }
@@ -74,14 +74,14 @@ export class TcpServedClient extends ServedClient {
     const pending = bytes > smallResponseBytes ? this.pendingBytes : 0;
     const tooLarge = super.validateResponse(bytes);
     if (tooLarge !== undefined || pending === 0 || pending + bytes <= this.#maxReplyBytes) return tooLarge;
-    return `${pending} bytes of answers wait to be read: ask for less at a time`;
+    return `too many unread responses (${pending} bytes); request less data at a time`;
   }
 
   #onStall(): void {
     const reason =
       this.unsentBytes > 0
-        ? `the client does not read its answers: ${this.unsentBytes} bytes wait`
-        : `the rest of a request did not come within ${this.limits.silenceTimeoutMs} ms`;
+        ? `the client is not reading its responses (${this.unsentBytes} bytes pending)`
+        : `the rest of a request did not arrive within ${this.limits.silenceTimeoutMs} ms`;
     this.#connection.destroy({ reason, fault: true });
   }
 }

@@ -46,7 +46,7 @@ class Tcp extends FramedTransport implements TcpTransport {
     const { nodeId, clock = systemClock(), logger = silent } = options;
     const limits = withDefaults(options.limits);
     const tls = options.tls && new TlsIdentity(options.tls, logger);
-    const onCall: CallHandler = options.onCall ?? ((call) => call.fail(`node ${nodeId} serves no clients`));
+    const onCall: CallHandler = options.onCall ?? ((call) => call.fail(`node ${nodeId} does not serve clients`));
     super(options, { limits, clock, tls, connect: (dialOptions) => new TcpOutbound(dialOptions) }, onCall);
     this.connector = () => tcpConnector(memberOptions(options));
     this.#limits = limits;

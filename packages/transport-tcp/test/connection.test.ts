@@ -9,7 +9,7 @@ test('what arrives at once is read in several turns of the event loop, and not w
   const socket = Object.assign(new Duplex({ read() {}, write() {} }), { setTimeout() {} });
   let frames = 0;
   const connection = new Connection(socket as unknown as Socket, 1024, { frame: () => frames++, closed() {} });
-  connection.maxBytesPerTurn = 4000;
+  connection.maxBytesPerIteration = 4000;
   await nextTurn();
   for (let i = 0; i < 24; i++) socket.push(frame(4, new Uint8Array(1000)));
   const read = [frames];

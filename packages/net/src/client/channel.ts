@@ -12,9 +12,9 @@ import { Requests } from './requests.js';
 export interface ChannelContext extends Dialer {
   readonly hello: (token: string | undefined) => Hello;
   readonly maxRequests: number;
-  /** What each request counts toward the limits of the queue and of a batch, in addition to its payload. */
+  /** Per-request overhead in bytes, which counts toward the queue and batch limits. */
   readonly headerBytes: number;
-  /** Whether a write is cheap enough to send part of a burst of requests before the rest exists. */
+  /** Whether writes are cheap enough to flush a burst of requests in several parts. */
   readonly splitsBursts: boolean;
   readonly logger: Logger;
   readonly random: Random;

@@ -1,7 +1,7 @@
 import { BusyMap, ChannelError, onAbort } from '@raft/core';
 import type { Address, ChannelErrorCode, ChannelFailure, Clock, RequestOptions, Timer } from '@raft/core';
 import type { EncodedCall } from '@raft/proto';
-import { LateAnswers } from './late-answers.js';
+import { LateAnswers } from './late-responses.js';
 import { maxBatchCalls } from '../server/call-batch.js';
 import { targetEnvelopeBytes } from '../limits.js';
 
@@ -18,11 +18,11 @@ const slowestBytesPerMs = 32;
  * A large transfer is considered stalled after this long without progress. This is also how long the server has to
  * respond after an upload.
  */
-const standstillMs = 5000;
+const stallMs = 5000;
 /** Minimum bytes that count as progress. Pings and pongs add up to less than this within `standstillMs`. */
 const minMovedBytes = 1024;
 /** The server sends responses above this size in order, subject to backpressure. Smaller ones can overtake them. */
-const shortAnswerBytes = 4096;
+const smallResponseBytes = 4096;
 const noPayload = new Uint8Array(0);
 
 interface Counts {
@@ -30,7 +30,7 @@ interface Counts {
   readonly reports: number;
 }
 
-interface Progress {
+interface TransferProgress {
   /** The connection's counters at the last observed progress, or at the first check if there was none. */
   counts: Counts;
   movedAt: number;
@@ -51,10 +51,10 @@ interface Request {
   readonly movingDeadline: number;
   /** When to start sampling the connection for this request. Detecting progress takes two samples. */
   readonly watchFrom: number;
-  progress: Progress | undefined;
+  progress: TransferProgress | undefined;
   readonly timeoutMs: number;
   readonly onLateAnswer: RequestOptions['onLateAnswer'];
-  readonly resolve: (answer: Uint8Array) => void;
+  readonly resolve: (response: Uint8Array) => void;
   readonly reject: (error: ChannelError) => void;
   /** Stops listening to the caller's signal. */
   stopListening: (() => void) | undefined;
@@ -95,8 +95,8 @@ export class Requests {
   #cancels: EncodedCall[] = [];
   #lastId = 0;
   /** The highest request IDs that got any response, and a large response, since the last deadline check. */
-  #answeredId = 0;
-  #longAnsweredId = 0;
+  #respondedId = 0;
+  #largeRespondedId = 0;
   #timer: { readonly at: number; readonly handle: Timer } | undefined;
 
   constructor(context: RequestsContext) {
@@ -173,8 +173,8 @@ export class Requests {
 
   /** Handles a response. A missing payload means that the server rejected the request, and `error` is the reason. */
   receive(id: number, payload: Uint8Array | undefined, error: string | undefined): void {
-    if (id > this.#answeredId) this.#answeredId = id;
-    if ((payload?.length ?? 0) > shortAnswerBytes) this.#longAnsweredId = Math.max(this.#longAnsweredId, id);
+    if (id > this.#respondedId) this.#respondedId = id;
+    if ((payload?.length ?? 0) > smallResponseBytes) this.#largeRespondedId = Math.max(this.#largeRespondedId, id);
     // The ID is unknown if the caller has stopped waiting.
     const request = this.#requests.get(id);
     if (request !== undefined) this.#settle(request);
@@ -236,7 +236,7 @@ export class Requests {
       // link. Later requests are queued behind the upload, so they are extended too.
       const { upload, watchFrom } = request;
       isSending ||= upload !== undefined && bytes > upload.receivedBefore && now < upload.endsAt;
-      const isMoving = watchFrom <= now && now - this.#movedAt(request, counts, isReceiving, isSending) < standstillMs;
+      const isMoving = watchFrom <= now && now - this.#movedAt(request, counts, isReceiving, isSending) < stallMs;
       if (request.deadline <= now && (isMoving || isReceiving || isSending)) {
         request.deadline = Math.min(isMoving ? request.movingDeadline : request.lastDeadline, now + receivingStepMs);
       }
@@ -245,13 +245,13 @@ export class Requests {
         this.#fail(
           request,
           'RAFT_TIMEOUT',
-          `bytes were still moving to or from ${address}: raise the timeout`,
+          `timed out while still transferring data to or from ${address}: raise the timeout`,
           'stillMoving',
         );
-      else this.#fail(request, 'RAFT_TIMEOUT', `${address} gave no answer within ${Math.round(request.timeoutMs)} ms`);
+      else this.#fail(request, 'RAFT_TIMEOUT', `${address} did not respond within ${Math.round(request.timeoutMs)} ms`);
     }
-    this.#answeredId = 0;
-    this.#longAnsweredId = 0;
+    this.#respondedId = 0;
+    this.#largeRespondedId = 0;
     this.#setTimer(Math.max(next, now + deadlineStepMs));
   }
 
@@ -266,8 +266,8 @@ export class Requests {
       request.progress = { counts, movedAt: -Infinity, hasArrived: false, isOvertaken: false };
       return -Infinity;
     }
-    progress.hasArrived ||= this.#answeredId > request.id;
-    progress.isOvertaken ||= this.#longAnsweredId > request.id;
+    progress.hasArrived ||= this.#respondedId > request.id;
+    progress.isOvertaken ||= this.#largeRespondedId > request.id;
     const { bytes, reports } = progress.counts;
     const hasMoved =
       (isReceiving && counts.bytes - bytes >= minMovedBytes) ||

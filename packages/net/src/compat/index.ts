@@ -1,5 +1,5 @@
 // The exports of the deprecated entry point `@raft/proto/transport`. Do not add to this list.
-export { LateAnswers } from '../client/late-answers.js';
+export { LateAnswers } from '../client/late-responses.js';
 export { clientHellos } from '../client/member-client.js';
 export type { ClientIdentity, ConnectorMember } from '../client/member-client.js';
 export { Requests } from '../client/requests.js';
@@ -51,5 +51,5 @@ export { openFileBudget } from '../server/open-files.js';
 export type { OpenFileBudget } from '../server/open-files.js';
 export { ServedCalls } from '../server/served-calls.js';
 export type { CallEnded } from '../server/served-calls.js';
-export { isStranger, maxStrangerBytes, strangerIdleMs } from '../server/strangers.js';
-export type { TokenOptions } from '../server/strangers.js';
+export { isStranger, maxStrangerBytes, strangerIdleMs } from '../server/unauthenticated.js';
+export type { TokenOptions } from '../server/unauthenticated.js';

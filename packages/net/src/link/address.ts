@@ -12,7 +12,7 @@ export function parseAddress(address: Address): HostPort {
   const host = ipv6 ?? name;
   const port = Number(digits);
   if (host === undefined || port > 65_535) {
-    throw new InvalidArgumentError(`address ${JSON.stringify(address)} is malformed: write host:port or [ipv6]:port`);
+    throw new InvalidArgumentError(`invalid address ${JSON.stringify(address)}: expected host:port or [ipv6]:port`);
   }
   return { host, port };
 }

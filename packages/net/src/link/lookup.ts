@@ -42,24 +42,24 @@ export class HostLookup {
   /** Resolves a name. Rejects with the system resolver's error. */
   async find(name: string): Promise<Addresses> {
     const { clock } = this.#sources;
-    const answer = this.#lookUpOnce(name);
+    const result = this.#lookUpOnce(name);
     const slow = Symbol('slow');
     let stop = (): void => {};
     const timeout = new Promise<typeof slow>((resolve) => {
       const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve(slow));
       stop = () => timer.cancel();
     });
-    const first = await Promise.race([answer, timeout]).finally(stop);
+    const first = await Promise.race([result, timeout]).finally(stop);
     if (first !== slow) return first;
     // Query the name servers even if an address is cached, because it may change while the system resolver hangs.
     const before = this.#known.get(name);
     const fallback = this.#sources.servers(name).then((addresses) => {
-      const hasSystemAnswered = this.#inFlight.get(name) !== answer && this.#known.get(name) !== before;
-      return hasSystemAnswered ? addresses : this.#remember(name, addresses);
+      const hasSystemResult = this.#inFlight.get(name) !== result && this.#known.get(name) !== before;
+      return hasSystemResult ? addresses : this.#remember(name, addresses);
     });
     fallback.catch(() => {});
     // The system resolver's result is authoritative, if it ever arrives.
-    return this.#known.get(name) ?? Promise.any([answer, fallback]).catch(() => answer);
+    return this.#known.get(name) ?? Promise.any([result, fallback]).catch(() => result);
   }
 
   #remember(name: string, addresses: Addresses): Addresses {
@@ -72,11 +72,11 @@ export class HostLookup {
   #lookUpOnce(name: string): Promise<Addresses> {
     const present = this.#inFlight.get(name);
     if (present !== undefined) return present;
-    const answer = this.#lookUp(name).finally(() => this.#inFlight.delete(name));
-    this.#inFlight.set(name, answer);
+    const result = this.#lookUp(name).finally(() => this.#inFlight.delete(name));
+    this.#inFlight.set(name, result);
     // Avoid an unhandled rejection if all callers have already continued with a fallback result.
-    answer.catch(() => {});
-    return answer;
+    result.catch(() => {});
+    return result;
   }
 
   async #lookUp(name: string): Promise<Addresses> {

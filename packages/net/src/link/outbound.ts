@@ -9,7 +9,7 @@ import { dialEither } from './dial-either.js';
 import { Liveness } from './liveness.js';
 import type { NextMessage } from './writer.js';
 
-/** What all outbound connections of a transport or connector share. */
+/** Settings shared by all outbound connections of a transport or connector. */
 export interface Dialer {
   readonly limits: Limits;
   readonly clock: Clock;
@@ -78,10 +78,10 @@ export abstract class Outbound {
     return this.receivedBytes;
   }
 
-  /** Returns a writer of a client's batches of calls. */
+  /** Returns a writer for a client's call batches. */
   abstract writer(next: NextMessage): PeerWriter;
 
-  /** Returns a writer of a peer's envelopes. */
+  /** Returns a writer for a peer's envelopes. */
   envelopeWriter(source: EnvelopeSource): PeerWriter {
     return this.writer(() => source.next());
   }

@@ -19,14 +19,14 @@ export async function resolveWithoutThread(name: string): Promise<readonly Looku
   const [, ...domains] = (await linesOf('/etc/resolv.conf')).findLast(([key]) => key === 'search') ?? [];
   const searched = domains.map((domain) => `${name}.${domain}`);
   for (const candidate of name.includes('.') ? [name, ...searched] : [...searched, name]) {
-    const found = await askNameServers(candidate);
+    const found = await queryNameServers(candidate);
     if (found !== undefined) return found;
   }
-  throw new Error(`no name server knows ${name}`);
+  throw new Error(`cannot resolve ${name}: host not found`);
 }
 
 /** Returns undefined if the name does not exist. Rejects if the name servers do not respond. */
-async function askNameServers(name: string): Promise<LookupAddress[] | undefined> {
+async function queryNameServers(name: string): Promise<LookupAddress[] | undefined> {
   const resolver = new Resolver({ timeout: 1000, tries: 2 });
   return Promise.any([
     resolver.resolve4(name).then((addresses) => addresses.map((address) => ({ address, family: 4 }))),

@@ -1,5 +1,5 @@
 import type { Clock, Logger, LogLevel } from '@raft/core';
-import { Repetitions } from './repetitions.js';
+import { LogBackoff } from './log-backoff.js';
 
 /**
  * Logs at most `perSecond` lines per second for each topic. The next line that is logged reports the number of
@@ -23,10 +23,10 @@ const seldomPerSecond = 10;
 /** Returns a rate-limited log, so that remote processes cannot flood the logger. */
 export function throttledLog(logger: Logger, clock: Clock): ThrottledLog {
   const windows = new Map<string, { from: number; lines: number; omitted: number }>();
-  const repetitions = new Repetitions(clock, maxTopics);
+  const backoff = new LogBackoff(clock, maxTopics);
   const write: ThrottledLog = (topic, perSecond, level, message, fields) => {
     if (perSecond === 'seldom') {
-      const omitted = repetitions.due(topic);
+      const omitted = backoff.due(topic);
       if (omitted === undefined) return;
       return write('seldom', seldomPerSecond, level, message, omitted > 0 ? { ...fields, omitted } : fields);
     }

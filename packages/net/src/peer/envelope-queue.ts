@@ -101,13 +101,16 @@ export class EnvelopeQueue {
     // Give urgent messages extra capacity, so that large messages cannot crowd them out.
     const limit = isUrgent ? maxQueuedBytes * (1 + urgentShare) : maxQueuedBytes;
     if (waiting + bytes > limit) {
-      this.#drop(1, `${waiting} bytes wait already, at most ${limit} may`);
+      this.#drop(1, `the send queue is full (${waiting} bytes queued, limit ${limit})`);
       return false;
     }
     // Limit snapshot chunks, so that they cannot crowd out heartbeats.
     const { chunkBytes } = this.#bulk;
     if (message.type === 'installSnapshot' && chunkBytes > 0 && chunkBytes + bytes > maxQueuedBytes / 4) {
-      this.#drop(1, `${chunkBytes} bytes of snapshots wait already, at most a quarter of ${maxQueuedBytes} may`);
+      this.#drop(
+        1,
+        `too many snapshot chunks are queued (${chunkBytes} bytes, limit is a quarter of ${maxQueuedBytes})`,
+      );
       return false;
     }
     (isUrgent ? this.#urgent : this.#bulk).add(group, message, bytes);
@@ -172,7 +175,7 @@ export class EnvelopeQueue {
       if (envelope.length <= limits.maxEnvelopeBytes) return envelope;
       this.#drop(
         messages.length,
-        `${envelope.length} bytes are more than one may have; raise ${limits.maxEnvelopeName}`,
+        `an envelope of ${envelope.length} bytes is too large; raise ${limits.maxEnvelopeName}`,
       );
     } catch (error) {
       // The message contains a number above 2^53 - 1 or nonconsecutive entries, so no receiver could decode it.

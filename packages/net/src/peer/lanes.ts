@@ -33,7 +33,7 @@ export function inLanes(dial: LaneDial): PeerDial {
           const isFirst = firstEnd === undefined;
           firstEnd ??= end;
           if (open > 0) {
-            // One connection alone is useless. While finishing, though, each still sends its messages.
+            // Close the other connection too, unless this is a graceful close and it is still flushing its messages.
             if (isFirst && !isFinishing) for (const other of links) if (other !== link) other.destroy(end.reason);
             return;
           }

@@ -172,7 +172,7 @@ export class Peer {
     this.#stopWriting();
     if (this.#link === undefined) return this.retryNow();
     this.#moving = true;
-    this.#link.destroy('it moved');
+    this.#link.destroy('the peer address changed');
   }
 
   /** Skips the remaining backoff and connects now, for example because the peer is known to be reachable. */
@@ -219,7 +219,7 @@ export class Peer {
     this.#openedAt = this.#context.clock.now();
     this.#failed.clear();
     this.#foundAt = this.#address;
-    const instead = this.#address === this.#named ? '' : `: it is not at ${this.#named}, where it should be`;
+    const instead = this.#address === this.#named ? '' : ` instead of its configured address ${this.#named}`;
     this.#log('info', 'peer_connected', `connected to peer ${this.id} at ${this.#address}${instead}`);
     this.#lastWarning = undefined;
     writer.flush();
@@ -268,11 +268,11 @@ export class Peer {
 
   #warn(end: LinkEnd): void {
     const what = end.opened ? 'lost the connection to' : end.refused ? 'refused by' : 'cannot reach';
-    const failures = [...this.#failed].map(([address, reason]) => `${address} (${reason})`).join(' nor at ');
+    const failures = [...this.#failed].map(([address, reason]) => `${address} (${reason})`).join(' or at ');
     const warning =
       this.#failed.size > 1
-        ? `cannot reach peer ${this.id} at ${failures}; trying again; if it has moved, enter its new address (in raft-client: members move ${this.id}=HOST:PORT)`
-        : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; trying again`;
+        ? `cannot reach peer ${this.id} at ${failures}; retrying; if it has moved, update its address (raft-client members move ${this.id}=HOST:PORT)`
+        : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; retrying`;
     if (warning === this.#lastWarning) return;
     this.#lastWarning = warning;
     this.#log('warn', 'peer_unreachable', warning);
@@ -280,7 +280,7 @@ export class Peer {
 
   #log(level: 'info' | 'warn', event: string, message: string): void {
     if (this.#shortLived > maxShortLived)
-      this.#context.log(`${this.id} comes and goes: ${message}`, 'seldom', level, message, { event });
+      this.#context.log(`${this.id} is flapping: ${message}`, 'seldom', level, message, { event });
     else this.#context.log(`peer ${this.id}`, 10, level, message, { event });
   }
 }

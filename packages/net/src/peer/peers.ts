@@ -132,7 +132,7 @@ export class Peers {
       this.#selfReported.set(id, address);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#context.log('learn', 1, 'warn', `cannot answer peer ${JSON.stringify(id)} where it says it is: ${reason}`);
+      this.#context.log('learn', 1, 'warn', `ignoring the advertised address of peer ${JSON.stringify(id)}: ${reason}`);
     }
   }
 

@@ -24,7 +24,7 @@ export function probe(
     const link = dial(hello, {
       answered({ identities = [] }) {
         resolve(new Map(identities.map(({ groupId, ...identity }) => [groupId, identity])));
-        link.destroy('answered');
+        link.destroy('the probe is complete');
       },
       closed: (end) => reject(errorOf(address, end)),
     });
@@ -32,8 +32,9 @@ export function probe(
 }
 
 function errorOf(address: Address, { reason, refused, failure }: LinkEnd): ChannelError {
-  if (refused) return new ChannelError('RAFT_CHANNEL_REFUSED', `${address} answers, but ${reason}`, 'no', { failure });
+  if (refused)
+    return new ChannelError('RAFT_CHANNEL_REFUSED', `handshake with ${address} failed: ${reason}`, 'no', { failure });
   const message =
-    failure === 'noListener' ? `nobody listens at ${address}` : `no such node answers at ${address}: ${reason}`;
+    failure === 'noListener' ? `nothing is listening on ${address}` : `cannot reach the node at ${address}: ${reason}`;
   return new ChannelError('RAFT_CHANNEL_LOST', message, 'no', { failure });
 }

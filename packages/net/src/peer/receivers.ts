@@ -49,7 +49,7 @@ export class Receivers {
   /** Throws {@link InvalidArgumentError} if the group already has a receiver. */
   attach(group: GroupId, receiver: Receiver): void {
     if (this.#receivers.has(group))
-      throw new InvalidArgumentError(`group ${group} is attached already: detach it first`);
+      throw new InvalidArgumentError(`group ${group} is already attached: detach it first`);
     this.#receivers.set(group, receiver);
   }
 
@@ -69,7 +69,9 @@ export class Receivers {
     const { groupId, messages } = decodeEnvelope(envelope);
     for (const message of messages) {
       if (message.from === from && message.to === this.#nodeId) continue;
-      throw new DecodeError(`a message from ${message.from} to ${message.to} came from ${from} to ${this.#nodeId}`);
+      throw new DecodeError(
+        `misrouted message: it is addressed from ${message.from} to ${message.to}, but was sent by ${from} to ${this.#nodeId}`,
+      );
     }
     if (messages.length > 0) this.#receivers.get(groupId)?.receive(messages);
     return messages.length;

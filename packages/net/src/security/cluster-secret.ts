@@ -25,9 +25,9 @@ export class ClusterSecret {
 
   /** Throws {@link InvalidArgumentError} without a token. */
   constructor({ tokens, optional = false }: ClusterToken) {
-    if (crypto === undefined) throw new InvalidArgumentError('clusterToken needs Node.js: leave it out');
+    if (crypto === undefined) throw new InvalidArgumentError('clusterToken is supported only on Node.js');
     if (tokens.length === 0 || tokens.includes(''))
-      throw new InvalidArgumentError('clusterToken is empty: give a text');
+      throw new InvalidArgumentError('clusterToken must contain at least one token, and no token may be empty');
     this.#tokens = tokens;
     this.#isOptional = optional;
   }
@@ -37,21 +37,21 @@ export class ClusterSecret {
     const token = this.#tokens[0]!;
     const proven = { ...hello, nonce: crypto!.randomBytes(nonceBytes) };
     const proof = proofOf(token, proven);
-    return { ...proven, proof, ...(this.#isOptional ? {} : { expectedProof: answerOf(token, proof) }) };
+    return { ...proven, proof, ...(this.#isOptional ? {} : { expectedProof: replyProofOf(token, proof) }) };
   }
 
   /** Returns the reason to reject a Hello, or undefined if it passes authentication. */
   validate(hello: Hello): string | undefined {
     if (hello.proof === undefined) {
-      return this.#isOptional ? undefined : 'it has sent no cluster token: start it with the one of this cluster';
+      return this.#isOptional ? undefined : 'the peer sent no cluster token; start it with the token of this cluster';
     }
-    return this.#tokenOf(hello) === undefined ? 'its cluster token is another one than here' : undefined;
+    return this.#tokenOf(hello) === undefined ? 'the cluster token does not match' : undefined;
   }
 
   /** Returns the proof to include in the reply to a valid Hello. */
   answer(hello: Hello): Uint8Array | undefined {
     const token = this.#tokenOf(hello);
-    return token === undefined || hello.proof === undefined ? undefined : answerOf(token, hello.proof);
+    return token === undefined || hello.proof === undefined ? undefined : replyProofOf(token, hello.proof);
   }
 
   #tokenOf(hello: Hello): string | undefined {
@@ -76,6 +76,6 @@ function proofOf(
   return crypto!.createHmac('sha256', token).update(text).digest();
 }
 
-function answerOf(token: string, proof: Uint8Array): Uint8Array {
+function replyProofOf(token: string, proof: Uint8Array): Uint8Array {
   return crypto!.createHmac('sha256', token).update('reply').update(proof).digest();
 }

@@ -18,20 +18,22 @@ export type VersionedHello = Hello & { readonly version: number };
 /** Returns the reason to reject a connection with this Hello, or undefined if it is valid. */
 export function validateHello(self: Self, hello: VersionedHello): string | undefined {
   const { version, kind, clusterId, nodeId, targetId } = hello;
-  if (version !== PROTOCOL_VERSION) return `protocol version ${version} is not spoken here, only ${PROTOCOL_VERSION}`;
+  if (version !== PROTOCOL_VERSION)
+    return `unsupported protocol version ${version}: this node supports only version ${PROTOCOL_VERSION}`;
   const acceptsAnyCluster = kind === 'client' && clusterId === '';
   if (!acceptsAnyCluster && clusterId !== self.clusterId) {
-    return `cluster ${JSON.stringify(clusterId)} is another one: this is cluster ${JSON.stringify(self.clusterId)}`;
+    return `wrong cluster: expected ${JSON.stringify(clusterId)}, but this is cluster ${JSON.stringify(self.clusterId)}`;
   }
   const acceptsAnyTarget = kind === 'client' && targetId === '';
   if (!acceptsAnyTarget && targetId !== self.nodeId) {
-    return `node ${JSON.stringify(targetId)} is not here: this is node ${JSON.stringify(self.nodeId)}`;
+    return `wrong node: expected ${JSON.stringify(targetId)}, but this is node ${JSON.stringify(self.nodeId)}`;
   }
-  if (kind === 'peer' && nodeId === '') return 'a peer has to tell its node id';
-  if (kind === 'peer' && nodeId === self.nodeId) return `node id ${JSON.stringify(nodeId)} is this node's own`;
+  if (kind === 'peer' && nodeId === '') return 'a peer must send its node ID';
+  if (kind === 'peer' && nodeId === self.nodeId)
+    return `duplicate node ID ${JSON.stringify(nodeId)}: both nodes use it`;
   const unproven = kind === 'peer' ? self.secret?.validate(hello) : undefined;
   if (unproven !== undefined) return unproven;
-  const who = nodeId === '' ? 'the node that asks' : `node ${JSON.stringify(nodeId)}`;
+  const who = nodeId === '' ? 'the connecting node' : `node ${JSON.stringify(nodeId)}`;
   return validateClusterUuid(who, hello, `node ${JSON.stringify(self.nodeId)}`, self);
 }
 
@@ -65,8 +67,8 @@ function validateClusterUuid(who: string, one: Identified, whom: string, other: 
   const [first] = common;
   if (first === undefined || common.some(({ theirs, ours }) => theirs === ours)) return undefined;
   const where = first.groupId === 'default' ? '' : `, in group ${JSON.stringify(first.groupId)}`;
-  const both = `${who} belongs to the cluster ${first.theirs}, and ${whom} to the cluster ${first.ours}${where}`;
-  return `${both}: a node joins another cluster with an empty data directory`;
+  const both = `${who} belongs to cluster ${first.theirs}, but ${whom} belongs to cluster ${first.ours}${where}`;
+  return `${both}; a node needs an empty data directory to join a different cluster`;
 }
 
 /** Classifies a reply that {@link validateReply} has rejected. */
@@ -83,13 +85,13 @@ export function validateReply(hello: Hello, reply: HelloReply): string | undefin
   // A probe needs to identify the remote node even if that node rejects the connection.
   if (!reply.accepted && hello.probe !== true) return reply.reason || 'no reason given';
   if (hello.clusterId !== '' && reply.clusterId !== hello.clusterId) {
-    return `it is of cluster ${JSON.stringify(reply.clusterId)}, not ${JSON.stringify(hello.clusterId)}`;
+    return `it belongs to cluster ${JSON.stringify(reply.clusterId)}, not ${JSON.stringify(hello.clusterId)}`;
   }
   if (hello.targetId !== '' && reply.nodeId !== hello.targetId) {
     return `it is node ${JSON.stringify(reply.nodeId)}, not ${JSON.stringify(hello.targetId)}`;
   }
   if (reply.accepted && hello.expectedProof !== undefined && !isSame(hello.expectedProof, reply.proof)) {
-    return 'it does not know the token of this cluster: start it with that';
+    return 'it did not prove that it has the cluster token; start it with the token of this cluster';
   }
   return (
     validateClusterUuid('it', reply, 'this node', hello) ??

@@ -86,16 +86,18 @@ const rejections: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'its certificate has expired',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet',
   // Node.js reports this code when the client presents no certificate.
-  UNSPECIFIED: 'it has no certificate',
-  ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: 'it has no certificate',
-  ERR_SSL_WRONG_VERSION_NUMBER: 'it does not speak TLS',
-  ERR_SSL_HTTP_REQUEST: 'it does not speak TLS',
-  ERR_SSL_UNSUPPORTED_PROTOCOL: 'it speaks no TLS from 1.2 on',
+  UNSPECIFIED: 'it sent no certificate',
+  ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: 'it sent no certificate',
+  ERR_SSL_WRONG_VERSION_NUMBER: 'it is not using TLS',
+  ERR_SSL_HTTP_REQUEST: 'it is not using TLS',
+  ERR_SSL_UNSUPPORTED_PROTOCOL: 'it does not support TLS 1.2 or later',
   ECONNRESET: 'it closed the connection during the handshake',
 };
 
 function describeFailure(error: NodeJS.ErrnoException, { authorizationError }: TLSSocket): string {
   const why = (authorizationError as unknown as string | null) ?? undefined;
   const code = why ?? error.code ?? '';
-  return rejections[code] ?? (why === undefined ? error.message : `its certificate is of no known authority (${why})`);
+  return (
+    rejections[code] ?? (why === undefined ? error.message : `its certificate is not signed by a trusted CA (${why})`)
+  );
 }

@@ -29,7 +29,7 @@ export class TlsIdentity {
     try {
       this.#material = prepare(this.#pem);
     } catch (error) {
-      throw new InvalidArgumentError(`tls cannot be used: ${messageOf(error)}: give ca, cert and key as PEM`);
+      throw new InvalidArgumentError(`invalid tls option: ${messageOf(error)}; ca, cert and key must be PEM-encoded`);
     }
   }
 
@@ -44,7 +44,7 @@ export class TlsIdentity {
       this.#pem = pem;
       this.#material = prepare(pem);
     } catch (error) {
-      this.#logger('error', `new certificates cannot be used, the earlier ones stay: ${messageOf(error)}`);
+      this.#logger('error', `cannot load the new certificates, keeping the previous ones: ${messageOf(error)}`);
     }
     return this.#material;
   }

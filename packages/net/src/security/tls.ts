@@ -45,5 +45,5 @@ export function validateCertificate(certificate: CertificateNames | undefined, n
   }
   if (names.includes(nodeId)) return undefined;
   const found = names.length === 0 ? 'none' : [...new Set(names)].map((name) => JSON.stringify(name)).join(', ');
-  return `its certificate does not name node ${JSON.stringify(nodeId)} but ${found}`;
+  return `its certificate is not valid for node ${JSON.stringify(nodeId)} (names: ${found})`;
 }

@@ -47,7 +47,12 @@ export class Admission {
     const name = remoteName(socket);
     const open = this.#openByHost.get(host) ?? 0;
     if (open >= maxConnectionsPerAddress) {
-      this.#log('accept', 1, 'warn', `refused a connection from ${host}: ${open} are open from there`);
+      this.#log(
+        'accept',
+        1,
+        'warn',
+        `refused a connection from ${host}: too many connections from that address (${open} open)`,
+      );
       socket.destroy();
       return false;
     }
@@ -63,7 +68,7 @@ export class Admission {
     return true;
   }
 
-  /** The connection with this {@link remoteName} has completed its handshake, and stays regardless of the budget. */
+  /** Marks the connection with this {@link remoteName} as established. It stays open regardless of the budget. */
   completed(name: string): void {
     const socket = this.#handshaking.get(name);
     if (socket === undefined) return;
@@ -105,8 +110,8 @@ export class Admission {
   #closeOldestHandshake(): void {
     const [name, socket] = this.#handshaking.entries().next().value!;
     this.#handshaking.delete(name);
-    const why = `${this.#handshaking.size} newer ones have not shaken hands either`;
-    this.#log('accept', 1, 'warn', `closed the silent connection from ${name}: ${why}`);
+    const why = `too many pending handshakes (${this.#handshaking.size} newer ones)`;
+    this.#log('accept', 1, 'warn', `closed the connection from ${name}: ${why}`);
     socket.destroy();
   }
 

@@ -17,7 +17,8 @@ export function decodeCallBatch(bytes: Uint8Array): EncodedCall[] {
   if (bytes.length > maxBatchCalls * minCallBytes) {
     const batch = new WireReader(bytes);
     for (let calls = 0; !batch.done; calls++) {
-      if (calls === maxBatchCalls) throw new DecodeError(`a batch has more than ${maxBatchCalls} calls: send several`);
+      if (calls === maxBatchCalls)
+        throw new DecodeError(`a batch has more than ${maxBatchCalls} calls; split it into smaller batches`);
       batch.skip(batch.varint() % 8);
     }
   }

@@ -23,7 +23,9 @@ export class InboundLanes<Connection> {
   /** Returns the reason to reject a second connection of this peer, or undefined. */
   validateBulk(peer: NodeId): string | undefined {
     const open = this.#lanes.get(peer)?.size ?? 0;
-    return open === 1 ? undefined : `a second connection of a peer is not accepted while it has ${open}`;
+    return open === 1
+      ? undefined
+      : `a bulk connection requires exactly one open connection from the peer, but it has ${open}`;
   }
 
   /**
@@ -34,7 +36,7 @@ export class InboundLanes<Connection> {
     const present = this.#hellos.get(hello.nodeId);
     if (present === undefined || hello.bulk === true || hasRecordedStore(self, hello) !== false) return undefined;
     if (hasRecordedStore(self, present) !== true) return undefined;
-    return `node ${JSON.stringify(hello.nodeId)} is connected already: give this process an id of its own, or stop the other one`;
+    return `node ${JSON.stringify(hello.nodeId)} is already connected; give this process a unique ID, or stop the other one`;
   }
 
   /** @deprecated Use `validateBulk`. */
@@ -50,7 +52,7 @@ export class InboundLanes<Connection> {
     if (hello === undefined) this.#hellos.delete(peer);
     else this.#hellos.set(peer, hello);
     // Close the old connections, so that their unread messages cannot arrive after messages on the new one.
-    for (const earlier of lanes ?? []) this.#endConnection(earlier, 'the peer connected anew');
+    for (const earlier of lanes ?? []) this.#endConnection(earlier, 'the peer reconnected');
   }
 
   /**

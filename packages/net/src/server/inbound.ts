@@ -11,8 +11,8 @@ import { ConnectedCaller, provenNode } from './connected-caller.js';
 import { IdleClients } from './idle-clients.js';
 import { InboundLanes } from './inbound-lanes.js';
 import type { ClientContext, ServedClient } from './served-client.js';
-import { isStranger } from './strangers.js';
-import type { TokenOptions } from './strangers.js';
+import { isStranger } from './unauthenticated.js';
+import type { TokenOptions } from './unauthenticated.js';
 
 /** A connection or stream that another process has opened. */
 export interface Inbound extends PeerLink {
@@ -88,10 +88,10 @@ export class InboundConnections {
       hello = decode();
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      return this.#reject(inbound, undefined, `${error.message} (protocol version ${PROTOCOL_VERSION} is spoken here)`);
+      return this.#reject(inbound, undefined, `${error.message} (this node uses protocol version ${PROTOCOL_VERSION})`);
     }
     const { kind } = hello;
-    const misplaced = kind === (inbound.expects ?? kind) ? undefined : `a ${kind} does not call this method`;
+    const misplaced = kind === (inbound.expects ?? kind) ? undefined : `a ${kind} cannot call this method`;
     const rejection = misplaced ?? validateHello(self, hello) ?? this.#closeReason;
     if (rejection !== undefined) return this.#reject(inbound, hello, rejection);
     if (kind === 'peer') return this.#acceptPeer(inbound, hello);
@@ -144,7 +144,7 @@ export class InboundConnections {
 
   #acceptClient(inbound: Inbound, hello: Hello): Hello | undefined {
     const { self, limits, clock, log, onCall } = this.#context;
-    if (onCall === undefined) return this.#reject(inbound, hello, `node ${self.nodeId} serves no clients`);
+    if (onCall === undefined) return this.#reject(inbound, hello, `node ${self.nodeId} does not serve clients`);
     const nodeId = provenNode(self, hello, (id) => inbound.validateNode?.(id));
     const hasValidToken = !isStranger(this.#context, hello.token);
     // Members request each other's status without a token.
@@ -152,7 +152,7 @@ export class InboundConnections {
     const isFull = this.clients.size >= limits.maxClients;
     const rejection =
       isFull && (isUnauthenticated || !this.evictIdle())
-        ? `${limits.maxClients} clients are connected, more are not served`
+        ? `the server is at capacity: ${limits.maxClients} clients are connected, more are not allowed`
         : inbound.admitClient?.(!isUnauthenticated, isFull);
     if (rejection !== undefined) return this.#reject(inbound, hello, rejection);
     this.#open.set(inbound, { name: isUnauthenticated ? 'a client without a valid token' : 'a client' });

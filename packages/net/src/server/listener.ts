@@ -49,7 +49,7 @@ export async function listen(address: Address, options: ListenOptions): Promise<
   const server = createServer(socketOptions, (socket) => {
     if (!admission.admits(socket)) return;
     if (open.size >= maxConnections && options.evictIdle?.() !== true) {
-      log('accept', 1, 'warn', `refused a connection: ${maxConnections} are open`);
+      log('accept', 1, 'warn', `refused a connection: too many open connections (limit ${maxConnections})`);
       return void socket.destroy();
     }
     open.add(socket);

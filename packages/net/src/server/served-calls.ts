@@ -9,13 +9,13 @@ export type CallEnded = (id: number, payload: Uint8Array | undefined, error: str
  * More responses to a client are encoded only while fewer than this many bytes are reserved or unsent. A higher limit
  * would not improve throughput, because the operating system's buffers keep the connection busy.
  */
-const answerRoomBytes = 256 * 1024;
+const maxResponseBudgetBytes = 256 * 1024;
 
 /**
  * A new client's response budget. It grows as the client accepts data, so a client that never reads gets only one large
  * response.
  */
-const firstRoomBytes = 32 * 1024;
+const initialResponseBudgetBytes = 32 * 1024;
 
 /** The calls of one client that are in flight. */
 export class ServedCalls {
@@ -30,19 +30,19 @@ export class ServedCalls {
   /** Calls waiting for response buffer space, in order. */
   readonly #waiting = new Set<ServedCall>();
   /** Bytes reserved for responses that are being encoded. */
-  #roomBytes = 0;
+  #reservedBytes = 0;
   /** Total bytes of all responses so far. */
-  #answeredBytes = 0;
+  #respondedBytes = 0;
   #granting = false;
   /** Shared by all calls to avoid allocations per request. */
   readonly #events: CallEvents = {
     ended: (call, payload, error) => {
       this.#forget(call);
-      this.#answeredBytes += payload?.length ?? 0;
+      this.#respondedBytes += payload?.length ?? 0;
       this.#ended(call.id, payload, error);
-      this.#releaseRoom(call);
+      this.#releaseReservation(call);
     },
-    requestsRoom: (call) => {
+    requestsSpace: (call) => {
       this.#waiting.add(call);
       this.grantRoom();
     },
@@ -67,7 +67,7 @@ export class ServedCalls {
 
   /** Throws {@link DecodeError} if a call with this id is in flight. */
   begin(id: number, request: Uint8Array): void {
-    if (this.#calls.has(id)) throw new DecodeError(`call ${id} is in flight already`);
+    if (this.#calls.has(id)) throw new DecodeError(`call ${id} is already in flight`);
     const call = new ServedCall(id, request, this.#caller, this.#events);
     // Under overload, most calls are rejected synchronously, so add a call to the map only if it outlives its handler.
     this.#starting = call;
@@ -84,7 +84,7 @@ export class ServedCalls {
     if (call === undefined) return;
     this.#forget(call);
     call.cancel();
-    this.#releaseRoom(call);
+    this.#releaseReservation(call);
   }
 
   /** Lets waiting calls encode their responses while the budget allows. Call after the connection has sent data. */
@@ -94,10 +94,14 @@ export class ServedCalls {
     this.#granting = true;
     for (const call of this.#waiting) {
       const unsentBytes = this.#unsentBytes();
-      const acceptedBytes = Math.max(0, this.#answeredBytes - unsentBytes);
-      if (this.#roomBytes + unsentBytes >= Math.min(answerRoomBytes, firstRoomBytes + acceptedBytes)) break;
+      const acceptedBytes = Math.max(0, this.#respondedBytes - unsentBytes);
+      if (
+        this.#reservedBytes + unsentBytes >=
+        Math.min(maxResponseBudgetBytes, initialResponseBudgetBytes + acceptedBytes)
+      )
+        break;
       this.#waiting.delete(call);
-      this.#roomBytes += call.roomBytes;
+      this.#reservedBytes += call.reservedBytes;
       call.grantRoom();
     }
     this.#granting = false;
@@ -110,14 +114,14 @@ export class ServedCalls {
     this.#calls.clear();
     this.#waiting.clear();
     this.#bytes = 0;
-    this.#roomBytes = 0;
+    this.#reservedBytes = 0;
     for (const call of calls) call.cancel();
   }
 
   /** Releases the buffer space reserved by a call that has ended. */
-  #releaseRoom(call: ServedCall): void {
-    if (call.roomBytes === 0) return;
-    if (!this.#waiting.delete(call)) this.#roomBytes -= call.roomBytes;
+  #releaseReservation(call: ServedCall): void {
+    if (call.reservedBytes === 0) return;
+    if (!this.#waiting.delete(call)) this.#reservedBytes -= call.reservedBytes;
     this.grantRoom();
   }
 
@@ -129,7 +133,7 @@ export class ServedCalls {
 
 interface CallEvents {
   ended(call: ServedCall, payload: Uint8Array | undefined, error: string | undefined): void;
-  requestsRoom(call: ServedCall): void;
+  requestsSpace(call: ServedCall): void;
 }
 
 /** One request. It ends only once: `respond` and `fail` do nothing after it has ended or been canceled. */
@@ -139,7 +143,7 @@ class ServedCall implements Call {
   readonly caller: Caller | undefined;
   oncancel: (() => void) | undefined;
   /** Response bytes that the handler has reserved, or 0 if it has not reserved any. */
-  roomBytes = 0;
+  reservedBytes = 0;
   readonly #events: CallEvents;
   #hasEnded = false;
   #ready: (() => void) | undefined;
@@ -153,10 +157,10 @@ class ServedCall implements Call {
 
   whenRoom(bytes: number, ready: () => void): void {
     if (this.#hasEnded) return;
-    if (this.roomBytes > 0) return ready();
-    this.roomBytes = Math.max(1, bytes);
+    if (this.reservedBytes > 0) return ready();
+    this.reservedBytes = Math.max(1, bytes);
     this.#ready = ready;
-    this.#events.requestsRoom(this);
+    this.#events.requestsSpace(this);
   }
 
   grantRoom(): void {

@@ -5,7 +5,7 @@ import type { Limits } from '../limits.js';
 import { ownBytes } from '../link/bytes.js';
 import { decodeCallBatch } from './call-batch.js';
 import { ServedCalls } from './served-calls.js';
-import { strangerIdleMs } from './strangers.js';
+import { strangerIdleMs } from './unauthenticated.js';
 
 /** Bytes that are read from one client per event-loop iteration, so that heartbeats do not wait behind requests. */
 export const maxBytesPerIteration: number = 256 * 1024;

@@ -53,6 +53,6 @@ export function text(bytes: Uint8Array): string {
   try {
     return decoder.decode(bytes);
   } catch (cause) {
-    throw new DecodeError('a string is not UTF-8', { cause });
+    throw new DecodeError('a string is not valid UTF-8', { cause });
   }
 }

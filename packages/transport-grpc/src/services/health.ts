@@ -27,7 +27,7 @@ export class Health {
     const check = ({ request: { service } }: CheckCall, callback: sendUnaryData<Uint8Array>): void => {
       const status = this.#statuses.get(service);
       if (status !== undefined) return callback(null, encode(status));
-      callback(plainStatus(Status.NOT_FOUND, `service ${JSON.stringify(service)} is not known here`));
+      callback(plainStatus(Status.NOT_FOUND, `unknown service ${JSON.stringify(service)}`));
     };
     const watch = (stream: WatchStream): void => this.#watch(stream);
     server.register(`/${healthService}/Check`, check, asBuffer, decode, 'unary');

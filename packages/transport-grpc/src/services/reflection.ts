@@ -47,7 +47,7 @@ export class Reflection {
     stream.on('data', (request: Uint8Array) => {
       let response: Uint8Array;
       try {
-        response = this.#answer(request);
+        response = this.#respond(request);
       } catch (error) {
         if (!(error instanceof DecodeError)) throw error;
         return endStream(stream, plainStatus(Status.INVALID_ARGUMENT, error.message));
@@ -59,7 +59,7 @@ export class Reflection {
     stream.on('end', () => stream.end());
   }
 
-  #answer(request: Uint8Array): Uint8Array {
+  #respond(request: Uint8Array): Uint8Array {
     const fields = bytesFields(request);
     const host = fields.findLast(({ field }) => field === Request.host)?.value ?? new Uint8Array(0);
     // If several fields of a oneof are present, the last one wins.
@@ -67,7 +67,7 @@ export class Reflection {
     return message(
       bytesField(Response.validHost, host),
       bytesField(Response.originalRequest, request),
-      query === undefined ? failure(Status.INVALID_ARGUMENT, 'the request asks nothing') : this.#find(query),
+      query === undefined ? failure(Status.INVALID_ARGUMENT, 'the request contains no query') : this.#find(query),
     );
   }
 
@@ -98,7 +98,7 @@ function filesResponse(files: readonly FileDescriptor[] | undefined, what: strin
 }
 
 function notFound(what: string): Uint8Array {
-  return failure(Status.NOT_FOUND, `${what} is not known here`);
+  return failure(Status.NOT_FOUND, `unknown ${what}`);
 }
 
 function failure(code: Status, reason: string): Uint8Array {

@@ -26,7 +26,7 @@ type Callback = sendUnaryData<Uint8Array>;
 type FindConnection = (remote: string) => AcceptedConnection | undefined;
 
 /** Responses up to this size skip the check for unread bytes. The concurrent stream limit already bounds them. */
-const shortAnswerBytes = 4096;
+const smallResponseBytes = 4096;
 
 /** The unary calls in flight. */
 export class UnaryCalls {
@@ -67,14 +67,15 @@ export class UnaryCalls {
       abort.abort(new AbortedError(reason));
     };
     this.#inFlight.add(end);
-    call.on('cancelled', () => end('the client does not wait any more'));
+    call.on('cancelled', () => end('the client canceled the call'));
     const caller = new ConnectedCaller({ log: this.#log, remote: call.getPeer(), token: tokenFrom(call.metadata) });
     try {
-      const answer = await run(call.request, abort.signal, caller);
-      const unsentBytes = answer.length > shortAnswerBytes ? (this.#connection(call.getPeer())?.unsentBytes ?? 0) : 0;
+      const response = await run(call.request, abort.signal, caller);
+      const unsentBytes =
+        response.length > smallResponseBytes ? (this.#connection(call.getPeer())?.unsentBytes ?? 0) : 0;
       if (unsentBytes > this.#maxReplyBytes)
-        end(`${unsentBytes} bytes of answers wait to be read: ask for less at a time`);
-      else if (this.#inFlight.delete(end)) callback(null, answer);
+        end(`too many unread responses (${unsentBytes} bytes); request less data at a time`);
+      else if (this.#inFlight.delete(end)) callback(null, response);
     } catch (error) {
       if (this.#inFlight.delete(end)) callback(statusFrom(error));
     }

@@ -5,7 +5,7 @@ const maxPauseMs = 600_000;
 /** After this time without an occurrence, the next one counts as new. */
 const forgottenAfterMs = 60_000;
 
-interface Repeated {
+interface TopicState {
   lastAt: number;
   pauseMs: number;
   nextLogAt: number;
@@ -13,10 +13,10 @@ interface Repeated {
 }
 
 /** Decides when to log a recurring event again. The interval doubles after each log line. */
-export class Repetitions {
+export class LogBackoff {
   readonly #clock: Clock;
   readonly #maxTopics: number;
-  readonly #topics = new Map<string, Repeated>();
+  readonly #topics = new Map<string, TopicState>();
 
   constructor(clock: Clock, maxTopics: number) {
     this.#clock = clock;

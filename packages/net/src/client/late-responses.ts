@@ -1,4 +1,4 @@
-type Handler = (answer: Uint8Array) => void;
+type Handler = (response: Uint8Array) => void;
 
 /** Tracks the timed-out requests of one connection whose responses the caller still wants. */
 export class LateAnswers {
@@ -16,10 +16,10 @@ export class LateAnswers {
     if (until > now) this.#requests.set(id, { until, handler });
   }
 
-  receive(id: number, answer: Uint8Array): void {
+  receive(id: number, response: Uint8Array): void {
     const request = this.#requests.get(id);
     this.#requests.delete(id);
-    request?.handler(answer);
+    request?.handler(response);
   }
 
   /** Call when the connection closes. */
