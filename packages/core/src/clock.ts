@@ -49,9 +49,9 @@ function makeClock(): Clock {
       // Timers count whole milliseconds, and may fire a little early.
       const arm = (): void => {
         const delayMs = Math.ceil(at - host.performance.now());
-        timer = host.setTimeout(ring, Math.min(Math.max(0, delayMs), MAX_DELAY_MS));
+        timer = host.setTimeout(fire, Math.min(Math.max(0, delayMs), MAX_DELAY_MS));
       };
-      const ring = (): void => (host.performance.now() < at ? arm() : task());
+      const fire = (): void => (host.performance.now() < at ? arm() : task());
       arm();
       return { cancel: () => host.clearTimeout(timer) };
     },
@@ -63,16 +63,16 @@ function makeClock(): Clock {
 const SLICE_MS = 10;
 
 let deferred: (() => void)[] = [];
-let isPlanned = false;
+let isScheduled = false;
 
 /** Runs all deferred tasks in the process together, so that messages from many groups to one peer are batched. */
 function defer(task: () => void): void {
   deferred.push(task);
-  if (!isPlanned) planDeferred();
+  if (!isScheduled) scheduleDeferred();
 }
 
-function planDeferred(): void {
-  isPlanned = true;
+function scheduleDeferred(): void {
+  isScheduled = true;
   const { setImmediate } = globalThis as unknown as Host;
   if (setImmediate) setImmediate(runDeferred);
   else postDeferred();
@@ -92,7 +92,7 @@ function runDeferred(): void {
   const { performance } = globalThis as unknown as Host;
   const until = performance.now() + SLICE_MS;
   deferred = [];
-  isPlanned = false;
+  isScheduled = false;
   let next = 0;
   try {
     do (tasks[next++] as () => void)();
@@ -101,7 +101,7 @@ function runDeferred(): void {
     // The other tasks run even if one has thrown.
     if (next < tasks.length) {
       deferred = [...tasks.slice(next), ...deferred];
-      if (!isPlanned) planDeferred();
+      if (!isScheduled) scheduleDeferred();
     }
   }
 }

@@ -92,8 +92,8 @@ export class NotLeaderError extends RaftError {
     super(
       'RAFT_NOT_LEADER',
       leaderId === undefined
-        ? 'no leader is known: try again in an election timeout'
-        : `node ${leaderId}${leaderAddress === undefined ? '' : ` at ${leaderAddress}`} leads: send it there`,
+        ? 'no leader is known; retry after an election timeout'
+        : `not the leader; send the request to node ${leaderId}${leaderAddress === undefined ? '' : ` at ${leaderAddress}`}`,
     );
     this.leaderId = leaderId;
     this.leaderAddress = leaderAddress;
@@ -117,7 +117,7 @@ export class ProposalDroppedError extends RaftError {
   constructor(index: LogIndex) {
     super(
       'RAFT_PROPOSAL_DROPPED',
-      `another leader's entry took index ${index}: the command was not done, propose it again`,
+      `the command was not applied: another leader's entry was committed at index ${index}; propose it again`,
     );
   }
 }
@@ -146,7 +146,7 @@ export class CommandVersionError extends RaftError {
 /** The command may have been appended to a log. It may have been applied, may be applied later, or may never be. */
 export class UnknownOutcomeError extends RaftError {
   constructor(why: string, options?: { cause?: unknown }) {
-    super('RAFT_UNKNOWN_OUTCOME', `${why}: the command may or may not be done, read before you repeat it`, {
+    super('RAFT_UNKNOWN_OUTCOME', `${why}; the command may or may not have been applied, so check before retrying`, {
       ...options,
       maybeDone: true,
     });
@@ -162,7 +162,7 @@ export class NodeStoppedError extends RaftError {
 
 /** A call did not finish in time. It changed nothing, except that a snapshot may still be taken (`maybeDone`). */
 export class TimeoutError extends RaftError {
-  /** The last part of the message, if that says separately why the last attempt failed. */
+  /** Why the last attempt failed, if known. The message ends with the same text. */
   readonly reason?: string | undefined;
 
   constructor(message: string, options?: { cause?: unknown; maybeDone?: boolean; reason?: string | undefined }) {
@@ -186,7 +186,7 @@ export class SessionExpiredError extends RaftError {
   constructor(sessionId: LogIndex) {
     super(
       'RAFT_SESSION_EXPIRED',
-      `session ${sessionId} is closed or expired: open a new one, and read before you repeat`,
+      `session ${sessionId} is closed or expired; open a new one, and check whether the command was applied before retrying`,
       { maybeDone: true },
     );
   }
@@ -198,8 +198,8 @@ export class ResultForgottenError extends RaftError {
     super(
       'RAFT_RESULT_FORGOTTEN',
       why === 'acknowledged'
-        ? `the client of session ${sessionId} has acknowledged command ${sequence}: its result is forgotten, do not repeat it`
-        : `command ${sequence} of session ${sessionId} was done, but its result is not kept: read what it did`,
+        ? `the result of command ${sequence} in session ${sessionId} was discarded after the client acknowledged it; do not retry the command`
+        : `command ${sequence} in session ${sessionId} was applied, but its result was not stored; read the state to see its effect`,
       { maybeDone: true },
     );
   }

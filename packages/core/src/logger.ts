@@ -1,8 +1,8 @@
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /**
- * Receives the log messages of a node, a transport or a storage. Must not block and must not throw. The wording of
- * `message` may change; messages that programs may act on have a stable name in `fields.event`.
+ * Receives log messages from a node, a transport or a storage backend. Must not block or throw. The wording of
+ * `message` may change, so applications should match on the stable name in `fields.event` instead.
  */
 export type Logger = (level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>) => void;
 

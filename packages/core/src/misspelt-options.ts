@@ -13,7 +13,7 @@ export function warnOfMisspeltOptions<Options extends object>(
   for (const typed of Object.keys(given).filter((name) => !Object.hasOwn(options, name))) {
     const meant = missing.find((name) => isSimilar(typed, name));
     if (meant === undefined) continue;
-    const message = `there is no option ${typed}, so it has no effect: did you mean ${meant}?`;
+    const message = `ignoring unknown option ${typed}; did you mean ${meant}?`;
     if (given.logger !== undefined) given.logger('warn', message);
     else (globalThis as unknown as { console: { warn(message: string): void } }).console.warn(message);
   }

@@ -20,7 +20,7 @@ interface QueryCodec<Query> {
   decode(bytes: Uint8Array): unknown;
 }
 
-/** The codecs of a {@link StateMachine}, which is all that a remote client needs of it. */
+/** The codecs of a {@link StateMachine}. A remote client needs only these, not the state machine itself. */
 export interface StateMachineCodecs<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
   readonly codec?: Codec<Command> | undefined;
   readonly resultCodec?: Codec<Result> | undefined;
@@ -103,10 +103,10 @@ export interface StateMachine<
    */
   snapshot(): AsyncIterable<Uint8Array>;
   /**
-   * Returns a value that is equal on two replicas exactly if their states are. {@link RaftNode.check} compares its SHA-256.
-   * Default: the bytes of {@link snapshot}. Provide this method if equal states can have different snapshots, as with
-   * database files or timestamps. It has to describe the state at the time of the call: `apply` continues while a
-   * returned promise is pending.
+   * Returns a value that is equal on two replicas if and only if their states are equal. {@link RaftNode.check} compares
+   * its SHA-256. Default: the bytes of {@link snapshot}. Provide this method if equal states can have different
+   * snapshots, as with database files or timestamps. The value must describe the state at the time of the call, because
+   * `apply` continues while a returned promise is pending.
    */
   digest?(): string | Uint8Array | Promise<string | Uint8Array>;
   /**

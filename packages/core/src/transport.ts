@@ -21,8 +21,8 @@ export interface Transport {
    */
   start(): Promise<void>;
   /**
-   * Delivers the group's messages to `receiver`. Throws {@link InvalidArgumentError} if the group has a receiver
-   * already.
+   * Delivers the group's messages to `receiver`. Throws {@link InvalidArgumentError} if the group already has a
+   * receiver.
    */
   attach(group: GroupId, receiver: Receiver): void;
   /** Stops delivering the group's messages. The group may be attached again. */
@@ -75,7 +75,7 @@ export interface Transport {
  * each other.
  */
 export interface MemberIdentity {
-  /** `Configuration.clusterUuid` once it is committed; empty before. */
+  /** `Configuration.clusterUuid`, or an empty string until it is committed. */
   readonly clusterUuid: string;
   /** `Restored.storeId`; empty if the storage has none. */
   readonly storeId: string;
@@ -128,7 +128,7 @@ export interface Call {
   oncancel: (() => void) | undefined;
 }
 
-/** A connected client. All calls of one connection have the same object. */
+/** A connected client. All calls on one connection share this object. */
 export interface Caller {
   /** The client's authentication token, or undefined if it sent none. Never log it. */
   readonly token: string | undefined;
@@ -138,7 +138,7 @@ export interface Caller {
   logRejection(reason: string): void;
 }
 
-/** Serves requests of clients: an option of the network transports. Must not throw. */
+/** Handles client requests. Network transports accept one as their `onCall` option. Must not throw. */
 export type CallHandler = (call: Call) => void;
 
 /** A client's connection to one server. Requests are multiplexed, and responses may arrive in any order. */

@@ -21,7 +21,7 @@ export const EntryType = {
   empty: 0,
   /** A command of the state machine. */
   command: 1,
-  /** A {@link Configuration}, in force as soon as it is in the log (thesis, section 4.1). */
+  /** A {@link Configuration}. It takes effect as soon as it is appended to the log (thesis, section 4.1). */
   configuration: 2,
   /** Opens, renews or closes a client session (thesis, section 6.3). */
   session: 3,
@@ -38,7 +38,7 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
-/** The persistent state beside the log (paper, figure 2). */
+/** The persistent state other than the log (paper, figure 2). */
 export interface HardState {
   readonly term: Term;
   /** The candidate that got this node's vote in `term`. */

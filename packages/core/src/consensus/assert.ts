@@ -5,5 +5,5 @@ export function assert(condition: boolean, message: string): asserts condition {
 
 /** Use this on hot paths, where building the message for `assert` would cost more than the work itself. */
 export function broken(message: string): never {
-  throw new Error(`consensus invariant broken: ${message}`);
+  throw new Error(`Raft invariant violated: ${message}`);
 }

@@ -18,12 +18,12 @@ export class ConfigurationLog {
 
   /** The configuration in effect at `index`, which must not precede the latest snapshot. */
   at(index: LogIndex): ConfigurationAt {
-    return this.#entries[this.#placeAt(index)] ?? none;
+    return this.#entries[this.#positionAt(index)] ?? none;
   }
 
   /** The configuration in effect at `index`, and all later ones. */
   since(index: LogIndex): readonly ConfigurationAt[] {
-    return this.#entries.slice(Math.max(0, this.#placeAt(index)));
+    return this.#entries.slice(Math.max(0, this.#positionAt(index)));
   }
 
   append({ index, configuration }: ConfigurationAt): void {
@@ -41,8 +41,8 @@ export class ConfigurationLog {
 
   /** Drops the configurations covered by a snapshot up to `index`, except the one in effect at `index`. */
   compact(index: LogIndex): void {
-    const inForce = this.#placeAt(index);
-    if (inForce > 0) this.#entries.splice(0, inForce);
+    const inEffect = this.#positionAt(index);
+    if (inEffect > 0) this.#entries.splice(0, inEffect);
   }
 
   /** Replaces all configurations with `next`, after a snapshot has replaced the log. */
@@ -52,9 +52,9 @@ export class ConfigurationLog {
   }
 
   /** Searches backward, because most lookups are for recent entries. Returns -1 if all entries are after `index`. */
-  #placeAt(index: LogIndex): number {
-    let place = this.#entries.length - 1;
-    while (place >= 0 && this.#entries[place]!.index > index) place--;
-    return place;
+  #positionAt(index: LogIndex): number {
+    let position = this.#entries.length - 1;
+    while (position >= 0 && this.#entries[position]!.index > index) position--;
+    return position;
   }
 }

@@ -68,19 +68,19 @@ export function decodeConfiguration(data: Uint8Array): Configuration {
 
 export function validateConfiguration({ learners, returning }: Configuration): string | undefined {
   const other = returning.find((id) => !learners.includes(id));
-  return other === undefined ? undefined : `node ${other} is to vote again, and is no learner`;
+  return other === undefined ? undefined : `node ${other} is listed as a returning voter but is not a learner`;
 }
 
 function idsOf(value: unknown): NodeId[] {
   if (!Array.isArray(value) || !value.every((id) => typeof id === 'string')) {
-    throw new Error('malformed configuration: a list of node ids was expected');
+    throw new Error('malformed configuration: expected a list of node ids');
   }
   return [...new Set(value)].sort();
 }
 
 function textsOf(value: unknown, what: string): Record<NodeId, string> {
   if (typeof value !== 'object' || value === null || !Object.values(value).every((text) => typeof text === 'string')) {
-    throw new Error(`malformed configuration: ${what} by node id were expected`);
+    throw new Error(`malformed configuration: ${what} must map node ids to strings`);
   }
   return sortKeys(value as Record<NodeId, string>);
 }

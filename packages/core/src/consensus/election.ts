@@ -4,7 +4,7 @@ import { assert } from './assert.js';
 import { isVoter } from './configuration.js';
 import type { RoleChange } from './effects.js';
 import { isDiskHealthy } from './extensions/disk-health.js';
-import { countCampaign, recordAnswer, recordRemoval, removalOf } from './extensions/missing-votes.js';
+import { countCampaign, recordVoteResponse, recordRemoval, removalOf } from './extensions/missing-votes.js';
 import { victoryReason } from './extensions/priority.js';
 import { followQuiescence, isQuiescent } from './extensions/quiescence.js';
 import { hasLostStorage, hasOtherStorage, isVoteUnreliable } from './extensions/store-identity.js';
@@ -27,20 +27,20 @@ export function followLaterTerm(state: RaftState, message: Message): boolean {
     case 'appendEntries':
     case 'installSnapshot':
       // Only the leader of a term sends these.
-      becomeFollower(state, term, from, `${from} leads`);
+      becomeFollower(state, term, from, `${from} is the leader`);
       return false;
     case 'requestVote':
       // Exception 1: a pre-vote names the term that the candidate would enter (thesis, section 9.6).
       // Exception 2: a server with a live leader ignores other candidates (section 6, at the end).
       if (message.preVote || ignoresCandidate(state, message)) return false;
-      becomeFollower(state, term, undefined, `${from} campaigns in a later term`);
+      becomeFollower(state, term, undefined, `${from} started an election in a higher term`);
       return false;
     case 'requestVoteResponse':
     case 'appendEntriesResponse':
     case 'installSnapshotResponse':
       // Exception 1 again: a granted pre-vote echoes the term of its request.
       if (message.type === 'requestVoteResponse' && message.preVote && message.granted) return false;
-      becomeFollower(state, term, undefined, `${from} is in a later term`);
+      becomeFollower(state, term, undefined, `${from} has a higher term`);
       return true;
     default:
       // Exception 3: the remaining message types are not in the paper. TimeoutNow and forwarded commands are valid only
@@ -86,9 +86,9 @@ export function recognizeLeader(
 ): asserts state is Follower {
   if (!state.isFollower() || state.leaderId !== from) {
     assert(state.leaderId === undefined, `two leaders in term ${term}: ${state.leaderId} and ${from}`);
-    becomeFollower(state, term, from, `${from} leads`);
+    becomeFollower(state, term, from, `${from} is the leader`);
   }
-  assert(state.isFollower(), 'the role has not changed');
+  assert(state.isFollower(), 'expected to be a follower');
   resetAttempts(state);
   state.removedBy = undefined;
   state.leaderContactAt = state.now;
@@ -129,9 +129,9 @@ export function campaign(state: RaftState): void {
 }
 
 /** Starts an election without a pre-vote, in response to TimeoutNow (thesis, section 3.10). */
-export function campaignAtOnce(state: RaftState): void {
+export function campaignImmediately(state: RaftState): void {
   if (!canCampaign(state) || state.apply.isStalled) return;
-  startCampaign(state, false, 'the leader has sent TimeoutNow');
+  startCampaign(state, false, 'received TimeoutNow from the leader');
   if (state.isCandidate()) state.candidate.isTransfer = true;
 }
 
@@ -237,10 +237,10 @@ function ignoresCandidate(state: RaftState, request: RequestVote): boolean {
 
 export function receiveRequestVoteResponse(state: RaftState, message: RequestVoteResponse): void {
   const { from, granted, preVote } = message;
-  recordAnswer(state, message);
+  recordVoteResponse(state, message);
   // A voter that has lost its storage may have voted for another candidate before.
   if (hasOtherStorage(state.configuration, from, message.storeId)) return;
-  if (recordRemoval(state, message)) return stepDown(state, `${from} reports that this node is removed`);
+  if (recordRemoval(state, message)) return stepDown(state, `${from} reports that this node was removed`);
   const expectedRole = preVote ? 'preCandidate' : 'candidate';
   const expectedTerm = preVote && granted ? state.currentTerm + 1 : state.currentTerm;
   if (state.isCandidate() && state.role === expectedRole && message.term === expectedTerm)
@@ -251,7 +251,7 @@ export function receiveRequestVoteResponse(state: RaftState, message: RequestVot
 function recordVote(state: Candidate, from: NodeId, granted: boolean): void {
   if (!state.candidate.votes.has(from)) state.candidate.votes.set(from, granted);
   const result = voteResult(state.configuration, state.candidate.votes);
-  if (result === 'lost') stepDown(state, 'no majority grants the vote');
+  if (result === 'lost') stepDown(state, 'failed to win a majority of the votes');
   else if (result === 'won' && state.role === 'preCandidate') startCampaign(state, false, 'won the pre-vote');
   else if (result === 'won') becomeLeader(state, victoryReason(state));
 }

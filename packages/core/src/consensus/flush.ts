@@ -1,7 +1,7 @@
 import type { Message } from '../messages.js';
 import type { Effects } from './effects.js';
 import { stamp } from './extensions/cluster-uuid.js';
-import { diskHasRoom, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
+import { clearDiskFull, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
 import { raiseCommandVersion } from './extensions/command-version.js';
 import { completeConfiguration } from './extensions/readmission.js';
 import { dropRemovedFollowers } from './followers.js';
@@ -74,7 +74,7 @@ function takeWrite(state: RaftState): Effects['write'] {
   const { currentTerm: term, disk, log, votedFor } = state;
   const mayWrite = mayWriteEntries(state);
   const writesLog = mayWrite && log.hasUnwritten;
-  if (disk.retryAt !== undefined && mayWrite && !writesLog) diskHasRoom(state);
+  if (disk.retryAt !== undefined && mayWrite && !writesLog) clearDiskFull(state);
   if (!state.hardStateDirty && !writesLog) return undefined;
   const sequence = ++state.writeSequence;
   // Never persist a commit index ahead of its entries: the disk may still hold conflicting entries at those indexes.

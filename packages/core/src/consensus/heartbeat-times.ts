@@ -1,4 +1,4 @@
-const REMEMBERED = 1024;
+const CAPACITY = 1024;
 
 /** A ring buffer of the start times of the leader's recent heartbeat rounds (thesis, section 6.4.1). */
 export class HeartbeatTimes {
@@ -7,8 +7,8 @@ export class HeartbeatTimes {
   #latest = 0;
 
   started(round: number, now: number, wallNow: number): void {
-    this.#startedAt[round % REMEMBERED] = now;
-    this.#startedWallAt[round % REMEMBERED] = wallNow;
+    this.#startedAt[round % CAPACITY] = now;
+    this.#startedWallAt[round % CAPACITY] = wallNow;
     this.#latest = round;
   }
 
@@ -17,8 +17,8 @@ export class HeartbeatTimes {
    * monotonic and wall-clock durations, because the monotonic clock stops while the machine is suspended.
    */
   age(round: number, now: number, wallNow: number): number {
-    if (round < 1 || round > this.#latest || round <= this.#latest - REMEMBERED) return Number.POSITIVE_INFINITY;
-    const place = round % REMEMBERED;
-    return Math.max(now - (this.#startedAt[place] as number), wallNow - (this.#startedWallAt[place] as number));
+    if (round < 1 || round > this.#latest || round <= this.#latest - CAPACITY) return Number.POSITIVE_INFINITY;
+    const position = round % CAPACITY;
+    return Math.max(now - (this.#startedAt[position] as number), wallNow - (this.#startedWallAt[position] as number));
   }
 }

@@ -13,7 +13,7 @@ import type { Leader, RaftState } from './state.js';
 /** Makes the winning candidate the leader (figure 2, "Leaders"; section 5.2). */
 export function becomeLeader(state: RaftState, reason: string): void {
   state.setRole('leader', state.id, reason);
-  assert(state.isLeader(), 'the role has not changed');
+  assert(state.isLeader(), 'expected to be the leader');
   schedulePriorityTransfer(state);
   planRecording(state);
   // nextIndex[] and matchIndex[] are initialized before the empty entry is appended, so nextIndex is its index.

@@ -148,7 +148,7 @@ export class RaftLog {
   compact(through: LogIndex): void {
     assert(
       through <= Math.min(this.commitIndex, this.durableIndex),
-      `compaction to ${through} would drop what is needed`,
+      `compaction to ${through} would drop entries that are not yet committed and durable`,
     );
     this.#terms.compact(through);
     this.#retained.compacted(through);
@@ -157,7 +157,10 @@ export class RaftLog {
 
   /** Drops the whole log: a snapshot whose last entry is `base` replaces it (paper, figure 13). */
   reset(base: TermRun): void {
-    assert(base.index > this.commitIndex, `a reset to ${base.index} would go back from ${this.commitIndex}`);
+    assert(
+      base.index > this.commitIndex,
+      `cannot reset the log to ${base.index}: the commit index is ${this.commitIndex}`,
+    );
     this.#terms.reset(base);
     this.#retained.reset();
     this.#cache = [];
@@ -197,7 +200,7 @@ export class RaftLog {
   /** Assigns all unwritten changes to write `sequence` and returns them. */
   takeUnwritten(sequence: number): Unwritten {
     const entries = this.cached(this.#unwrittenFrom, this.lastIndex, Number.POSITIVE_INFINITY);
-    assert(entries !== undefined, 'an entry left the cache before it was written');
+    assert(entries !== undefined, 'an entry was evicted from the cache before it was written');
     const truncateFrom = this.#truncateFrom;
     const resetTo = this.#resetTo;
     this.#truncateFrom = undefined;
@@ -242,8 +245,8 @@ export class RaftLog {
   }
 
   commitTo(index: LogIndex): void {
-    if (index > this.lastIndex) broken(`commit index ${index} is past the log's end ${this.lastIndex}`);
-    if (index < this.commitIndex) broken(`commit index would go back from ${this.commitIndex} to ${index}`);
+    if (index > this.lastIndex) broken(`commit index ${index} is beyond the last log index ${this.lastIndex}`);
+    if (index < this.commitIndex) broken(`commit index would decrease from ${this.commitIndex} to ${index}`);
     this.commitIndex = index;
     this.#evict();
   }

@@ -123,17 +123,17 @@ const compositionOf = ({ voters, learners }: Configuration): Composition => ({
 
 /** Returns C(new), or the reason the change cannot start. */
 function plan(state: Leader, change: Change): Configuration | { readonly refusal: ChangeRejection } {
-  const rejection = validateMoment(state, change) ?? validateChange(state.configuration, change);
+  const rejection = validateTiming(state, change) ?? validateChange(state.configuration, change);
   if (rejection !== undefined) return { refusal: rejection };
   const next = apply(state, change);
   const wiped = next.voters.filter((id) => hasOtherStorage(next, id, storeOf(state, id)));
   if (wiped.length === 0 || 2 * (next.voters.length - wiped.length) > next.voters.length) return next;
-  const message = `too many of the voters to be have lost their storages: make ${wiped.join()} learners first`;
+  const message = `too many voters in the new configuration have lost their storage; demote ${wiped.join()} to learner first`;
   return { refusal: { why: 'invalid', message } };
 }
 
 /** Allows only one change at a time, and none until the leader has committed an entry in its term. */
-function validateMoment(state: Leader, { expected }: Change): ChangeRejection | undefined {
+function validateTiming(state: Leader, { expected }: Change): ChangeRejection | undefined {
   const { configurationIndex: index, log } = state;
   if (log.commitIndex < state.leader.emptyEntryIndex) return { why: 'notReady' };
   if (index > log.commitIndex || state.configuration.outgoing.length > 0) return { why: 'inProgress', index };
@@ -146,17 +146,20 @@ function validateChange(configuration: Configuration, change: Change): ChangeRej
   const { add = [], remove = [], learners = [], addresses = {} } = change;
   const invalid = (message: string): ChangeRejection => ({ why: 'invalid', message });
   const named = [...add, ...remove, ...learners];
-  const twice = named.find((id, place) => named.indexOf(id) !== place);
-  if (twice !== undefined) return invalid(`node ${twice} is named twice: say once what becomes of it`);
+  const twice = named.find((id, position) => named.indexOf(id) !== position);
+  if (twice !== undefined) return invalid(`node ${twice} is listed more than once in the membership change`);
   const malformed = named.find((id) => typeof id !== 'string' || id.length < 1 || id.length > 64);
-  if (malformed !== undefined) return invalid(`a node id has 1 to 64 characters: "${malformed}" has not`);
+  if (malformed !== undefined) return invalid(`invalid node id "${malformed}": must be 1-64 characters`);
   const members = membersOf(configuration);
   const nonMember = remove.find((id) => !members.has(id));
-  if (nonMember !== undefined) return invalid(`node ${nonMember} is no member: there is nothing to remove`);
+  if (nonMember !== undefined) return invalid(`cannot remove node ${nonMember}: not a member`);
   const unknown = Object.keys(addresses).find((id) => remove.includes(id) || !(members.has(id) || named.includes(id)));
-  if (unknown !== undefined) return invalid(`an address was given for node ${unknown}, which is no member: add it too`);
+  if (unknown !== undefined)
+    return invalid(`cannot set the address of node ${unknown}: not a member; add it in the same change`);
   const voters = configuration.voters.filter((id) => !remove.includes(id) && !learners.includes(id));
-  return voters.length + add.length > 0 ? undefined : invalid('nobody would be left to vote: keep or add a voter');
+  return voters.length + add.length > 0
+    ? undefined
+    : invalid('the change would leave no voters; keep or add at least one');
 }
 
 function apply(state: Leader, { add = [], remove = [], learners = [], addresses }: Change): Configuration {
@@ -180,9 +183,9 @@ function apply(state: Leader, { add = [], remove = [], learners = [], addresses 
 }
 
 const isEqual = (a: readonly NodeId[], b: readonly NodeId[]): boolean =>
-  a.length === b.length && a.every((id, place) => id === b[place]);
+  a.length === b.length && a.every((id, position) => id === b[position]);
 
 function isSame(a: Configuration, b: Configuration): boolean {
   const [one, other] = [encodeConfiguration(a), encodeConfiguration(b)];
-  return one.length === other.length && one.every((byte, place) => byte === other[place]);
+  return one.length === other.length && one.every((byte, position) => byte === other[position]);
 }

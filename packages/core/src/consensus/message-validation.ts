@@ -11,20 +11,20 @@ const LARGEST_TERM = 2 ** 52;
  * violate an invariant of the Raft core and stop the node.
  */
 export function validateMessage(message: Message): string | undefined {
-  if (message.term > LARGEST_TERM) return `its term ${message.term} is beyond what elections can have led to`;
+  if (message.term > LARGEST_TERM) return `term ${message.term} is too large`;
   if (message.type === 'appendEntries') return validateEntries(message);
   if (message.type === 'installSnapshot') return validateSnapshot(message);
   if (message.type === 'propose') {
     const internal = message.commands.find(({ type }) => !proposable.has(type));
-    if (internal !== undefined) return `entries of type ${internal.type} are the leader's own`;
+    if (internal !== undefined) return `entries of type ${internal.type} can only be created by the leader`;
   }
   return undefined;
 }
 
 function validateSnapshot({ snapshot, term }: InstallSnapshot): string | undefined {
-  if (snapshot.term > term) return `its snapshot is of term ${snapshot.term}, which is later than its own, ${term}`;
+  if (snapshot.term > term) return `snapshot term ${snapshot.term} is higher than the message term ${term}`;
   const reason = validateConfiguration(snapshot.configuration);
-  return reason === undefined ? undefined : `its snapshot has no configuration: ${reason}`;
+  return reason === undefined ? undefined : `invalid snapshot configuration: ${reason}`;
 }
 
 const proposable: ReadonlySet<EntryType> = new Set([EntryType.command, EntryType.session, EntryType.sessionCommand]);
@@ -32,15 +32,16 @@ const proposable: ReadonlySet<EntryType> = new Set([EntryType.command, EntryType
 function validateEntries({ entries, prevLogIndex, prevLogTerm, term }: AppendEntries): string | undefined {
   let index = prevLogIndex;
   let least = prevLogTerm;
-  if (least > term) return `it follows an entry of term ${least}, which is later than its own, ${term}`;
+  if (least > term) return `prevLogTerm ${least} is higher than the message term ${term}`;
   for (const entry of entries) {
     index++;
-    if (entry.index !== index) return `entry ${entry.index} is where ${index} belongs`;
+    if (entry.index !== index) return `expected entry ${index}, got entry ${entry.index}`;
     if (entry.term < least || entry.term > term) {
-      return `entry ${index} of term ${entry.term} does not fit between the terms ${least} and ${term}`;
+      return `entry ${index} has term ${entry.term}, expected a term between ${least} and ${term}`;
     }
     least = entry.term;
-    if (entry.type === EntryType.configuration && !isConfiguration(entry)) return `entry ${index} is no configuration`;
+    if (entry.type === EntryType.configuration && !isConfiguration(entry))
+      return `entry ${index} is not a valid configuration`;
   }
   return undefined;
 }

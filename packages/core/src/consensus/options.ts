@@ -58,7 +58,8 @@ export interface InitialState {
    */
   readonly needsSnapshot?: boolean | undefined;
   /**
-   * The initial members. A node with an empty log bootstraps a cluster with them, unless one already belongs to one.
+   * The initial members. A node with an empty log bootstraps a cluster with them, unless one of them already belongs to
+   * a cluster.
    */
   readonly founding?: Configuration | undefined;
 }

@@ -107,7 +107,7 @@ export class Progress {
       this.#probedTo = lastIndex;
       return;
     }
-    assert(lastIndex >= this.nextIndex, `sent up to ${lastIndex} before ${this.nextIndex}`);
+    assert(lastIndex >= this.nextIndex, `last sent index ${lastIndex} is below nextIndex ${this.nextIndex}`);
     this.nextIndex = lastIndex + 1;
     this.#inflight.push({ lastIndex, bytes });
     this.#inflightBytes += bytes;

@@ -7,7 +7,7 @@ import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from '.
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
 import { isFromOtherCluster } from './extensions/cluster-uuid.js';
-import { diskIsFull, writeAnswered } from './extensions/disk-health.js';
+import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
 import { receiveWhileFounding, startFounding } from './extensions/founding.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
@@ -37,7 +37,7 @@ import {
 import type { SnapshotChunk, WrittenChunk } from './snapshot.js';
 import { RaftState } from './state.js';
 import { RaftStatus } from './status.js';
-import { startTurn, tick } from './tick.js';
+import { startStep, tick } from './tick.js';
 import { receiveTimeoutNow, transferAway, transferIfReady, transferLeadership } from './transfer.js';
 
 /**
@@ -69,7 +69,7 @@ export class Raft extends RaftStatus {
    * `now` misses while the machine is suspended.
    */
   wake(now: number, wallNow: number = now): void {
-    startTurn(this.state, now, wallNow);
+    startStep(this.state, now, wallNow);
   }
 
   /**
@@ -99,7 +99,7 @@ export class Raft extends RaftStatus {
     const state = this.#at(now);
     state.persistedSequence = Math.max(state.persistedSequence, sequence);
     state.log.persisted(sequence);
-    writeAnswered(state, sequence, answeredAt);
+    writeCompleted(state, sequence, answeredAt);
     if (state.isHardStateDurable) ownVoteDurable(state);
     if (state.isLeader()) advanceCommitIndex(state);
   }
@@ -149,7 +149,7 @@ export class Raft extends RaftStatus {
    */
   propose(data: Uint8Array, now: number, type: EntryType = EntryType.command): LogIndex {
     const state = this.#at(now);
-    assert(state.isLeader(), 'only a leader takes proposals');
+    assert(state.isLeader(), 'only a leader can accept proposals');
     return appendEntry(state, type, data);
   }
 

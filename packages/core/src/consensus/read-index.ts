@@ -12,14 +12,14 @@ import type { Leader, RaftState, ReadRequest } from './state.js';
 const levels: readonly ReadLevel[] = ['linearizable', 'lease'];
 
 export function read(state: RaftState, reader: Reader, level: ReadLevel): void {
-  if (state.isLeader() && level === 'lease' && holdsLease(state)) answer(state, reader, state.log.commitIndex);
+  if (state.isLeader() && level === 'lease' && holdsLease(state)) completeRead(state, reader, state.log.commitIndex);
   else if (state.isLeader()) state.leader.waitingReads.push(reader);
   else if (typeof reader === 'number') state.readRequests[level].waiting.push(reader);
-  else answer(state, reader, undefined);
+  else completeRead(state, reader, undefined);
 }
 
 /** Completes a read. An undefined index means that the read failed because this node is not the leader. */
-function answer(state: RaftState, reader: Reader, index: LogIndex | undefined): void {
+function completeRead(state: RaftState, reader: Reader, index: LogIndex | undefined): void {
   if (typeof reader === 'number') state.readOutcomes.push({ id: reader, index });
   else {
     const { from: to, id } = reader;
@@ -47,12 +47,13 @@ export function startReads(state: Leader): void {
 
 export function completeReads(state: Leader): void {
   const batch = state.leader.readBatch;
-  if (batch === undefined || answeredRound(state) < batch.round) return;
+  if (batch === undefined || quorumAckedRound(state) < batch.round) return;
   state.leader.readBatch = undefined;
-  for (const reader of batch.readers) answer(state, reader, batch.index);
+  for (const reader of batch.readers) completeRead(state, reader, batch.index);
 }
 
-const answeredRound = (state: Leader): number => quorumOf(state, state.leader.round, (progress) => progress.ackedRound);
+const quorumAckedRound = (state: Leader): number =>
+  quorumOf(state, state.leader.round, (progress) => progress.ackedRound);
 
 /**
  * Checks the leader lease (thesis, section 6.4.1). After a heartbeat, a voter rejects other candidates for the minimum
@@ -62,7 +63,7 @@ export function holdsLease(state: Leader): boolean {
   const { checkQuorum, electionTimeoutMs, maxClockDrift } = state.options;
   const timeoutMs = Math.min(electionTimeoutMs.min, state.leaseTimeoutMs);
   if (!checkQuorum || state.leader.isLeaseRevoked || state.log.commitIndex < state.leader.emptyEntryIndex) return false;
-  const age = state.leader.heartbeats.age(answeredRound(state), state.now, state.wallNow);
+  const age = state.leader.heartbeats.age(quorumAckedRound(state), state.now, state.wallNow);
   return age < timeoutMs * (1 - maxClockDrift);
 }
 
@@ -70,7 +71,7 @@ export function holdsLease(state: Leader): boolean {
 export function failReads(state: Leader): void {
   const { readBatch, waitingReads } = state.leader;
   const readers = [...(readBatch?.readers ?? []), ...waitingReads];
-  for (const reader of readers) answer(state, reader, undefined);
+  for (const reader of readers) completeRead(state, reader, undefined);
 }
 
 export function receiveReadIndex(state: RaftState, { from, id, lease }: ReadIndex): void {
@@ -99,7 +100,7 @@ export function requestReads(state: RaftState): void {
     if (request.waiting.length === 0 && request.sent.length === 0) continue;
     if (state.isFollower() && state.leaderId !== undefined) send(state, request, state.leaderId, level);
     else {
-      for (const id of request.sent.concat(request.waiting)) answer(state, id, undefined);
+      for (const id of request.sent.concat(request.waiting)) completeRead(state, id, undefined);
       request.sent = [];
       request.waiting = [];
     }
@@ -124,7 +125,7 @@ function send(state: RaftState, request: ReadRequest, to: string, level: ReadLev
 export function receiveReadIndexResponse(state: RaftState, { id, index }: ReadIndexResponse): void {
   for (const request of Object.values(state.readRequests)) {
     if (request.sent.length === 0 || request.id !== id) continue;
-    for (const reader of request.sent) answer(state, reader, index);
+    for (const reader of request.sent) completeRead(state, reader, index);
     request.sent = [];
   }
 }

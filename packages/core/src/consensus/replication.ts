@@ -66,7 +66,7 @@ function assertCommitted(log: RaftLog, leader: NodeId, index: LogIndex, term: Te
   const own = log.termAt(index);
   if (own === undefined || own === term) return;
   broken(
-    `${leader} leads with entry ${index} of term ${term}, but that of term ${own} is committed: a majority has lost its data`,
+    `leader ${leader} has term ${term} for entry ${index}, but the committed entry has term ${own}: a majority has lost its data`,
   );
 }
 
@@ -175,7 +175,7 @@ export function entriesLoaded(state: RaftState, peer: NodeId, term: Term, entrie
 
 /** Sends one AppendEntries that starts at the follower's nextIndex. */
 export function sendAppend(state: Leader, to: NodeId, progress: Progress, entries: readonly Entry[]): void {
-  // A follower that waits for a snapshot has no entry to compare.
+  // A follower that is waiting for a snapshot has no entry that the consistency check could match.
   const prevLogIndex = progress.state === 'snapshot' ? 0 : progress.nextIndex - 1;
   const prevLogTerm = prevLogIndex === 0 ? 0 : state.log.termAt(prevLogIndex);
   if (prevLogTerm === undefined) {
@@ -222,7 +222,7 @@ export function receiveAppendEntriesResponse(state: RaftState, message: AppendEn
   const { from, matchIndex, rejection, round } = message;
   const progress = state.leader?.progress.get(from);
   if (!state.isLeader() || message.term !== state.currentTerm || progress === undefined) return;
-  assert(matchIndex <= state.log.lastIndex, `${from} claims entries past the leader's log`);
+  assert(matchIndex <= state.log.lastIndex, `${from} acknowledged entries beyond the end of the leader's log`);
   recordReport(state, progress, message);
   progress.ackedRound = Math.max(progress.ackedRound, round);
   if (rejection !== undefined) {

@@ -8,7 +8,7 @@ import type { Progress } from './progress.js';
 export interface LeaderState {
   /** nextIndex[] and matchIndex[] of figure 2, by follower. */
   readonly progress: Map<NodeId, Progress>;
-  /** The leader's first entry of its term. Until it is committed, the leader does not know which entries are. */
+  /** The leader's first entry in its term. Until it commits, the leader does not know the latest commit index. */
   readonly emptyEntryIndex: LogIndex;
   /** When this node was elected. */
   readonly since: number;
@@ -22,7 +22,7 @@ export interface LeaderState {
   sendCommitAt: number;
 
   // Membership (section 6).
-  /** A follower that has entry `index` has caught up. At `nextAt`, half an election timeout later, it needs `next`. */
+  /** A follower has caught up if it has entry `index`. At `nextAt`, the target advances to `next`. */
   catchUp: { readonly index: LogIndex; readonly next: LogIndex; readonly nextAt: number };
   /** The number of removed followers that still receive the log, so that they learn of their removal. */
   removedFollowers: number;
@@ -34,7 +34,7 @@ export interface LeaderState {
   waitingReads: Reader[];
   /** Reads whose round is in progress. */
   readBatch: { readonly round: number; readonly index: LogIndex; readonly readers: readonly Reader[] } | undefined;
-  /** When the latest rounds started. The lease is counted from there. */
+  /** Start times of recent heartbeat rounds, from which the lease is measured. */
   readonly heartbeats: HeartbeatTimes;
   /** The leader has sent TimeoutNow, so voters may elect another leader at any time. */
   isLeaseRevoked: boolean;

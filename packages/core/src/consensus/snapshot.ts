@@ -87,7 +87,7 @@ export function sendInstalledReplies(state: RaftState): void {
 /** Handles an unreadable local snapshot. The node keeps its log and vote, but cannot lead until it has a new one. */
 export function snapshotDamaged(state: RaftState): void {
   state.needsSnapshot = true;
-  if (!state.isFollower()) stepDown(state, 'the snapshot is damaged');
+  if (!state.isFollower()) stepDown(state, 'the snapshot is corrupt');
 }
 
 /** Requests a snapshot in each heartbeat round, because the leader cannot otherwise tell that this node needs one. */

@@ -68,7 +68,7 @@ export class RaftState {
     lease: noReadRequest(),
   };
 
-  /** The leadership transfer in progress (thesis, section 3.10). Its outcome is known only after this node steps down. */
+  /** The transfer in progress (thesis, section 3.10). It outlives the leader state, since the outcome comes later. */
   transfer: Transfer | undefined;
 
   // Extensions, by the names of their files in `extensions/`.
@@ -79,12 +79,12 @@ export class RaftState {
   readonly startTerm: Term;
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
   /** The other voters' responses in the last campaign. */
-  readonly voteAnswers: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
+  readonly voteResponses: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
 
   // Output of the next flush.
-  /** Messages that promise nothing about this node's disk. */
+  /** Messages that can be sent immediately, because they do not depend on a pending write. */
   messagesNow: Message[] = [];
   /** Messages that depend on the term or vote. They are held until the hard state is durable. */
   messagesAfterHardState: Message[] = [];
@@ -244,7 +244,7 @@ export type Candidate = RaftState & { readonly candidate: CandidateState };
 
 interface Attempts {
   candidacies: number;
-  /** Campaigns after an election timeout count, with or without a pre-vote. */
+  /** Campaigns triggered by an election timeout, with or without a pre-vote. */
   campaigns: number;
   leaderQueries: number;
   /** Transfers to a voter with a higher priority. */
@@ -276,6 +276,6 @@ export interface Transfer {
   mustStepDown: boolean;
   readonly term: Term;
   deadline: number;
-  /** The round in which TimeoutNow was last sent; 0 before. */
+  /** The heartbeat round in which TimeoutNow was last sent, or 0 if it has not been sent. */
   sentRound: number;
 }

@@ -8,7 +8,7 @@ import type { Change } from './membership.js';
 import type { ConfigurationAt } from './options.js';
 import type { Progress } from './progress.js';
 import type { RaftState } from './state.js';
-import { campaignsItself, nextDeadline, nextWakeAt } from './tick.js';
+import { shouldCampaign, nextDeadline, nextWakeAt } from './tick.js';
 
 const noProgress: ReadonlyMap<NodeId, Progress> = new Map();
 
@@ -36,7 +36,7 @@ export class RaftStatus {
   }
 
   get wouldCampaign(): boolean {
-    return !this.state.isLeader() && campaignsItself(this.state);
+    return !this.state.isLeader() && shouldCampaign(this.state);
   }
 
   // State
@@ -101,12 +101,12 @@ export class RaftStatus {
     return this.state.configurations.at(index);
   }
 
-  /** `Configuration.clusterUuid` once it is committed; empty before. */
+  /** `Configuration.clusterUuid`, or an empty string until it is committed. */
   get clusterUuid(): string {
     return this.state.clusterUuid;
   }
 
-  /** `Configuration.commandVersion` once it is committed; 0 before. */
+  /** `Configuration.commandVersion`, or 0 until it is committed. */
   get commandVersion(): number {
     return this.configurationAt(this.commitIndex).configuration.commandVersion ?? 0;
   }
@@ -145,7 +145,7 @@ export class RaftStatus {
     return isDiskHealthy(this.state) && !this.isApplyStalled;
   }
 
-  /** The wait that the host reports with `applying` has reached the maximum election timeout. */
+  /** Whether the state machine has been busy with one batch or restore for the maximum election timeout. */
   get isApplyStalled(): boolean {
     return this.state.apply.isStalled;
   }

@@ -29,7 +29,7 @@ export function nextDeadline(state: RaftState): number {
 
 export function nextWakeAt(state: RaftState): number {
   if (state.isLeader()) return nextProbeAt(state);
-  return campaignsItself(state) || needsLeader(state) ? state.electionDeadline : Number.POSITIVE_INFINITY;
+  return shouldCampaign(state) || needsLeader(state) ? state.electionDeadline : Number.POSITIVE_INFINITY;
 }
 
 /** Infinity while the host wakes other groups first (`Raft.hold`). */
@@ -41,17 +41,17 @@ export function tick(state: RaftState): void {
   if (state.isLeader() && !isQuiescent(state)) return tickLeader(state);
   if (state.now < allowedWakeAt(state)) return;
   if (state.isLeader()) probeUnreachable(state);
-  else if (campaignsItself(state)) campaign(state);
+  else if (shouldCampaign(state)) campaign(state);
   else askForLeader(state);
 }
 
-export function campaignsItself(state: RaftState): boolean {
+export function shouldCampaign(state: RaftState): boolean {
   return !leavesCampaignToOthers(state) && !isQuiescent(state) && canCampaign(state);
 }
 
 function tickLeader(state: Leader): void {
   const { now } = state;
-  if (now >= quorumLostAt(state)) stepDown(state, 'no quorum answered within the election timeout', 'noQuorum');
+  if (now >= quorumLostAt(state)) stepDown(state, 'no response from a quorum within the election timeout', 'noQuorum');
   else if (now >= diskTimeoutAt(state)) stepDownForDisk(state);
   else if (now >= state.leader.heartbeatAt) {
     releaseStuckFollowers(state);
@@ -62,7 +62,7 @@ function tickLeader(state: Leader): void {
   }
 }
 
-export function startTurn(state: RaftState, now: number, wallNow: number): void {
+export function startStep(state: RaftState, now: number, wallNow: number): void {
   const { max } = state.options.electionTimeoutMs;
   // Check the cheap condition first: a step can only be this late if the previous one was at least as long ago.
   const isLate = now - state.now > max && !isQuiescent(state) && now - nextDeadline(state) > max;

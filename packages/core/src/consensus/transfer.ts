@@ -1,7 +1,7 @@
 import type { TimeoutNow } from '../messages.js';
 import type { NodeId } from '../types.js';
 import type { ChangeRejection } from './effects.js';
-import { stepDown, campaignAtOnce } from './election.js';
+import { stepDown, campaignImmediately } from './election.js';
 import { handoverTarget } from './extensions/apply-health.js';
 import { preferredLeader } from './extensions/priority.js';
 import { isReachable } from './extensions/quiescence.js';
@@ -15,17 +15,18 @@ export function transferLeadership(state: RaftState, target: NodeId | undefined)
   if (!state.isLeader()) return { why: 'notLeader' };
   if (state.transfer?.isRequested === true || state.leader.mustStepDown) return { why: 'transferring' };
   const chosen = target ?? anySuccessor(state);
-  const message = chosen === undefined ? 'no other voter is reachable: wait for one' : validateTarget(state, chosen);
+  const message =
+    chosen === undefined ? 'no other voter is reachable; retry when one is available' : validateTarget(state, chosen);
   if (chosen === undefined || message !== undefined) return { why: 'invalid', message: message ?? '' };
   begin(state, chosen, { isRequested: true, mustStepDown: state.transfer?.mustStepDown ?? false });
   return undefined;
 }
 
 function validateTarget(state: Leader, target: NodeId): string | undefined {
-  if (target === state.id) return `node ${target} leads already`;
-  if (!state.configuration.voters.includes(target)) return `node ${target} is no voter: name one that is`;
+  if (target === state.id) return `node ${target} is already the leader`;
+  if (!state.configuration.voters.includes(target)) return `cannot transfer leadership to node ${target}: not a voter`;
   return state.leader.progress.get(target)?.hasOtherStorage === true
-    ? `node ${target} has lost its storage: wait until it is a voter again`
+    ? `cannot transfer leadership to node ${target}: it has lost its storage; wait until it is readmitted as a voter`
     : undefined;
 }
 
@@ -98,7 +99,7 @@ export function diskTimeoutAt(state: Leader): number {
 
 export function stepDownForDisk(state: Leader): void {
   if (transferAway(state, { mustStepDown: true })) return;
-  stepDown(state, 'its disk has not answered within an election timeout', 'disk');
+  stepDown(state, 'a disk write did not complete within an election timeout', 'disk');
 }
 
 // Running a transfer
@@ -120,7 +121,7 @@ function sendTimeoutNow(state: Leader, to: NodeId): void {
 
 export function receiveTimeoutNow(state: RaftState, message: TimeoutNow): void {
   if (!state.isFollower() || message.term !== state.currentTerm || message.from !== state.leaderId) return;
-  campaignAtOnce(state);
+  campaignImmediately(state);
 }
 
 /**
@@ -130,7 +131,7 @@ export function stepDownAfterRemoval(state: Leader): void {
   const target = anySuccessor(state);
   if (target !== undefined) sendTimeoutNow(state, target);
   const lastMessages = state.messagesNow;
-  stepDown(state, 'this node has no vote in the committed configuration', 'removed');
+  stepDown(state, 'this node is not a voter in the committed configuration', 'removed');
   state.messagesNow = lastMessages;
 }
 
@@ -140,11 +141,11 @@ export function settleTransfer(state: RaftState): void {
   if (state.isLeader() && state.currentTerm === transfer.term) {
     if (state.now < transfer.deadline) return;
     end(state, undefined, `${transfer.target} did not take over within an election timeout`);
-    if (transfer.mustStepDown) stepDown(state, 'its disk does not answer', 'disk');
+    if (transfer.mustStepDown) stepDown(state, 'the disk is unresponsive', 'disk');
   } else if (state.leaderId === state.id) end(state, undefined, 'this node was elected again');
   else if (state.leaderId !== undefined) {
     if (state.leaderId === transfer.target) state.attempts.priorityTransfers = 0;
-    end(state, state.leaderId, `${state.leaderId} leads`);
+    end(state, state.leaderId, `${state.leaderId} is the leader`);
   } else if (state.now >= transfer.deadline)
     end(state, undefined, 'this node has stepped down, and no other leader is known');
 }

@@ -10,7 +10,7 @@ import type { Format } from './format.js';
  * Functions by name. Each receives the state, followed by the caller's arguments. By default, all of these values must
  * be JSON.
  */
-// eslint-disable-next-line typescript/no-explicit-any -- `any` lets each function say what it takes.
+// eslint-disable-next-line typescript/no-explicit-any -- `any` lets each function declare its own parameter types.
 export type StateFunctions<State> = Readonly<Record<string, (state: State, ...args: any[]) => unknown>>;
 
 export type ArgumentsOf<Function> = Function extends (state: never, ...args: infer Arguments) => unknown
@@ -91,12 +91,14 @@ export function defineStateMachine<
   const initial = format.encodeInitial(definition.initial);
   for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
     if (typeof functions !== 'object' || functions === null)
-      throw new InvalidArgumentError(`${kind} is missing: functions by name, or {}`);
+      throw new InvalidArgumentError(`${kind} is required: pass an object of functions, or {}`);
     const wrong = Object.keys(functions).find((name) => typeof functions[name] !== 'function');
-    if (wrong !== undefined) throw new InvalidArgumentError(`${kind}.${wrong} is no function`);
-    const late = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
-    if (late !== undefined)
-      throw new InvalidArgumentError(`${kind}.${late} is async: give it what it would wait for as an argument`);
+    if (wrong !== undefined) throw new InvalidArgumentError(`${kind}.${wrong} is not a function`);
+    const asyncName = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
+    if (asyncName !== undefined)
+      throw new InvalidArgumentError(
+        `${kind}.${asyncName} is async, but must be synchronous; await the value first and pass it as an argument`,
+      );
   }
   if (definition.digest !== undefined && typeof definition.digest !== 'function')
     throw new InvalidArgumentError('digest is not a function');
@@ -124,7 +126,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
     }
   }
 
-  function answer([name, ...args]: readonly unknown[]): unknown {
+  function runQuery([name, ...args]: readonly unknown[]): unknown {
     const query = functionOf(queries, name);
     try {
       const result = format.runQuery(state, (view) => query(view, ...args));
@@ -176,7 +178,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
           throw Object.assign(error as Error, { logIndex: index });
         }
       }),
-    query: (query) => answer(asCall(query)) as FunctionResult<Queries>,
+    query: (query) => runQuery(asCall(query)) as FunctionResult<Queries>,
     async *snapshot() {
       yield format.encodeState(state);
     },
@@ -214,6 +216,6 @@ function functionOf<State>(functions: StateFunctions<State>, name: unknown): Sta
   if (found !== undefined) return found;
   const known = Object.keys(functions).join(', ');
   throw new InvalidArgumentError(
-    `there is no function ${String(name)}: this version of the state machine has ${known}`,
+    `unknown function ${String(name)}; this version of the state machine defines: ${known}`,
   );
 }

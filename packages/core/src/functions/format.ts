@@ -37,7 +37,7 @@ function jsonFormat(structured: boolean): Format {
 
 function codecFormat(codec: Codec<unknown>): Format {
   if (typeof codec?.encode !== 'function' || typeof codec.decode !== 'function')
-    throw new InvalidArgumentError('codec needs the functions encode and decode: leave it out for JSON');
+    throw new InvalidArgumentError('codec must have encode and decode functions; omit it to use JSON');
   const encode = (value: unknown, what: string): Uint8Array => {
     const bytes = codec.encode(value);
     // A codec may reuse its buffer.

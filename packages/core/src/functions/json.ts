@@ -4,9 +4,9 @@ import type { Extent } from './marks.js';
 import { unmark } from './unmark.js';
 
 const encoder = new TextEncoder();
-/** A piece may start with U+FEFF, which is then part of a string and not a byte order mark. */
+/** Keeps a leading U+FEFF: at the start of a chunk, it is part of a string and not a byte order mark. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-const PIECE_BYTES = 1024 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 
 function textOf(value: unknown, what: string, extent: Extent, structured: boolean): string {
   try {
@@ -18,31 +18,31 @@ function textOf(value: unknown, what: string, extent: Extent, structured: boolea
 }
 
 /**
- * Encodes a value as JSON with marks; `structured` allows the types of `structuredCodec`. Throws
- * {@link InvalidArgumentError} for anything that `extent` requires and decoding would not restore, with its path in
- * `what`.
+ * Encodes a value as JSON, with marks for values that JSON cannot represent. `structured` enables the types that
+ * `structuredCodec` supports. Throws {@link InvalidArgumentError} if a detail that `extent` requires would not survive
+ * a round trip. The message gives the path of the value, with `what` as its root.
  */
 export function encodeJson(value: unknown, what: string, extent: Extent, structured = false): Uint8Array {
   return encoder.encode(textOf(value, what, extent, structured));
 }
 
 /**
- * Decodes in pieces, because `TextDecoder` applies the maximum string length to the number of bytes. Non-ASCII text
+ * Decodes in chunks, because `TextDecoder` applies the maximum string length to the number of bytes. Non-ASCII text
  * has up to three bytes per character, so a single call can fail for a text that was encoded without a problem.
  */
 export function decodeJson(bytes: Uint8Array): unknown {
-  if (bytes.length <= PIECE_BYTES) return unmark(decoder.decode(bytes));
+  if (bytes.length <= CHUNK_BYTES) return unmark(decoder.decode(bytes));
   let text = '';
   for (let start = 0, end = 0; start < bytes.length; start = end) {
-    end = start + PIECE_BYTES;
-    // Keep the continuation bytes of a character in the same piece as its first byte.
+    end = start + CHUNK_BYTES;
+    // Do not split a multibyte UTF-8 character across chunks.
     while (((bytes[end] ?? 0) & 0xc0) === 0x80) end++;
     text += decoder.decode(bytes.subarray(start, end));
   }
   return unmark(text);
 }
 
-/** A copy that shares nothing with `value`. Throws like {@link encodeJson}. */
+/** Returns a deep copy of `value`. Throws the same errors as {@link encodeJson}. */
 export function copyJson(value: unknown, what: string, extent: Extent, structured: boolean): unknown {
   if (value === undefined || value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number' && Number.isFinite(value)) return value;

@@ -4,22 +4,22 @@ import type { Lock } from './objects.js';
 import { formatPath, formatValue } from './paths.js';
 import type { Path } from './paths.js';
 
-/** Starts a string that stands for something JSON cannot express. In ordinary strings it is escaped by doubling. */
+/** Prefix of a string that encodes a non-JSON value. An ordinary string that starts with it is escaped by doubling it. */
 export const MARK: string = '\0';
-/** Starts a text that contains marks. A text without a prefix is plain JSON, and its strings are taken literally. */
+/** Prefix of a document that contains marks. A document without a prefix is plain JSON, and its strings are literal. */
 export const MARKED: string = '\0';
 /**
- * Starts a text with marks that only `structuredCodec` writes. A node that does not know these marks fails to parse
- * the text, instead of misreading it.
+ * Prefix of a document with marks that only `structuredCodec` writes. A node that does not support these marks fails to
+ * parse the document instead of misreading it.
  */
 export const STRUCTURED: string = '\x01';
 
-/** Each of these, after {@link MARK}, is the first element of an array. The other elements are the contents. */
+/** A tagged value is encoded as an array: {@link MARK} plus the tag, followed by the contents. */
 export type Tag = Lock | 'without prototype' | 'Map' | 'Set' | 'Date' | 'bytes';
 export const HOLE: string = `${MARK}hole`;
 export const BIGINT: string = `${MARK}bigint:`;
 
-/** Every hole is written out, and more than this many do not fit into the longest string that V8 allows. */
+/** Each array hole is encoded explicitly, so more than this many would exceed V8's maximum string length. */
 const MAX_HOLES = 42_000_000;
 /** Bytes that are passed to `String.fromCharCode` in one call. */
 const BYTES_PER_CALL = 8192;
@@ -37,7 +37,7 @@ export function word(value: unknown): string {
  */
 export type Extent = 'call' | 'initial' | 'state';
 
-/** Marks what `JSON.stringify` would lose or change. If there is nothing to mark, the result is the value itself. */
+/** Replaces values that `JSON.stringify` would lose or change with marks. Copies only objects that need a mark. */
 export class Marker {
   readonly #what: string;
   readonly #extent: Extent;

@@ -17,7 +17,7 @@ function formatStep(step: PathStep): string {
   return 'keyAt' in step ? `.keys()[${step.keyAt}]` : `.get(${formatValue(step.mapKey)})`;
 }
 
-/** Names a value in an error message, without running any of its code but a getter for `constructor`. */
+/** Describes a value for an error message. Runs no user code, except possibly a `constructor` getter. */
 export function formatValue(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}...` : value);
   if (typeof value === 'function') return 'a function';
@@ -27,6 +27,6 @@ export function formatValue(value: unknown): string {
   if (prototype === null) return 'an object without a prototype';
   if (prototype === Object.prototype) return 'a plain object';
   const name = prototype.constructor?.name;
-  if (typeof name !== 'string' || name === 'Object' || name === '') return 'an object with a prototype of its own';
+  if (typeof name !== 'string' || name === 'Object' || name === '') return 'an object with a custom prototype';
   return `${/^[AEIO]/.test(name) ? 'an' : 'a'} ${name}`;
 }

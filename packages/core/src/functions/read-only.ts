@@ -39,9 +39,9 @@ function proxyTargetOf(value: object): object {
 
 /** One run of a query, and the handler of its proxies. */
 class Attempt implements ProxyHandler<object> {
-  /** What the query sees in place of each object of the state: a proxy or a copy. */
+  /** Maps each state object to the proxy or copy that the query sees instead. */
   readonly #views = new Map<object, object>();
-  /** The object of the state behind each view and each proxy target. */
+  /** Maps each view and proxy target back to its state object. */
   readonly #originals = new Map<unknown, object>();
   readonly #copied: object[] = [];
   /** Objects through which the query reached other objects. */

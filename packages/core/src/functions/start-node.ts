@@ -139,7 +139,9 @@ function forTransport<Command, Result, Query, Answer>(
 ): TransportOptions {
   const { id, clusterId = 'raft', bootstrap, listen = bootstrap?.[id] } = options;
   if (listen === undefined)
-    throw new InvalidArgumentError(`bootstrap has no address of node ${id}: say with listen where it is reached`);
+    throw new InvalidArgumentError(
+      `no listen address for node ${id}: set the listen option, or add the node's address to bootstrap`,
+    );
   const { logger = silent, clock = systemClock(), random = Math.random } = options;
   return { nodeId: id, clusterId, listen, logger, clock, random };
 }

@@ -21,8 +21,8 @@ export interface InstrumentsHost {
 }
 
 /**
- * Gives `@raft/monitor` and `@raft/service` what a node's status and events do not show. Every node has instruments, so
- * users need no setup; nothing is measured until a tool asks for it.
+ * Exposes measurements to `@raft/monitor` and `@raft/service` that a node's status and events do not provide. Every
+ * node has instruments, so users need no setup. Nothing is measured until a tool asks for it.
  */
 export class Instruments {
   readonly host: InstrumentsHost;
@@ -38,7 +38,7 @@ export class Instruments {
     Object.defineProperty(host.node, INSTRUMENTS, { value: this });
   }
 
-  /** From now on, passes the pending result of every command proposed on this node to `listener`, which must not throw. */
+  /** Calls `listener` with the result promise of each later proposal on this node. The listener must not throw. */
   onProposal(listener: (result: Promise<unknown>) => void): void {
     this.#proposalListeners.push(listener);
   }

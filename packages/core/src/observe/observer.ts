@@ -152,7 +152,7 @@ export class Observer {
   }
 
   #guarded<Values extends unknown[]>(listener: (...values: Values) => unknown): (...values: Values) => void {
-    const threw = (error: unknown): void => this.#logger('error', 'a listener of an observer threw', { error });
+    const threw = (error: unknown): void => this.#logger('error', 'an observer listener threw an error', { error });
     return (...values) => {
       try {
         const result = listener(...values);

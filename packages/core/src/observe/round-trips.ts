@@ -5,7 +5,7 @@ interface Trip {
   readonly term: number;
   readonly round: number;
   readonly sentAt: number;
-  isAnswered: boolean;
+  hasResponse: boolean;
 }
 
 /**
@@ -25,8 +25,8 @@ export class RoundTrips {
       if (message.type !== 'appendEntries') continue;
       const { to, term, round } = message;
       const last = this.#trips.get(to);
-      if (last?.term !== term || (last.isAnswered && round > last.round))
-        this.#trips.set(to, { term, round, sentAt: now, isAnswered: false });
+      if (last?.term !== term || (last.hasResponse && round > last.round))
+        this.#trips.set(to, { term, round, sentAt: now, hasResponse: false });
     }
   }
 
@@ -34,8 +34,8 @@ export class RoundTrips {
     for (const message of messages) {
       if (message.type !== 'appendEntriesResponse') continue;
       const trip = this.#trips.get(message.from);
-      if (trip?.term !== message.term || trip.isAnswered || message.round < trip.round) continue;
-      trip.isAnswered = true;
+      if (trip?.term !== message.term || trip.hasResponse || message.round < trip.round) continue;
+      trip.hasResponse = true;
       // Ignore responses to later rounds. They may follow an outage, whose duration would distort the measurement.
       if (message.round === trip.round) this.#measured(message.from, now - trip.sentAt);
     }

@@ -2,15 +2,15 @@ import type { NodeId } from '../../types.js';
 import type { Leader, RaftState } from '../state.js';
 import { isReachable, wakeGroup } from './quiescence.js';
 
-// A leader whose state machine hangs keeps sending heartbeats, but cannot answer a proposal or a read. Like a leader
+// A leader whose state machine hangs keeps sending heartbeats, but cannot complete a proposal or a read. Like a leader
 // with a stalled disk, it should be replaced. There is one difference: every node applies the same commands, so an
-// expensive batch stalls all of them at once, and from the outside that looks just like a hang. A stalled node therefore
-// gives up leadership only to a voter that takes over, and still campaigns as a last resort (`priority.ts`).
+// expensive batch stalls all of them together, which looks just like a hang. A stalled leader therefore steps down only
+// if another voter takes over, and a stalled follower still campaigns as a last resort (`priority.ts`).
 
-/** Election timeouts between two attempts to hand over. Proposals wait during each attempt. */
+/** The number of election timeouts between transfer attempts. Proposals are blocked during each attempt. */
 const HANDOVER_PAUSE = 4;
 
-/** The host has been waiting for one batch or one restore since `since`; Infinity if it is not waiting. */
+/** Records when the host started waiting for the current batch or restore. `since` is Infinity if it is not waiting. */
 export function recordApplyWait(state: RaftState, since: number): void {
   const { apply, now, options } = state;
   const { max } = options.electionTimeoutMs;

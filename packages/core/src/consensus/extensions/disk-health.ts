@@ -17,15 +17,15 @@ export function writeStarted({ disk, now, writeSequence }: RaftState): void {
   if (disk.pendingSince === Number.POSITIVE_INFINITY) disk.pendingSince = now;
 }
 
-/** Records that a write completed at `answeredAt`, which may be long before the current step. */
-export function writeAnswered(state: RaftState, sequence: number, answeredAt: number): void {
+/** Records that a write completed at `completedAt`, which may be long before the current step. */
+export function writeCompleted(state: RaftState, sequence: number, completedAt: number): void {
   const { disk, now, options } = state;
-  disk.writeTimes.answered(sequence, answeredAt);
+  disk.writeTimes.completed(sequence, completedAt);
   const wasLate = now - disk.pendingSince >= options.electionTimeoutMs.min;
   disk.pendingSince = sequence >= state.writeSequence ? Number.POSITIVE_INFINITY : now;
   // This node could not vote while its disk was stalled. Reset the election timer to give candidates time to retry.
   if (wasLate && state.isFollower()) state.drawElectionTimeout();
-  if (disk.retrySequence !== undefined && sequence >= disk.retrySequence) diskHasRoom(state);
+  if (disk.retrySequence !== undefined && sequence >= disk.retrySequence) clearDiskFull(state);
 }
 
 /**
@@ -50,7 +50,7 @@ export function diskIsFull(state: RaftState, sequence: number): boolean {
   return true;
 }
 
-export function diskHasRoom(state: RaftState): void {
+export function clearDiskFull(state: RaftState): void {
   state.disk.retryAt = undefined;
   state.disk.retrySequence = undefined;
   state.rareEffects.diskFull = false;

@@ -11,12 +11,12 @@ import type { Founding } from './state.js';
 // could replace the existing one and hide its data.
 
 /** The number of election timeouts after which a majority bootstraps the cluster without the unresponsive members. */
-const PATIENCE = 300;
+const BOOTSTRAP_TIMEOUTS = 300;
 /** The number of unsuccessful request rounds after which the node reports what it is waiting for. */
 const ROUNDS_UNTIL_NOTICE = 5;
 
 export function startFounding(state: RaftState, configuration: Configuration): void {
-  const majorityFoundsAt = state.now + PATIENCE * state.options.electionTimeoutMs.max;
+  const majorityFoundsAt = state.now + BOOTSTRAP_TIMEOUTS * state.options.electionTimeoutMs.max;
   const newcomers = new Set([state.id]);
   state.founding = { configuration, newcomers, established: undefined, majorityFoundsAt, rounds: 0, notice: undefined };
   state.electionDeadline = state.now;
@@ -40,7 +40,7 @@ export function continueFounding(state: RaftState, founding: Founding): void {
 /** Returns true if the message needs no further handling. */
 export function receiveWhileFounding(state: RaftState, founding: Founding, message: Message): boolean {
   if (message.type === 'requestVote') foundWith(state, founding, message);
-  else if (message.type === 'requestVoteResponse') newcomerAnswered(state, founding, message);
+  else if (message.type === 'requestVoteResponse') recordBootstrapResponse(state, founding, message);
   return message.type === 'requestVoteResponse';
 }
 
@@ -48,7 +48,7 @@ export function receiveWhileFounding(state: RaftState, founding: Founding, messa
  * Classifies the sender as new if it granted the pre-vote (its log is empty) or its term is at most 1 (it has seen no
  * election).
  */
-function newcomerAnswered(state: RaftState, founding: Founding, message: RequestVoteResponse): void {
+function recordBootstrapResponse(state: RaftState, founding: Founding, message: RequestVoteResponse): void {
   const { configuration, newcomers } = founding;
   if (message.granted || message.term <= 1) newcomers.add(message.from);
   else founding.established = message.from;
@@ -70,17 +70,17 @@ function found(state: RaftState): void {
 
 function describe(state: RaftState, { configuration, established, newcomers, majorityFoundsAt }: Founding): string {
   const { addresses, voters } = configuration;
-  const place = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
+  const label = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
   if (established !== undefined) {
     return (
-      `node ${place(established)} belongs to a cluster already, so this node begins none, and waits for its leader: ` +
-      `if it is no member there, say "members add ${state.id}=${addresses[state.id] ?? 'HOST:PORT'}"`
+      `not bootstrapping a new cluster: node ${label(established)} already belongs to one; waiting for its leader; ` +
+      `if this node is not a member of that cluster, run "members add ${state.id}=${addresses[state.id] ?? 'HOST:PORT'}"`
     );
   }
-  const silent = voters.filter((id) => !newcomers.has(id)).map(place);
+  const silent = voters.filter((id) => !newcomers.has(id)).map(label);
   const seconds = Math.max(0, Math.round((majorityFoundsAt - state.now) / 1000));
   return (
-    `the cluster has not begun: it waits for ${silent.join(', ')}, which may belong to one already: ` +
-    `start it, or leave it out on every node and add it later; a majority begins without it in ${seconds} s`
+    `cannot bootstrap the cluster yet: no response from ${silent.join(', ')}, which may already belong to a cluster; ` +
+    `start the missing nodes, or omit them on every node and add them later; a majority will bootstrap without them in ${seconds} s`
   );
 }

@@ -12,24 +12,24 @@ export const CAMPAIGNS_UNTIL_NOTICE = 8;
 /** Called before each campaign triggered by an election timeout. Evaluates the responses to the previous campaign. */
 export function countCampaign(state: RaftState): void {
   if (++state.attempts.campaigns === CAMPAIGNS_UNTIL_NOTICE) {
-    const { configuration, id, voteAnswers } = state;
+    const { configuration, id, voteResponses } = state;
     const others = [...new Set([...configuration.voters, ...configuration.outgoing])].filter((voter) => voter !== id);
-    const thatAnswered = (answer: string | undefined): NodeId[] =>
-      others.filter((voter) => voteAnswers.get(voter) === answer);
+    const votersWith = (response: string | undefined): NodeId[] =>
+      others.filter((voter) => voteResponses.get(voter) === response);
     const missing = {
-      silent: thatAnswered(undefined),
-      refused: thatAnswered('refused'),
-      wiped: thatAnswered('wiped'),
+      silent: votersWith(undefined),
+      refused: votersWith('refused'),
+      wiped: votersWith('wiped'),
     };
     if (missing.silent.length + missing.refused.length + missing.wiped.length > 0)
       state.rareEffects.missingVotes = missing;
   }
-  state.voteAnswers.clear();
+  state.voteResponses.clear();
 }
 
-export function recordAnswer(state: RaftState, { from, storeId, granted }: RequestVoteResponse): void {
+export function recordVoteResponse(state: RaftState, { from, storeId, granted }: RequestVoteResponse): void {
   const isOther = hasOtherStorage(state.configuration, from, storeId);
-  state.voteAnswers.set(from, isOther ? 'wiped' : granted ? 'granted' : 'refused');
+  state.voteResponses.set(from, isOther ? 'wiped' : granted ? 'granted' : 'refused');
 }
 
 /** Records a voter's report that this node was removed. Returns true if the node did not know yet. */

@@ -23,7 +23,7 @@ export function reportedPriority(state: RaftState, canCampaign: boolean): number
 export function victoryReason({ candidate, options }: Candidate): string {
   return options.priority > 0 || candidate.isTransfer
     ? 'won the election'
-    : 'won the election although its priority is 0: no other voter did';
+    : 'won the election despite priority 0, because no other voter was elected';
 }
 
 /** Backs off exponentially after each failed transfer, because proposals are blocked during a transfer. */

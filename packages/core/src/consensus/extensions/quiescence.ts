@@ -74,7 +74,7 @@ export function followQuiescence({ follower, options, quiescence }: Follower, ro
 }
 
 /** Makes the leader quiescent once all reachable followers have acknowledged its announcement. */
-export function quiesceIfAllKnow(state: RaftState): void {
+export function quiesceIfAcknowledged(state: RaftState): void {
   if (!state.isLeader()) return;
   const { announcedRound } = state.leader;
   const { isQuiescent, unreachable } = state.quiescence;

@@ -33,7 +33,7 @@ export interface DiskHealth {
 export interface ApplyHealth {
   /** One batch or one restore has been running for at least an election timeout. */
   isStalled: boolean;
-  /** Until then, this node tells its leader that it should not take over. */
+  /** Until this time, the node reports priority 0 so that the leader does not transfer leadership to it. */
   slowUntil: number;
   /** When a stalled leader may next try to hand over, and how many voters of priority 0 it has tried. */
   handoverAt: number;

@@ -7,7 +7,7 @@ import { replyWithTerm, sendAppends } from '../replication.js';
 import type { Leader, RaftState } from '../state.js';
 import { stamp } from './cluster-uuid.js';
 import { leavesCampaignToOthers } from './priority.js';
-import { isQuiescent, isQuorumReachable, quiesceIfAllKnow, wakeGroup } from './quiescence.js';
+import { isQuiescent, isQuorumReachable, quiesceIfAcknowledged, wakeGroup } from './quiescence.js';
 
 // Handles the events that wake a quiescent group, and keeps members in contact while there are no heartbeats.
 
@@ -18,7 +18,7 @@ const LONGEST_PAUSE = 16;
 export function wakeForMessage(state: RaftState, message: Message): void {
   switch (message.type) {
     case 'appendEntriesResponse':
-      return message.rejection === undefined && message.round > 0 ? quiesceIfAllKnow(state) : wakeGroup(state);
+      return message.rejection === undefined && message.round > 0 ? quiesceIfAcknowledged(state) : wakeGroup(state);
     case 'requestVote':
       // Ignore a non-member with an outdated log. A node that missed its own removal campaigns forever, and would keep
       // the group awake.
@@ -68,7 +68,7 @@ export function needsLeader(state: RaftState): boolean {
  */
 export function askForLeader(state: RaftState): void {
   // Step down so that votes from an earlier campaign no longer count.
-  if (!state.isFollower()) stepDown(state, 'this node cannot campaign: it asks for a leader');
+  if (!state.isFollower()) stepDown(state, 'this node cannot campaign and is looking for a leader');
   state.drawElectionTimeout();
   state.electionDeadline += (2 ** Math.min(state.attempts.leaderQueries++, 4) - 1) * state.electionTimeoutMs;
   requestVotes(state, true);

@@ -39,9 +39,9 @@ export class WriteTimes {
     this.#startedAt = now;
   }
 
-  answered(sequence: number, answeredAt: number): void {
+  completed(sequence: number, completedAt: number): void {
     if (this.#sequence === undefined || sequence < this.#sequence) return;
-    this.#latest.push(answeredAt - this.#startedAt);
+    this.#latest.push(completedAt - this.#startedAt);
     if (this.#latest.length > COMPARED_WRITES) this.#latest.shift();
     // Cap the sample, so that a stalled write does not dominate the average for long.
     const ms = Math.min(...this.#latest, LONGEST_TIMEOUT * this.#options.electionTimeoutMs.max);
