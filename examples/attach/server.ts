@@ -1,4 +1,4 @@
-// A web server that was there first, and the Raft node that joins it: both answer on one port.
+// Attaches a Raft node to an existing web server, so that both use one port.
 import { createServer } from 'node:http';
 import { defineStateMachine, startNode } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
@@ -32,7 +32,7 @@ const node = await startNode({
 
 async function answer(method: string | undefined): Promise<[status: number, text: string]> {
   if (method === 'POST') return [200, `you are visitor ${await node.propose(['visit'])}`];
-  // What this node has is recent enough here, and there even while no leader is.
+  // A slightly stale count is acceptable here, and a local read also works while there is no leader.
   return [200, `${await node.read(['count'], { level: 'local' })} visitors so far`];
 }
 

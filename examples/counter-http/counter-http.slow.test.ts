@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { prepareExample } from '../../tests/support/examples.js';
 
 test(
-  'three processes count together, and a client learns when the outcome is unknown',
+  'three processes share a counter, and a client is told when the outcome is unknown',
   { timeout: 300_000 },
   async () => {
     const { port, start } = await prepareExample('counter-http/server.ts');
@@ -24,11 +24,11 @@ test(
     expect(await call('1', 'PUT')).toMatch(/^405/);
 
     const roleOf = (node: (typeof nodes)[0]) => [...node.output().matchAll(/^(\w+) in term/gm)].at(-1)?.[1];
-    const leader = nodes.find((node) => roleOf(node) === 'leader') ?? expect.fail('one leads');
+    const leader = nodes.find((node) => roleOf(node) === 'leader') ?? expect.fail('no leader');
     const followers = nodes.filter((node) => node !== leader);
     for (const { kill } of followers) kill('SIGSTOP');
     expect(await call(leader.id, 'POST')).toMatch(/^504 .*may or may not be done/);
-    // By then it has stepped down, and takes nothing into its log.
+    // The leader has stepped down by now, so it no longer appends commands.
     expect(await call(leader.id, 'POST')).toMatch(/^503/);
     for (const { kill } of followers) kill('SIGCONT');
     // A busy machine may take several elections.

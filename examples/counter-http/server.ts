@@ -26,12 +26,12 @@ const node = await startNode({
 
 async function answer(method: string | undefined, response: ServerResponse): Promise<void> {
   try {
-    // Any node takes both: one that does not lead forwards the command, and asks the leader how recent its own state has to be.
+    // Any node can serve both. A follower forwards the command, and asks the leader which index a read must wait for.
     if (method === 'GET') response.end(`${await node.read(['count'])}\n`);
     else if (method === 'POST') response.end(`${await node.propose(['increment'], { timeoutMs: 2000 })}\n`);
     else response.writeHead(405, { allow: 'GET, POST' }).end();
   } catch (error) {
-    // The one question that matters to the client: may the counter have moved, or may it still?
+    // The client needs to know whether the increment may have been applied, because a retry would then count twice.
     const unknown = error instanceof UnknownOutcomeError || (error instanceof NodeStoppedError && error.maybeDone);
     response.writeHead(unknown ? 504 : 503).end(`${(error as Error).message}\n`);
   }
@@ -45,5 +45,5 @@ function stop(): void {
   void node.stop();
 }
 process.once('SIGINT', stop).once('SIGTERM', stop);
-// A node that can no longer trust its disk stops itself.
+// A node stops after a fatal error, such as a failed fsync.
 node.on('fatal', () => process.exit(1));

@@ -8,7 +8,7 @@ import { launch } from '../../tests/process/support/programs.js';
 import { startServers } from '../../tests/support/examples.js';
 
 const sources = '/usr/share/gocode';
-/** Files of the Debian packages that the client is built with. */
+/** The Debian packages needed to build the client, each with a file that it installs. */
 const needed = {
   'protobuf-compiler': '/usr/bin/protoc',
   'protoc-gen-go': '/usr/bin/protoc-gen-go',
@@ -20,9 +20,9 @@ const needed = {
 const missing = Object.entries(needed).flatMap(([name, path]) => (existsSync(path) ? [] : [name]));
 if (spawnSync('go', ['version']).status !== 0) missing.push('go');
 
-test('a client in Go writes and reads, also when a server is gone', { timeout: 600_000 }, async (context) => {
+test('the Go client writes and reads, even with one server down', { timeout: 600_000 }, async (context) => {
   if (missing.length > 0) return context.skip(`needs ${missing.join(', ')}`);
-  // Nothing is downloaded: Debian's packages are a GOPATH.
+  // Debian's packages form a GOPATH, so nothing is downloaded.
   const path = await mkdtemp(join(tmpdir(), 'raft-go-'));
   onTestFinished(() => rm(path, { recursive: true }));
   const cwd = join(path, 'src/raft-go-client');

@@ -1,4 +1,4 @@
-// Writes to the replicated map from Go, and reads it back. The client comes from the .proto file alone.
+// Writes a key to the key-value store and reads it back, using only code generated from the .proto file.
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 	"raft-go-client/kv"
 )
 
-// Client asks one server after the other. Each write is done once, as it has a number in a session.
+// Client tries each server in turn. Writes carry a session and a sequence number, so each is applied exactly once.
 type Client struct {
 	servers  []kv.KVClient
 	session  uint64
@@ -27,7 +27,7 @@ type Client struct {
 func Open(ctx context.Context, addresses []string) (*Client, error) {
 	client := &Client{}
 	for _, address := range addresses {
-		// Without TLS, as the servers of the example run. All versions 1.x of gRPC have these two functions.
+		// The example's servers do not use TLS. Both functions exist in every 1.x version of gRPC.
 		connection, err := grpc.Dial(address, grpc.WithInsecure())
 		if err != nil {
 			return nil, err
@@ -39,7 +39,7 @@ func Open(ctx context.Context, addresses []string) (*Client, error) {
 	return client, err
 }
 
-// call tries the servers until one answers or ctx ends. Any server takes any request, and hands on to the leader what only that one can do.
+// call tries the servers until one responds or ctx is done. Any server accepts any request and forwards it to the leader if needed.
 func call[Request, Response any](
 	ctx context.Context,
 	client *Client,
@@ -52,7 +52,7 @@ func call[Request, Response any](
 		cancel()
 		switch status.Code(err) {
 		case codes.Unavailable, codes.Unknown, codes.Aborted, codes.DeadlineExceeded, codes.ResourceExhausted:
-			// This server is gone, has no leader, or has too much to do.
+			// This server is down, has no leader, or is overloaded.
 		default:
 			return response, err
 		}
@@ -65,17 +65,17 @@ func call[Request, Response any](
 	}
 }
 
-// Set writes a value, once, however often it has to be sent.
+// Set writes a value exactly once, even if the request is retried.
 func (client *Client) Set(ctx context.Context, key, value string) error {
 	client.sequence++
-	// All answers before this one have arrived, so the servers need not keep them.
+	// All earlier responses have arrived, so the servers can discard their cached results.
 	session := &kv.Session{Id: client.session, Sequence: client.sequence, FirstUnacknowledged: client.sequence}
 	request := &kv.SetRequest{Key: []byte(key), Value: []byte(value), Session: session}
 	_, err := call(ctx, client, kv.KVClient.Set, request)
 	return err
 }
 
-// Get returns the value of a key, and whether there is one.
+// Get returns the value of a key, and whether the key exists.
 func (client *Client) Get(ctx context.Context, key string) (string, bool, error) {
 	found, err := call(ctx, client, kv.KVClient.Get, &kv.GetRequest{Key: []byte(key)})
 	return string(found.GetValue()), found.GetFound(), err
@@ -113,7 +113,7 @@ func main() {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	if token := os.Getenv("RAFT_TOKEN"); token != "" {
-		// Servers with tokens take a request only with one that allows it.
+		// Servers that use tokens require one on every request.
 		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
 	}
 	if err := run(ctx, addresses); err != nil {

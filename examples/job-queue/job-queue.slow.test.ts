@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { prepareExample } from '../../tests/support/examples.js';
 
-test('every job is done, also that of the worker that dies', { timeout: 300_000 }, async () => {
+test('completes every job, including the one whose worker dies', { timeout: 300_000 }, async () => {
   const { start } = await prepareExample('job-queue/main.ts');
   const { code, stdout, stderr } = await start().ended;
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });

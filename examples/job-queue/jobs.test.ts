@@ -3,7 +3,7 @@ import { testSuite } from '@raft/testkit/vitest';
 import { expect, test } from 'vitest';
 import { jobs } from './jobs.ts';
 
-test('a job is given out again after its timeout, and only its last worker can finish it', () => {
+test('reassigns a job after its timeout, and lets only the latest worker finish it', () => {
   const machine = jobs();
   const apply = (...command: Parameters<typeof machine.codec.encode>[0]) =>
     machine.apply([{ index: 1, term: 1, command }]);

@@ -3,9 +3,9 @@ import { defineStateMachine } from '@raft/core';
 export interface Job {
   readonly id: number;
   readonly task: string;
-  /** How often it has been given out: a worker may see that others have failed at it. */
+  /** How many times the job has been assigned. More than 1 means that an earlier worker did not finish it. */
   attempt: number;
-  /** When it is given out again, in milliseconds; 0 before the first time. */
+  /** The time at which the job can be reassigned, in milliseconds, or 0 if it was never assigned. */
   retryAt: number;
 }
 
@@ -20,7 +20,7 @@ export const jobs = defineStateMachine({
   initial,
   commands: {
     add(state, task: string): number {
-      if (state.jobs.length >= 10_000) throw new Error('10,000 jobs wait: add more when some are done');
+      if (state.jobs.length >= 10_000) throw new Error('the queue is full (10,000 jobs); retry later');
       state.jobs.push({ id: ++state.lastId, task, attempt: 0, retryAt: 0 });
       return state.lastId;
     },
@@ -32,7 +32,7 @@ export const jobs = defineStateMachine({
       job.retryAt = now + timeoutMs;
       return job;
     },
-    /** Returns false to a worker that was too slow: the job is done, or another has it. */
+    /** Returns false if the worker was too slow, and the job was reassigned or already finished. */
     finish(state, id: number, attempt: number): boolean {
       const at = state.jobs.findIndex((job) => job.id === id && job.attempt === attempt);
       if (at >= 0) state.jobs.splice(at, 1);

@@ -1,4 +1,4 @@
-// Three nodes in this process, and two workers, one of which dies over its first job.
+// Runs three nodes and two workers in one process. One worker dies during its first job.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startNode } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
@@ -11,7 +11,7 @@ const start = (id: string) => startNode({ id, bootstrap, transport, storage: mem
 const nodes = await Promise.all([start('1'), start('2'), start('3')]);
 const [node, other] = nodes;
 
-// Only adding needs a session, which applies each command once: what is taken twice comes back, and what is finished is gone.
+// Only `add` needs a session to be applied exactly once. A duplicate `take` times out, and `finish` is idempotent.
 const session = await node.openSession();
 for (const task of ['wash', 'rinse', 'dry']) await session.propose(['add', task]);
 await session.close();

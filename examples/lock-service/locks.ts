@@ -3,13 +3,13 @@ import { defineStateMachine } from '@raft/core';
 export interface Lock {
   readonly name: string;
   readonly owner: string;
-  /** Greater than that of every earlier lock. */
+  /** The fencing token, which increases with every new lock. */
   readonly token: number;
   expiresAt: number;
 }
 
 interface State {
-  /** The latest time that a command has given, in milliseconds: the nodes' clocks differ, and this one never goes back. */
+  /** The latest time in any command, in milliseconds. Unlike the nodes' clocks, it never goes backward. */
   now: number;
   lastToken: number;
   locks: Lock[];
@@ -20,7 +20,7 @@ const initial: State = { now: 0, lastToken: 0, locks: [] };
 export const locks = defineStateMachine({
   initial,
   commands: {
-    /** Takes the lock if it is free, and extends it if the owner has it. Returns it as it is then: perhaps another's. */
+    /** Acquires a free lock or extends the owner's. Returns the current lock, which may belong to another owner. */
     acquire(state, name: string, owner: string, leaseMs: number, now: number): Lock {
       state.now = Math.max(state.now, now);
       state.locks = state.locks.filter(({ expiresAt }) => expiresAt > state.now);

@@ -37,7 +37,7 @@ async function answer({ method, url = '' }: IncomingMessage): Promise<[status: n
 }
 
 const http = createServer((request, response) => {
-  // Whatever failed, the client may repeat it: both commands change nothing the second time.
+  // Both commands are idempotent, so the client can retry after any error.
   void answer(request)
     .catch((error: Error) => [503, error.message] as const)
     .then(([status, body]) => response.writeHead(status).end(`${JSON.stringify(body)}\n`));
@@ -49,5 +49,5 @@ function stop(): void {
   void node.stop();
 }
 process.once('SIGINT', stop).once('SIGTERM', stop);
-// A node that can no longer trust its disk stops itself.
+// A node stops after a fatal error, such as a failed fsync.
 node.on('fatal', () => process.exit(1));

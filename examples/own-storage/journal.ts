@@ -5,7 +5,7 @@ import type { Storage } from '@raft/core';
 import { lockDirectory } from '@raft/storage-common';
 import { journaledStorage } from '@raft/storage-memory';
 
-/** Records in a file, each after its length. */
+/** Stores length-prefixed records in a single file. */
 export function journalStorage(directory: string): Storage {
   const path = `${directory}/journal`;
   let file: FileHandle | undefined;
@@ -14,7 +14,7 @@ export function journalStorage(directory: string): Storage {
     async open() {
       await mkdir(directory, { recursive: true });
       unlock = await lockDirectory(directory, console.warn);
-      await appendFile(path, ''); // makes it if it is not there
+      await appendFile(path, ''); // Creates the file if it does not exist.
       return [...decode(await readFile(path))];
     },
     async append(record) {
@@ -46,7 +46,7 @@ function encode(record: unknown): Buffer {
   return Buffer.concat([length, bytes]);
 }
 
-/** Leaves out a last record that a crash has cut off: nobody was told that it is durable. */
+/** Skips a final record that was truncated by a crash. That is safe because it was never acknowledged. */
 function* decode(journal: Buffer): Generator<unknown> {
   for (let start = 4, end; start <= journal.length; start = end + 4) {
     end = start + journal.readUInt32LE(start - 4);

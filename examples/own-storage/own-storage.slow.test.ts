@@ -8,7 +8,7 @@ import { testSuite } from '@raft/testkit/vitest';
 import { expect, test } from 'vitest';
 import { journalStorage } from './journal.ts';
 
-// The suite syncs thousands of times, which takes long on a disk.
+// The suite calls fsync thousands of times, which is slow on a real disk.
 const place = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 
 async function open() {
@@ -31,7 +31,7 @@ async function open() {
 const supports = { crash: false, fullDisk: false, faultyDisk: false, damage: false };
 testSuite(storageSuite({ name: 'the journal', open, supports }));
 
-test('a write that a crash has cut off is gone, and those before it are there', async () => {
+test('discards a write that a crash truncated, and keeps the earlier ones', async () => {
   const { directory, storage, dispose } = await open();
   const owner = { clusterId: 'c', nodeId: '1', groupId: 'g' };
   const entry = (index: number) => ({ index, term: 1, type: 1, data: new Uint8Array(10) }) as const;

@@ -1,4 +1,4 @@
-"""Writes to the replicated map from Python, and reads it back. The client comes from the .proto file alone."""
+"""Writes a key to the key-value store and reads it back, using only code generated from the .proto file."""
 
 import os
 import sys
@@ -7,7 +7,7 @@ import time
 import grpc
 from kv.v1 import kv_pb2 as kv
 
-# A server that is gone, has no leader, or has too much to do: another one, or the same one later, may answer.
+# The server is down, has no leader, or is overloaded, so a retry may succeed.
 TRY_AGAIN = {
     grpc.StatusCode.UNAVAILABLE,
     grpc.StatusCode.UNKNOWN,
@@ -16,13 +16,13 @@ TRY_AGAIN = {
     grpc.StatusCode.RESOURCE_EXHAUSTED,
 }
 
-# Servers with tokens take a request only with one that allows it.
+# Servers that use tokens require one on every request.
 TOKEN = os.environ.get("RAFT_TOKEN")
 METADATA = [("authorization", "Bearer " + TOKEN)] if TOKEN else []
 
 
 class Client:
-    """Asks one server after the other. Each write is done once, as it has a number in a session."""
+    """Tries each server in turn. Writes carry a session and a sequence number, so each is applied exactly once."""
 
     def __init__(self, addresses):
         self.channels = [grpc.insecure_channel(address) for address in addresses]
@@ -33,7 +33,7 @@ class Client:
         response = getattr(kv, method + "Response")
         deadline = time.monotonic() + timeout
         while True:
-            # Any server takes any request, and hands on to the leader what only that one can do.
+            # Any server accepts any request and forwards it to the leader if needed.
             send = self.channels[0].unary_unary(
                 "/kv.v1.KV/" + method, type(request).SerializeToString, response.FromString
             )
@@ -47,7 +47,7 @@ class Client:
 
     def set(self, key, value):
         self.sequence += 1
-        # All answers before this one have arrived, so the servers need not keep them.
+        # All earlier responses have arrived, so the servers can discard their cached results.
         session = kv.Session(id=self.session, sequence=self.sequence, first_unacknowledged=self.sequence)
         return self.call("Set", kv.SetRequest(key=key, value=value, session=session)).revision
 

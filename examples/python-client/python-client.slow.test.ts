@@ -6,12 +6,12 @@ import { expect, onTestFinished, test } from 'vitest';
 import { launch } from '../../tests/process/support/programs.js';
 import { startServers } from '../../tests/support/examples.js';
 
-// Debian's packages belong to its own Python, which may not be the first on the path.
+// Debian's packages are installed for the system Python, which may not be first on the PATH.
 const python = ['python3', '/usr/bin/python3'].find(
   (file) => spawnSync(file, ['-c', 'import grpc, google.protobuf']).status === 0,
 );
 
-test('a client in Python writes and reads, also when a server is gone', { timeout: 300_000 }, async (context) => {
+test('the Python client writes and reads, even with one server down', { timeout: 300_000 }, async (context) => {
   if (python === undefined || spawnSync('protoc', ['--version']).status !== 0)
     return context.skip('needs python3-grpcio and protobuf-compiler');
   const generated = await mkdtemp(join(tmpdir(), 'raft-python-'));

@@ -21,19 +21,22 @@ const withBigInts = (_: string, value: unknown): unknown => (typeof value === 'b
 const changesRows = /^\s*(insert|update|delete|replace)\b/i;
 const changesTables = /^\s*(create|drop|alter)\b/i;
 /**
- * Would undo commands whose results callers have, change the table that says up to where the log is applied, or show what
- * only this node has.
+ * Matches statements that could undo acknowledged commands, modify the table that stores the applied index, or expose
+ * state that differs between nodes.
  */
 const forbidden = /\b(rollback|raft|pragma_\w+)\b/i;
 const unpredictable = ['random', 'randomblob', 'date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime'];
 unpredictable.push('timediff', 'current_date', 'current_time', 'current_timestamp');
-/** Of the connection, which begins anew when its node does. */
+// These depend on the connection, so they are reset when a node restarts.
 unpredictable.push('changes', 'total_changes', 'last_insert_rowid');
 
-/** Whether every node has this error. A full disk or a lock is of this one: it must stop, as the others change their tables. */
-function isOfStatement(error: unknown): boolean {
+/**
+ * Returns whether every node gets the same error for the statement. Local errors, such as a full disk or a lock, must
+ * stop the node instead, because the other nodes have applied the statement.
+ */
+function isDeterministic(error: unknown): boolean {
   const { errcode } = error as { errcode?: number };
-  // SQLITE_ERROR, TOOBIG, CONSTRAINT, MISMATCH and RANGE; none of SQLite's: from the functions below.
+  // SQLITE_ERROR, TOOBIG, CONSTRAINT, MISMATCH and RANGE. An error without a code comes from our own checks below.
   return errcode === undefined || [1, 18, 19, 20, 25].includes(errcode & 0xff);
 }
 
@@ -71,7 +74,7 @@ export class Database implements StateMachine<Statement, Outcome, Statement, rea
     const copy = `${this.#path}.copy`;
     const view = new DatabaseSync(this.#path, { readOnly: true });
     try {
-      // From its first read on, a transaction sees the database as it is now, while `apply` goes on.
+      // After its first read, a transaction sees a fixed version of the database while `apply` continues to write.
       view.exec('BEGIN; SELECT applied FROM raft');
       await backup(view, copy);
       yield* createReadStream(copy);
@@ -101,7 +104,7 @@ export class Database implements StateMachine<Statement, Outcome, Statement, rea
     await writeFile(next, chunks);
     const restored = new DatabaseSync(next);
     restored.prepare('UPDATE raft SET applied = ?').run(index);
-    // Closing syncs a database, and removes the log beside it, which would not fit the next one.
+    // Closing a database syncs it and removes its WAL file, which must not be applied to the replacement.
     restored.close();
     this.close();
     await rename(next, this.#path);
@@ -119,25 +122,25 @@ export class Database implements StateMachine<Statement, Outcome, Statement, rea
     this.#writer.exec('INSERT OR IGNORE INTO raft VALUES (1, 0)');
     for (const name of unpredictable) {
       this.#writer.function(name, { varargs: true }, () => {
-        throw new Error(`${name} would give each node another value: put the value into the command`);
+        throw new Error(`${name} is not deterministic; pass the value in the command instead`);
       });
     }
     this.#reader = new DatabaseSync(this.#path, { readOnly: true });
   }
 
   #execute({ sql, values = [] }: Statement): Outcome {
-    const isOfTables = changesTables.test(sql);
-    if (!(isOfTables || changesRows.test(sql)) || forbidden.test(sql))
-      return { error: `not a statement that changes tables: ${sql}` };
+    const isSchemaChange = changesTables.test(sql);
+    if (!(isSchemaChange || changesRows.test(sql)) || forbidden.test(sql))
+      return { error: `statement is not allowed as a command: ${sql}` };
     this.#writer.exec('SAVEPOINT command');
     try {
       const { changes } = this.#writer.prepare(sql).run(...values);
       if (this.#writer.prepare('SELECT 1 FROM temp.sqlite_schema').get() !== undefined)
-        throw new Error('a temporary table would be missing when its node starts again: make an ordinary one');
-      // After a `CREATE`, it would be the count of an earlier statement.
-      return { changes: isOfTables ? 0 : changes };
+        throw new Error('a temporary table would be lost on restart; create a regular table instead');
+      // After a schema change, `changes` still holds the count of an earlier statement.
+      return { changes: isSchemaChange ? 0 : changes };
     } catch (error) {
-      if (!isOfStatement(error)) throw error;
+      if (!isDeterministic(error)) throw error;
       this.#writer.exec('ROLLBACK TO command');
       return { error: (error as Error).message };
     } finally {

@@ -1,4 +1,4 @@
-// Three nodes in this process, each with a SQLite database of its own. Each run adds a note.
+// Runs three nodes in one process, each with its own SQLite database. Each run adds a note.
 import { startNode } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { memoryNetwork } from '@raft/transport-memory';

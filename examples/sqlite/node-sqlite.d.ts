@@ -1,4 +1,4 @@
-// The repository is checked with the types of Node.js 20, which has no SQLite. Leave this file out where @types/node is newer.
+// The types of Node.js 20 do not include `node:sqlite`. Omit this file if your @types/node is newer.
 declare module 'node:sqlite' {
   type Value = string | number | bigint | null | Uint8Array;
   export class DatabaseSync {

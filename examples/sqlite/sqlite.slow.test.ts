@@ -36,7 +36,7 @@ if (isBuiltin('node:sqlite')) {
   const queries = [{ sql: 'SELECT name FROM sqlite_schema' }];
   testSuite(stateMachineSuite({ name: 'the database', create, commands, queries }));
 
-  test('a command uses nothing that another node, or this one after a restart, would have otherwise', () => {
+  test('rejects statements whose result would differ between nodes or after a restart', () => {
     const database = create();
     const run = (...statements: string[]) =>
       database.apply(statements.map((sql, at) => ({ index: at + 1, term: 1, command: { sql } })));
@@ -44,7 +44,7 @@ if (isBuiltin('node:sqlite')) {
       ...[{ changes: 0 }, { changes: 2 }, { changes: 0 }],
     ]);
     for (const value of ["timediff('now', '2000-01-01')", 'total_changes()', 'changes()', 'last_insert_rowid()'])
-      expect(run(`INSERT INTO t VALUES (${value})`)).toEqual([{ error: expect.stringMatching(/another value/) }]);
+      expect(run(`INSERT INTO t VALUES (${value})`)).toEqual([{ error: expect.stringMatching(/not deterministic/) }]);
     for (const table of ['TEMP TABLE x', 'TEMPORARY VIEW x', 'TABLE/**/"temp".x'])
       expect(run(`CREATE ${table} AS SELECT 1 AS a`)).toEqual([{ error: expect.stringMatching(/temporary table/) }]);
     expect(run('INSERT INTO t SELECT file FROM pragma_database_list')).toEqual([{ error: expect.any(String) }]);
@@ -65,7 +65,7 @@ if (isBuiltin('node:sqlite')) {
     expect(single.digest()).not.toBe(whole.digest());
   });
 
-  test('what only this node cannot do is no result, and stops it', async () => {
+  test('throws a local error instead of returning it as a result', async () => {
     const { DatabaseSync } = await import('node:sqlite');
     const database = create();
     const entry = (sql: string) => [{ index: 1, term: 1, command: { sql } }];
@@ -76,12 +76,12 @@ if (isBuiltin('node:sqlite')) {
     other.close();
   });
 
-  test('notes survive the process, on each node', { timeout: 300_000 }, async () => {
+  test('notes survive a restart on every node', { timeout: 300_000 }, async () => {
     const { start } = await prepareExample('sqlite/main.ts');
     for (const times of [1, 2]) {
       const { code, stdout } = await start().ended;
       expect(code).toBe(0);
-      expect(stdout).toMatch(/random would give each node another value/);
+      expect(stdout).toMatch(/random is not deterministic/);
       expect(stdout).toContain(`{ text: 'hello', times: ${times} }`);
     }
   });

@@ -1,4 +1,4 @@
-// Three nodes in this process, and one command, whose trace is printed.
+// Runs three nodes in one process, proposes one command and prints its trace.
 import { trace } from '@opentelemetry/api';
 import type { HrTime } from '@opentelemetry/api';
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';

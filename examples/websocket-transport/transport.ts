@@ -6,11 +6,11 @@ import type { Pipe, PipeEvents, PipeTransportOptions } from '@raft/net';
 import { WebSocket, WebSocketServer } from 'ws';
 
 export interface WebSocketTransportOptions extends PipeTransportOptions {
-  /** An HTTP server that is there already, and listens by itself. Default: one of its own, at `listen`. */
+  /** An existing HTTP server to attach to. The caller makes it listen. Default: a new server on `listen`. */
   readonly server?: Server;
 }
 
-/** Raft's messages as WebSocket messages, at the path `/raft`. */
+/** Sends Raft messages over WebSockets, at the path `/raft`. */
 export function webSocketTransport({ server, ...options }: WebSocketTransportOptions): Transport {
   return pipeTransport(options, {
     connect: (address, events) => pipeOf(new WebSocket(`ws://${address}/raft`, { perMessageDeflate: false }), events),

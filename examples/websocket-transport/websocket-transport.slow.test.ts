@@ -41,7 +41,7 @@ function open() {
 
 testSuite(transportSuite({ name: 'WebSockets', open, supports: { clients: false } }));
 
-test('a malformed address harms nobody', async () => {
+test('does not throw for a malformed peer address', async () => {
   const world = open();
   const { transport } = await world.start({ nodeId: '1' });
   for (const address of ['', 'no port', 'a#b:1', 'x:99999', 'ws://a:1'])
