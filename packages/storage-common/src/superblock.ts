@@ -8,11 +8,12 @@ import { crc32 } from 'node:zlib';
  *   8192  mark    u32 salted CRC-32 of the next 12 bytes, 12 bytes of content
  *   8208          zeros up to 8704
  *
- * Updates alternate between the slots and are fsynced, so a torn write leaves the other slot intact. The valid slot with
- * the higher generation is the current one.
+ * Updates alternate between the slots and are fsynced, so a torn write leaves the other slot intact. The valid slot
+ * with the higher generation is the current one.
  *
- * The mark records how much data is durable. It is written after every write, before that write is acknowledged. It is not
- * fsynced, so it survives a process crash but may not survive a power loss. It lies within one sector and is never torn.
+ * The mark (the "durability mark" in messages) records how much data is durable. It is updated after every write,
+ * before that write is acknowledged. It is not fsynced, so it survives a process crash but may not survive a power
+ * loss. It lies within one sector and is never torn.
  */
 
 export const SLOT_BYTES = 4096;

@@ -29,8 +29,8 @@ export function storageError(error: unknown, action: string): StorageError {
 }
 
 /**
- * The only place that branches on the text of a message. LevelDB reports every failed system call as `LEVEL_IO_ERROR`, and
- * passes on the errno only as text. A read past the end of a truncated table shows up as EINVAL.
+ * Classifies a LevelDB error by its message text. This is unavoidable because LevelDB reports every failed system call
+ * as `LEVEL_IO_ERROR` and exposes the errno only as text. A read past the end of a truncated table shows up as EINVAL.
  */
 function classifyLevelMessage(message: string): 'truncatedTable' | 'diskFull' | undefined {
   if (/\.ldb: (Invalid argument|No such file or directory)/.test(message)) return 'truncatedTable';

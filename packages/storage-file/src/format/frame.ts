@@ -67,7 +67,10 @@ export function frameBytes(payloadBytes: number): number {
   return (FRAME_HEADER_BYTES + payloadBytes + 8) & ~7;
 }
 
-/** Writes the header and the end of the frame at `at`, whose payload is in place. Returns the checksum that the next frame refers to. */
+/**
+ * Writes the header and the end mark around a payload that is already in the buffer. Returns the header checksum, which
+ * the next frame refers to.
+ */
 export function sealFrame(buffer: Buffer, at: number, payloadBytes: number, fields: FrameFields, salt: number): number {
   const end = at + frameBytes(payloadBytes);
   buffer.fill(0, at + FRAME_HEADER_BYTES + payloadBytes, end - 1);

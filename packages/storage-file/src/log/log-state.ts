@@ -12,7 +12,7 @@ export interface LogChange extends ControlRecord {
   readonly runs: readonly TermRun[];
 }
 
-/** The terms of the entries, one item per run of equal terms. Throws {@link InvalidArgumentError} unless indexes are consecutive. */
+/** Groups entries into runs of the same term. Throws {@link InvalidArgumentError} unless indexes are consecutive. */
 export function termRuns(entries: readonly Entry[]): TermRun[] {
   const runs: TermRun[] = [];
   let term = -1;
@@ -30,7 +30,7 @@ export function termRuns(entries: readonly Entry[]): TermRun[] {
 
 /** The part of the log that is kept in memory. */
 export class LogState extends LogBounds {
-  /** Entries up to here are in no remaining file. A recovery must find that they were compacted. */
+  /** Entries up to this index are not in any remaining segment. Startup verifies that they were compacted. */
   missingThrough: LogIndex = 0;
 
   clone(): LogState {

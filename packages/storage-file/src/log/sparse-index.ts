@@ -6,14 +6,14 @@ export interface IndexPoint {
   readonly index: LogIndex;
   readonly segment: number;
   readonly offset: number;
-  /** The entry before this point is in the same file, and a reader that starts at the previous point gets to it. */
+  /** Whether a reader can scan from the previous point to this one: same segment, and no truncation in between. */
   readonly continues: boolean;
 }
 
-/** Entries that follow each other in one file. */
+/** A run of consecutive entries in one segment. */
 export interface Extent {
   readonly point: IndexPoint;
-  /** The last wanted entry that is reached from the point. */
+  /** The last requested entry that can be read by scanning forward from the point. */
   readonly through: LogIndex;
   /** The entries are within this many bytes of the point, or Infinity if only the end of the file bounds them. */
   readonly bytes: number;
@@ -26,12 +26,12 @@ export type FramePlace = Pick<IndexPoint, 'index' | 'offset'>;
 const spacingBytes = 64 * 1024;
 
 /**
- * Finds entries in the segments. Only some frames are in the index: the entries after a point follow it in its file, up to the
- * next point. 10 GiB of log take 160,000 points.
+ * Maps log indexes to file positions. Only some frames are indexed; a reader scans forward from the nearest preceding
+ * point. A 10 GiB log needs 160,000 points.
  */
 export class SparseIndex {
   #points: IndexPoint[] = [];
-  /** The next frame does not follow the last point's. */
+  /** Set after a truncation or reset, so that the next frame always gets its own index point. */
   #broken = true;
   #version = 0;
 

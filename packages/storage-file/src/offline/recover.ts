@@ -66,7 +66,10 @@ async function appendAs(
   }
 }
 
-/** Makes the writer begin a new segment. Its header has the new cluster id, which the superblock may have to be rebuilt from. */
+/**
+ * Forces the writer to start a new segment, whose header carries the new cluster id. A later repair may have to rebuild
+ * the superblock from that header.
+ */
 function asFull(recovered: RecoveredLog): RecoveredLog {
   return { ...recovered, active: { ...recovered.active, bytes: 0 } };
 }

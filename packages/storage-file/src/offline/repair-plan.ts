@@ -24,7 +24,10 @@ export interface PlannedRepair {
   readonly hardState: HardState;
 }
 
-/** Plans a repair of a directory whose superblock is known. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if there is none. */
+/**
+ * Plans the repair of a directory whose superblock was read or rebuilt. Throws {@link StorageError}
+ * `RAFT_STORAGE_CORRUPT` if the directory cannot be repaired.
+ */
 export async function planRepair(
   directory: string,
   content: DirectoryContent,
@@ -44,7 +47,7 @@ export async function planRepair(
   if (storeDamage) steps.push(describeOwner(superblock, storeDamage.what));
   if (cut) steps.push(...describeCut(directory, content, cut));
   if (dropSnapshot) steps.push(describeDrop(content, cut));
-  // Without the superblock it is unknown how far the log went, and whether it held a vote.
+  // Without the superblock, the durable end of the log is unknown, and a vote stored there may have been lost.
   const forgets = (cut !== undefined && logDamage !== undefined) || storeDamage !== undefined;
   const traces = forgets ? await findTraces(content, cut, records) : undefined;
   const lost = cut !== undefined && logDamage !== undefined ? traces?.lost : undefined;

@@ -129,7 +129,7 @@ class SnapshotFileWriter implements SnapshotWriter {
     });
   }
 
-  /** Waits for the calls before it, so that the file is not closed under them. Has no effect after a commit or an abort. */
+  /** Waits for pending calls before it closes the file. Has no effect after a commit or an abort. */
   abort(): Promise<void> {
     const done = this.#last.catch(() => undefined).then(() => this.#discard());
     this.#last = done.catch(() => undefined); // the caller gets the error

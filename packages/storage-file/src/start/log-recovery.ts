@@ -78,8 +78,9 @@ async function openActive(
 }
 
 /**
- * Overwrites a torn write with zeros. Then writes the last complete write again, unless it is known to be durable: its bytes may
- * be in the page cache only, and after a failed fsync the system may consider them clean, so that another fsync does nothing.
+ * Overwrites a torn write with zeros. Then rewrites the last complete write unless it is known to be durable, because
+ * its bytes may exist only in the page cache. An fsync would not be enough: after a failed fsync, the kernel may have
+ * marked those pages as clean.
  */
 async function settleTail(active: ActiveSegment, torn: number, writeOffset: number, durable: LogPlace): Promise<void> {
   const { file, tail, path } = active;

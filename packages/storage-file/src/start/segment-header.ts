@@ -60,8 +60,8 @@ interface Place {
 }
 
 /**
- * Examines a last segment without a valid header. Returns if a crash has torn the segment's first write, which is harmless. Throws
- * {@link StorageError} `RAFT_STORAGE_CORRUPT` otherwise.
+ * Examines a final segment that has no valid header. Returns normally if a crash tore the segment's first write, which
+ * is harmless. Otherwise throws {@link StorageError} `RAFT_STORAGE_CORRUPT`.
  */
 export async function checkFirstWriteTorn(window: FileWindow, place: Place): Promise<void> {
   const { path, segment, salt, nextIndex } = place;

@@ -17,8 +17,9 @@ import type { ScanEnd } from './frame-scan.js';
  *
  * - It is before a position that the superblock or its mark records as durable.
  * - A valid frame of a later write follows. A write begins only once all earlier ones are durable.
- * - Nothing is missing from the frame. Segments are filled with zeros before use, so a torn write shows zeros where it did not get:
- *   in whole sectors, or from some byte to the end. A frame without such a gap was written whole, and changed afterwards.
+ * - The frame has no gap. Segments are zero-filled before use, so the unwritten parts of a torn write read as zeros:
+ *   either whole sectors or everything from some byte to the end. A frame without such a gap was written completely
+ *   and corrupted afterwards.
  */
 
 const sectorBytes = 512;

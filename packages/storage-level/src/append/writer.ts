@@ -57,8 +57,8 @@ interface Pending {
 }
 
 /**
- * Writes the changes of all groups of a database with group commit: while one write is in flight, later changes queue up, and the
- * next write takes them all, with one sync.
+ * Writes the changes of all groups in a database with group commit: while one write is in flight, later changes queue
+ * up, and the next write includes all of them with a single fsync.
  */
 export class Writer {
   readonly #options: WriterOptions;

@@ -28,8 +28,8 @@ export async function keepLogs(directory: string): Promise<void> {
   for (const name of await logsIn(database)) {
     const [from, to] = [join(database, name), join(partial, name)];
     await link(from, to).catch(async (error: NodeJS.ErrnoException) => {
-      // A process in another container may have the database open (see lockDirectory), and remove a log. Any other error comes from
-      // a file system without links.
+      // ENOENT means that a process in another container has the database open (see lockDirectory) and removed the log.
+      // Any other error suggests that the file system does not support hard links, so fall back to a copy.
       if (error.code !== 'ENOENT') await copyFile(from, to);
     });
   }
@@ -65,8 +65,8 @@ async function rescue(place: string, level: ClassicLevel<Buffer, Buffer>): Promi
   const logs = await lastLogs(place);
   const batches = logs.flat();
   const [expected, found] = [lastRoot(batches), writesOf(await level.get(rootKey))];
-  // A higher count means that the database was opened since, and written to. With several logs, the last write does not prove that
-  // LevelDB has read the earlier ones.
+  // A higher count means that the database has been opened and written to since the logs were saved. An equal count is
+  // enough only for a single log: with several, LevelDB may have read the last one but skipped an earlier one.
   if (found > expected || (found === expected && logs.length === 1)) return false;
   // Replay everything in one write. Otherwise a crash could leave the last batch without the earlier ones.
   await level.batch(

@@ -52,7 +52,8 @@ function blockAt(search: { table: Buffer; left: number }, offset: number, before
     const other = readVarint(table, shared.end);
     const length = readVarint(table, other.end);
     search.left -= bytesPerEntry;
-    // A key has at least 8 bytes. So two zeros end the entries: they belong to the list of offsets, of which the first is 0.
+    // Keys are at least 8 bytes long, so two zeros cannot start an entry. They start the restart array, whose first
+    // offset is 0.
     if (shared.value + other.value === 0) break;
     if (!(shared.value <= keyBytes && shared.value + other.value >= 8)) return undefined;
     keyBytes = shared.value + other.value;

@@ -7,20 +7,21 @@ import { decompress } from './snappy.js';
  *
  *    data blocks
  *    filter block, if there is a filter
- *    meta index block  the place of the filter
- *    index block       for each data block: a key that is not less than its last one, and its place
- *    footer, 48 bytes  the places of the last two blocks, zeros, and the magic number
+ *    meta index block  the handle of the filter block
+ *    index block       for each data block: a key greater than or equal to its last key, and its handle
+ *    footer, 48 bytes  the handles of the last two blocks, zeros, and the magic number
  *
- * A place is an offset and a size, both numbers of variable length. Each block is followed by u8 type (0: plain, 1: compressed by
- * Snappy) and a masked CRC-32C of block and type.
+ * A block handle is an offset and a size, both varints. Each block is followed by a u8 type (0: uncompressed, 1: Snappy)
+ * and a masked CRC-32C of the block and the type.
  *
- * A block is a sequence of entries. An entry shares the first bytes of its key with the previous one:
+ * A block is a sequence of entries. Each entry omits the key prefix that it shares with the previous one:
  *
- *    shared bytes, other bytes, bytes of the value (three numbers of variable length), the other bytes of the key, the value
+ *    shared key length, unshared key length, value length (three varints), unshared key bytes, value
  *
- * Each 16th entry shares nothing. The offsets of these (u32 each) and their number (u32) end the block.
+ * Every 16th entry is a restart point and stores its full key. The block ends with the offsets of the restart points
+ * (u32 each) and their count (u32).
  *
- * A key in a table is the key in the database and 8 bytes: kind (1: put, 0: deleted), and the sequence number of the write (7 bytes).
+ * A table key is the database key followed by 8 bytes: the kind (1: put, 0: delete) and a 7-byte sequence number.
  */
 
 export const trailerBytes = 5;

@@ -67,7 +67,7 @@ export async function examineGroup(
     else isLastReplaced = sound.term !== last.term;
   }
   if (isLastReplaced) {
-    // The next entry, or the group's record, expects another term here, so the log is intact only up to the entry before.
+    // The next entry or the group's record expects a different term here, so the intact log ends one entry earlier.
     damage = `entry ${sound.index} is not the one that was written`;
     if (sound.index > base.index) sound = await before(level, salt, keys, sound.index, record);
   }

@@ -36,7 +36,7 @@ export async function lockDatabase(directory: string): Promise<Scratch> {
   }
 }
 
-/** Removes the working directories of tools that were killed, but not the one at `except`. The caller holds the lock. */
+/** Removes scratch directories left by killed tools, other than `except`. The caller must hold the lock. */
 export async function removeScratches(directory: string, except?: string): Promise<void> {
   for (const name of await readdir(directory)) {
     const path = join(directory, name);
