@@ -328,7 +328,7 @@ export interface NodeStatus {
   readonly appliedIndex: LogIndex;
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** The first entry in the log of each of its last 16 terms, the oldest first. */
+  /** The first log entry of each of the last 16 terms, oldest first. */
   readonly terms?: readonly TermRun[] | undefined;
   /** The last entry that the snapshot covers; 0 without one. */
   readonly snapshotIndex: LogIndex;
@@ -395,7 +395,7 @@ export interface NodeEvents {
   /** A member reconnected with a different storage ID, so it has lost its log and votes. */
   readonly wiped: { readonly id: NodeId };
   /**
-   * The role, the term or the known leader changed. `reason` says why in a few words. The latest event always agrees with
+   * The role, the term or the known leader changed. `reason` is a short explanation. The latest event always agrees with
    * {@link RaftNode.status}: a node that stops or fails becomes a `follower` without a leader, before `fatal` is emitted.
    */
   readonly role: {

@@ -54,14 +54,14 @@ export class Incidents {
     for (const stranger of strangers) this.#reportStranger(stranger, raft.clusterUuid);
     for (const laggard of laggards) this.#reportLaggard(laggard);
     for (const id of wiped) {
-      this.#logger('warn', `node ${id} has lost what its storage held: its votes and acknowledgements do not count`, {
+      this.#logger('warn', `node ${id} has lost its data, so its votes and acknowledgments are not counted`, {
         event: 'peer_wiped',
       });
       this.#events.emit('wiped', { id });
     }
     if (removed !== undefined) {
       this.isRemoved = true;
-      this.#logger('warn', `entry ${removed} removed this node from the cluster: it may be stopped`, {
+      this.#logger('warn', `entry ${removed} removed this node from the cluster; it is safe to stop it`, {
         event: 'removed',
       });
       this.#events.emit('removed', { index: removed });
@@ -87,7 +87,7 @@ export class Incidents {
     this.#isMissingResultCodec = true;
     this.#logger(
       'warn',
-      'the state machine has no resultCodec: a session that has to repeat a command gets RAFT_RESULT_FORGOTTEN, not its result',
+      'the state machine has no resultCodec, so a retried session command fails with RAFT_RESULT_FORGOTTEN instead of returning its result',
     );
   }
 
@@ -106,11 +106,11 @@ export class Incidents {
   #reportDiskSpace(isFull: boolean): void {
     this.isDiskFull = isFull;
     if (isFull) {
-      this.#logger('error', 'the disk is full: free some space, nothing more is written until there is room', {
+      this.#logger('error', 'the disk is full; writes are suspended until you free some space', {
         event: 'disk_full',
       });
     } else {
-      this.#logger('info', 'the disk has room again', { event: 'disk_free' });
+      this.#logger('info', 'the disk has free space again', { event: 'disk_free' });
     }
     this.#events.emit('diskFull', { full: isFull });
   }
@@ -119,29 +119,29 @@ export class Incidents {
     const loggedMs = this.#slowWriteMs;
     if (stretchedTimeoutMs === undefined) {
       this.#slowWriteMs = undefined;
-      if (loggedMs !== undefined) this.#logger('info', 'writes are fast enough again', { event: 'disk_fast' });
+      if (loggedMs !== undefined) this.#logger('info', 'disk write latency is back to normal', { event: 'disk_fast' });
       return;
     }
     if (loggedMs !== undefined && writeMs < SLOWER * loggedMs) return;
     this.#slowWriteMs = writeMs;
     this.#logger(
       'warn',
-      `the disk is slow or the processor is busy: a synced write takes ${Math.round(writeMs)} ms, so elections may wait for ${Math.round(stretchedTimeoutMs)} ms`,
+      `the disk is slow or the CPU is busy: a synced write takes ${Math.round(writeMs)} ms, so the election timeout is extended to ${Math.round(stretchedTimeoutMs)} ms`,
       { event: 'disk_slow' },
     );
   }
 
   #reportMissingVotes({ silent, refused, wiped }: MissingVotes): void {
     const missing = [
-      ...silent.map((id) => `${id} does not answer`),
-      ...refused.map((id) => `${id} refuses its vote, as it has later entries or hears a leader`),
+      ...silent.map((id) => `${id} is not responding`),
+      ...refused.map((id) => `${id} denied its vote because it has a newer log or a live leader`),
       ...wiped.map(
-        (id) => `the vote of ${id} does not count, as its storage was replaced and may have forgotten another`,
+        (id) => `the vote of ${id} does not count because its storage was replaced and it may have voted before`,
       ),
     ];
     const advice =
-      '; if the former storage is lost for good, "raft-server storage recover" begins a new cluster with what this node has';
-    this.#obstacle = `no leader is elected: ${missing.join(', ')}`;
+      '; if the old storage is permanently lost, run "raft-server storage recover" to start a new cluster from the data on this node';
+    this.#obstacle = `cannot elect a leader: ${missing.join(', ')}`;
     this.#logger('warn', `${this.#obstacle}${wiped.length > 0 ? advice : ''}`, { event: 'no_leader' });
   }
 
@@ -150,8 +150,8 @@ export class Incidents {
     if (this.#strangers.has(key)) return;
     if (this.#strangers.size >= MAX_STRANGERS) this.#strangers.clear();
     this.#strangers.add(key);
-    const message = `node ${id} belongs to another cluster (${clusterUuid}): what it sends is dropped`;
-    const remedy = ownUuid === '' ? 'join that one, start this node' : 'take it in here, start it';
+    const message = `dropping messages from node ${id}: it belongs to another cluster (${clusterUuid})`;
+    const remedy = ownUuid === '' ? 'join that cluster, start this node' : 'add it to this cluster, start it';
     this.#logger('error', `${message}; to ${remedy} with an empty data directory`);
   }
 }

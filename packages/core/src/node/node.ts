@@ -53,7 +53,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #storage: Storage;
   readonly #transport: Transport;
   readonly #lease: MachineLease<Command, Result, Query, Answer>;
-  /** The same object: every call that applies, reads or restores the state goes through the lease. */
+  /** `#lease` typed as a state machine, so that every apply, query and restore goes through the lease. */
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #recovered: (index: LogIndex) => void;
   readonly #commandVersions: CommandVersions<Command> | undefined;
@@ -118,7 +118,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   async start(): Promise<void> {
     if (this.#state !== 'new') {
-      throw new InvalidArgumentError(`node ${this.id} was started or stopped before: make a new one`);
+      throw new InvalidArgumentError(`node ${this.id} has already been started or stopped; create a new node`);
     }
     this.#state = 'starting';
     this.#startup = this.#prepare();
@@ -144,7 +144,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   #run(startup: Startup): void {
-    if (this.#state !== 'starting') throw new NodeStoppedError(`node ${this.id} was stopped while it started`);
+    if (this.#state !== 'starting') throw new NodeStoppedError(`node ${this.id} was stopped during startup`);
     this.#restored = startup.restored;
     this.#driver = new Driver(
       {
@@ -203,7 +203,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   /** Leaves the storage alone if opening it failed, because it may belong to another node. */
   async #closeStorage(stopped: Promise<void> | undefined): Promise<void> {
-    await this.#startup?.catch(() => 'start rejects with it');
+    await this.#startup?.catch(() => 'start() reports this error');
     await stopped;
     this.#lease.release();
     if (this.#isStorageOpen) await this.#storage.close();
@@ -331,7 +331,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const settings = settingsOf(this.#options);
     if (JSON.stringify(settings) !== JSON.stringify(before)) {
       this.#driver?.configure();
-      this.#options.logger('info', 'configured until the next start', { event: 'configured', ...settings });
+      this.#options.logger('info', 'settings changed until the next restart', { event: 'configured', ...settings });
     }
     return settings;
   }
@@ -339,14 +339,16 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #accept(options: CallOptions): Driver<Command, Result, Query, Answer> | RaftError {
     if (this.#state !== 'running' || this.#driver === undefined) return this.#stoppedError(false);
     if (options.signal?.aborted === true) {
-      return new AbortedError('the caller had given up before the call', { cause: options.signal.reason });
+      return new AbortedError('the signal was already aborted', { cause: options.signal.reason });
     }
     if (!Number.isFinite(options.timeoutMs ?? 0)) {
       return new InvalidArgumentError(`timeoutMs must be a finite number of milliseconds, not ${options.timeoutMs}`);
     }
     const { size } = this.#calls;
     if (size < this.#options.maxPending) return this.#driver;
-    return new OverloadedError(`${size} calls wait already (maxPending): try again later`);
+    return new OverloadedError(
+      `too many pending calls: ${size} (maxPending is ${this.#options.maxPending}); try again later`,
+    );
   }
 
   status(): NodeStatus {

@@ -23,7 +23,7 @@ export interface AdminHost extends Omit<ChecksHost & LeaderCallsHost & MemberCal
   readonly digests: Digests;
 }
 
-/** The administrative calls that involve other members: it decides where each runs, and serves incoming calls. */
+/** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
 export class Admin {
   readonly #host: AdminHost;
   readonly #members: MemberCalls;
@@ -66,11 +66,11 @@ export class Admin {
     return this.#host.options.forward && this.#host.raft.role !== 'leader';
   }
 
-  /** A request is never forwarded a second time: a node that does not lead rejects it, and the sender tries again. */
+  /** A request is never forwarded twice. If this node is not the leader, it rejects the request and the sender retries. */
   #serve(request: AdminRequest, caller: RemoteCaller): void {
     const { options, raft, changes, transfers, digests } = this.#host;
     if (!membersOf(raft.configuration).has(caller.from)) {
-      throw new InvalidArgumentError(`node ${options.raft.id} does not know node ${caller.from} as a member`);
+      throw new InvalidArgumentError(`node ${options.raft.id} does not recognize node ${caller.from} as a member`);
     }
     switch (request.type) {
       case 'changeMembership':

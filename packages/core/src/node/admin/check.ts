@@ -20,7 +20,7 @@ import type { CallOutcome } from './outgoing-calls.js';
 
 /** Hashing a large state takes longer than the default timeout of other calls. */
 const DEFAULT_TIMEOUT_MS = 60_000;
-/** Attempts to commit the marker, of two election timeouts each. */
+/** Maximum attempts to commit the marker. Each attempt times out after two election timeouts. */
 const MAX_ATTEMPTS = 5;
 /** Session ids are log indexes, which never get this large. */
 const FIRST_MARKER = 2 ** 52;
@@ -34,15 +34,15 @@ export interface ChecksHost {
   proposeMarker(marker: number, options: CallOptions): Promise<unknown>;
 }
 
-/** A member's digest, or why there is none. */
+/** A member's digest, or the reason why it has none. */
 type Report = { readonly id: NodeId; readonly digest: Digest } | MemberCheck;
 
 /**
  * Compares the state of all members at one log index, without pausing writes.
  *
- * Every member is first told a marker, and then an entry with that marker is proposed. Each member computes its digest
- * when it applies the entry. The entry closes a session that cannot exist, so it changes nothing, and members that do
- * not know about checks apply it like any other.
+ * The check first sends a marker to every member, and then proposes an entry that contains the marker. Each member
+ * computes its digest when it applies that entry. The entry closes a session that cannot exist, so it is a no-op, and
+ * members that do not support checks can apply it safely.
  */
 export class Checks {
   readonly #host: ChecksHost;
@@ -58,7 +58,7 @@ export class Checks {
       { timeoutMs, signal },
       (why) =>
         why === 'abort'
-          ? new AbortedError('the caller gave up before the check finished')
+          ? new AbortedError('the check was aborted')
           : new TimeoutError('the check did not finish in time'),
       (task) => this.#check(task),
     );
@@ -84,7 +84,7 @@ export class Checks {
     return compare(reports);
   }
 
-  /** Resolves once the member watches for the marker, or is out of the check. A string says why it is out. */
+  /** Resolves once the member is watching for the marker or has dropped out. A string outcome explains why it did. */
   async #arm(
     id: NodeId,
     marker: number,
@@ -96,13 +96,16 @@ export class Checks {
     const outcome = this.#host.members.call(id, { type: 'digest', marker }, { deadline, signal, onReady });
     const early = await Promise.race([ready, outcome, armingEnded]);
     if (typeof early === 'object' && early.kind === 'error' && early.error instanceof OverloadedError) {
-      throw new OverloadedError(`another check is in progress on node ${id}: try again when it has finished`);
+      throw new OverloadedError(`another check is in progress on node ${id}; try again when it has finished`);
     }
-    // A member that becomes ready after the marker was proposed may have missed it, so it stays out.
+    // Exclude a member that becomes ready after the marker was proposed, because it may have missed the marker.
     return { id, end: early === undefined ? outcome : Promise.resolve(early) };
   }
 
-  /** Returns why it has failed. A duplicate marker does no harm: all members compute their digests at the first one. */
+  /**
+   * Commits the marker, or returns the reason why it could not. Retrying is safe, because all members compute their
+   * digests at the first copy of the marker.
+   */
   async #mark(marker: number, { signal, sleep }: Task): Promise<string | undefined> {
     const { raft } = this.#host.options;
     for (let attempt = 1; ; attempt++) {
@@ -133,7 +136,7 @@ function reportOf(id: NodeId, outcome: CallOutcome | string): Report {
   }
 }
 
-/** The digest that more members have than any other is the reference. In a tie there is none, and all of them differ. */
+/** Compares each digest with the most common one. If there is a tie, all members are reported as differing. */
 function compare(reports: readonly Report[]): CheckResult {
   const digests = reports.flatMap((report) => ('status' in report ? [] : [report.digest]));
   const index = digests.length === 0 ? 0 : Math.min(...digests.map((digest) => digest.index));

@@ -15,7 +15,7 @@ import { describeThrown } from '../../thrown.js';
 import type { NodeId } from '../../types.js';
 import type { MembershipChange, MembershipOptions } from '../api.js';
 
-/** What one member can ask another to do. */
+/** A request that one member sends to another. */
 export type AdminRequest =
   | {
       readonly type: 'changeMembership';
@@ -25,7 +25,7 @@ export type AdminRequest =
   | { readonly type: 'transferLeadership'; readonly target: NodeId | undefined }
   | { readonly type: 'digest'; readonly marker: number };
 
-/** Identifies a moment in the life of the receiver: its process, and the number of calls that it had started. */
+/** Identifies the receiver's process and the number of calls that it had started when it issued the ticket. */
 export interface Ticket {
   readonly process: string;
   readonly serial: number;
@@ -51,13 +51,13 @@ interface ErrorFrame {
   readonly maybeDone: boolean;
 }
 
-/** Returns undefined for text that is not a frame, or is of a kind that a later version has added. */
+/** Returns undefined if the text is malformed or the frame kind is unknown to this version. */
 export function parseFrame(text: string): RequestFrame | ResponseFrame | undefined {
   try {
     const frame = JSON.parse(text) as RequestFrame | ResponseFrame;
     return isWellFormed(frame) ? frame : undefined;
   } catch {
-    // The caller logs it.
+    // The caller logs the malformed frame.
     return undefined;
   }
 }
@@ -94,7 +94,7 @@ const errorClasses = [
   UnknownOutcomeError,
 ];
 
-/** Recreates the error with its class. The constructor of that class is skipped, as it would reword the message. */
+/** Recreates the error with its original class. Skips the subclass constructor, which would alter the message. */
 export function errorOf({ name, code, message, maybeDone }: ErrorFrame): RaftError {
   const errorClass = errorClasses.find((each) => each.name === name) ?? RaftError;
   return Reflect.construct(RaftError, [code, message, { maybeDone }], errorClass);

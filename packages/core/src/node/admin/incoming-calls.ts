@@ -3,15 +3,15 @@ import type { PendingCall } from '../calls/pending-calls.js';
 import { errorFrame } from './frames.js';
 import type { AdminRequest, RequestFrame, ResponseFrame } from './frames.js';
 
-/** Calls whose outcome is kept for duplicates. This also bounds the calls in progress. */
+/** Maximum number of calls remembered for deduplication. This also limits the number of calls in progress. */
 const MAX_REMEMBERED = 256;
 
-/** The member that waits for a request. Only the first outcome counts. */
+/** The remote member that is waiting for a response. Once the call is settled, later outcomes are ignored. */
 export interface RemoteCaller extends PendingCall<unknown> {
   readonly from: NodeId;
   /** The signal fires when the member cancels the call or stops retransmitting it. */
   readonly options: { readonly timeoutMs: number; readonly signal: AbortSignal };
-  /** Tells the member that its request is prepared and waits for the member's next step. */
+  /** Tells the caller that this node is ready for the next phase of the request. */
   ready(): void;
 }
 
@@ -25,17 +25,17 @@ export interface IncomingHost {
 
 interface IncomingCall {
   readonly abort: AbortController;
-  /** The latest response, which every duplicate gets again. */
+  /** The latest response, which is resent for each duplicate request. */
   response: ResponseFrame;
   misses: number;
 }
 
 /**
- * The serving side of {@link MemberCalls}: runs each request at most once, however often and however late it arrives.
+ * The server side of {@link MemberCalls}. Runs each request at most once, even if it is duplicated or delayed.
  *
- * A request that is not in the table is new only if the table would still have it had it run. Its ticket proves that:
- * the ticket was issued by this process, and no call that started since then has been evicted. Other requests are
- * ignored, because even a rejection would wrongly claim that they did not run.
+ * A request that is missing from the table is either new, or has already run and been forgotten. Its ticket proves that
+ * it is new if this process issued the ticket and no call that started since then has been evicted. Any other request
+ * is ignored, because a rejection would tell the caller that it did not run, which may be false.
  */
 export class IncomingCalls {
   readonly #host: IncomingHost;
@@ -69,7 +69,7 @@ export class IncomingCalls {
     }
   }
 
-  /** Aborts the calls of members that have gone away. */
+  /** Aborts calls that their callers have stopped retransmitting. */
   tick(): void {
     for (const call of this.#calls.values()) {
       if (call.response.kind === 'pending' && ++call.misses > this.#host.maxMisses()) call.abort.abort();

@@ -22,19 +22,19 @@ export interface LeaderCallsHost {
 
 interface Forwarded<T> {
   readonly request: AdminRequest;
-  /** Makes the error for a call that ends without the leader's response. */
+  /** Creates the error for a call that ends without a response from the leader. */
   failure(why: Expiry | 'silence', maybeDone: boolean): RaftError;
-  /** Whether the status of this node shows the result. */
+  /** Whether this node's status reflects the result yet. */
   isVisible(result: T): boolean;
 }
 
 const reasons = {
-  abort: 'the caller gave up',
+  abort: 'the call was aborted',
   deadline: 'the deadline passed',
   silence: 'the leader stopped responding',
 } as const;
 
-/** Forwards membership changes and leadership transfers from a member that does not lead to the one that does. */
+/** Forwards membership changes and leadership transfers to the leader. */
 export class LeaderCalls {
   readonly #host: LeaderCallsHost;
 
@@ -76,7 +76,7 @@ export class LeaderCalls {
 
   #forward<T>(options: CallOptions, forwarded: Forwarded<T>): Promise<T> {
     const { raft, calls, members, notLeader, wakeGroup } = this.#host;
-    // The copy is what the leader will see. A value that JSON cannot hold throws here, and not in a retransmission.
+    // Serialize up front, so that a value that JSON cannot represent throws here instead of during a retransmission.
     const request = JSON.parse(JSON.stringify(forwarded.request)) as AdminRequest;
     let maybeDone = false;
 
@@ -101,7 +101,7 @@ export class LeaderCalls {
           if (outcome.kind === 'unsupported') throw notLeader();
           if (outcome.kind === 'error' && outcome.error.code !== 'RAFT_NOT_LEADER') throw outcome.error;
           if (outcome.kind === 'noResponse' && maybeDone) throw forwarded.failure('silence', true);
-          // The request certainly has not run, so the next leader may get it.
+          // The request definitely did not run, so it is safe to send it to the next leader.
           maybeDone = false;
         }
         wakeGroup();
@@ -111,7 +111,7 @@ export class LeaderCalls {
     return runTask(calls, options, (why) => forwarded.failure(why, maybeDone), work);
   }
 
-  /** The leader's response can overtake replication. This waits briefly for it, but never beyond the deadline. */
+  /** The response can arrive before the change is replicated here. Waits briefly for it, within the deadline. */
   async #waitUntil(isDone: () => boolean, { deadline, sleep }: Task): Promise<void> {
     const { clock, raft } = this.#host.options;
     const stepMs = raft.heartbeatIntervalMs / 10;

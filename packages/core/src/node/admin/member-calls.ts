@@ -10,7 +10,7 @@ import type { RemoteCaller } from './incoming-calls.js';
 import { OutgoingCalls } from './outgoing-calls.js';
 import type { CallOutcome, OutgoingOptions } from './outgoing-calls.js';
 
-/** Election timeouts of silence after which either side ends a call. */
+/** Either side ends a call after this many election timeouts without hearing from the other. */
 const SILENT_TIMEOUTS = 4;
 
 export interface MemberCallsHost {
@@ -54,13 +54,13 @@ export class MemberCalls {
     this.#incoming = new IncomingCalls({
       maxMisses,
       serve,
-      // A leader restarts in a later term than it started in, so its name changes even with a seeded random source.
+      // Include the start term. A leader always restarts in a later term, so the name is unique even with a fixed seed.
       nameProcess: () => `${startTerm}/${random()}`,
       send: (to, id, frame) => this.#send({ type: 'readIndexResponse', index: undefined }, to, id, frame),
     });
   }
 
-  /** Never rejects. The caller has to fire the signal at its deadline, and when the node stops. */
+  /** Never rejects. The caller must abort the signal at the deadline and when the node stops. */
   call(to: NodeId, request: AdminRequest, options: OutgoingOptions): Promise<CallOutcome> {
     const outcome = this.#outgoing.call(to, request, options);
     this.#planTick();
@@ -90,7 +90,7 @@ export class MemberCalls {
     this.#timer?.cancel();
   }
 
-  /** The Raft core drops such a message, and reports it if it is from another cluster. */
+  /** Whether the message is for another node or cluster. The Raft core drops these and reports foreign clusters. */
   #isMisdirected({ to, clusterUuid = '' }: Message): boolean {
     const { options, raft } = this.#host;
     return (

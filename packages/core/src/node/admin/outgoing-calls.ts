@@ -5,19 +5,19 @@ import type { NodeId } from '../../types.js';
 import { errorOf } from './frames.js';
 import type { AdminRequest, RequestFrame, ResponseFrame, Ticket } from './frames.js';
 
-/** The Raft core numbers its own ReadIndex requests far below this. */
+/** High enough to avoid collisions with the ids of the Raft core's own ReadIndex requests. */
 const FIRST_ID = 2 ** 52;
 
 export type CallOutcome =
   | { readonly kind: 'result'; readonly value: unknown }
   | { readonly kind: 'error'; readonly error: RaftError }
-  /** The member runs a version without these calls. It was not sent the request. */
+  /** The member's version does not support administrative calls. The request was not sent. */
   | { readonly kind: 'unsupported' }
   /** The member does not respond, or the caller has given up. The request may have run if `onSent` was called. */
   | { readonly kind: 'noResponse' };
 
 export interface OutgoingOptions {
-  /** When the caller will give up. The member gets a little less time, so that its own, more precise error arrives. */
+  /** The caller's deadline. The member gets slightly less time, so that its more specific error arrives first. */
   readonly deadline: number;
   readonly signal: AbortSignal;
   /** Polled until the request is sent. The call ends when it returns false. */
@@ -45,7 +45,7 @@ interface OutgoingCall {
   end(outcome: CallOutcome): void;
 }
 
-/** The calling side of {@link MemberCalls}: gets a ticket, then retransmits the request until it has an outcome. */
+/** The client side of {@link MemberCalls}. Fetches a ticket, then retransmits the request until it completes. */
 export class OutgoingCalls {
   readonly #host: OutgoingHost;
   readonly #calls = new Map<number, OutgoingCall>();
@@ -61,7 +61,7 @@ export class OutgoingCalls {
 
   call(to: NodeId, request: AdminRequest, options: OutgoingOptions): Promise<CallOutcome> {
     if (options.signal.aborted) return Promise.resolve({ kind: 'noResponse' });
-    // A random start keeps a restarted process from taking responses that were meant for its predecessor.
+    // Start at a random id, so that a restarted process does not accept responses meant for the previous one.
     this.#nextId ??= FIRST_ID + Math.floor(this.#host.random() * 2 ** 48);
     const id = this.#nextId++;
     return new Promise((resolve) => {

@@ -19,7 +19,7 @@ export interface PendingCall<T> {
 /** A pending call with a deadline, measured on the node's clock. */
 export interface TimedCall<T> extends PendingCall<T> {
   readonly deadline: number;
-  /** Records that the call may take effect from now on, so that the error of a stopped node says so. */
+  /** Records that the call may now take effect, so that its error has `maybeDone` set if the node stops. */
   markStarted(): void;
 }
 
@@ -60,13 +60,13 @@ export class PendingCalls {
   }
 
   /**
-   * Resolves at the deadline. Rejects with {@link AbortedError} when the signal fires, and with the error of `stop`.
+   * Resolves at the deadline. Rejects with {@link AbortedError} if aborted, or with the stop error if the node stops.
    */
   sleep(options: CallOptions): Promise<void> {
     return new Promise((resolve, reject) => {
       const over = new TimeoutError('over');
       const caller = { resolve, reject: (error: unknown): void => (error === over ? resolve() : reject(error)) };
-      this.add(caller, options, (why) => (why === 'deadline' ? over : new AbortedError('the caller gave up')));
+      this.add(caller, options, (why) => (why === 'deadline' ? over : new AbortedError('the call was aborted')));
     });
   }
 

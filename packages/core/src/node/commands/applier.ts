@@ -65,7 +65,7 @@ export class Applier<Command, Result> {
     this.#target = appliedIndex;
   }
 
-  /** Since when applying has been blocked by one batch, one read of the log or one restore; Infinity if it is not. */
+  /** When the pending batch, log read or restore started to block applying; Infinity if nothing is blocking it. */
   get waitingSince(): number {
     return Math.min(this.#awaitedSince, this.#pausedSince);
   }
@@ -114,7 +114,7 @@ export class Applier<Command, Result> {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#endBatch();
-    if (this.#machine.appliedIndex !== undefined) await this.#batch?.catch(() => 'the state is as before the batch');
+    if (this.#machine.appliedIndex !== undefined) await this.#batch?.catch(() => 'a failed batch changes nothing');
   }
 
   #endBatch(): void {
@@ -214,7 +214,7 @@ export class Applier<Command, Result> {
 
   #finish(entries: readonly Entry[], commands: number, steps: readonly Step[], results: readonly Result[]): void {
     if (results.length !== commands) {
-      throw new Error(`the state machine gave ${results.length} results for ${commands} commands`);
+      throw new Error(`the state machine returned ${results.length} results for ${commands} commands`);
     }
     const outcomes = steps.length === 0 ? results : this.#outcomes(entries, steps, results);
     this.#suspect(0, 0);

@@ -24,15 +24,15 @@ export function checkCommandVersion<Command>(
   const version = versions.of(command);
   if (!Number.isSafeInteger(version) || version < 0) {
     throw new InvalidArgumentError(
-      `commandVersions.of must return a whole number, 0 for the first commands, not ${version}`,
+      `commandVersions.of must return a non-negative integer (0 for the original commands), not ${version}`,
     );
   }
   if (version <= inUse) return;
   const why =
     version > versions.latest
-      ? `this node understands ${versions.latest} at most: raise commandVersions.latest with the code that applies it`
-      : `not all members have reported that they understand more than ${inUse}: upgrade the others, or try again in a moment`;
-  throw new CommandVersionError(`the command has version ${version}, and ${why}`);
+      ? `this node only supports up to version ${versions.latest}; raise commandVersions.latest when you add the code that applies it`
+      : `not all members have reported support for a version above ${inUse}; upgrade the other members, or try again shortly`;
+  throw new CommandVersionError(`the command has version ${version}, but ${why}`);
 }
 
 /** Returns an error if the node does not support every command version that may be in the log. */
@@ -42,6 +42,6 @@ export function validateMemberVersion(
 ): CommandVersionError | undefined {
   if (commandVersion >= inUse) return undefined;
   return new CommandVersionError(
-    `node ${id} understands commands up to version ${commandVersion}, and its cluster uses version ${inUse}: start it with the program of the other members`,
+    `node ${id} supports commands up to version ${commandVersion}, but its cluster uses version ${inUse}; upgrade it to the same application version as the other members`,
   );
 }

@@ -13,11 +13,9 @@ export function encodeCommand<Command>(
   const data: unknown = codec === undefined ? command : codec.encode(command);
   if (!(data instanceof Uint8Array)) {
     throw new InvalidArgumentError(
-      `a command is a Uint8Array, not ${typeof data}: encode it, or give the state machine a codec`,
+      `a command must be a Uint8Array, not ${typeof data}; encode it, or give the state machine a codec`,
     );
   }
   if (data.length <= maxEntryBytes) return data;
-  throw new InvalidArgumentError(
-    `the command has ${data.length} bytes; at most ${maxEntryBytes} are taken (maxEntryBytes)`,
-  );
+  throw new InvalidArgumentError(`the command is too large: ${data.length} bytes (maxEntryBytes is ${maxEntryBytes})`);
 }

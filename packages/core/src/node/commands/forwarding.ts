@@ -108,7 +108,7 @@ export class Forwarding {
   failEarlierTerms(term: Term): void {
     for (const batch of this.#batches.values()) {
       if (batch.term === term) continue;
-      this.#fail(batch, () => new UnknownOutcomeError('the leader that got the command leads no longer'));
+      this.#fail(batch, () => new UnknownOutcomeError('the leader changed after the command was forwarded'));
     }
   }
 

@@ -5,21 +5,21 @@ import type { LogIndex } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
 
-/** A shorter backlog is not overload, however long it takes: the cause is a slow disk or link, which shedding cannot fix. */
+/** Smaller backlogs never count as overload. If they are slow, the cause is a disk or link, and shedding cannot help. */
 const minBacklogEntries = 1000;
 
-/** The share of its timeout that a command may spend in queues. The rest is for delays that cannot be measured here. */
+/** Fraction of its timeout that a command may spend in queues. The rest covers delays that are not measured here. */
 const maxQueuedShare = 0.5;
 
 /**
- * The only place that rejects a command because it would be late. Every other limit is a fixed bound on memory.
+ * Rejects commands that are likely to miss their deadline. All other limits in the node are fixed bounds on memory.
  *
- * Bounds alone do not protect latency. Once a full queue takes longer to drain than callers wait, every command times out
- * with an unknown outcome, and the cluster does all of its work for nobody. Rejecting some commands before they reach the
- * log keeps the others on time, and tells their callers that a retry is safe.
+ * Memory bounds alone do not protect latency. Once a full queue takes longer to drain than callers are willing to wait,
+ * every command times out with an unknown outcome and the cluster's work is wasted. Rejecting some commands before they
+ * reach the log keeps the others on time, and tells the rejected callers that a retry is safe.
  *
- * The expected delay is the time that the command has waited in front of the node, plus the time that entries currently
- * take from the leader's log to the state machine. That time is sampled with one entry at a time.
+ * The expected delay is the time that the command has spent in the caller's queue, plus the current latency from append
+ * to apply on the leader. That latency is sampled one entry at a time.
  */
 export class LoadShedder {
   readonly #clock: Clock;
@@ -43,7 +43,8 @@ export class LoadShedder {
     }
     const delayMs = waitedMs + this.#backlogMs();
     if (delayMs > 0 && delayMs > timeoutMs * maxQueuedShare) {
-      return (this.#error ??= new OverloadedError(`commands wait for ${Math.ceil(delayMs)} ms: try again later`));
+      const message = `the node is overloaded: commands are delayed by ${Math.ceil(delayMs)} ms; try again later`;
+      return (this.#error ??= new OverloadedError(message));
     }
     return undefined;
   }
@@ -72,7 +73,7 @@ export class LoadShedder {
     this.#sample = undefined;
   }
 
-  /** Another leader may replace the entries that are being measured. */
+  /** Resets the measurements, because the next leader may overwrite the sampled entries. */
   deposed(): void {
     this.#appended = 0;
     this.#sample = undefined;

@@ -16,7 +16,7 @@ import type { Proposal } from './proposal.js';
  */
 export class LoggedProposals {
   readonly #byIndex = new BusyMap<LogIndex, Proposal>();
-  /** Proposals of earlier terms whose index was used again. This is rare, so only these need a set for each index. */
+  /** Proposals from earlier terms whose index was reused. They are rare, so the main map avoids a set per index. */
   readonly #contested = new Map<LogIndex, Set<Proposal>>();
   #appliedTerm: Term = 0;
 
@@ -75,7 +75,7 @@ export class LoggedProposals {
     for (const proposal of this.#all()) {
       if (proposal.index > appliedIndex) continue;
       this.delete(proposal);
-      proposal.call.reject(new UnknownOutcomeError('a snapshot came in place of the entry'));
+      proposal.call.reject(new UnknownOutcomeError('a snapshot replaced the entry before it was applied on this node'));
     }
   }
 
@@ -88,7 +88,7 @@ export class LoggedProposals {
       const stillLeads = raft.role === 'leader' && raft.term === proposal.term;
       if (!proposal.isOwn || stillLeads || proposal.index <= raft.commitIndex) continue;
       this.delete(proposal);
-      proposal.call.reject(new UnknownOutcomeError('this node lost the leadership'));
+      proposal.call.reject(new UnknownOutcomeError('this node lost leadership'));
     }
   }
 

@@ -58,7 +58,9 @@ export class Proposals {
     if (shed !== undefined) return caller.reject(shed);
     const { maxUncommittedBytes } = this.#options;
     if (this.#queuedBytes > 0 && this.#queuedBytes + data.length > maxUncommittedBytes) {
-      return caller.reject(overloaded(`${this.#queuedBytes} bytes wait to be proposed`, maxUncommittedBytes));
+      return caller.reject(
+        overloaded(`the proposal queue is full with ${this.#queuedBytes} bytes`, maxUncommittedBytes),
+      );
     }
     const proposal = new Proposal(type, data, options.onAppended);
     proposal.call = this.#calls.add(caller, options, (why) => this.#expired(proposal, why));
@@ -122,9 +124,7 @@ export class Proposals {
   #rejected(proposal: Proposal, reason: NonNullable<ProposeResponse['refusal']>): void {
     switch (reason) {
       case 'overloaded':
-        return proposal.call.reject(
-          overloaded('too many bytes wait to be committed', this.#options.maxUncommittedBytes),
-        );
+        return proposal.call.reject(overloaded('too many uncommitted bytes', this.#options.maxUncommittedBytes));
       case 'diskFull':
         return proposal.call.reject(diskFullError());
       case 'notLeader':
@@ -144,7 +144,7 @@ export class Proposals {
   }
 
   #expired(proposal: Proposal, why: Expiry): RaftError {
-    const end = why === 'abort' ? 'the caller gave up' : 'the deadline passed';
+    const end = why === 'abort' ? 'the call was aborted' : 'the deadline passed';
     switch (proposal.state) {
       case 'queued':
         this.#queue.delete(proposal);
@@ -152,11 +152,11 @@ export class Proposals {
         return why === 'abort'
           ? new AbortedError(`${end} before the command was proposed`)
           : new TimeoutError(
-              `${end} before the command was proposed: ${this.#options.noLeader() ?? 'the leader takes none now'}`,
+              `${end} before the command was proposed: ${this.#options.noLeader() ?? 'the leader is not accepting commands'}`,
             );
       case 'forwarded':
         this.#forwarding.drop(proposal);
-        return new UnknownOutcomeError(`${end} before the leader answered`);
+        return new UnknownOutcomeError(`${end} before the leader responded`);
       case 'logged':
       case 'ended':
         this.#logged.delete(proposal);
@@ -206,10 +206,10 @@ export class Proposals {
 function lateAnswer(index: LogIndex, term: Term, appliedTerm: Term | undefined): RaftError {
   // The term is undefined when the entry was compacted since.
   return appliedTerm === undefined || appliedTerm === term
-    ? new UnknownOutcomeError('the leader answered after the entry was applied here')
+    ? new UnknownOutcomeError("the leader's response arrived after the entry was applied on this node")
     : new ProposalDroppedError(index);
 }
 
 function overloaded(what: string, maxUncommittedBytes: number): OverloadedError {
-  return new OverloadedError(`${what}, at most ${maxUncommittedBytes} (maxUncommittedBytes): try again later`);
+  return new OverloadedError(`${what} (maxUncommittedBytes is ${maxUncommittedBytes}); try again later`);
 }

@@ -8,8 +8,8 @@ import type { Address, Configuration, GroupId, NodeId } from '../../types.js';
 /** How long to wait for a starting node to listen. The wait is also capped at half of the caller's timeout. */
 const PATIENCE_MS = 5000;
 const PAUSE_MS = 200;
-const NOT_ASKED = 'it was not asked yet';
-const UPGRADE = 'start it with the version of the cluster';
+const NOT_ASKED = 'not probed yet';
+const UPGRADE = 'start it with the same version as the cluster';
 
 export interface AddressCheckHost {
   readonly transport: Transport;
@@ -62,7 +62,7 @@ export class AddressCheck {
 
   /** Describes the members that have not responded and why, for error messages. */
   get waitsFor(): string {
-    return [...this.#missing].map(([id, reason]) => `node ${id} to answer (${reason})`).join(', ');
+    return [...this.#missing].map(([id, reason]) => `node ${id} to respond (${reason})`).join(', ');
   }
 
   /** Returns true once all members have responded, an error if the check failed, or undefined while it is pending. */
@@ -94,7 +94,7 @@ export class AddressCheck {
       if (tooOld !== undefined) this.#rejection = tooOld;
       else if (reason !== undefined) this.#reject(id, reason);
       else if (this.#isUnknown(id, identity))
-        this.#missing.set(id, `${address} does not say whose data it has: ${UPGRADE}`);
+        this.#missing.set(id, `${address} did not report which cluster its data belongs to; ${UPGRADE}`);
       else this.#missing.delete(id);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
@@ -114,7 +114,7 @@ export class AddressCheck {
     const isMember = membersOf(this.#configuration).has(id);
     if (isMember || identity?.hasLog !== true || identity.clusterUuid !== '') return undefined;
     if (this.#configuration.clusterUuid === undefined) return undefined;
-    return `${address} has the data of a cluster that an earlier version began: start it with an empty data directory`;
+    return `${address} has data from a cluster created by an earlier version; start it with an empty data directory`;
   }
 
   /**
@@ -133,7 +133,7 @@ export class AddressCheck {
     const isPresent = place !== undefined || this.#isPresent(id);
     if (recorded === '' || found === '' || recorded === found || !isPresent) return undefined;
     const where = place ?? this.#configuration.addresses[id];
-    return `${address} answers with another storage than that of the member, which is at ${where}`;
+    return `${address} has a different storage id than the existing member at ${where}`;
   }
 
   #reject(id: NodeId, reason: string): void {

@@ -29,15 +29,16 @@ export function validateAddresses(change: MembershipChange, configuration: Confi
   const { add = [], learners = [], addresses = {}, remove = [] } = change;
   const members = membersOf(configuration);
   const missing = [...add, ...learners].find((id) => !members.has(id) && addresses[id] === undefined);
-  if (missing !== undefined) return `node ${missing} is no member, and its address is not known: give its address too`;
+  if (missing !== undefined) return `cannot add node ${missing}: a new member needs an address`;
   const after = Object.entries({ ...configuration.addresses, ...addresses }).filter(([id]) => !remove.includes(id));
   for (const [id, address] of Object.entries(addresses)) {
     const place = normalized(address);
     if (place === undefined) {
-      return `node ${id} cannot be reached at ${JSON.stringify(address)}: write host:port or [ipv6]:port, as others dial it`;
+      return `invalid address ${JSON.stringify(address)} for node ${id}: must be a host:port or [ipv6]:port that other nodes can connect to`;
     }
     const other = after.find(([each, where]) => each !== id && normalized(where) === place);
-    if (other !== undefined) return `node ${other[0]} is at ${other[1]}: node ${id} needs an address of its own`;
+    if (other !== undefined)
+      return `node ${id} needs a unique address: ${other[1]} is already used by node ${other[0]}`;
   }
   return undefined;
 }

@@ -25,20 +25,21 @@ export class AppendedChange {
   }
 
   /**
-   * Returns true once the change is complete, an error when its entry was dropped, and undefined before. A joint change
-   * is complete when a committed configuration without a joint phase has followed it (thesis, section 4.3).
+   * Returns true once the change is complete, an error if it failed, or undefined while it is pending. A joint change is
+   * complete once the final, non-joint configuration is committed (thesis, section 4.3).
    */
   outcome(raft: Raft): true | RaftError | undefined {
     const { configurationIndex, commitIndex, configuration } = raft;
-    // Only committed entries decide. Another leader may have overwritten the entry here, but a node that still has it
-    // can be elected and commit it (paper, figure 8). That ends once an entry of a later term is committed before it.
+    // Decide based on committed entries only. Even if another leader has overwritten the entry on this node, a node that
+    // still has it can be elected and commit it (paper, figure 8). That becomes impossible once an entry from a later
+    // term is committed at a lower index.
     if (commitIndex < this.index) {
       return (raft.termAt(commitIndex) ?? 0) > this.#term ? new ProposalDroppedError(this.index) : undefined;
     }
     const term = raft.termAt(this.index);
     if ((term ?? this.#term) !== this.#term) return new ProposalDroppedError(this.index);
     this.#isCommitted ||= term === this.#term;
-    if (!this.#isCommitted) return new UnknownOutcomeError('a snapshot came in place of the change');
+    if (!this.#isCommitted) return new UnknownOutcomeError('a snapshot replaced the entry of the membership change');
     if (commitIndex < configurationIndex) return undefined;
     const isJoint = this.#joint && (configurationIndex === this.index || configuration.outgoing.length > 0);
     return isJoint ? undefined : true;

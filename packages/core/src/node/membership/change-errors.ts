@@ -13,16 +13,16 @@ export function rejectedChange(reason: ChangeRejection, notLeader: () => NotLead
     case 'notLeader':
       return notLeader();
     case 'notReady':
-      return inProgress('the leader is new and has committed nothing yet');
+      return inProgress('the new leader has not committed an entry yet');
     case 'inProgress':
-      return inProgress(`the change of index ${reason.index} is in progress`);
+      return inProgress(`the membership change at index ${reason.index} is in progress`);
     case 'conflict':
       return new MembershipError(
         'RAFT_CONFIGURATION_CONFLICT',
-        `the configuration in force is that of index ${reason.index}: look at it before you change it`,
+        `the current configuration is at index ${reason.index}, not at the expected index; review it and try again`,
       );
     case 'transferring':
-      return inProgress('the leadership is being transferred');
+      return inProgress('a leadership transfer is in progress');
     case 'diskFull':
       return diskFullError();
     case 'invalid':
@@ -31,7 +31,7 @@ export function rejectedChange(reason: ChangeRejection, notLeader: () => NotLead
 }
 
 export function inProgress(what: string): MembershipError {
-  return new MembershipError('RAFT_CHANGE_IN_PROGRESS', `${what}: try again when that is done`);
+  return new MembershipError('RAFT_CHANGE_IN_PROGRESS', `${what}; try again later`);
 }
 
 /** Returns an error that lists the new voters that are too far behind, if any. */
@@ -39,10 +39,10 @@ export function laggingVoters({ behind }: ChangePreview): MembershipError | unde
   const lagging = behind.filter(({ lag }) => lag === undefined || lag > MAX_LAG_ENTRIES);
   if (lagging.length === 0) return undefined;
   const lags = lagging.map(({ id, lag }) =>
-    lag === undefined ? `${id} has never answered` : `${id} lacks ${lag} entries`,
+    lag === undefined ? `${id} has never responded` : `${id} is ${lag} entries behind`,
   );
   return new MembershipError(
     'RAFT_LEARNER_BEHIND',
-    `${lags.join(', ')}: add it as a learner, and again when it has caught up`,
+    `${lags.join(', ')}; add it as a learner first, and promote it once it has caught up`,
   );
 }

@@ -53,7 +53,7 @@ export class MembershipChanges {
   readonly #calls: PendingCalls;
   readonly #options: MembershipChangesOptions;
   readonly #relocations: Relocations;
-  /** When `turn` must next be called, in milliseconds. */
+  /** When `step` must next be called, in milliseconds. */
   deadline: number = Number.POSITIVE_INFINITY;
   #queue: Job[] = [];
   #job: Job | undefined;
@@ -75,7 +75,7 @@ export class MembershipChanges {
       isReachable: options.allowUnreachable === true,
       learning: undefined,
       appended: undefined,
-      waitsFor: 'its turn',
+      waitsFor: 'the next Raft step',
       hasLearners: false,
     } as unknown as Job;
     job.call = this.#calls.add(caller, options, (why) => {
@@ -89,7 +89,7 @@ export class MembershipChanges {
   preview(raft: Raft, change: MembershipChange, expected: LogIndex | undefined): MembershipPreview {
     const invalid = validateChange(change);
     if (invalid !== undefined) throw new InvalidArgumentError(invalid);
-    if (this.#job?.hasEnded === false) throw inProgress(`another change waits for ${this.#job.waitsFor}`);
+    if (this.#job?.hasEnded === false) throw inProgress(`another change is waiting for ${this.#job.waitsFor}`);
     const preview = raft.previewMembership({ ...change, expected });
     if (preview.refusal !== undefined) throw rejectedChange(preview.refusal, this.#options.notLeader);
     const unreachable = this.#validateAddresses(change, raft);
@@ -104,7 +104,7 @@ export class MembershipChanges {
     this.#queue = [];
     for (const job of queue) {
       if (job.hasEnded) continue;
-      if (this.#job?.hasEnded === false) end(job, inProgress(`another change waits for ${this.#job.waitsFor}`));
+      if (this.#job?.hasEnded === false) end(job, inProgress(`another change is waiting for ${this.#job.waitsFor}`));
       else this.#job = job;
     }
     const job = this.#job;
@@ -132,12 +132,11 @@ export class MembershipChanges {
     const change = { ...job.change, expected: job.learning === undefined ? expected : undefined };
     const preview = raft.previewMembership(change);
     if (preview.refusal !== undefined) {
-      // Fail on a conflict with another caller's change, but wait for the Raft core's automatic changes, which are
-      // brief.
+      // Fail if another caller's change is in progress, but wait for the Raft core's brief automatic changes.
       const { why } = preview.refusal;
       const isShort = why === 'notReady' || (why === 'inProgress' && raft.configuration.outgoing.length === 0);
       if (!isShort) return end(job, rejectedChange(preview.refusal, notLeader));
-      job.waitsFor = 'the leader, which is new';
+      job.waitsFor = 'the new leader to become ready';
       return;
     }
     const newVoters = preview.after.voters.filter((id) => !preview.before.voters.includes(id));
@@ -149,7 +148,7 @@ export class MembershipChanges {
     const outcome = raft.changeMembership(change, now);
     if (outcome.refusal !== undefined) return end(job, rejectedChange(outcome.refusal, notLeader));
     job.appended = new AppendedChange(outcome, raft);
-    job.waitsFor = `the configuration of index ${outcome.index} to be committed`;
+    job.waitsFor = `the configuration at index ${outcome.index} to be committed`;
     settle(job, job.appended, raft);
   }
 
@@ -221,15 +220,15 @@ function end(job: Job, error: RaftError): void {
 }
 
 function expired({ appended, hasLearners, waitsFor }: Job, why: Expiry): RaftError {
-  const what = why === 'abort' ? 'the caller gave up' : 'the deadline passed';
+  const what = why === 'abort' ? 'the call was aborted' : 'the deadline passed';
   if (appended !== undefined) return new UnknownOutcomeError(`${what} before the change was committed`);
   if (hasLearners) {
-    const message = `${what} while the change waited for ${waitsFor}: they may be learners by now, ask again when they have`;
+    const message = `${what} while waiting for ${waitsFor}; they may have been added as learners, so retry once they have caught up`;
     return new MembershipError('RAFT_LEARNER_BEHIND', message);
   }
   return why === 'abort'
     ? new AbortedError(`${what} before anything was changed`)
-    : new TimeoutError(`${what} before anything was changed: the change waited for ${waitsFor}`);
+    : new TimeoutError(`${what} while waiting for ${waitsFor}; nothing was changed`);
 }
 
 /** Readmits members that lost their storage. A rejected change is retried in the next step if still needed. */

@@ -31,8 +31,8 @@ export class LeadershipTransfers {
       const outcome = { maybeDone: transfer === this.#present };
       const detail = outcome.maybeDone ? 'leadership may still be transferred' : 'the transfer had not started';
       return why === 'abort'
-        ? new AbortedError(`the caller gave up; ${detail}`, outcome)
-        : new TransferError(`no other node is known to have taken over in time; ${detail}`, outcome);
+        ? new AbortedError(`the call was aborted; ${detail}`, outcome)
+        : new TransferError(`timed out waiting for another node to take over; ${detail}`, outcome);
     });
     this.#queue.push(transfer);
   }
@@ -54,7 +54,7 @@ export class LeadershipTransfers {
     transfer.hasEnded = true;
     if (rejection.why === 'notLeader') transfer.call.reject(this.#notLeader());
     else if (rejection.why === 'invalid') transfer.call.reject(new InvalidArgumentError(rejection.message));
-    else transfer.call.reject(new TransferError(`${reasons[rejection.why]}: try again when that has passed`));
+    else transfer.call.reject(new TransferError(`${reasons[rejection.why]}; try again later`));
   }
 
   settle({ leaderId, reason }: TransferOutcome): void {
@@ -74,9 +74,9 @@ export class LeadershipTransfers {
 }
 
 const reasons = {
-  notReady: 'the leader is new and has committed nothing yet',
-  inProgress: 'a change of the membership is in progress',
+  notReady: 'the new leader has not committed an entry yet',
+  inProgress: 'a membership change is in progress',
   conflict: 'the membership has changed',
-  transferring: 'the leadership is being transferred already',
+  transferring: 'a leadership transfer is already in progress',
   diskFull: 'the disk is full',
 } as const;

@@ -9,5 +9,5 @@ export function validateChange(change: MembershipChange): string | undefined {
   const addresses: unknown = change.addresses ?? {};
   const isRecord = typeof addresses === 'object' && addresses !== null && !Array.isArray(addresses);
   const isValid = isRecord && Object.values(addresses).every((address) => typeof address === 'string');
-  return isValid ? undefined : 'addresses must give an address by node id';
+  return isValid ? undefined : 'addresses must be an object that maps node ids to addresses';
 }

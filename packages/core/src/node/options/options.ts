@@ -195,7 +195,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly sessionTimeoutMs?: number;
 
-  // The environment, which a simulator replaces.
+  // Environment. The simulator overrides these.
 
   /**
    * The clock that all timers and deadlines follow.
@@ -204,7 +204,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   readonly clock?: Clock;
   /**
    * Random numbers from [0, 1), for election timeouts and ids.
-   * @defaultValue `Math.random`: a seeded one makes a run repeatable.
+   * @defaultValue `Math.random`: pass a seeded generator to make a run reproducible.
    */
   readonly random?: Random;
   /**
@@ -215,7 +215,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   readonly logger?: Logger;
 }
 
-/** The options that can change while a node runs, by {@link RaftNode.configure}. */
+/** The options that {@link RaftNode.configure} can change at runtime. */
 export type NodeSettings = Required<
   Pick<
     RaftNodeOptions<never, never, never, never>,

@@ -46,8 +46,8 @@ export function validateParts({
     // Reject functions explicitly, because they inherit an `apply` method.
     const isFunction = typeof part === 'function';
     if (!isFunction && typeof (part as Record<string, unknown> | undefined)?.[method] === 'function') continue;
-    const advice = isFunction ? ': it is a function, so pass what it returns' : '';
-    throw new InvalidArgumentError(`${option} has no method ${method}${advice}`);
+    const advice = isFunction ? ': it is a function; call it and pass the result' : '';
+    throw new InvalidArgumentError(`${option} has no ${method} method${advice}`);
   }
 }
 
@@ -95,7 +95,7 @@ export function resolveOptions(
       commandVersion: wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0),
       quiesce: options.quiesce ?? false,
       diskRetryMs: 500,
-      // Known once the storage is open.
+      // Filled in once the storage is open.
       storeId: '',
       random,
     },
@@ -127,10 +127,10 @@ function bootstrapOf(
   for (const [member, address] of Object.entries(members)) {
     name('bootstrap', member);
     if (typeof address !== 'string') {
-      throw new InvalidArgumentError(`bootstrap must give node ${member} an address, not ${typeof address}`);
+      throw new InvalidArgumentError(`the bootstrap address of node ${member} must be a string, not ${typeof address}`);
     }
   }
-  if (!Object.hasOwn(members, id)) throw new InvalidArgumentError(`bootstrap must name this node too: add ${id}`);
+  if (!Object.hasOwn(members, id)) throw new InvalidArgumentError(`bootstrap must include this node (${id})`);
   return members;
 }
 
@@ -144,14 +144,14 @@ function name(option: string, value: string): string {
 
 function count(option: string, value: number): number {
   if (!Number.isSafeInteger(value) || value < 1) {
-    throw new InvalidArgumentError(`${option} must be a whole number of at least 1, not ${value}`);
+    throw new InvalidArgumentError(`${option} must be a positive integer, not ${value}`);
   }
   return value;
 }
 
 function wholeNumber(option: string, value: number): number {
   if (!Number.isSafeInteger(value) || value < 0) {
-    throw new InvalidArgumentError(`${option} must be a whole number of at least 0, not ${value}`);
+    throw new InvalidArgumentError(`${option} must be a non-negative integer, not ${value}`);
   }
   return value;
 }
@@ -165,7 +165,7 @@ function fraction(option: string, value: number): number {
 
 function positive(option: string, value: number): number {
   if (!(value > 0 && value < Number.POSITIVE_INFINITY)) {
-    throw new InvalidArgumentError(`${option} must be a number of milliseconds above 0, not ${value}`);
+    throw new InvalidArgumentError(`${option} must be a positive number of milliseconds, not ${value}`);
   }
   return value;
 }

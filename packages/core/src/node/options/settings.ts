@@ -32,7 +32,7 @@ export function checkSettings(present: NodeSettings, changes: Partial<NodeSettin
   for (const [name, value] of Object.entries(given)) {
     if (!Object.hasOwn(ranges, name)) {
       const names = Object.keys(ranges).join(', ');
-      throw new InvalidArgumentError(`${name} cannot change while the node runs: only ${names} can`);
+      throw new InvalidArgumentError(`${name} cannot be changed at runtime; the runtime settings are ${names}`);
     }
     // Skip unchanged values, because a startup option may be outside the runtime range.
     if (JSON.stringify(value) !== JSON.stringify(present[name as keyof NodeSettings])) checkRange(name, value);
@@ -46,7 +46,7 @@ function checkRange(name: string, value: unknown): void {
   const { min: low, max: high } = Object(value) as NodeSettings['electionTimeoutMs'];
   const numbers = name === 'electionTimeoutMs' ? [low, high] : [value as number];
   if (numbers.every((one) => one >= min && one <= max)) return;
-  throw new InvalidArgumentError(`${name} must be from ${min} to ${max} while the node runs, not ${numbers.join('-')}`);
+  throw new InvalidArgumentError(`${name} must be between ${min} and ${max} at runtime, not ${numbers.join('-')}`);
 }
 
 export function withSettings(options: Options, changes: Partial<NodeSettings>): Options {

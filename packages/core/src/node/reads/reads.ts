@@ -33,9 +33,9 @@ class Read<Query, Answer> {
   readonly query: Query;
   /** Assigned right after construction. */
   call!: PendingCall<Answer>;
-  /** The request whose confirmation it waits for; undefined once it waits for its index, or for the state machine. */
+  /** The read index request that this read is waiting for; undefined once it is confirmed or if none is needed. */
   request: ReadRequest<Query, Answer> | undefined;
-  /** The read index: the query may be answered once this entry is applied. 0 while it is not known. */
+  /** The read index: the query can run once this entry is applied. 0 if the read is not waiting for an index. */
   index: LogIndex = 0;
   isCancelled = false;
 
@@ -193,13 +193,13 @@ export class Reads<Query, Answer> {
     const { request, index } = read;
     request?.reads.delete(read);
     if (request === undefined && index > 0) this.#confirmed.cancel(read);
-    if (why === 'abort') return new AbortedError('the caller gave up the read');
+    if (why === 'abort') return new AbortedError('the read was aborted');
     if (request !== undefined) {
-      const why = this.#host.noLeader() ?? 'no quorum confirmed the leader, try again';
+      const why = this.#host.noLeader() ?? 'the leader could not reach a quorum; try again';
       return new TimeoutError(`the read was not confirmed in time: ${why}`);
     }
     return new TimeoutError(
-      index > 0 ? `index ${index} was not applied here in time: try again` : 'the query was not answered in time',
+      index > 0 ? `timed out waiting for this node to apply index ${index}; try again` : 'the query timed out',
     );
   }
 

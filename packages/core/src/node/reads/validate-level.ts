@@ -9,6 +9,6 @@ export function validateLevel(level: ReadLevel): InvalidArgumentError | undefine
     if ('boundedStalenessMs' in level && level.boundedStalenessMs >= 0) return undefined;
   }
   return new InvalidArgumentError(
-    `a read level is 'linearizable', 'lease', 'local', {atLeast: index} or {boundedStalenessMs: number of 0 or more}, not ${JSON.stringify(level)}`,
+    `invalid read level ${JSON.stringify(level)}: must be 'linearizable', 'lease', 'local', {atLeast: index} or {boundedStalenessMs: non-negative number}`,
   );
 }

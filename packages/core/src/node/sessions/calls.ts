@@ -122,5 +122,5 @@ export class SessionCalls<Command, Result> {
 
 function checkNumber(what: string, value: number, least: number): void {
   if (Number.isSafeInteger(value) && value >= least) return;
-  throw new InvalidArgumentError(`${what} must be a whole number of at least ${least}, not ${value}`);
+  throw new InvalidArgumentError(`${what} must be an integer of at least ${least}, not ${value}`);
 }

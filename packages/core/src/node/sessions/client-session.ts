@@ -64,7 +64,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
     const data = this.#host.encode(command);
     // Fail early, because the cluster rejects commands beyond its limit of unacknowledged results.
     if (this.#nextSequence >= this.#firstUnacknowledged + MAX_UNACKNOWLEDGED) {
-      const message = `session ${this.id} has up to ${MAX_UNACKNOWLEDGED} commands in flight: wait for some, or open another session`;
+      const message = `session ${this.id} has too many commands in flight (the limit is ${MAX_UNACKNOWLEDGED}); wait for some to finish, or open another session`;
       throw new OverloadedError(message);
     }
     const sequence = this.#nextSequence++;
@@ -163,7 +163,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
         await this.keepAlive({ timeoutMs: Math.min(this.#host.keepAliveMs, DEFAULT_TIMEOUT_MS) });
       } catch (error) {
         if (!this.#isStopped)
-          this.#host.logger('warn', `session ${this.id} was not kept alive: it will be tried again`, { error });
+          this.#host.logger('warn', `keep-alive for session ${this.id} failed; will retry`, { error });
       }
     }
     if (!this.#isStopped) this.#arm();
@@ -173,8 +173,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
 /** Whether another attempt may succeed. */
 function mayPass(error: unknown, isUnknown: boolean): boolean {
   if (error instanceof UnknownOutcomeError || error instanceof ProposalDroppedError) return true;
-  // Report overload to the caller only if the command was definitely not applied. Otherwise, retry to learn its
-  // outcome.
+  // Report overload only if the command was definitely not applied. Otherwise, retry to learn its outcome.
   if (error instanceof OverloadedError) return isUnknown;
   // This attempt timed out before a leader was known, but the overall deadline may allow another.
   return error instanceof TimeoutError;
@@ -189,6 +188,6 @@ function unknownOutcome(error: unknown): unknown {
   if (error instanceof NodeStoppedError) {
     return new NodeStoppedError(error.message, { cause: error.cause, maybeDone: true });
   }
-  if (error instanceof AbortedError) return new UnknownOutcomeError('the caller gave up');
+  if (error instanceof AbortedError) return new UnknownOutcomeError('the call was aborted');
   return new UnknownOutcomeError(error instanceof Error ? error.message : String(error));
 }

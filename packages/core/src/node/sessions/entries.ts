@@ -60,14 +60,14 @@ export function decodeSessionEntry(data: Uint8Array): SessionEntry {
   const reader = new VarintReader(data);
   checkVersion(reader);
   const entry = readSessionEntry(reader);
-  if (!reader.isAtEnd) throw new Error('a session entry has bytes beyond its end');
+  if (!reader.isAtEnd) throw new Error('session entry has trailing bytes');
   return entry;
 }
 
 function readSessionEntry(reader: VarintReader): SessionEntry {
   const number = reader.number();
   const kind = kinds[number - 1];
-  if (kind === undefined) throw new Error(`a session entry of kind ${number} is not known here`);
+  if (kind === undefined) throw new Error(`unknown session entry kind ${number}`);
   switch (kind) {
     case 'register':
       return { kind, maxSessions: Math.max(1, reader.number()) };
@@ -103,7 +103,7 @@ export function decodeSessionCommand(data: Uint8Array): SessionCommand {
 function checkVersion(reader: VarintReader): void {
   const version = reader.number();
   if (version !== VERSION) {
-    throw new Error(`a session entry of version ${version} is not known here: run the same version on every node`);
+    throw new Error(`unsupported session entry version ${version}; run the same version on every node`);
   }
 }
 

@@ -75,18 +75,18 @@ export class SessionsReader {
 
   /** Replaces the content of the table. Call it after the last block. */
   finish(): void {
-    if (this.#partial !== undefined) throw new Error('the session table ends within a result');
+    if (this.#partial !== undefined) throw new Error('the session table is truncated in the middle of a result');
     this.#table.replace(this.#fresh);
   }
 
   #readItem(reader: VarintReader): void {
     const kind = reader.number();
     if (kind === Kind.session) return this.#fresh.add(readSession(reader));
-    if (kind !== Kind.result) throw new Error(`a session table holds nothing of kind ${kind}`);
+    if (kind !== Kind.result) throw new Error(`unknown item kind ${kind} in the session table`);
     const index = reader.number();
     const length = reader.number();
     const { maxBytes } = this.#fresh.results;
-    if (length > maxBytes) throw new Error(`a result of ${length} bytes is larger than ${maxBytes}`);
+    if (length > maxBytes) throw new Error(`a cached result of ${length} bytes exceeds the limit of ${maxBytes}`);
     this.#partial = { index, bytes: new Uint8Array(length), filled: 0 };
     this.#readBytes(reader);
   }
@@ -106,7 +106,7 @@ export class SessionsReader {
 
 function checkVersion(version: number): void {
   if (version === VERSION) return;
-  throw new Error(`a session table of version ${version} is not known here: run the version that wrote the snapshot`);
+  throw new Error(`unsupported session table version ${version}; run the version that wrote the snapshot`);
 }
 
 function readSession(reader: VarintReader): SessionState {

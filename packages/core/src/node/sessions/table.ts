@@ -114,7 +114,7 @@ export class SessionTable {
 
   /** Returns a point-in-time view that can be read while entries are applied. Must be called between batches. */
   view(): TableView {
-    assert(this.#open === 0, 'a view of the session table is taken between two batches, not within one');
+    assert(this.#open === 0, 'cannot take a view of the session table during a batch');
     return { sessions: this.#byUse.view(), results: this.#results.view() };
   }
 
@@ -156,7 +156,7 @@ export class SessionTable {
     const first = session.done.get(sequence);
     if (first !== undefined) return { kind: 'repeat', forget, first, id, sequence };
     if (sequence >= session.firstUnacknowledged + MAX_UNACKNOWLEDGED) {
-      const message = `session ${id} holds results from ${session.firstUnacknowledged} on, at most ${MAX_UNACKNOWLEDGED}: acknowledge some before command ${sequence}`;
+      const message = `session ${id} has too many unacknowledged results (the limit is ${MAX_UNACKNOWLEDGED}, starting at command ${session.firstUnacknowledged}); acknowledge some before sending command ${sequence}`;
       return { kind: 'reject', forget, error: new OverloadedError(message) };
     }
     session.done.set(sequence, index);
@@ -231,8 +231,7 @@ function use(before: SessionState, index: LogIndex, acknowledgedTo: number): Use
   const forget = entriesUpTo(before, firstUnacknowledged);
   const acknowledged = before.acknowledged + forget.length;
   const session = { id, lastUsedIndex: index, firstUnacknowledged, done, acknowledged };
-  // Compact the map only when most of its commands are acknowledged, which keeps the amortized cost per command
-  // constant.
+  // Compact the map only when most of its commands are acknowledged, to keep the amortized cost constant.
   if (acknowledged <= MAX_LEFTOVERS || 2 * acknowledged <= done.size) return { session, forget };
   return { session: { ...session, done: new Map(doneOf(session)), acknowledged: 0 }, forget };
 }

@@ -77,19 +77,20 @@ export class VarintReader {
     let value = 0;
     for (let factor = 1; factor <= 2 ** 49; factor *= 0x80) {
       const byte = this.#bytes[this.#offset++];
-      if (byte === undefined) throw new Error('the bytes end within a number');
+      if (byte === undefined) throw new Error('truncated varint');
       value += (byte & 0x7f) * factor;
       if (byte < 0x80) {
-        if (!Number.isSafeInteger(value)) throw new Error('a number is larger than 2^53 - 1');
+        if (!Number.isSafeInteger(value)) throw new Error('varint is larger than 2^53 - 1');
         return value;
       }
     }
-    throw new Error('a number has more than eight bytes');
+    throw new Error('varint is longer than eight bytes');
   }
 
   /** Returns a view, not a copy. */
   bytes(length: number): Uint8Array {
-    if (this.#offset + length > this.#bytes.length) throw new Error(`${length} bytes are wanted beyond the end`);
+    if (this.#offset + length > this.#bytes.length)
+      throw new Error(`cannot read ${length} bytes: unexpected end of input`);
     this.#offset += length;
     // `subarray` takes twice as long.
     return new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + this.#offset - length, length);

@@ -38,8 +38,8 @@ interface Hash {
 }
 
 /**
- * Computes this member's digest for a check, one at a time. From the moment it is armed until it is finished, a digest
- * holds the lock of snapshots, so that the state machine never has two snapshot streams open, nor one during a restore.
+ * Computes this member's digest for a check, one at a time. The snapshot lock is held from `arm` until the digest is
+ * finished, so that the state machine never has two snapshot streams open, or one open during a restore.
  */
 export class Digests {
   readonly #host: DigestsHost;
@@ -76,8 +76,7 @@ export class Digests {
             waitsFor = 'the state machine';
             if (!signal.aborted) resolve(this.#compute(applier.appliedIndex, hash, signal));
           });
-          // Once `#compute` has started, this promise settles with it, so the stream is closed before the lock is
-          // released.
+          // Once `#compute` starts, this promise settles with it, so the stream is closed before the lock is released.
           onAbort(signal, () => {
             disarm();
             abort(signal.reason);

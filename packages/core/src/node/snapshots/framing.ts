@@ -22,7 +22,7 @@ export function frameSnapshot(
 ): AsyncIterableIterator<Uint8Array, undefined> {
   const iterator = machine[Symbol.asyncIterator]();
   let first: Promise<IteratorResult<Uint8Array>> | undefined = iterator.next();
-  first.catch(() => 'next throws it');
+  first.catch(() => 'next() rethrows this error');
   let state: 'version' | 'table' | 'machine' | 'end' = 'version';
   let checksum = 0;
 

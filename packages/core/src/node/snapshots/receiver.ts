@@ -122,7 +122,9 @@ export class SnapshotReceiver {
     } catch (error) {
       await this.#abort();
       if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_FULL') return this.#host.broken(error);
-      this.#host.logger('warn', `no room for the snapshot from ${chunk.from}: ${error.message}`, { error });
+      this.#host.logger('warn', `not enough disk space for the snapshot from ${chunk.from}: ${error.message}`, {
+        error,
+      });
       this.#answer(chunk, 0, 'refused');
     }
   }
@@ -131,10 +133,7 @@ export class SnapshotReceiver {
     const { logger, neededIndex } = this.#host;
     this.#idleTimer?.cancel();
     if (crc32(chunk.data) !== chunk.checksum) {
-      logger(
-        'warn',
-        `a chunk of the snapshot from ${chunk.from} is damaged at offset ${chunk.offset}: it is sent again`,
-      );
+      logger('warn', `the snapshot chunk from ${chunk.from} at offset ${chunk.offset} is corrupt; requesting it again`);
       return this.#answer(chunk, isSameStream(chunk, this.#incoming) ? (this.#incoming?.written ?? 0) : 0);
     }
     if (!isSameStream(chunk, this.#incoming)) {
@@ -163,7 +162,7 @@ export class SnapshotReceiver {
     if (writer === undefined) return;
     const { from: leader, term, streamId } = chunk;
     this.#incoming = { leader, term, streamId, writer, release, check: new FrameCheck(), written: 0 };
-    this.#host.logger('info', `a snapshot comes from ${leader}`, { index: chunk.snapshot.index });
+    this.#host.logger('info', `receiving a snapshot from ${leader}`, { index: chunk.snapshot.index });
   }
 
   /** A complete snapshot covers only committed entries, so it is installed even if its sender is no longer leader. */
@@ -191,8 +190,8 @@ export class SnapshotReceiver {
     await this.#abort();
     const reason =
       foreignVersion === undefined
-        ? 'is not what was written: its checksum differs'
-        : `has format ${foreignVersion}, and this version reads ${VERSION}: use the version that wrote it`;
+        ? 'is corrupt: checksum mismatch'
+        : `has unsupported format ${foreignVersion} (expected ${VERSION}); use the version that wrote it`;
     this.#host.logger('error', `the snapshot from ${chunk.from} ${reason}`, { index: chunk.snapshot.index });
     this.#answer(chunk, 0, foreignVersion === undefined ? 'damaged' : 'refused');
   }

@@ -48,7 +48,7 @@ async function readSnapshot(
   takeState: (state: AsyncIterable<Uint8Array>, index: LogIndex) => Promise<void>,
 ): Promise<void> {
   const reader = await storage.openSnapshot();
-  if (reader === undefined) throw new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is gone');
+  if (reader === undefined) throw new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is missing');
   try {
     const table = new SessionsReader(sessions);
     const slice = new TimeSlice(clock, SLICE_BYTES);
@@ -73,7 +73,7 @@ export async function dropConflictingLog(storage: Storage, restored: Restored): 
   if (snapshot === undefined || matches(restored, snapshot)) return restored;
   const { index, term } = snapshot;
   if (index < firstIndex - 1) {
-    const message = `the log begins at ${firstIndex}, and the snapshot ends at ${index}: what lies between them is lost`;
+    const message = `log entries are missing: the snapshot ends at index ${index}, but the log starts at index ${firstIndex}`;
     throw new StorageError('RAFT_STORAGE_CORRUPT', message);
   }
   await storage.append({ resetTo: { index, term }, entries: [] });

@@ -29,7 +29,7 @@ export interface SenderHost {
   readonly clock: Clock;
   readonly logger: Logger;
   openSnapshot(): Promise<SnapshotReader | undefined>;
-  /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `damaged` is false. */
+  /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `corrupt` is false. */
   takeSnapshot(damaged: boolean): Promise<unknown>;
   /** Returns false if the Raft core no longer wants the stream. */
   send(peer: NodeId, term: Term, chunk: SnapshotChunk): boolean;
@@ -121,8 +121,8 @@ export class SnapshotSender {
   }
 
   /**
-   * A follower that has all bytes is restoring them, which uses no bandwidth and may never end. Its stream does not
-   * count against `maxStreams`, or it could keep other followers waiting forever.
+   * Starts queued transfers. A follower that has received every byte is restoring the snapshot, which uses no bandwidth
+   * and may hang. Its stream does not count against `maxStreams`, or it could keep other followers waiting forever.
    */
   #next(): void {
     for (const job of this.#jobs.values()) {
@@ -137,7 +137,7 @@ export class SnapshotSender {
     try {
       const end = await this.#sendUndamaged(job);
       if (job.isCancelled) return;
-      logger('info', `the snapshot for ${job.peer} ended: ${end}`, { index: job.meta?.index });
+      logger('info', `the snapshot transfer to ${job.peer} ended: ${end}`, { index: job.meta?.index });
       if (end === 'refused' || end === 'damaged') this.#host.failed(job.peer, 'refused');
       else if (end !== 'installed' || job.isRequestedAgain) this.#host.failed(job.peer, 'silent');
     } catch (error) {
@@ -169,13 +169,13 @@ export class SnapshotSender {
       });
       if (end !== 'damaged' && !isDamaged(end)) return end;
       if (job.isCancelled) return 'cancelled';
-      const why = isDamaged(end) ? end.message : `${job.peer} found that it is not what was written`;
-      logger('error', `the snapshot cannot be sent to ${job.peer}, another is taken: ${why}`);
+      const why = isDamaged(end) ? end.message : `${job.peer} reported that it is corrupt`;
+      logger('error', `cannot send the snapshot to ${job.peer}: ${why}; taking a new one`);
       if (replaced < MAX_REPLACEMENTS && (await this.#replace())) continue;
       if (job.isCancelled) return 'cancelled';
       logger(
         'error',
-        'no undamaged snapshot can be taken here: the leadership is transferred, if another node can lead',
+        'cannot take a valid snapshot on this node; transferring leadership if another node can take over',
       );
       this.#host.transferLeadership();
       return 'damaged';

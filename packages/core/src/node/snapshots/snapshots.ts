@@ -174,8 +174,8 @@ export class Snapshots {
   request(options: CallOptions, caller: PendingCall<SnapshotInfo>): void {
     const call = this.#host.calls.add(caller, options, (why) =>
       why === 'abort'
-        ? new AbortedError('the caller gave up; the snapshot may still be taken', { maybeDone: true })
-        : new TimeoutError('the snapshot was not finished in time; it may still be taken', { maybeDone: true }),
+        ? new AbortedError('the call was aborted; the snapshot may still be taken', { maybeDone: true })
+        : new TimeoutError('the snapshot did not finish in time; it may still be taken', { maybeDone: true }),
     );
     call.markStarted();
     // On shutdown, leave it to `PendingCalls` to reject the call, because the snapshot may already be on disk.
@@ -189,7 +189,7 @@ export class Snapshots {
     const { raft, applier, machine, sessions } = this.#host;
     const index = applier.appliedIndex;
     const term = raft.termAt(index);
-    if (term === undefined) throw new Error(`the log has no entry ${index}, which is applied`);
+    if (term === undefined) throw new Error(`applied entry ${index} is missing from the log`);
     const { configuration, index: configurationIndex } = raft.configurationAt(index);
     const bytes = frameSnapshot(encodeSessions(sessions), machine.snapshot());
     return { meta: { index, term, configuration, configurationIndex }, bytes };
@@ -225,7 +225,7 @@ export class Snapshots {
     const { storage, logger, failed } = this.#host;
     storage.compact(through).catch((error: unknown) => {
       const isFull = error instanceof StorageError && error.code === 'RAFT_STORAGE_FULL';
-      if (isFull) logger('warn', `no room to compact the log: ${error.message}`, { error });
+      if (isFull) logger('warn', `not enough disk space to compact the log: ${error.message}`, { error });
       else if (!this.#isStopped) failed('the storage failed', error);
     });
   }
@@ -236,7 +236,7 @@ export class Snapshots {
     const { applier, raft, enqueue, emit, failed, skippedTo, validateVersion } = this.#host;
     const tooOld = validateVersion(meta.configuration);
     if (tooOld !== undefined) {
-      failed('its program is too old', tooOld);
+      failed('its application version is too old', tooOld);
       return false;
     }
     try {
@@ -270,7 +270,7 @@ export class Snapshots {
   #installFailed(meta: SnapshotMeta, error: unknown): void {
     const { logger, failed, enqueue, raft } = this.#host;
     if (!isDamaged(error)) return failed('restoring the snapshot failed', error);
-    logger('error', `the leader's snapshot cannot be read back, and is requested again: ${error.message}`, { error });
+    logger('error', `cannot read back the leader's snapshot: ${error.message}; requesting it again`, { error });
     this.#latest = meta;
     enqueue((now) => raft.snapshotDamaged(now));
   }

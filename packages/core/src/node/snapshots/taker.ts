@@ -154,7 +154,7 @@ export class SnapshotTaker {
 
   #settle(outcome: Outcome): void {
     if (outcome === 'nothing') {
-      const error = new InvalidArgumentError('nothing is applied yet: there is nothing to take a snapshot of');
+      const error = new InvalidArgumentError('cannot take a snapshot: no entries have been applied yet');
       for (const caller of this.#callers.splice(0)) caller.reject(error);
     } else if (outcome !== 'interrupted' && 'kind' in outcome) {
       this.#failed(outcome);
@@ -251,7 +251,9 @@ export class SnapshotTaker {
     } finally {
       bytes
         .return?.()
-        .catch((error: unknown) => this.#host.logger('warn', 'the state machine did not end its snapshot', { error }));
+        .catch((error: unknown) =>
+          this.#host.logger('warn', "failed to close the state machine's snapshot stream", { error }),
+        );
     }
   }
 

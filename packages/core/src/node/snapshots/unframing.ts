@@ -31,16 +31,16 @@ async function readTable(beginning: Beginning, take: (block: Uint8Array) => void
   const head = await beginning.take(4);
   const version = readUint32(head, 0);
   if (version !== VERSION) {
-    throw damaged(`has format ${version}, and this version reads ${VERSION}: use the version that wrote it`);
+    throw damaged(`has unsupported format ${version} (expected ${VERSION}); use the version that wrote it`);
   }
   for (let checksum = crc32(head); ;) {
     const length = await beginning.take(4);
     const bytes = readUint32(length, 0);
-    if (bytes > MAX_BLOCK_BYTES) throw damaged(`has a block of ${bytes} bytes`);
+    if (bytes > MAX_BLOCK_BYTES) throw damaged(`is corrupt: invalid block size of ${bytes} bytes`);
     const block = await beginning.take(bytes);
     checksum = crc32(block, crc32(length, checksum));
     if (readUint32(await beginning.take(CHECKSUM_BYTES), 0) !== checksum) {
-      throw damaged('is not what was written: a checksum of its session table differs');
+      throw damaged('is corrupt: checksum mismatch in the session table');
     }
     if (bytes === 0) return checksum;
     await take(block);
@@ -65,10 +65,10 @@ async function* machineChunks(
       yield held;
       held = next.value;
     }
-    if (held.length < CHECKSUM_BYTES) throw damaged('ends before its checksum');
+    if (held.length < CHECKSUM_BYTES) throw damaged('is truncated before its checksum');
     const last = held.subarray(0, held.length - CHECKSUM_BYTES);
     if (crc32(last, checksum) !== readUint32(held, last.length)) {
-      throw damaged('is not what was written: its checksum differs');
+      throw damaged('is corrupt: checksum mismatch');
     }
     if (last.length > 0) yield last;
   } finally {
@@ -100,7 +100,7 @@ class Beginning {
 
   async #next(): Promise<Uint8Array> {
     const next = await this.#iterator.next();
-    if (next.done === true) throw damaged('ends before its state begins');
+    if (next.done === true) throw damaged('is truncated before the state machine data');
     return next.value;
   }
 }

@@ -21,10 +21,10 @@ export async function indexOfOwnState(
   // A persistent state machine that does not implement `appliedIndex` would have the whole log applied again.
   const index = machine.appliedIndex === undefined ? 0 : await machine.appliedIndex();
   if (!Number.isSafeInteger(index) || index < 0) {
-    throw new TypeError(`appliedIndex of the state machine must return the index of an entry, or 0, not ${index}`);
+    throw new TypeError(`the state machine's appliedIndex must return a log index or 0, not ${index}`);
   }
   if (index > lastIndex) {
-    const message = `the state machine has applied entry ${index}, but the log ends at ${lastIndex}: they are not of one node and one time; restore the two together, or remove both if other members have the data`;
+    const message = `the state machine has applied entry ${index}, but the log ends at ${lastIndex}, so they come from different nodes or backups; restore both from the same backup, or delete both if other members have the data`;
     throw new StorageError('RAFT_STORAGE_IDENTITY', message);
   }
   if (snapshot === undefined || index >= snapshot.index || index < firstIndex - 1) return index;

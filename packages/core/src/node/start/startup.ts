@@ -64,7 +64,10 @@ function newClusterOf(restored: Restored, { bootstrap, logger }: StartupOptions)
   if (restored.hardState.term === 0) return bootstrapConfiguration(bootstrap);
   // An empty log with a nonzero term is left by a repair that could not salvage any entries. The original cluster may
   // still be running, so do not bootstrap a second one.
-  logger('warn', 'the log is empty, but not new: it waits for the leader of its cluster, and begins none');
+  logger(
+    'warn',
+    'the log is empty but the storage is not new; waiting for the existing leader instead of bootstrapping a cluster',
+  );
   return undefined;
 }
 
@@ -92,7 +95,7 @@ async function isReadable(
     members.delete(options.id);
     if (!isDamaged(error) || members.size === 0) throw error;
     const others = [...members].join(', ');
-    const message = `the snapshot cannot be read, and one is fetched from the leader (of ${others}): ${error.message}`;
+    const message = `cannot read the snapshot: ${error.message}; fetching a new one from the leader (other members: ${others})`;
     options.logger('error', message, { error });
     return false;
   }

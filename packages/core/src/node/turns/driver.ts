@@ -50,7 +50,7 @@ export interface DriverHost<Command, Result, Query, Answer> {
 }
 
 /**
- * Drives the Raft core of a running node. Each step (`turn`) delivers incoming messages and caller requests to the
+ * Drives the Raft core of a running node. Each step delivers incoming messages and caller requests to the
  * core, then executes the resulting effects. Proposals, reads, membership changes and snapshots each have a dedicated
  * component, which the driver connects to the core.
  */
@@ -208,7 +208,7 @@ export class Driver<Command, Result, Query, Answer> {
       this.#applier.advance(raft.applicableIndex);
       this.turns.planBy(this.#deadline);
     } catch (error) {
-      this.#host.failed('the consensus failed', error);
+      this.#host.failed('the Raft core failed', error);
     }
   }
 
@@ -276,7 +276,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.#configuration = configuration;
     // Stop if the log may contain commands from here on that this node does not support.
     const tooOld = this.#validateVersion(configuration);
-    if (tooOld !== undefined) return this.#host.failed('its program is too old', tooOld);
+    if (tooOld !== undefined) return this.#host.failed('its application version is too old', tooOld);
     incidents.configurationChanged(configuration);
     const { addresses, others } = peerAddresses(configuration, options.bootstrap);
     transport.setPeers(options.groupId, addresses, others);
@@ -287,13 +287,13 @@ export class Driver<Command, Result, Query, Answer> {
     return validateMemberVersion(this.#host.options.raft, configuration);
   }
 
-  /** A follower becomes a learner, or the reverse, through the configuration alone: the Raft core reports no change. */
+  /** Detects a switch between follower and learner, which the Raft core does not report as a role change. */
   get #isRoleAnnounced(): boolean {
     return roleOf(this.raft, this.#host.options.raft.id) === this.#announced.role;
   }
 
   #roleChanged(reason: string): void {
-    // A listener may have stopped the node earlier in this turn.
+    // A listener may have stopped the node earlier in this step.
     if (this.#isStopped) return;
     const { options, status } = this.#host;
     const { role, term, leaderId, membership } = status();
@@ -304,7 +304,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.announceRole(reason);
   }
 
-  /** Emits `role` from the status, so that the two cannot disagree. A stopped node emits it only if it has changed. */
+  /** Emits a `role` event built from the status, so the two always agree. A stopped node skips unchanged events. */
   announceRole(reason: string): void {
     const { role, term, leaderId } = this.#host.status();
     const before = this.#announced;
@@ -350,7 +350,7 @@ export class Driver<Command, Result, Query, Answer> {
       if (messages.length > 0) transport.send(groupId, messages);
     } catch (error) {
       // The node may be stopping because the Raft core failed, so this call can fail too.
-      logger('error', 'quiescent followers could not be notified that this node stops', { error });
+      logger('error', 'failed to notify quiescent followers that this node is stopping', { error });
     }
     transport.detach(groupId);
   }

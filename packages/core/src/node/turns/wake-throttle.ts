@@ -95,7 +95,7 @@ export class WakeThrottle {
     this.#planTurn = planTurn;
   }
 
-  /** When `turn` must next be called, in milliseconds. */
+  /** When `step` must next be called, in milliseconds. */
   get deadline(): number {
     return this.#until;
   }
