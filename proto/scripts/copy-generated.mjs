@@ -1,4 +1,4 @@
-// The generated code is JavaScript with declarations beside it, which the compiler reads but does not copy.
+// Copies the generated JavaScript and its declarations to dist, because the compiler reads them but does not emit them.
 import { cpSync, existsSync } from 'node:fs';
 
 const from = new URL('../src/generated/', import.meta.url);

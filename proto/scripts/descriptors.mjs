@@ -1,11 +1,11 @@
-// The .proto files as google.protobuf.FileDescriptorProto: what a server's reflection hands to tools such as grpcurl.
+// Converts .proto files to google.protobuf.FileDescriptorProto, which server reflection sends to tools like grpcurl.
 import { fileURLToPath } from 'node:url';
 import protobuf from 'protobufjs';
 import descriptor from 'protobufjs/ext/descriptor.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The text of a TypeScript module with the descriptors of these files, in this order. */
+/** Returns the source of a TypeScript module that exports the descriptors of these files, in order. */
 export function descriptorModule(files) {
   const lines = files.map((file) => `  ['${file}', '${Buffer.from(describe(file)).toString('base64')}'],`);
   return [
@@ -22,14 +22,14 @@ function describe(file) {
   parsed.loadSync(`${root}${file}`, { keepCase: true });
   parsed.resolveAll();
   const files = parsed.toDescriptor('proto3').file;
-  if (files.length !== 1) throw new Error(`${file}: imports are not supported here, adapt scripts/descriptors.mjs`);
+  if (files.length !== 1) throw new Error(`${file}: imports are not supported; update scripts/descriptors.mjs`);
   const [own] = files;
   own.name = file;
   for (const type of own.messageType) completeType(type, parsed.lookupType(`${own.package}.${type.name}`));
   return descriptor.FileDescriptorProto.encode(own).finish();
 }
 
-/** Gives a message what protoc gives it: full names of types, names in JSON, map entries under their prescribed names. */
+/** Adds the details that protoc emits: fully qualified type names, JSON names and standard map entry names. */
 function completeType(type, source) {
   const maps = new Map(type.nestedType.filter((nested) => nested.options?.mapEntry).map((map) => [map.name, map]));
   for (const map of maps.values()) map.name += 'Entry';

@@ -1,4 +1,4 @@
-// Generates src/generated from the .proto files; with --check only compares, and says what to do when they differ.
+// Generates src/generated from the .proto files. With --check, only verifies that it is up to date.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,14 +9,14 @@ import { descriptorModule } from './descriptors.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const sources = ['raft/v1/raft.proto', 'kv/v1/kv.proto'];
-// The standard services of a gRPC server, of which only the descriptors are used.
+// The standard gRPC services. Only their descriptors are generated.
 const standard = ['health/v1/health', 'reflection/v1/reflection', 'reflection/v1alpha/reflection'];
 const described = [...sources, ...standard.map((name) => `grpc/${name}.proto`)];
 const cli = dirname(createRequire(import.meta.url).resolve('protobufjs-cli/package.json'));
 
 const pbjsOptions =
   '--target static-module --wrap esm --force-number --path . ' +
-  // Its own root: the default one is shared by everything in the process that uses protobufjs.
+  // Use a dedicated root, because the default one is shared by every user of protobufjs in the process.
   '--root @raft/proto ' +
   // Only encode and decode are used.
   '--no-create --no-verify --no-convert --no-delimited --no-typeurl --no-service';
@@ -32,7 +32,7 @@ function $readUint64(reader) {
         const byte = reader.buf[reader.pos++];
         value += (byte & 127) * scale;
         if (value > 9007199254740991)
-            throw $RangeError("integer beyond 2^53 - 1");
+            throw $RangeError("integer exceeds 2^53 - 1");
         if (byte < 128)
             return value;
         scale *= 128;
@@ -47,7 +47,8 @@ function run(script, args) {
 }
 
 function replaceAll(text, from, to) {
-  if (!text.includes(from)) throw new Error(`the generator no longer writes ${from}: adapt scripts/generate.mjs`);
+  if (!text.includes(from))
+    throw new Error(`the generated code no longer contains ${from}; update scripts/generate.mjs`);
   return text.replaceAll(from, to);
 }
 
@@ -61,11 +62,12 @@ function withNumbers(code) {
   text = replaceAll(text, '$util.Long ? $util.Long.fromBits(0,0,true) : 0', '0');
   text = replaceAll(text, '\nconst $root =', `${readUint64}\nconst $root =`);
   const left = /Long|reader\.\w*(?:int|fixed)64\(/.exec(text);
-  if (left !== null) throw new Error(`a 64-bit read is left that gives no number: ${left[0]}`);
+  if (left !== null)
+    throw new Error(`the generated code still has a 64-bit read that does not return a number: ${left[0]}`);
   return text;
 }
 
-// One name per package and version, for values and types.
+// Exports a short alias for each package, such as kvV1, both as a value and as a type namespace.
 function shortNames(keyword) {
   return ['raft', 'kv'].map((name) => `export ${keyword} ${name}V1 = ${name}.v1;\n`).join('');
 }
@@ -76,7 +78,7 @@ function generate(folder) {
   const types = join(folder, 'protos.d.ts');
   run('pbjs', [...pbjsOptions.split(' '), '--out', code, ...sources]);
   run('pbts', ['--out', types, code]);
-  // The typings come from the comments; the code does without them.
+  // The declarations are derived from the comments. Now that they exist, regenerate the code without comments.
   run('pbjs', [...pbjsOptions.split(' '), '--no-comments', '--out', code, ...sources]);
   writeFileSync(code, `${withNumbers(readFileSync(code, 'utf8')).trimEnd()}\n\n${shortNames('const')}`);
   const typings = replaceAll(readFileSync(types, 'utf8'), 'import Long = require("long");\n', '');

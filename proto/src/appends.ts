@@ -41,7 +41,9 @@ export function appendBytes(message: AppendEntries): number {
   const entriesBytes = packedBytes(message.entries);
   const last = message.entries.at(-1);
   if (last !== undefined && last.index !== message.prevLogIndex + message.entries.length) {
-    throw new RangeError(`entries do not follow index ${message.prevLogIndex} one by one: the last has ${last.index}`);
+    throw new RangeError(
+      `entries must be consecutive after index ${message.prevLogIndex}, but the last has index ${last.index}`,
+    );
   }
   return (
     varintFieldBytes(message.prevLogIndex) +

@@ -34,18 +34,18 @@ export function unpackEntries(packed: Uint8Array, first: LogIndex): Entry[] {
   const { buffer, byteOffset } = packed;
   let position = 0;
   while (position < packed.length) {
-    if (packed.length - position < headerBytes) throw new DecodeError('truncated entries: an incomplete entry header');
+    if (packed.length - position < headerBytes) throw new DecodeError('truncated entries: incomplete entry header');
     const length = readUint32(packed, position);
     const type = packed[position + 4]!;
     const term = readUint32(packed, position + 5) + readUint32(packed, position + 9) * twoTo32;
     const start = position + headerBytes;
     if (length > packed.length - start) {
-      throw new DecodeError(`truncated entries: ${length} bytes of data announced, ${packed.length - start} left`);
+      throw new DecodeError(`truncated entries: expected ${length} bytes of data, got ${packed.length - start}`);
     }
     if (!entryTypes.includes(type)) throw new DecodeError(`unknown entry type ${type}`);
-    if (term > Number.MAX_SAFE_INTEGER) throw new DecodeError('the term of an entry is beyond 2^53 - 1');
+    if (term > Number.MAX_SAFE_INTEGER) throw new DecodeError('entry term exceeds 2^53 - 1');
     const index = first + entries.length;
-    if (index > Number.MAX_SAFE_INTEGER) throw new DecodeError('the index of an entry is beyond 2^53 - 1');
+    if (index > Number.MAX_SAFE_INTEGER) throw new DecodeError('entry index exceeds 2^53 - 1');
     const data = new Uint8Array(buffer, byteOffset + start, length);
     entries.push({ index, term, type: type as EntryType, data });
     position = start + length;

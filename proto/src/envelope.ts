@@ -180,7 +180,7 @@ function decodeAppends(bytes: Uint8Array): ReturnType<typeof decodeEnvelope> | u
 function decodeAny(bytes: Uint8Array): ReturnType<typeof decodeEnvelope> {
   const envelope = decodeMessage(raftV1.Envelope, bytes, 'envelope');
   if (envelope.version !== PROTOCOL_VERSION) {
-    throw new DecodeError(`protocol version ${envelope.version} is not spoken here, only ${PROTOCOL_VERSION}`);
+    throw new DecodeError(`unsupported protocol version ${envelope.version} (expected ${PROTOCOL_VERSION})`);
   }
   return { groupId: envelope.groupId, messages: envelope.messages.map((each) => fromProto(each as raftV1.Message)) };
 }

@@ -164,7 +164,7 @@ function fromRareProto(
     const body = message.installSnapshotResponse as raftV1.InstallSnapshotResponse;
     const { round, streamId, index, offset, storeId } = body;
     const outcome = outcomes[body.outcome];
-    if (outcome === undefined) throw new DecodeError(`the outcome ${body.outcome} of a snapshot is not known here`);
+    if (outcome === undefined) throw new DecodeError(`unknown snapshot outcome ${body.outcome}`);
     return { type: 'installSnapshotResponse', ...header, round, streamId, index, offset, outcome, storeId };
   }
   if (message.timeoutNow) return { type: 'timeoutNow', ...header };
@@ -189,10 +189,10 @@ function fromRareProto(
   }
   if (message.proposeResponse) {
     const { id, index, accepted, count, refusal: number } = message.proposeResponse as raftV1.ProposeResponse;
-    if (number >= rejections.length) throw new DecodeError(`the refusal ${number} is not known here`);
+    if (number >= rejections.length) throw new DecodeError(`unknown proposal rejection reason ${number}`);
     return { type: 'proposeResponse', ...header, id, index, accepted, count, refusal: rejections[number] };
   }
-  throw new DecodeError(`a message from ${header.from || 'nobody'} has no body that is known here`);
+  throw new DecodeError(`message from ${header.from || 'an unknown sender'} has a missing or unknown body`);
 }
 
 function rejectionFrom(rejection: raftV1.Rejection | null | undefined): Rejection | undefined {

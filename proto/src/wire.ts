@@ -111,7 +111,7 @@ function decodeString(bytes: Uint8Array): string {
   try {
     return decoder.decode(bytes);
   } catch (error) {
-    throw new DecodeError('a string is not UTF-8', { cause: error });
+    throw new DecodeError('string is not valid UTF-8', { cause: error });
   }
 }
 
@@ -154,10 +154,10 @@ export class WireReader {
     let value = 0;
     let scale = 1;
     for (let i = 0; i < 10; i++) {
-      if (this.#position >= this.#end) throw new DecodeError('truncated: the input ends within an integer');
+      if (this.#position >= this.#end) throw new DecodeError('truncated input: incomplete integer');
       const byte = this.#bytes[this.#position++]!;
       value += (byte & 0x7f) * scale;
-      if (value > Number.MAX_SAFE_INTEGER) throw new DecodeError('an integer is beyond 2^53 - 1');
+      if (value > Number.MAX_SAFE_INTEGER) throw new DecodeError('integer exceeds 2^53 - 1');
       if (byte < 0x80) return value;
       scale *= 0x80;
     }
@@ -241,7 +241,7 @@ export class WireReader {
   /** Skips a varint of up to 64 bits, which an unknown field may hold. */
   #skipVarint(): void {
     for (let i = 0; i < 10; i++) {
-      if (this.#position >= this.#end) throw new DecodeError('truncated: the input ends within an integer');
+      if (this.#position >= this.#end) throw new DecodeError('truncated input: incomplete integer');
       if (this.#bytes[this.#position++]! < 0x80) return;
     }
     throw new DecodeError('malformed integer: more than 10 bytes');
@@ -256,7 +256,7 @@ export class WireReader {
 
   #advance(length: number): void {
     if (length > this.#end - this.#position) {
-      throw new DecodeError(`truncated: ${length} bytes announced, ${this.#end - this.#position} left`);
+      throw new DecodeError(`truncated input: expected ${length} bytes, got ${this.#end - this.#position}`);
     }
     this.#position += length;
   }

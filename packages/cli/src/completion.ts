@@ -1,10 +1,10 @@
 import { UsageError } from './usage-error.js';
 
-/** What may follow a program, or one of its commands. */
+/** The completions offered after a command or subcommand. */
 export interface Completion {
-  /** The commands, or the words that a command takes. */
+  /** Subcommand names, or the positional arguments that a subcommand accepts. */
   readonly names: readonly string[];
-  /** Without their dashes. */
+  /** Flag names without the leading dashes. */
   readonly flags: readonly string[];
 }
 
@@ -19,7 +19,7 @@ const shells = { bash: bashFunction, zsh: zshFunction };
  */
 export function completionScript(shell: string | undefined, programs: Readonly<Record<string, Completions>>): string {
   const write = Object.entries(shells).find(([name]) => name === shell)?.[1];
-  if (write === undefined) throw new UsageError('completion needs the name of the shell: bash or zsh');
+  if (write === undefined) throw new UsageError('completion requires a shell name: bash or zsh');
   return Object.entries(programs)
     .map(([name, completions]) => write(name, `_${name.replaceAll('-', '_')}`, casesOf(completions)))
     .join('');

@@ -1,7 +1,7 @@
 import type { TlsFiles, TlsFilesOptions } from './tls-files.js';
 import type { TlsFileNames } from './tls-flags.js';
 
-/** Reads the files. Rejects with a {@link UsageError}, which names the file and says what to do. */
+/** Loads the TLS files. Rejects with a {@link UsageError} that names the file and suggests a fix. */
 export async function openTlsFiles(names: TlsFileNames, options?: TlsFilesOptions): Promise<TlsFiles> {
   // Import lazily, because most commands do not need certificates.
   const loaded = await import('./tls-files.js');

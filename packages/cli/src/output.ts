@@ -14,7 +14,7 @@ export class OutputError extends Error {
   readonly isReaderGone: boolean;
 
   constructor(cause: NodeJS.ErrnoException) {
-    super(`the output cannot be written (${cause.code ?? cause.message})`, { cause });
+    super(`cannot write output (${cause.code ?? cause.message})`, { cause });
     this.isReaderGone = cause.code === 'EPIPE';
   }
 }

@@ -8,7 +8,7 @@ export interface ProgressOutput {
 /** A terminal line that is updated in place. */
 export interface Progress {
   show(line: string): void;
-  /** To be called before anything else is written to the terminal. */
+  /** Call this before writing anything else to the terminal. */
   clear(): void;
 }
 
@@ -19,8 +19,7 @@ export function progressOn(output: ProgressOutput): Progress | undefined {
   return {
     show(line) {
       isShown = true;
-      // A line that wraps could not be replaced.
-      // A terminal that does not know its width has 0 columns.
+      // Truncate the line, because a wrapped line cannot be overwritten. A terminal of unknown width reports 0 columns.
       output.write(`\r\u001b[K${line.slice(0, (output.columns || 80) - 1)}`);
     },
     clear() {

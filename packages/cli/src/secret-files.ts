@@ -4,11 +4,11 @@ import { UsageError } from './usage-error.js';
 
 /** Returns a warning if a secret file is world-readable. */
 export function describeOpenFile({ name, path }: NamedFile): string | undefined {
-  // Windows has no such modes. A file that is missing is reported where it is read: an error of `statSync` would
-  // show the path, which may be the secret itself.
+  // Windows has no Unix permission bits. A missing file is reported by the code that reads it, because an error from
+  // `statSync` would include the path, which may be the secret itself.
   const mode = process.platform !== 'win32' && existsSync(path) ? statSync(path).mode : 0;
   if ((mode & 0o004) === 0) return undefined;
-  return `${name} ${path} can be read by every user of this machine: chmod 600 ${path}`;
+  return `${name} ${path} is readable by all users; run chmod 600 ${path}`;
 }
 
 /** One long word that starts with `#`: either a generated password, or a secret that was commented out. */

@@ -7,7 +7,7 @@ import { UsageError } from './usage-error.js';
 export function readSwitch(text: string, name: string): boolean {
   const value = switchValue(text);
   if (value !== undefined) return value;
-  throw new UsageError(`${name} is ${JSON.stringify(text)}: say true or false`);
+  throw new UsageError(`invalid ${name} ${JSON.stringify(text)}: must be true or false`);
 }
 
 function switchValue(text: string): boolean | undefined {
@@ -17,7 +17,7 @@ function switchValue(text: string): boolean | undefined {
 }
 
 /**
- * Removes the quotes, blanks and carriage returns that `.env` files, unit files and the shells of Windows leave around
+ * Removes the quotes, whitespace and carriage returns that `.env` files, systemd units and Windows shells leave around
  * a value.
  */
 export function plainValue(text: string): string {

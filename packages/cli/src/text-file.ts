@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { UsageError } from './usage-error.js';
 
 export interface TextFile {
-  /** Without a byte order mark. Every line ending is `\n`. */
+  /** The contents, with any byte order mark removed and line endings normalized to `\n`. */
   readonly text: string;
   readonly encoding: 'utf-8' | 'utf-16le' | 'utf-16be';
 }

@@ -32,7 +32,7 @@ export interface TlsFilesOptions {
   readonly optional?: boolean;
 }
 
-/** Certificates and key from files, to be given to a transport as its `tls`. */
+/** Certificates and a private key loaded from files. Pass it to a transport as its `tls` option. */
 export class TlsFiles implements MutualTls {
   readonly verifyNodeIds: boolean;
   readonly optional: boolean;
@@ -46,7 +46,7 @@ export class TlsFiles implements MutualTls {
   #failure: string | undefined;
   #warned = false;
 
-  /** Throws {@link UsageError}, which names the file and says what to do. */
+  /** Throws a {@link UsageError} that names the file and suggests a fix. */
   constructor(names: TlsFileNames, { nodeId, optional = false }: TlsFilesOptions = {}) {
     this.verifyNodeIds = nodeId !== undefined;
     this.optional = optional;
@@ -77,7 +77,9 @@ export class TlsFiles implements MutualTls {
     const isNamed = host === undefined || (isIP(host) === 0 ? leaf.checkHost(host) : leaf.checkIP(host)) !== undefined;
     return [
       ...(openKey === undefined ? [] : [openKey]),
-      ...(isNamed ? [] : [`${cert.name} ${cert.path} does not name ${host}: clients that connect there reject it`]),
+      ...(isNamed
+        ? []
+        : [`${cert.name} ${cert.path} is not valid for ${host}; clients that connect to that host will reject it`]),
     ];
   }
 
@@ -106,11 +108,12 @@ export class TlsFiles implements MutualTls {
       this.#version = version;
       this.#warned = false;
       const until = new Date(endOf(this.#loaded.leaf)).toISOString();
-      logger('info', 'read new certificates, for new connections', { until });
+      logger('info', 'reloaded TLS certificates for new connections', { until });
     } catch (error) {
-      // The files are tried again each time, as the clock or chmod can make them usable without a new version.
+      // Retry on every poll, because the passage of time or a chmod can make the same files usable.
       const reason = error instanceof Error ? error.message : String(error);
-      if (reason !== this.#failure) logger('error', `the earlier certificates stay in use: ${reason}`);
+      if (reason !== this.#failure)
+        logger('error', `cannot reload TLS certificates, keeping the previous ones: ${reason}`);
       this.#failure = reason;
     }
   }
@@ -120,7 +123,10 @@ export class TlsFiles implements MutualTls {
     if (this.#warned || end - Date.now() > warnDays * dayMs) return;
     this.#warned = true;
     const { name, path } = this.#names.cert;
-    logger('warn', `${name} ${path} expires on ${new Date(end).toISOString()}: replace the file, it is read anew`);
+    logger(
+      'warn',
+      `${name} ${path} expires on ${new Date(end).toISOString()}; replace the file and it will be reloaded automatically`,
+    );
   }
 }
 
@@ -136,8 +142,8 @@ function reading<T>({ name, path }: NamedFile, part: TlsPart, read: (path: strin
     // Include the path only if the file exists. The value may be the key itself, in any encoding or in a bundle.
     throw new UsageError(
       existsSync(path)
-        ? `${name} ${path} cannot be read (${code}): give the file with ${tlsContents[part]}`
-        : `${name} is no name of a file that can be read (${code}): give the name of a file with ${tlsContents[part]}`,
+        ? `cannot read ${name} ${path} (${code}); specify a file with ${tlsContents[part]}`
+        : `${name} is not the path of a readable file (${code}); specify a file with ${tlsContents[part]}`,
     );
   }
 }
@@ -150,7 +156,7 @@ function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
   const { name, path } = names.cert;
   if (!leaf.checkPrivateKey(parseKey(key, names.key))) {
     throw new UsageError(
-      `${names.key.name} ${names.key.path} does not belong to ${name} ${path}: give the key of that certificate`,
+      `${names.key.name} ${names.key.path} does not match ${name} ${path}; use the private key of that certificate`,
     );
   }
   // During CA rotation, the file still contains the old CA.
@@ -162,14 +168,14 @@ function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
   checkTimes(leaf, names.cert);
   const reason = nodeId === undefined ? undefined : validateCertificate(namesOf(leaf), nodeId);
   if (reason !== undefined) {
-    throw new UsageError(`${name} ${path} is not this node's: ${reason.replace('its certificate', 'it')}`);
+    throw new UsageError(`${name} ${path} is not valid for this node: ${reason.replace('its certificate', 'it')}`);
   }
   try {
     createSecureContext({ ca, cert, key });
   } catch (error) {
-    // OpenSSL accepts no weak keys and hashes, for example.
+    // For example, OpenSSL rejects weak keys and hashes.
     const what = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`${name} ${path} and what belongs to it cannot be used: ${what}: make new ones`);
+    throw new UsageError(`cannot use ${name} ${path} with its key and CA: ${what}; generate new certificates`);
   }
   return { ca, cert, key, leaf };
 }
@@ -190,7 +196,7 @@ function parseCertificates(
   } catch {
     // Report a corrupt certificate the same way as a missing one.
   }
-  throw new UsageError(`${name} ${path} has no certificate in PEM: give a file with ${tlsContents[part]}`);
+  throw new UsageError(`${name} ${path} does not contain a PEM certificate; specify a file with ${tlsContents[part]}`);
 }
 
 /** Avoids `toLegacyObject`, which in Node.js 20 permanently breaks `node:tls` if that module is loaded later. */
@@ -205,8 +211,8 @@ function parseKey(pem: Buffer, { name, path }: NamedFile): KeyObject {
   } catch (error) {
     const isLocked = (error as NodeJS.ErrnoException).code === 'ERR_MISSING_PASSPHRASE';
     const what = isLocked
-      ? 'has a passphrase: give the key without one'
-      : `has no key in PEM: give a file with ${tlsContents.key}`;
+      ? 'is protected by a passphrase; use an unencrypted key'
+      : `does not contain a PEM key; specify a file with ${tlsContents.key}`;
     throw new UsageError(`${name} ${path} ${what}`);
   }
 }
@@ -214,10 +220,10 @@ function parseKey(pem: Buffer, { name, path }: NamedFile): KeyObject {
 function checkTimes({ validFrom, validTo }: X509Certificate, { name, path }: NamedFile): void {
   const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
   if (to < Date.now()) {
-    throw new UsageError(`${name} ${path} expired on ${new Date(to).toISOString()}: give a certificate that is valid`);
+    throw new UsageError(`${name} ${path} expired on ${new Date(to).toISOString()}; renew the certificate`);
   }
   if (from > Date.now()) {
     const when = new Date(from).toISOString();
-    throw new UsageError(`${name} ${path} is not valid before ${when}: see whether the clock of this machine is right`);
+    throw new UsageError(`${name} ${path} is not valid before ${when}; check the system clock`);
   }
 }

@@ -1,6 +1,6 @@
 import { UsageError } from './usage-error.js';
 
-/** A file as it was named: `--tls-ca`, or `RAFT_TLS_CA`. */
+/** A file path and the setting that it came from, such as `--tls-ca` or `RAFT_TLS_CA`. */
 export interface NamedFile {
   readonly name: string;
   readonly path: string;
@@ -12,15 +12,16 @@ export type TlsFileNames = Readonly<Record<TlsPart, NamedFile>>;
 
 /** The content of each file, for messages. */
 export const tlsContents: Readonly<Record<TlsPart, string>> = {
-  ca: 'the certificate of your authority',
-  cert: "this side's certificate",
+  ca: 'the CA certificate',
+  cert: 'the certificate to present',
   key: 'the private key of that certificate',
 };
 
 export type TlsFlag = `tls-${TlsPart}`;
 
 /**
- * Reads the three flags, of which all are given or none. `file` returns the one of a flag. Throws {@link UsageError}.
+ * Reads the three TLS flags, which must be set together or not at all. `file` looks up one flag. Throws
+ * {@link UsageError}.
  */
 export function readTlsFlags(file: (flag: TlsFlag) => NamedFile | undefined): TlsFileNames | undefined {
   const given = { ca: file('tls-ca'), cert: file('tls-cert'), key: file('tls-key') };
@@ -30,5 +31,5 @@ export function readTlsFlags(file: (flag: TlsFlag) => NamedFile | undefined): Tl
   if (present.length === 0) return undefined;
   const missing = tlsParts.filter((part) => given[part] === undefined);
   const wanted = missing.map((part) => `--tls-${part} with ${tlsContents[part]}`).join(' and ');
-  throw new UsageError(`${present.join(' and ')} alone is no TLS: add ${wanted}`);
+  throw new UsageError(`incomplete TLS configuration: got only ${present.join(' and ')}; add ${wanted}`);
 }

@@ -35,7 +35,7 @@ export function describeUnknownVariables(env: Readonly<Record<string, string | u
     .slice(0, maxNamed)
     .map(({ name, meant }) => (meant === undefined ? name : `${name} (did you mean RAFT_${meant}?)`));
   const more = unknown.length > maxNamed ? ` and ${unknown.length - maxNamed} more` : '';
-  return `${unknown.length === 1 ? 'a variable that is' : 'variables that are'} unknown here: ${named.join(', ')}${more}`;
+  return `unknown environment ${unknown.length === 1 ? 'variable' : 'variables'}: ${named.join(', ')}${more}`;
 }
 
 /** Whether an unknown variable resembles a known one. */
@@ -51,7 +51,7 @@ function findUnknown(env: Environment): { name: string; meant: string | undefine
   });
 }
 
-/** Kubernetes defines such variables for each service, for example for one that is named raft. */
+/** Kubernetes sets these variables for every service, so a service named raft produces `RAFT_` variables. */
 function isOfKubernetes(name: string, value = ''): boolean {
   return /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_/.test(name) || /^(tcp|udp|sctp):/.test(value);
 }

@@ -8,7 +8,7 @@ export class HistoryGoneError extends RaftError {
   constructor(from: LogIndex, oldest: LogIndex) {
     super(
       'RAFT_HISTORY_GONE',
-      `changes from revision ${from} on are no longer in the history: list the keys, and watch from revision ${oldest} or later`,
+      `changes since revision ${from} are no longer available; list the keys, then watch from revision ${oldest} or later`,
     );
     this.oldest = oldest;
   }

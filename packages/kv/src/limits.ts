@@ -21,7 +21,7 @@ export function resolveLimits(options: KvLimitOptions): KvLimits {
   };
   for (const [name, value] of Object.entries(limits)) {
     if (!Number.isSafeInteger(value) || value < 1) {
-      throw new InvalidArgumentError(`${name} is ${value}: give a number of bytes from 1`);
+      throw new InvalidArgumentError(`invalid ${name} ${value}: must be a positive integer`);
     }
   }
   return limits;
@@ -29,13 +29,13 @@ export function resolveLimits(options: KvLimitOptions): KvLimits {
 
 /** Throws {@link InvalidArgumentError}. */
 export function checkKeyBytes(bytes: number, limits: KvLimits): void {
-  if (bytes === 0) throw new InvalidArgumentError('the key is empty: give at least one byte');
+  if (bytes === 0) throw new InvalidArgumentError('the key is empty: it must be at least 1 byte');
   if (bytes > limits.maxKeyBytes) {
-    throw new InvalidArgumentError(`the key has ${bytes} bytes: at most ${limits.maxKeyBytes} are allowed`);
+    throw new InvalidArgumentError(`the key is too large: ${bytes} bytes (the limit is ${limits.maxKeyBytes})`);
   }
 }
 
-/** The key at which a listing starts; an empty one stands for the beginning. Throws {@link InvalidArgumentError}. */
+/** Validates the start key of a listing, where empty means the beginning. Throws {@link InvalidArgumentError}. */
 export function checkStartKey(bytes: number, limits: KvLimits): void {
   if (bytes > 0) checkKeyBytes(bytes, limits);
 }
@@ -43,6 +43,6 @@ export function checkStartKey(bytes: number, limits: KvLimits): void {
 /** Throws {@link InvalidArgumentError}. */
 export function checkValueBytes(bytes: number, limits: KvLimits): void {
   if (bytes > limits.maxValueBytes) {
-    throw new InvalidArgumentError(`the value has ${bytes} bytes: at most ${limits.maxValueBytes} are allowed`);
+    throw new InvalidArgumentError(`the value is too large: ${bytes} bytes (the limit is ${limits.maxValueBytes})`);
   }
 }

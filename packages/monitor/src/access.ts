@@ -20,16 +20,16 @@ export function foreignOrigin(headers: IncomingHttpHeaders, hosts: readonly stri
   if (host !== undefined && !isKnown) {
     return `${JSON.stringify(name)} is not a known name of this server: use its IP address, or allow the name with the hosts option or --http-hosts`;
   }
-  if (origin !== undefined && origin.replace(/^\w+:\/\//, '') !== host) return 'pages of other origins are not served';
+  if (origin !== undefined && origin.replace(/^\w+:\/\//, '') !== host) return 'cross-origin requests are not allowed';
   const isForeign = headers['sec-fetch-site'] === 'cross-site' || headers['sec-fetch-site'] === 'same-site';
   // Following a link is safe, because the linking page cannot read the response.
-  return isForeign && headers['sec-fetch-mode'] !== 'navigate' ? 'pages of other origins are not served' : undefined;
+  return isForeign && headers['sec-fetch-mode'] !== 'navigate' ? 'cross-origin requests are not allowed' : undefined;
 }
 
 /** Returns why a request may not read the status, or undefined. Every role includes reading. */
 export function missingToken({ authorization }: IncomingHttpHeaders, tokens: Tokens): string | undefined {
   const token = /^Bearer +(\S+) *$/i.exec(authorization ?? '')?.[1];
-  if (token === undefined) return 'the status needs a token: send the header "authorization: Bearer TOKEN"';
+  if (token === undefined) return 'a token is required; send the header "authorization: Bearer TOKEN"';
   if (tokens(token)?.role !== undefined) return undefined;
-  return 'the token is unknown here: use one that the server has in its tokens option or --auth-tokens';
+  return "unknown token; use one from the server's tokens option or --auth-tokens file";
 }

@@ -44,32 +44,42 @@ export class Metrics {
     this.#gauges = [
       gauge('term', 'Current term', ({ term }) => term),
       gauge('leader', '1 on the leader, otherwise 0', ({ role }) => Number(role === 'leader')),
-      gauge('leader_known', '1 while this node knows a leader', ({ leaderId }) => Number(leaderId !== undefined)),
-      gauge('commit_index', 'Last entry that is known to be committed', ({ commitIndex }) => commitIndex),
-      gauge('applied_index', 'Last entry that the state machine shows', ({ appliedIndex }) => appliedIndex),
-      gauge('last_index', 'Last entry of the log', ({ lastIndex }) => lastIndex),
-      gauge('snapshot_index', 'Last entry that the snapshot covers', ({ snapshotIndex }) => snapshotIndex),
+      gauge('leader_known', '1 if this node knows the current leader, otherwise 0', ({ leaderId }) =>
+        Number(leaderId !== undefined),
+      ),
+      gauge('commit_index', 'Index of the last entry known to be committed', ({ commitIndex }) => commitIndex),
+      gauge(
+        'applied_index',
+        'Index of the last entry applied to the state machine',
+        ({ appliedIndex }) => appliedIndex,
+      ),
+      gauge('last_index', 'Index of the last log entry', ({ lastIndex }) => lastIndex),
+      gauge('snapshot_index', 'Index of the last entry in the snapshot', ({ snapshotIndex }) => snapshotIndex),
       gauge(
         'uncommitted_entries',
-        'Entries that wait for a majority',
+        'Number of log entries that are not yet committed',
         ({ lastIndex, commitIndex }) => lastIndex - commitIndex,
       ),
       gauge(
         'unapplied_entries',
-        'Committed entries that wait for the state machine',
+        'Number of committed entries that are not yet applied',
         ({ commitIndex, appliedIndex }) => commitIndex - appliedIndex,
       ),
-      gauge('healthy', '0 while the disk or the event loop is too slow to lead', ({ healthy }) => Number(healthy)),
-      gauge('disk_full', '1 while the storage has no room', ({ diskFull }) => Number(diskFull)),
-      gauge('sync_seconds', 'Time of a synced write, the latest counting most', ({ writeMs = 0 }) => writeMs / 1000),
+      gauge(
+        'healthy',
+        '0 if the disk or the event loop is too slow for this node to lead, otherwise 1',
+        ({ healthy }) => Number(healthy),
+      ),
+      gauge('disk_full', '1 if the disk is full, otherwise 0', ({ diskFull }) => Number(diskFull)),
+      gauge('sync_seconds', 'Weighted moving average of synced write latency', ({ writeMs = 0 }) => writeMs / 1000),
     ];
     this.#members = new Gauge({ name: 'raft_members', help: 'Members by kind', labelNames: ['kind'], registers });
     const ofPeer = { labelNames: ['peer'] as const, registers };
-    const lag = 'Entries that the peer lacks, on the leader only';
+    const lag = 'Number of entries by which the peer lags behind the leader (leader only)';
     this.#lag = new Gauge({ name: 'raft_peer_lag_entries', help: lag, ...ofPeer });
-    const inflight = 'Bytes sent to the peer and not acknowledged, on the leader only';
+    const inflight = 'Bytes sent to the peer and not yet acknowledged (leader only)';
     this.#inflight = new Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
-    const proposals = `From the arrival of a change to its answer, of one change in ${sampling}`;
+    const proposals = `Proposal latency from arrival to result, sampled 1 in ${sampling}`;
     this.#proposals = new Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
     new Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers }).set({ version }, 1);
     this.#countEvents(registers);
@@ -79,25 +89,25 @@ export class Metrics {
 
   #countEvents(registers: Registry[]): void {
     const counter = (name: string, help: string): Counter => new Counter({ name: `raft_${name}`, help, registers });
-    const leaders = counter('leader_changes_total', 'Times that another node became the leader');
+    const leaders = counter('leader_changes_total', 'Number of leader changes seen by this node');
     let leader = this.#node.status().leaderId;
     this.#node.on('role', ({ leaderId = leader }) => {
       if (leaderId !== leader) leaders.inc();
       leader = leaderId;
     });
-    const taken = counter('snapshots_taken_total', 'Snapshots of the state machine');
-    const installed = counter('snapshots_installed_total', 'Snapshots that came from the leader');
+    const taken = counter('snapshots_taken_total', 'Number of snapshots taken');
+    const installed = counter('snapshots_installed_total', 'Number of snapshots installed from the leader');
     this.#node.on('snapshot', ({ source }) => (source === 'taken' ? taken : installed).inc());
-    const failures = counter('snapshot_failures_total', 'Snapshots that could not be taken');
+    const failures = counter('snapshot_failures_total', 'Number of failed attempts to take a snapshot');
     this.#node.on('snapshotFailed', () => failures.inc());
   }
 
   #time(observer: Observer, registers: Registry[]): void {
     const histogram = (name: string, help: string, labelNames: string[] = []): Histogram =>
       new Histogram({ name: `raft_${name}_seconds`, help, labelNames, buckets, registers });
-    const syncs = histogram('log_sync', 'From the start of a write to the log until it is synced');
-    const applies = histogram('apply', 'From the commit of entries until the state machine shows them');
-    const trip = 'From a heartbeat to the answer of the peer, while this node leads';
+    const syncs = histogram('log_sync', 'Time to write and sync a batch of log entries');
+    const applies = histogram('apply', 'Time from committing entries to applying them');
+    const trip = 'Heartbeat round-trip time to the peer (leader only)';
     const trips = histogram('peer_round_trip', trip, ['peer']);
     let { addresses } = this.#node.status().membership;
     const isMember = (id: NodeId): boolean => Object.hasOwn(addresses, id);

@@ -29,7 +29,7 @@ export class Readiness {
       return undefined;
     } catch (error) {
       const { appliedIndex, commitIndex } = this.#node.status();
-      if (appliedIndex < commitIndex) return `entry ${appliedIndex} of ${commitIndex} is applied`;
+      if (appliedIndex < commitIndex) return `applying the log: at entry ${appliedIndex} of ${commitIndex}`;
       return error instanceof Error ? error.message : String(error);
     }
   }

@@ -13,7 +13,7 @@ function $readUint64(reader) {
         const byte = reader.buf[reader.pos++];
         value += (byte & 127) * scale;
         if (value > 9007199254740991)
-            throw $RangeError("integer beyond 2^53 - 1");
+            throw $RangeError("integer exceeds 2^53 - 1");
         if (byte < 128)
             return value;
         scale *= 128;

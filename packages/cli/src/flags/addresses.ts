@@ -9,7 +9,7 @@ export function parseAddress(text: string, source: string, anyPort = false): { h
   const host = bracketed ?? plain;
   const quoted = JSON.stringify(text);
   if (host === undefined) {
-    throw new UsageError(`${source}: ${quoted} is not an address: write host:port, such as 127.0.0.1:7601`);
+    throw new UsageError(`${source}: invalid address ${quoted}: must be host:port, such as 127.0.0.1:7601`);
   }
   const port = Number(digits);
   if (port <= 65_535 && (port > 0 || anyPort)) return { host, port };
@@ -20,7 +20,7 @@ export function parseAddress(text: string, source: string, anyPort = false): { h
 export function checkName(name: string, source: string): string {
   if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name)) return name;
   throw new UsageError(
-    `${source}: ${JSON.stringify(name)} cannot be a name: use 1 to 64 letters, digits, ".", "_" and "-", the first a letter or digit`,
+    `${source}: invalid name ${JSON.stringify(name)}: must be 1-64 letters, digits, ".", "_" or "-", starting with a letter or digit`,
   );
 }
 

@@ -37,7 +37,7 @@ export class CommandLine {
     if (given === undefined) return flag.default as T;
     if (flag.verbatim) return flag.parse(given, this.source(flag));
     const text = plainValue(given);
-    if (text === '') throw new UsageError(`${this.source(flag)} is empty: give it a value or leave it out`);
+    if (text === '') throw new UsageError(`${this.source(flag)} is empty; set a value or omit it`);
     return flag.parse(text, this.source(flag));
   }
 
@@ -49,7 +49,7 @@ export class CommandLine {
   /** Throws a {@link UsageError} that asks for `wanted` if the flag is missing. */
   require<T>(flag: Flag<T | undefined>, wanted: string): T {
     const value = this.get(flag);
-    if (value === undefined) throw new UsageError(`--${flag.name} is missing: give ${wanted}`);
+    if (value === undefined) throw new UsageError(`--${flag.name} is required: specify ${wanted}`);
     return value;
   }
 

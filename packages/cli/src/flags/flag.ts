@@ -8,7 +8,7 @@ export interface Flag<T = unknown> extends FlagOptions<T> {
   readonly describe: string;
   readonly type: 'string' | 'number' | 'boolean';
   readonly choices?: readonly string[];
-  /** Converts the text. `source` says where it was given, for the {@link UsageError} about an invalid one. */
+  /** Parses the flag's text. `source` names where it was set, for the {@link UsageError} thrown if it is invalid. */
   parse(text: string, source: string): T;
 }
 
@@ -60,7 +60,7 @@ export function choice<const Name extends string, Default extends NoInfer<Name> 
   const parse = (given: string, source: string): Name => {
     const found = choices.find((one) => one === given.toLowerCase());
     if (found !== undefined) return found;
-    throw new UsageError(`${source} ${JSON.stringify(given)} is unknown: use ${listOf(choices)}`);
+    return reject(given, source, listOf(choices));
   };
   return { name, describe, type: 'string', choices, parse, ...options };
 }
@@ -73,7 +73,7 @@ export function integer<Default extends number | undefined = undefined>(
   const parse = (given: string, source: string): number =>
     isWithin(given, options) && Number.isInteger(Number(given))
       ? Number(given)
-      : reject(given, source, `a whole number ${describeBounds(options)}`);
+      : reject(given, source, `an integer ${describeBounds(options)}`);
   return { name, describe, type: 'number', parse, ...options };
 }
 
@@ -93,7 +93,7 @@ export function range(
   const parse = (given: string, source: string): Bounds => {
     const [, min = '', max = ''] = /^(\d+)-(\d+)$/.exec(given) ?? [];
     const isValid = isWithin(min, options) && isWithin(max, options) && Number(min) < Number(max);
-    const wanted = `min-max, a whole number ${describeBounds(options)} each and min below max, such as ${example}`;
+    const wanted = `min-max, two integers ${describeBounds(options)} with min less than max, such as ${example}`;
     return isValid ? { min: Number(min), max: Number(max) } : reject(given, source, wanted);
   };
   return { name, describe, type: 'string', parse, defaultDescription: example, ...options };
@@ -114,9 +114,9 @@ function isWithin(given: string, { min, max }: Bounds): boolean {
 }
 
 function describeBounds({ min, max, unit }: Bounds): string {
-  return `${unit === undefined ? '' : `of ${unit} `}from ${min} to ${max}`;
+  return `from ${min} to ${max}${unit === undefined ? '' : ` ${unit}`}`;
 }
 
 function reject(given: string, source: string, wanted: string): never {
-  throw new UsageError(`${source} is ${JSON.stringify(given)}: give ${wanted}`);
+  throw new UsageError(`invalid ${source} ${JSON.stringify(given)}: must be ${wanted}`);
 }

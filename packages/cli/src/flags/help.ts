@@ -38,7 +38,7 @@ export async function helpOf(program: Program, name: string | undefined): Promis
   return parser.getHelp();
 }
 
-/** Returns what a shell or the prompt completes. */
+/** Returns the completions for shells and the interactive prompt. */
 export function completionsOf(program: Program): Completions {
   const namesOf = (flags: readonly Flag[]): string[] => [...flags, ...builtInFlags].map(({ name }) => name);
   const commands: Record<string, Completion> = {};

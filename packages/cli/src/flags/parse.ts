@@ -12,8 +12,8 @@ import { flagsOf, variableOf } from './program.js';
 import type { Program } from './program.js';
 
 /**
- * Parses the arguments and merges them with the environment. Returns a string if the user only asked to see that: help,
- * the version or a completion script. Throws {@link UsageError}.
+ * Parses the arguments and merges them with the environment. Returns the text to print instead if the user asked for
+ * help, the version or a completion script. Throws {@link UsageError}.
  */
 export async function parseCommandLine(
   program: Program,
@@ -34,7 +34,7 @@ export async function parseCommandLine(
   if (values.get('version')?.at(-1) === 'true') return version;
   for (const [flag, { length }] of values) {
     const isBuiltIn = flag === 'help' || flag === 'version';
-    if (length > 1 && !isBuiltIn) throw new UsageError(`--${flag} is given ${length} times: give it once`);
+    if (length > 1 && !isBuiltIn) throw new UsageError(`--${flag} was given ${length} times; specify it only once`);
   }
 
   const command = name === undefined ? undefined : findCommand(program, name);
@@ -51,7 +51,7 @@ export async function parseCommandLine(
     if (text === undefined) continue;
     const isOff = flag.type === 'boolean' && text === 'false';
     if (!isOff && !accepted.some((one) => one.name === flag.name)) {
-      throw new UsageError(`${command} has no flag --${flag.name}: leave it out`);
+      throw new UsageError(`${command} does not accept --${flag.name}`);
     }
     settings.set(flag.name, { text, source: `--${flag.name}` });
   }
@@ -60,7 +60,8 @@ export async function parseCommandLine(
     if (operand === undefined) {
       throw new UsageError(`unexpected argument ${JSON.stringify(text)}; quote values that contain spaces`);
     }
-    if (values.has(operand)) throw new UsageError(`the ${operand} is given twice, also as --${operand}: give it once`);
+    if (values.has(operand))
+      throw new UsageError(`the ${operand} was given both as an argument and as --${operand}; specify it only once`);
     settings.set(operand, { text, source: operand });
   }
   return new CommandLine({ command, words, env }, settings);
@@ -113,10 +114,10 @@ function rejectUnknownFlags(program: Program, args: readonly string[], names: re
     if (names.includes(`${name}-file`)) {
       // Every user of a machine can read the command lines of its processes.
       const safer = `use --${name}-file FILE, or the environment variable ${variableOf(program, name)}`;
-      throw new UsageError(`--${name} would show the secret to others: ${safer}`);
+      throw new UsageError(`--${name} would expose the secret to other users; ${safer}`);
     }
     const meant = nearest(name, names);
-    const escape = program.commandFlag ? 'put -- before a text that starts with -, or ' : '';
+    const escape = program.commandFlag ? 'put -- before an argument that starts with -, or ' : '';
     const hint = meant === undefined ? `${escape}see ${startCommand(program.name)} --help` : `did you mean --${meant}?`;
     throw new UsageError(`unknown flag ${name.length === 1 ? '-' : '--'}${name}: ${hint}`);
   }

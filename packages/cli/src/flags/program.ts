@@ -3,7 +3,7 @@ import type { Flag, FlagTable } from './flag.js';
 /** The declaration of a command line. */
 export interface Program {
   readonly name: 'raft-client' | 'raft-cluster' | 'raft-server' | `raft-server ${string}`;
-  /** What follows the name in the first line of `--help`. */
+  /** The text after the name in the first line of `--help`. */
   readonly usage: string;
   readonly describe: string;
   /** The flags that all subcommands accept, by their heading in `--help`. */
@@ -21,7 +21,7 @@ export interface Program {
 }
 
 export interface Subcommand {
-  /** What follows the name in `--help`. */
+  /** The text after the name in `--help`. */
   readonly usage?: string;
   readonly describe: string;
   /** More text for the subcommand's own help. */

@@ -207,5 +207,5 @@ const maxPageItems = 1000;
 /** Throws {@link InvalidArgumentError}. */
 function checkLimit(limit: number): void {
   if (limit >= 0 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY)) return;
-  throw new InvalidArgumentError(`limit is ${limit}: give a number of keys from 0`);
+  throw new InvalidArgumentError(`invalid limit ${limit}: must be a non-negative integer`);
 }

@@ -92,7 +92,7 @@ export class Watch implements KvWatch {
     }
   }
 
-  /** Reports a change of history like any other gap, which applications handle already: they list the keys again. */
+  /** Reports a history change as an ordinary gap, which applications already handle by listing the keys again. */
   async #goneWithHistory(options: CallOptions): Promise<HistoryGoneError> {
     const encode = protoRequest({ watch: { ...this.#select, fromRevision: 0 } });
     const { next } = await this.#dispatcher.call({ type: 'watch', encode, kind: 'read' }, options);

@@ -32,10 +32,10 @@ export class ChangeScan {
   readonly #finish: Finish;
   readonly #maxChanges: (matched: number) => number;
   readonly #byKey: WatchesByText = new Map();
-  /** The watches of prefixes, by the length of the prefix. */
+  /** Prefix watches, grouped by prefix length. */
   readonly #byPrefix = new Map<number, WatchesByText>();
   readonly #watches = new Set<PendingWatch>();
-  /** The watches that have found something. */
+  /** The watches that have at least one matching change. */
   readonly #matched = new Set<PendingWatch>();
   #steps = 0;
 

@@ -25,7 +25,7 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
     inFlight.add(address);
     const limit = await fetchLimit(connector, address);
     inFlight.delete(address);
-    // An unreachable member keeps its last limit: it usually comes back with the same.
+    // Keep the last known limit of an unreachable member, because it usually restarts with the same limit.
     if (limit === undefined || !Object.hasOwn(node.status().membership.addresses, other)) return;
     memory.others(limits.set(other, limit));
   };

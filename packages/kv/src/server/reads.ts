@@ -38,7 +38,7 @@ export class KvReads {
     });
   }
 
-  /** A local read is enough: it sees at least what the first read saw. */
+  /** Reads a large value once it can be sent. A local read suffices, because the first read met the read level. */
   async #getLong(key: Uint8Array, bytes: number, options: CallOptions, call: Call | undefined): Promise<Body> {
     await new Promise<void>((resolve) => this.#context.answers.schedule(call, bytes, resolve));
     let found: Body | undefined;

@@ -40,11 +40,11 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     try {
       proposing = propose(command, request);
     } catch (error) {
-      // A follower rejects the command before there is a promise.
+      // On a follower, `propose` throws synchronously.
       release();
       throw error;
     }
-    // With `finally` the result would pass through two more promises.
+    // Avoid `finally`, which would add two promises to every write.
     proposing.then(release, release);
     return proposing;
   }

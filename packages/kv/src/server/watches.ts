@@ -39,7 +39,7 @@ interface WatchOptions extends CallOptions {
 
 interface WaitingWatch extends PendingWatch {
   readonly call: Call | undefined;
-  /** When the watch ends without a change, in milliseconds of `performance.now()`. */
+  /** The `performance.now()` time at which the watch ends if nothing has changed. */
   readonly until: number;
   /** Set once the watch has caught up. */
   timer: NodeJS.Timeout | undefined;
@@ -142,7 +142,7 @@ export class Watches {
   }
 
   #overloaded(): OverloadedError {
-    return new OverloadedError(`${this.#maxWaiting} watches wait already: try again later`);
+    return new OverloadedError(`too many pending watches (the limit is ${this.#maxWaiting}); try again later`);
   }
 
   #add(watch: WaitingWatch): void {

@@ -5,13 +5,13 @@ import { Unreported } from './unreported.js';
 
 export interface HistoryLimits {
   readonly maxChanges: number;
-  /** Bytes of memory that the history may take, approximately. */
+  /** Approximate memory limit in bytes. */
   readonly maxBytes: number;
 }
 
 export const defaultHistoryLimits: HistoryLimits = { maxChanges: 100_000, maxBytes: 64 * 1024 * 1024 };
 
-/** Bytes for the elements of the arrays and the headers of the strings. */
+/** Overhead per change in bytes: array elements and string headers. */
 const overheadBytes = 100;
 
 /** The store's most recent changes, in order. When over a limit, evicts the oldest, one whole revision at a time. */
@@ -48,7 +48,7 @@ export class History {
     return this.#droppedTo + 1;
   }
 
-  /** Bytes of memory that the history takes, approximately. Values that are still in the map count here too. */
+  /** Approximate memory use in bytes, including values that are still in the store. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -86,7 +86,7 @@ export class History {
       this.#values[this.#first] = undefined;
     }
     this.#droppedTo = revision;
-    // Half of each array is empty by then, so each change is moved once on average.
+    // Compact the arrays only once they are half empty, so that each change is moved once on average.
     if (this.#first > 1024 && this.#first * 2 > this.#revisions.length) {
       this.#revisions = this.#revisions.slice(this.#first);
       this.#keys = this.#keys.slice(this.#first);

@@ -32,12 +32,12 @@ export class KvMap {
     return this.#tree.size;
   }
 
-  /** Bytes of memory that the map takes, approximately. */
+  /** Approximate memory use in bytes. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Finds the key that lies in `bytes` from `start` to `end`. */
+  /** Looks up the key in `bytes[start, end)`. */
   find(bytes: Uint8Array, start: number, end: number): Stored | undefined {
     let hash = 0;
     for (let at = start; at < end; at++) hash = mix(hash, bytes[at]!);
@@ -89,7 +89,7 @@ export class KvMap {
     this.dropped.unreported.add(value.length);
   }
 
-  /** From `lowestKey` on, in order. */
+  /** Iterates in key order, starting at `lowestKey`. */
   entries(lowestKey: string): Iterable<[string, Stored]> {
     return this.#tree.entries(lowestKey);
   }
@@ -108,7 +108,7 @@ export class KvMap {
   }
 
   #slotOf(hash: number): number {
-    // The upper half is mixed best.
+    // Use the upper 16 bits, which are the best mixed.
     return (hash >>> 16) & (this.#cache.length - 1);
   }
 }

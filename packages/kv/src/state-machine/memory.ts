@@ -42,7 +42,7 @@ export class KvMemory {
   readonly #addsExternal: boolean;
   readonly #remedy: string;
   readonly #logger: Logger;
-  /** Bytes of the map and its history, approximately. */
+  /** Approximate size of the store and its history in bytes. */
   #heldBytes = 0;
   /** Peak of `#heldBytes` since the last full GC. */
   #peakHeldBytes = 0;
@@ -61,7 +61,7 @@ export class KvMemory {
     const v8 = nodeModule?.('node:v8');
     const hooks = nodeModule?.('node:perf_hooks');
     if (v8 === undefined || hooks === undefined) {
-      throw new InvalidArgumentError('KvMemory watches the heap of Node.js: leave it out in a browser');
+      throw new InvalidArgumentError('KvMemory requires Node.js; omit it in a browser');
     }
     const heapLimitBytes = v8.getHeapStatistics().heap_size_limit - youngBytes();
     this.limitBytes = options.limitBytes ?? heapLimitBytes;
@@ -96,7 +96,7 @@ export class KvMemory {
     this.#pages.measure();
   }
 
-  /** Bytes of heap that are needed now, approximately. */
+  /** Approximate live heap size in bytes. */
   get usedBytes(): number {
     const estimate = this.#otherBytes + this.#heldBytes;
     const { gapBytes } = this.#unreported;
@@ -122,15 +122,15 @@ export class KvMemory {
     // Exclude memory that V8 does not report, so that a node can always open a log that was previously accepted.
     const unreportedBytes = unreported.gapBytes + (this.#addsExternal ? unreported.externalBytes : 0);
     if (share - unreportedBytes / this.limitBytes > failAt) {
-      throw this.#full('the map does not fit the memory of this node', this.limitBytes, 'start it');
+      throw this.#full("the key-value store does not fit in this node's memory", this.limitBytes, 'restart it');
     }
     if (share > warnAt === this.#isWarned) return;
     // Apply hysteresis, since usage may fluctuate around the threshold.
     if (this.#isWarned && share > warnAt - 0.05) return;
     this.#isWarned = !this.#isWarned;
     if (!this.#isWarned) return;
-    const text = `three quarters of the memory are in use (${toMiB(this.usedBytes)} of ${toMiB(this.limitBytes)} MiB): writes are rejected at 85 %`;
-    this.#logger('warn', `${text}; delete keys, or start the nodes with more: ${this.#remedy}`);
+    const text = `memory usage is above 75% (${toMiB(this.usedBytes)} of ${toMiB(this.limitBytes)} MiB) and writes are rejected at 85%`;
+    this.#logger('warn', `${text}; delete keys, or restart the nodes with more memory: ${this.#remedy}`);
   }
 
   /**
@@ -142,7 +142,7 @@ export class KvMemory {
     const neededBytes = bytes + gapOfCommand(bytes);
     if (this.usedBytes + neededBytes > rejectAt * limitBytes) {
       const owner = limitBytes === this.limitBytes ? 'the servers' : `node ${this.#lowest?.id}`;
-      throw this.#full(`the memory of ${owner} is full`, limitBytes, 'delete keys, or start the nodes');
+      throw this.#full(`memory is full on ${owner}`, limitBytes, 'delete keys, or restart the nodes');
     }
     this.#pendingBytes += neededBytes;
     return () => {
@@ -164,7 +164,7 @@ export class KvMemory {
   }
 
   #full(what: string, limitBytes: number, advice: string): OverloadedError {
-    const message = `${what} (${toMiB(this.usedBytes)} of ${toMiB(limitBytes)} MiB): ${advice} with more: ${this.#remedy}`;
+    const message = `${what} (${toMiB(this.usedBytes)} of ${toMiB(limitBytes)} MiB); ${advice} with more memory: ${this.#remedy}`;
     return new OverloadedError(message, 'RAFT_MEMORY_FULL');
   }
 }

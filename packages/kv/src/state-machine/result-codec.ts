@@ -19,7 +19,7 @@ export const resultCodec: Codec<KvResult> = {
         if (response.swapped || response.current === undefined) return response;
         return { ...response, current: { ...response.current, value: detached(response.current.value) } };
       default:
-        throw new DecodeError(`malformed result: it is one of ${response.type}`);
+        throw new DecodeError(`malformed result: unexpected type ${response.type}`);
     }
   },
 };

@@ -3,7 +3,7 @@ import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
 import { nextTurn } from '@raft/service/internal';
 import type { Tree } from '../types.js';
 
-// A snapshot is a sequence of blocks, whatever chunks they travel in. Integers are little-endian.
+// A snapshot is a sequence of blocks, independent of how it is split into chunks. Integers are little-endian.
 //
 //   block    uint32 bytes of the body | uint32 CRC-32 | body
 //            The CRC covers the length and the body, and continues from the previous block's, so that a missing,
@@ -21,7 +21,7 @@ const blockHeaderBytes = 8;
 const recordHeaderBytes = 16;
 const twoTo32 = 0x1_0000_0000;
 
-/** Bytes of records in a block, unless a single record is larger: some hundred microseconds of work. */
+/** Record bytes per block, unless a single record is larger. A block takes a few hundred microseconds to process. */
 const blockBytes = 64 * 1024;
 /** No record is this large, so a greater length indicates corruption and the reader fails immediately. */
 const maxBodyBytes = 256 * 1024 * 1024;
@@ -72,7 +72,7 @@ function writeRecord(block: Uint8Array, start: number, key: string, value: strin
   return start + recordHeaderBytes + key.length + value.length;
 }
 
-/** Writes length and checksum before the body of each block. */
+/** Returns a function that fills in each block's length and running checksum. */
 function sealer(): (block: Uint8Array, end: number) => Uint8Array {
   let crc = 0;
   return (block, end) => {
@@ -100,7 +100,7 @@ export async function readSnapshot(chunks: AsyncIterable<Uint8Array>, take: Take
       await nextTurn();
     }
   }
-  if (records.latest === undefined || reader.partialBytes > 0) throw damaged('it is cut off');
+  if (records.latest === undefined || reader.partialBytes > 0) throw damaged('truncated data');
   return records.latest;
 }
 
@@ -110,7 +110,7 @@ class BlockReader {
   #bytes = 0;
   #crc = 0;
 
-  /** Bytes of a block that has not arrived whole. */
+  /** Buffered bytes of an incomplete block. */
   get partialBytes(): number {
     return this.#bytes;
   }
@@ -121,22 +121,22 @@ class BlockReader {
     this.#bytes += chunk.length;
   }
 
-  /** Returns the body of the next block, or undefined if it has not arrived whole. */
+  /** Returns the body of the next block, or undefined if the block is incomplete. */
   next(): Uint8Array | undefined {
     if (this.#bytes < blockHeaderBytes) return undefined;
     const length = readUint32(this.#peek(blockHeaderBytes), 0);
-    if (length === 0 || length > maxBodyBytes) throw damaged(`a block of ${length} bytes`);
+    if (length === 0 || length > maxBodyBytes) throw damaged(`invalid block length ${length}`);
     if (this.#bytes < blockHeaderBytes + length) return undefined;
     const block = this.#peek(blockHeaderBytes + length);
     const body = block.subarray(blockHeaderBytes, blockHeaderBytes + length);
     this.#crc = crc32(body, crc32(block.subarray(0, 4), this.#crc));
-    if (readUint32(block, 4) !== this.#crc) throw damaged('a checksum is wrong');
+    if (readUint32(block, 4) !== this.#crc) throw damaged('checksum mismatch');
     this.#chunks[0] = block.subarray(blockHeaderBytes + length);
     this.#bytes -= blockHeaderBytes + length;
     return body;
   }
 
-  /** Joins as few chunks as needed for the first one to have this many bytes. */
+  /** Returns at least `bytes` contiguous bytes, joining as few chunks as possible. */
   #peek(bytes: number): Uint8Array {
     const [first] = this.#chunks as [Uint8Array];
     if (first.length >= bytes) return asBuffer(first);
@@ -167,32 +167,32 @@ class RecordReader {
   }
 
   read(body: Uint8Array): void {
-    if (this.#latest !== undefined) throw damaged('it goes on after its end');
+    if (this.#latest !== undefined) throw damaged('unexpected data after the end block');
     if (!this.#started) this.#readHeader(body);
     else if (body[0] === Kind.records) this.#readRecords(body);
     else if (body[0] === Kind.end) this.#readEnd(body);
-    else throw damaged(`a block of the unknown kind ${body[0]}`);
+    else throw damaged(`unknown block kind ${body[0]}`);
   }
 
   #readHeader(body: Uint8Array): void {
     if (body[0] !== Kind.header || body.length !== magic.length + 2 || toBinary(body, 1, body.length - 1) !== magic) {
-      throw damaged('it does not begin as one');
+      throw damaged('invalid header');
     }
     const found = body.at(-1);
-    if (found !== version) throw damaged(`its format has version ${found}, and only ${version} is known here`);
+    if (found !== version) throw damaged(`unsupported format version ${found} (expected ${version})`);
     this.#started = true;
   }
 
   #readRecords(body: Uint8Array): void {
     let at = 1;
     while (at < body.length) {
-      if (body.length - at < recordHeaderBytes) throw damaged('a record is cut off');
+      if (body.length - at < recordHeaderBytes) throw damaged('truncated record');
       const keyStart = at + recordHeaderBytes;
       const valueStart = keyStart + readUint32(body, at);
       const end = valueStart + readUint32(body, at + 4);
-      if (end > body.length) throw damaged('a record is cut off');
+      if (end > body.length) throw damaged('truncated record');
       const key = toBinary(body, keyStart, valueStart);
-      if (key <= this.#lastKey) throw damaged('its keys are not in order');
+      if (key <= this.#lastKey) throw damaged('keys are out of order');
       this.#take(key, toBinary(body, valueStart, end), readUint64(body, at + 8));
       this.#lastKey = key;
       this.#count++;
@@ -201,13 +201,14 @@ class RecordReader {
   }
 
   #readEnd(body: Uint8Array): void {
-    if (body.length !== 17 || readUint64(body, 1) !== this.#count) throw damaged(`${this.#count} records are not all`);
+    if (body.length !== 17 || readUint64(body, 1) !== this.#count)
+      throw damaged(`the end block does not match the ${this.#count} records read`);
     this.#latest = readUint64(body, 9);
   }
 }
 
 function damaged(what: string): StorageError {
-  return new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot of the map is not usable: ${what}`);
+  return new StorageError('RAFT_STORAGE_CORRUPT', `cannot read the key-value snapshot: ${what}`);
 }
 
 function writeUint32(out: Uint8Array, at: number, value: number): void {

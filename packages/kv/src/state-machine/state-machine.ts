@@ -25,9 +25,9 @@ const maxPageItems = 1000;
 export const maxPageBytes: number = 1024 * 1024;
 
 export interface KvStateMachineOptions {
-  /** Changes that the history keeps for watches. Default 100,000. */
+  /** Maximum number of changes kept for watches. Default 100,000. */
   readonly maxHistoryChanges?: number | undefined;
-  /** Bytes of memory that the history may take, values that are still in the map included. Default 64 MiB. */
+  /** Memory limit of the history in bytes, including values that are still in the store. Default 64 MiB. */
   readonly maxHistoryBytes?: number | undefined;
   /** Tracks the store's size and fails the node before the process runs out of memory. Default: none. */
   readonly memory?: KvMemory | undefined;
@@ -43,7 +43,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   readonly #memory: KvMemory | undefined;
   #map = new KvMap();
   #history: History;
-  /** Snapshots that are being read. */
+  /** Number of snapshots being read. */
   #readers = 0;
 
   constructor(options: KvStateMachineOptions = {}) {
@@ -55,7 +55,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     this.#memory = options.memory;
   }
 
-  /** Number of keys in the map. */
+  /** Number of keys in the store. */
   get size(): number {
     return this.#map.size;
   }
@@ -137,7 +137,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     try {
       command = parseCommand(bytes);
     } catch {
-      // Every replica finds it malformed in the same way, so this is a result and not an error.
+      // Return a result instead of throwing. Every replica fails to parse the command, so they stay consistent.
       return { type: 'malformed' };
     }
     const current = this.#map.find(bytes, command.keyStart, command.keyEnd);

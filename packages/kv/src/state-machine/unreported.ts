@@ -1,9 +1,9 @@
 /** V8 stores objects in pages, each with a header. Objects larger than half a page are allocated separately. */
 const pageBytes = 256 * 1024;
 const usableBytes = 251 * 1024;
-/** Shorter strings leave less than a hundredth of a page empty. */
+/** Shorter strings waste less than 1% of a page. */
 const minLength = 2048;
-/** From this length on Node.js keeps a string outside the heap. */
+/** Node.js stores strings of at least this length outside the heap. */
 const minExternalLength = 1_031_913;
 
 /**
@@ -22,7 +22,7 @@ export function gapOfCommand(bytes: number): number {
 
 /** Memory used by strings in addition to what V8 reports. */
 export interface UnreportedBytes {
-  /** Bytes at the ends of pages, in a bad case. V8's limit counts whole pages. */
+  /** Worst-case bytes wasted at the ends of pages. V8's limit counts whole pages. */
   readonly gapBytes: number;
   /** Bytes of the strings outside the heap. */
   readonly externalBytes: number;
@@ -35,7 +35,7 @@ export function sumOf(one: UnreportedBytes, other: UnreportedBytes): UnreportedB
   };
 }
 
-/** Counts the {@link UnreportedBytes} of the strings whose lengths it is given. */
+/** Accumulates {@link UnreportedBytes} from string lengths. */
 export class Unreported implements UnreportedBytes {
   gapBytes = 0;
   externalBytes = 0;

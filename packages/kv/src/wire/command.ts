@@ -52,7 +52,7 @@ export function compareAndSetRequest(
   if ('value' in expected) return { ...fields, expectedValue: toBytes(expected.value) };
   const { revision } = expected;
   if (!Number.isSafeInteger(revision) || revision < 0) {
-    throw new InvalidArgumentError(`the expected revision is ${revision}: give the log index of a write`);
+    throw new InvalidArgumentError(`invalid expected revision ${revision}: must be the log index of a write`);
   }
   return { ...fields, expectedRevision: revision };
 }
@@ -121,7 +121,7 @@ export function parseCommand(bytes: Uint8Array): CommandSpans {
     else if (tag === BodyTag.compareAndSet) command = parseFields('compareAndSet', reader.message());
     else reader.skip(tag % 8);
   }
-  if (command === undefined) throw new DecodeError('malformed command: it says nothing to do');
+  if (command === undefined) throw new DecodeError('malformed command: missing operation');
   return command;
 }
 
@@ -148,7 +148,7 @@ function parseFields(type: CommandSpans['type'], reader: WireReader): CommandSpa
   }
   if (keyStart === keyEnd) throw new DecodeError('malformed command: the key is empty');
   if (type === 'compareAndSet' && expected === undefined) {
-    throw new DecodeError('malformed command: it does not say what must be there');
+    throw new DecodeError('malformed command: compare-and-set requires a condition');
   }
   return { type, keyStart, keyEnd, valueStart, valueEnd, expected };
 }
@@ -158,7 +158,7 @@ function parseExpected(tag: number, reader: WireReader): ExpectedSpans | undefin
   if (tag === Tag.expectedRevision) return { type: 'revision', revision: reader.varint() };
   if (tag === Tag.absent) {
     if (reader.varint() !== 0) return { type: 'absent' };
-    throw new DecodeError('malformed command: absent is not true');
+    throw new DecodeError('malformed command: absent must be true');
   }
   reader.skip(tag % 8);
   return undefined;

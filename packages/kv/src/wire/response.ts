@@ -74,7 +74,7 @@ function foundBody(found: KvValue | undefined): kvV1.GetResponse.$Properties {
 export function answerBody(answer: KvAnswer): Body {
   if (answer.type === 'get') return { get: foundBody(answer.found) };
   if (answer.type === 'list') return { list: { items: [...answer.items], more: answer.more } };
-  throw new Error(`an answer with ${answer.type} goes to watches`);
+  throw new Error(`cannot encode a ${answer.type} result as a get or list response`);
 }
 
 /** Builds a get response from a stored binary string, copying the value only once. */
@@ -96,7 +96,7 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
 /** Throws {@link InvalidArgumentError} for a malformed command, which another server version may have accepted. */
 export function encodeResult(result: KvResult): Uint8Array {
   if (result.type === 'set') return encodeSetResult(result.revision);
-  if (result.type === 'malformed') throw new InvalidArgumentError('the command is malformed: nothing was changed');
+  if (result.type === 'malformed') throw new InvalidArgumentError('malformed command; nothing was changed');
   return encodeResponse(resultBody(result));
 }
 

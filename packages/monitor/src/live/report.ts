@@ -18,10 +18,10 @@ export interface LiveNode {
  */
 export interface LiveReport {
   readonly clusterId: string;
-  /** The node that reports; absent if `raft-cluster` does. */
+  /** The reporting node; absent if the report comes from `raft-cluster`. */
   readonly self?: string;
   readonly nodes: readonly LiveNode[];
-  /** Only under `raft-cluster`, whose page can also change the cluster. */
+  /** Set only by `raft-cluster`, whose page can also control the cluster. */
   readonly local?: LocalReport;
 }
 

@@ -48,8 +48,8 @@ export class ClusterClient {
   }
 
   /**
-   * Fetches the status of one server, leader or not, which is given by its node id or its address. The request is sent
-   * once, so it rejects also with `RAFT_CHANNEL_LOST` and `RAFT_CHANNEL_REFUSED`.
+   * Fetches the status of one server, leader or not, identified by node id or address. The request is not retried, so
+   * it can also reject with `RAFT_CHANNEL_LOST` or `RAFT_CHANNEL_REFUSED`.
    */
   async status(server: NodeId, options: CallOptions = {}): Promise<ServerStatus> {
     const { status } = await this.#dispatcher.callServer(
@@ -131,7 +131,7 @@ export class ClusterClient {
   }
 
   /**
-   * Transfers leadership to `target`, or to the voter with the longest log. Rejects also with `RAFT_TRANSFER_FAILED`.
+   * Transfers leadership to `target`, or to the voter with the longest log. Can also reject with `RAFT_TRANSFER_FAILED`.
    */
   async transferLeadership(target?: NodeId, options: CallOptions = {}): Promise<void> {
     const transferLeadership = { target: target ?? '' };

@@ -190,7 +190,9 @@ export class Dispatcher<Own extends Answer> {
 
   #admit(): void {
     if (this.#inFlight >= this.options.maxInFlight) {
-      throw new OverloadedError(`${this.#inFlight} calls are in flight: wait for some to end`);
+      throw new OverloadedError(
+        `too many calls in flight (maxInFlight is ${this.#inFlight}); wait for some to complete`,
+      );
     }
     this.#inFlight++;
   }
@@ -245,9 +247,9 @@ export class Dispatcher<Own extends Answer> {
     this.#checkOpen(signal);
     if (this.options.clock.now() < deadline) return;
     const isOpen = this.#sessions.id !== undefined;
-    if (isOpen) reason = 'one of the 1024 commands for which the cluster keeps results has not ended';
-    reason ||= ['no server has opened a session', this.#sessionError].filter(Boolean).join(': ');
-    throw new TimeoutError(`not done within ${timeoutMs} ms: ${reason}`, { reason });
+    if (isOpen) reason = 'the session is at its limit of 1024 commands, and the oldest has not completed';
+    reason ||= ['could not open a session', this.#sessionError].filter(Boolean).join(': ');
+    throw new TimeoutError(`timed out after ${timeoutMs} ms: ${reason}`, { reason });
   }
 
   /** Returns the milliseconds left for further attempts. Throws if the call is aborted or past its deadline. */
@@ -260,9 +262,9 @@ export class Dispatcher<Own extends Answer> {
     const leftMs = call.deadline - this.options.clock.now();
     if (leftMs > 0) return leftMs;
     const limitMs = call.timeoutMs + (-leftMs >= call.overtimeMs ? call.overtimeMs : 0);
-    const reason = call.lastError?.message ?? 'no server was asked';
+    const reason = call.lastError?.message ?? 'no server was contacted';
     throw call.finalError(
-      new TimeoutError(`not done within ${limitMs} ms: ${reason}`, { reason, cause: call.lastError }),
+      new TimeoutError(`timed out after ${limitMs} ms: ${reason}`, { reason, cause: call.lastError }),
     );
   }
 
@@ -331,7 +333,7 @@ export class Dispatcher<Own extends Answer> {
       this.servers.setReached(address);
     } catch (error) {
       if (!(error instanceof ChannelError) || error.code === 'RAFT_ABORTED') throw error;
-      throw new ChannelError('RAFT_CHANNEL_LOST', `${address} is not reached from here: ${error.message}`, 'no');
+      throw new ChannelError('RAFT_CHANNEL_LOST', `${address} is unreachable from this client: ${error.message}`, 'no');
     }
   }
 

@@ -18,11 +18,11 @@ export class KnownHistory {
   id = 0;
   /** Counts the changes of history. */
   epoch = 0;
-  /** The highest number that any response has contained. */
+  /** The highest log index seen in any response. */
   #highest: LogIndex = 0;
-  /** The highest number that a response from an earlier history has contained. */
+  /** The highest log index seen in a response from an earlier history. */
   #ambiguousThrough: LogIndex = 0;
-  /** Ambiguous numbers that the current history has returned: alone, and as `index:scope`. The oldest come first. */
+  /** Ambiguous indexes that the current history has returned, both bare and as `index:scope`, oldest first. */
   readonly #confirmed = new Set<LogIndex | string>();
 
   /** Handles a server rejecting history id `sent` and reporting its own `id`. Returns whether the history changed. */
@@ -72,7 +72,7 @@ export class KnownHistory {
   #confirm(number: LogIndex | string): void {
     this.#confirmed.delete(number);
     if (this.#confirmed.size === maxConfirmed) {
-      // Dropping half at once keeps the cost per number constant.
+      // Evict half of the set in one pass, which keeps the amortized cost constant.
       for (const oldest of [...this.#confirmed].slice(0, maxConfirmed / 2)) this.#confirmed.delete(oldest);
     }
     this.#confirmed.add(number);

@@ -65,16 +65,16 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
     throw new InvalidArgumentError('invalid connector: pass the result of a call such as tcpConnector()');
   }
   if (!Number.isSafeInteger(maxInFlight) || maxInFlight < 1) {
-    throw new InvalidArgumentError(`maxInFlight is ${maxInFlight}: give a number of calls from 1`);
+    throw new InvalidArgumentError(`invalid maxInFlight ${maxInFlight}: must be a positive integer`);
   }
   if (!(backoffMs.min > 0 && backoffMs.max >= backoffMs.min)) {
     throw new InvalidArgumentError(
-      `backoffMs is ${backoffMs.min} to ${backoffMs.max}: give milliseconds, 0 < min <= max`,
+      `invalid backoffMs (min ${backoffMs.min}, max ${backoffMs.max}): must satisfy 0 < min <= max`,
     );
   }
   const { token } = options;
   if (token !== undefined && !isToken(token)) {
-    throw new InvalidArgumentError('token is malformed: give one word of 1 to 1024 letters, digits and signs');
+    throw new InvalidArgumentError('invalid token: must be 1-1024 printable ASCII characters without spaces');
   }
   const { sessions = true, keepAliveMs = 300_000, refreshMs = 5000 } = options;
   checkTimeout(keepAliveMs, 'keepAliveMs');

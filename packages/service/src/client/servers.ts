@@ -48,7 +48,7 @@ export class Servers {
     this.#byId = this.#configuredById;
     this.#addresses = this.#configured;
     const [first] = this.#addresses;
-    if (first === undefined) throw new InvalidArgumentError('peers is empty: name at least one server');
+    if (first === undefined) throw new InvalidArgumentError('peers is empty: specify at least one server');
     this.#target = first;
   }
 

@@ -64,20 +64,17 @@ const purposes: Readonly<Record<ClientRole, string>> = {
 };
 
 function rejection(needed: ClientRole, caller: Caller | undefined, grant: Grant | undefined): RaftError {
-  const need = `${purposes[needed]} needs`;
+  const need = `${purposes[needed]} requires the ${needed} role`;
   if (caller?.token === undefined) {
-    const advice = 'raft-client takes it from --token-file or RAFT_TOKEN';
-    return new RaftError(
-      'RAFT_UNAUTHENTICATED',
-      `no token was sent, and ${need} one with the role ${needed}: ${advice}`,
-    );
+    const advice = 'raft-client reads the token from --token-file or RAFT_TOKEN';
+    return new RaftError('RAFT_UNAUTHENTICATED', `no token was sent, but ${need}; ${advice}`);
   }
   if (grant?.role === undefined) {
     return new RaftError(
       'RAFT_UNAUTHENTICATED',
-      'the token is unknown here: use one that the server has (--auth-tokens of raft-server)',
+      'unknown token; use one that the server is configured with (raft-server --auth-tokens)',
     );
   }
-  const what = `the token ${JSON.stringify(grant.name)} has the role ${grant.role}, and ${need} ${needed}`;
-  return new RaftError('RAFT_PERMISSION_DENIED', `${what}: use another token`);
+  const what = `the token ${JSON.stringify(grant.name)} has the ${grant.role} role, but ${need}`;
+  return new RaftError('RAFT_PERMISSION_DENIED', `${what}; use another token`);
 }

@@ -13,9 +13,9 @@ type Operation = (context: ServiceContext, body: Uint8Array, options: CallOption
 
 interface ClusterRequest extends Pick<Route, 'tag' | 'role' | 'kind'> {
   /**
-   * - `here`: concerns the node that receives it.
-   * - `log`: appends to the log, which a follower's node can do through the leader.
-   * - `leader`: needs the leader's knowledge or authority.
+   * - `here`: runs on the node that receives it.
+   * - `log`: appends to the log, which a follower does by forwarding to the leader.
+   * - `leader`: must run on the leader.
    */
   readonly at: 'here' | 'log' | 'leader';
   readonly operation: Operation;
@@ -139,7 +139,9 @@ async function check({ node }: ServiceContext, _: Uint8Array, options: CallOptio
 async function configure({ node }: ServiceContext, body: Uint8Array): Promise<ResponseBody> {
   const { changes } = decodeMessage(kvV1.ConfigureRequest, body, 'configure request');
   if (node.configure === undefined) {
-    throw new InvalidArgumentError('this server has no settings that can change while it runs: restart it with others');
+    throw new InvalidArgumentError(
+      'this server does not support changing settings at run time; restart it with the new settings',
+    );
   }
   return { configure: { settings: settingsToProto(node.configure(settingsFromProto(changes))) } };
 }

@@ -62,7 +62,7 @@ async function forward(
   } catch (error) {
     const isLost = error instanceof DecodeError || (error instanceof ChannelError && error.delivered === 'maybe');
     if (!isChange || !isLost) throw error;
-    throw new UnknownOutcomeError(`the leader at ${address} was asked, and its answer is lost`);
+    throw new UnknownOutcomeError(`the request was forwarded to the leader at ${address}, but the response was lost`);
   } finally {
     channel.close();
   }

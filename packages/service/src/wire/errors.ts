@@ -32,7 +32,7 @@ export function errorToProto(error: RaftError): kvV1.Error.$Properties {
 
 /** Reconstructs the server's error, using its specific class where callers can distinguish it. */
 export function errorFrom(proto: kvV1.Error.$Properties): { error: RaftError; maybeDone: boolean } {
-  const message = proto.message || 'the server gives no reason';
+  const message = proto.message || 'the server sent no error message';
   const maybeDone = proto.maybeDone ?? false;
   return { error: revive(proto, message, maybeDone), maybeDone };
 }

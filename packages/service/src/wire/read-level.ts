@@ -12,12 +12,12 @@ export function readLevelToProto(level: ReadLevel | undefined): kvV1.ReadLevel.$
   }
   if ('atLeast' in level) {
     if (isWhole(level.atLeast)) return { atLeast: level.atLeast };
-    throw new InvalidArgumentError(`the read level is atLeast ${level.atLeast}: give the index of an entry`);
+    throw new InvalidArgumentError(`invalid atLeast ${level.atLeast}: must be a log index`);
   }
   const { boundedStalenessMs } = level;
   if (boundedStalenessMs > 0 && boundedStalenessMs < 2 ** 32)
     return { boundedStalenessMs: Math.ceil(boundedStalenessMs) };
-  throw new InvalidArgumentError(`boundedStalenessMs is ${boundedStalenessMs}: give milliseconds from 1`);
+  throw new InvalidArgumentError(`invalid boundedStalenessMs ${boundedStalenessMs}: must be 1-4294967295 milliseconds`);
 }
 
 function isWhole(index: number): boolean {

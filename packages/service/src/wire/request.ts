@@ -101,7 +101,7 @@ function parseSession(reader: WireReader): SessionPosition {
     else reader.skip(tag % 8);
   }
   if (id === 0 || sequence === 0) {
-    throw new DecodeError('malformed session: it lacks its id or a sequence number, which starts from 1');
+    throw new DecodeError('malformed session: the id and the sequence number must both be at least 1');
   }
   return firstUnacknowledged === 0 ? { id, sequence } : { id, sequence, firstUnacknowledged };
 }

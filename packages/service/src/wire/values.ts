@@ -38,8 +38,7 @@ export class ValueFormat {
   /** Throws {@link InvalidArgumentError}. */
   decode(bytes: WireValue): unknown {
     if (this.#codec === undefined) return bytes ? detached(bytes) : undefined;
-    if (!bytes)
-      throw new InvalidArgumentError(`cannot decode the ${this.#what}: the other side has no ${this.#codecName}`);
+    if (!bytes) throw new InvalidArgumentError(`cannot decode the ${this.#what}: the sender has no ${this.#codecName}`);
     try {
       return this.#codec.decode(detached(bytes));
     } catch (error) {
