@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-// `npx` looks for the package that has the name of the program, which runs when it is imported.
+// `npx raft-cluster` needs a package with that name. Importing the module below runs the command.
 // eslint-disable-next-line import/no-unassigned-import
 import 'raft-server/cluster';

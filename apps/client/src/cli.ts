@@ -27,7 +27,7 @@ const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'l
 /** Commands that report errors per server, and therefore return before protocol detection finishes. */
 const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);
 
-/** The environment of the program, which a test replaces. */
+/** The process environment, which tests can replace. */
 export interface ProgramContext {
   readonly env: Environment;
   /** The working directory, in which `raft-cluster` may have left its state. */
@@ -81,9 +81,9 @@ async function run(line: CommandLine, context: ProgramContext, connections: Conn
   const request = readRequest(line, given.encoding);
   if (given.output === 'raw' && request.command !== 'get') {
     const source = line.source(outputFlag);
-    throw new UsageError(`${source} raw gives the bytes of one value: with get, not with ${request.command}`);
+    throw new UsageError(`${source} raw is only supported by get, not by ${request.command}`);
   }
-  // With JSON output, stderr has one object or nothing.
+  // With JSON output, stderr contains at most one JSON object, so notices are suppressed.
   const note = (text: string): void => (given.output === 'json' ? undefined : context.stderr(`raft-client: ${text}\n`));
   const unknown = describeUnknownVariables(context.env);
   if (unknown !== undefined) note(unknown);
@@ -116,8 +116,8 @@ async function perform(
     if (attempts.hasOnlyFailed) context.note(`${await attempts.explain('')}${suffix}`);
   };
   // A watch tolerates a one-minute outage, but tells the user about it sooner.
-  const isPatient = request.command === 'watch' && !given.isTimeoutGiven;
-  const reminder = isPatient ? setTimeout(() => void noteSilence('; still trying'), given.timeoutMs) : undefined;
+  const toleratesOutage = request.command === 'watch' && !given.isTimeoutGiven;
+  const reminder = toleratesOutage ? setTimeout(() => void noteSilence('; still trying'), given.timeoutMs) : undefined;
   try {
     const done = execute(request, client, { ...given, ...cluster }, context);
     const result = await Promise.race([done, attempts.allSpeakOther]);
@@ -126,13 +126,13 @@ async function perform(
       await noteSilence();
     }
     if (request.command === 'bench' && result.exitCode === exitCodes.failed) {
-      context.note(await attempts.explain('no operation succeeded in the time of the measurement'));
+      context.note(await attempts.explain('no operation succeeded during the benchmark'));
     }
     return result;
   } catch (error) {
     // Skip further diagnosis: the slow transfer explains the failure, and probes would queue behind it.
     if (error instanceof RaftError && wasStillMoving(error)) {
-      error.message = error.message.replace('raise the timeout', 'give more time with --timeout');
+      error.message = error.message.replace(/(raise|increase) the timeout/, 'increase --timeout');
       throw error;
     }
     if (!(error instanceof TimeoutError)) throw error;

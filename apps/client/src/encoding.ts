@@ -8,10 +8,10 @@ export function toBytes(text: string, encoding: Encoding, what: string): Uint8Ar
   const bytes = Buffer.from(text, 'base64');
   // Node skips characters that are not base64, so the text is valid only if encoding restores it.
   if (bytes.toString('base64').replace(/=+$/, '') === text.replace(/=+$/, '')) return bytes;
-  throw new UsageError(`the ${what} ${JSON.stringify(text)} is not base64: correct it, or use --encoding utf8`);
+  throw new UsageError(`the ${what} ${JSON.stringify(text)} is not valid base64; fix it, or use --encoding utf8`);
 }
 
-/** Undefined if the bytes are not UTF-8. */
+/** Returns undefined if the bytes are not valid UTF-8. */
 export function asUtf8(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);

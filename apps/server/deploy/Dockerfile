@@ -1,4 +1,4 @@
-# A node of the replicated map, built from this repository:
+# One node of the replicated key-value store, built from this repository:
 #   docker build -t raft-server -f apps/server/deploy/Dockerfile .
 ARG BASE=node:22-bookworm-slim
 

@@ -30,7 +30,7 @@ async function main(): Promise<number> {
     }
     const values = await readFlags(program, process.argv.slice(2), process.env, version);
     if (typeof values === 'string') await print(values);
-    else await run(await readAndSettle(values));
+    else await run(await resolveOptions(values));
     return outputError === undefined ? exitCodes.done : exitCodes.failed;
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof ClusterError)) throw error;
@@ -39,7 +39,7 @@ async function main(): Promise<number> {
   }
 }
 
-async function readAndSettle(values: CommandLine): Promise<ClusterOptions> {
+async function resolveOptions(values: CommandLine): Promise<ClusterOptions> {
   const unknown = describeUnknownVariables(process.env);
   if (unknown !== undefined) report(unknown);
   const options = readClusterOptions(values);
@@ -53,7 +53,7 @@ async function run(options: ClusterOptions): Promise<void> {
   else await startCluster(options, print, stopSignal());
   // The exit code alone would suggest that nothing is running.
   if (options.command === 'start' && options.detach && outputError?.isReaderGone === false) {
-    report(`the cluster runs in the background all the same: see ${stateFile(options.directory)}`);
+    report(`the cluster is still running in the background; see ${stateFile(options.directory)}`);
   }
 }
 

@@ -41,7 +41,7 @@ export const storages: Readonly<Record<StorageName, StorageChoice>> = {
       const found = inspector.identity?.groupId;
       if (groupId === undefined || found === undefined || found === groupId) return inspector;
       await inspector.close();
-      throw new UsageError(`${directory} holds no group ${groupId}: it has ${found}`);
+      throw new UsageError(`${directory} contains group ${found}, not ${groupId}`);
     },
   },
   level: {

@@ -20,8 +20,8 @@ export function reportLostOutput(error: OutputError, program: string, asJson = f
 
 export const exitCodes = {
   done: 0,
-  /** The program failed while it ran. */
+  /** The command failed while running. */
   failed: 1,
-  /** The program cannot do what was asked. */
+  /** The options or arguments are invalid. */
   usage: 2,
 } as const;

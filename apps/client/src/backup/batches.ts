@@ -63,11 +63,11 @@ async function* entriesOf(
     }
   } catch (error) {
     if (!(error instanceof LineError)) throw error;
-    throw new UsageError(`line ${line} ${error.message}; go on with --from-line ${line}`);
+    throw new UsageError(`line ${line} ${error.message}; resume with --from-line ${line}`);
   }
   if (hasEnd) return;
   throw new NotDoneError(
-    'the export is incomplete, its last line is missing: what it has is imported',
+    'the export is incomplete: its end marker is missing; the entries it contains were imported',
     exitCodes.failed,
   );
 }

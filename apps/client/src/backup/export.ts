@@ -9,7 +9,7 @@ import type { Result } from '../output/result.js';
 import { entryLine, firstLine, lastLine } from './record.js';
 
 interface ExportContext {
-  /** Resolves when the part is written. */
+  /** Resolves when the output has been written. */
   stdout(output: string): void | Promise<void>;
   progress?(line: string): void;
 }
@@ -50,15 +50,15 @@ export async function exportMap(
     }
   } catch (error) {
     if (!(error instanceof HistoryGoneError)) throw error;
-    const reason = 'more has changed during the export than the servers remember';
-    throw new RaftError(error.code, `${reason}: export again, to a reader that is quicker`, { cause: error });
+    const reason = "the changes made during the export exceeded the servers' change history";
+    throw new RaftError(error.code, `${reason}; export again to a faster destination`, { cause: error });
   } finally {
     clearInterval(ticker);
   }
   return { output: `${lastLine(next - 1)}\n`, exitCode: exitCodes.done };
 }
 
-/** Formats the changes of the keys up to `last`; undefined for all. */
+/** Formats the changes to keys up to and including `last`, or to all keys if it is undefined. */
 function linesOfChanges(changes: readonly KvChange[], last: Uint8Array | undefined, encoding: Encoding): string {
   return changes
     .filter(({ key }) => last === undefined || Buffer.compare(key, last) <= 0)

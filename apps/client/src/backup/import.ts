@@ -45,7 +45,7 @@ export async function importMap(
     }
   } catch (error) {
     if (signal?.aborted !== true) throw error;
-    throw new NotDoneError(`interrupted, go on with --from-line ${nextLine}`, exitCodes.failed);
+    throw new NotDoneError(`interrupted; resume with --from-line ${nextLine}`, exitCodes.failed);
   } finally {
     clearInterval(ticker);
   }
@@ -54,7 +54,7 @@ export async function importMap(
 
 /** Adds the line number to resume from to a write error. */
 function atLine(line: number, error: unknown): unknown {
-  const where = `stopped at line ${line}, go on with --from-line ${line}`;
+  const where = `stopped at line ${line} (resume with --from-line ${line})`;
   if (error instanceof TimeoutError) {
     return new TimeoutError(`${where}: ${error.message}`, { cause: error, reason: error.reason });
   }
@@ -71,10 +71,10 @@ interface Input {
 function openInput(file: string, signal: AbortSignal | undefined): Input {
   const isStdin = file === '-';
   if (isStdin && process.stdin.isTTY) {
-    throw new UsageError('import reads a file, or what is piped to it: give the name of the file');
+    throw new UsageError('import needs input: pass a file name, or pipe an export to stdin');
   }
   const reject = (error: unknown): never => {
-    throw new UsageError(`${file} cannot be read (${(error as NodeJS.ErrnoException).code}): name another file`);
+    throw new UsageError(`cannot read ${file} (${(error as NodeJS.ErrnoException).code})`);
   };
   let size = 0;
   try {

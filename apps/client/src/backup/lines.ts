@@ -25,7 +25,7 @@ export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
     }
     parts.push(chunk.subarray(from));
     bytes += chunk.length - from;
-    if (bytes > maxLineBytes) throw new LineError(`has more than ${maxLineBytes} bytes: no value is so large`);
+    if (bytes > maxLineBytes) throw new LineError(`is longer than the limit of ${maxLineBytes} bytes`);
   }
   if (bytes > 0) yield textOf(parts);
 }
@@ -34,6 +34,6 @@ function textOf(parts: readonly Uint8Array[]): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(parts.length === 1 ? parts[0] : Buffer.concat(parts));
   } catch {
-    throw new LineError('is not UTF-8: save the file as UTF-8');
+    throw new LineError('is not valid UTF-8: save the file as UTF-8');
   }
 }

@@ -39,14 +39,14 @@ export function readLine(line: string): Entry | 'begin' | 'end' {
   const fields = parse(line);
   if (fields['export'] === 1) return 'begin';
   if (fields['export'] !== undefined)
-    throw new LineError('begins an export of a later version: use a later raft-client');
+    throw new LineError('is the header of a newer export format: upgrade raft-client');
   if (fields['end'] === true) return 'end';
   const key = bytesOf('key', fields);
-  if (key === undefined) throw new LineError('has no key: give "key", or "keyBase64"');
-  if (key.length === 0) throw new LineError('has an empty key: give one of at least one byte');
+  if (key === undefined) throw new LineError('has no "key" or "keyBase64" field');
+  if (key.length === 0) throw new LineError('has an empty key');
   if (fields['type'] === 'delete') return { key, value: undefined };
   const value = bytesOf('value', fields);
-  if (value === undefined) throw new LineError('has no value: give "value", or "valueBase64"');
+  if (value === undefined) throw new LineError('has no "value" or "valueBase64" field');
   return { key, value };
 }
 
@@ -59,7 +59,7 @@ function parse(line: string): Readonly<Record<string, unknown>> {
   }
   if (typeof fields === 'object' && fields !== null && !Array.isArray(fields)) return { ...fields };
   const begin = line.length > 40 ? `${line.slice(0, 40)}…` : line;
-  throw new LineError(`is no JSON object, or only a part of one: ${JSON.stringify(begin)}`);
+  throw new LineError(`is not a complete JSON object: ${JSON.stringify(begin)}`);
 }
 
 function bytesOf(name: 'key' | 'value', fields: Readonly<Record<string, unknown>>): Uint8Array | undefined {
@@ -67,14 +67,16 @@ function bytesOf(name: 'key' | 'value', fields: Readonly<Record<string, unknown>
   const encoded = fields[`${name}Base64`];
   if (given === undefined && encoded === undefined) return undefined;
   if (given !== undefined && encoded !== undefined) {
-    throw new LineError(`has both "${name}" and "${name}Base64": give one of them`);
+    throw new LineError(`has both "${name}" and "${name}Base64", but only one is allowed`);
   }
   const isText = encoded === undefined && fields['encoding'] !== 'base64';
   const text = encoded ?? given;
-  if (typeof text !== 'string') throw new LineError(`has a ${name} that is no text: put it in quotes`);
+  if (typeof text !== 'string') throw new LineError(`has a ${name} that is not a string`);
   const bytes = Buffer.from(text, isText ? 'utf8' : 'base64');
   // Validate with a round trip, because Node.js silently replaces lone surrogates and skips invalid base64.
   const back = isText ? bytes.toString('utf8') : bytes.toString('base64').replace(/=+$/, '');
   if (back === (isText ? text : text.replace(/=+$/, ''))) return bytes;
-  throw new LineError(`has a ${name} that is ${isText ? 'no Unicode text: give it as base64' : 'not base64'}`);
+  throw new LineError(
+    `has a ${name} that is ${isText ? 'not valid Unicode: encode it as base64' : 'not valid base64'}`,
+  );
 }

@@ -7,7 +7,7 @@ import { table } from '../output/print.js';
 import type { Request } from '../flags/request.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
-import { askAll, statusJson, statusTable } from './status.js';
+import { fetchStatuses, statusJson, statusTable } from './status.js';
 
 export type AdministeredCluster = Pick<
   KvClient,
@@ -54,12 +54,12 @@ async function adaptChange(
   const unknown = [...add, ...Object.keys(addresses)].find((id) => !isMember(id) && !isNew(id));
   if (unknown !== undefined) {
     const address = addresses[unknown] ?? 'HOST:PORT';
-    throw new UsageError(`node ${unknown} is no member: add it with its address, members add ${unknown}=${address}`);
+    throw new UsageError(`node ${unknown} is not a member; add it with: members add ${unknown}=${address}`);
   }
   for (const [id, address] of Object.entries(addresses)) {
     const before = now.addresses[id];
     if (isNew(id) && isMember(id) && before !== undefined && before !== address) {
-      note(`node ${id} is a member at ${before}: this moves it to ${address}`);
+      note(`node ${id} is already a member at ${before}; moving it to ${address}`);
     }
   }
   return { ...change, add: add.filter((id) => !now.voters.includes(id)) };
@@ -74,7 +74,10 @@ function membershipResult(membership: Membership, options: CommonOptions): Resul
   };
   const ids = [...new Set([...voters, ...outgoing, ...learners])];
   const rows = ids.map((id) => [id, role(id), addresses[id] ?? '-']);
-  const text = [...table([['ID', 'ROLE', 'ADDRESS'], ...rows]), `index ${index}, the --expected of the next change`];
+  const text = [
+    ...table([['ID', 'ROLE', 'ADDRESS'], ...rows]),
+    `index ${index} (pass as --expected in the next change)`,
+  ];
   return result(options, `${text.join('\n')}\n`, { membership });
 }
 
@@ -83,9 +86,11 @@ function describePreview({ before, after, joint, behind }: MembershipPreview): s
     ...[name, String(quorum), `${voters.length}: ${voters.join(', ')}`, learners.join(', ') || '-'],
   ];
   const lines = table([['', 'QUORUM', 'VOTERS', 'LEARNERS'], side('before', before), side('after', after)]);
-  lines.push(joint ? 'by a joint phase, in which both majorities are needed' : 'in one step');
+  lines.push(joint ? 'uses joint consensus, which requires both majorities' : 'applied in one step');
   for (const { id, lag } of behind) {
-    lines.push(`node ${id} ${lag === undefined ? 'has never answered' : `lacks ${lag} entries`}: it catches up first`);
+    lines.push(
+      `node ${id} ${lag === undefined ? 'has never responded' : `is ${lag} entries behind`} and must catch up first`,
+    );
   }
   return `${lines.join('\n')}\nnothing was changed\n`;
 }
@@ -128,8 +133,8 @@ export async function snapshot(
 }
 
 /**
- * Returns the address of a node by its id, of a server by its address, or of all servers. Throws {@link UsageError} for
- * an unknown node.
+ * Resolves a node ID or an address to a server address, or returns all addresses if `server` is undefined. Throws
+ * {@link UsageError} for an unknown node.
  */
 export async function addressesOf(
   server: string | undefined,
@@ -137,22 +142,27 @@ export async function addressesOf(
   options: CommonOptions,
 ): Promise<readonly string[]> {
   if (server?.includes(':') === true) return [server];
-  const answers = await askAll(options.addresses, client);
-  if (server === undefined) return answers.map(({ address }) => address);
-  const answered = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
-  const itself = answered.find((answer) => answer.status.id === server)?.address;
-  const inMembership = answered
-    .map((answer) => answer.status.membership.addresses[server])
+  const responses = await fetchStatuses(options.addresses, client);
+  if (server === undefined) return responses.map(({ address }) => address);
+  const responded = responses.flatMap((response) => ('status' in response ? [response] : []));
+  const itself = responded.find((response) => response.status.id === server)?.address;
+  const inMembership = responded
+    .map((response) => response.status.membership.addresses[server])
     .find((address) => address !== undefined);
   const address = itself ?? inMembership;
   if (address === undefined) {
-    throw new UsageError(`no server that answers knows a node ${server}: name one of members list, or its host:port`);
+    throw new UsageError(`no reachable server knows node ${server}; use an ID from "members list", or a host:port`);
   }
   return [address];
 }
 
 export async function status(client: AdministeredCluster, options: CommonOptions): Promise<Result> {
-  const answers = await askAll(options.addresses, client);
-  const anyone = answers.some((answer) => 'status' in answer);
-  return result(options, `${statusTable(answers)}\n`, statusJson(answers), anyone ? exitCodes.done : exitCodes.failed);
+  const responses = await fetchStatuses(options.addresses, client);
+  const anyone = responses.some((response) => 'status' in response);
+  return result(
+    options,
+    `${statusTable(responses)}\n`,
+    statusJson(responses),
+    anyone ? exitCodes.done : exitCodes.failed,
+  );
 }

@@ -11,7 +11,7 @@ import type { Result } from '../output/result.js';
 import { addressesOf } from './administer.js';
 import type { AdministeredCluster } from './administer.js';
 
-type Answer = { readonly address: string } & ({ readonly settings: NodeSettings } | ServerFailure);
+type ConfigureResponse = { readonly address: string } & ({ readonly settings: NodeSettings } | ServerFailure);
 
 /**
  * Changes settings on one or all servers and shows the resulting values. First reads the settings of every reachable
@@ -23,22 +23,22 @@ export async function configure(
   options: CommonOptions,
 ): Promise<Result> {
   const asked = await addressesOf(server, client, options);
-  const configureAll = (given: ConfigureRequest['changes']): Promise<Answer[]> =>
+  const configureAll = (given: ConfigureRequest['changes']): Promise<ConfigureResponse[]> =>
     Promise.all(asked.map(async (address) => configureOne(address, given, client)));
-  let answers = await configureAll({});
+  let responses = await configureAll({});
   if (Object.keys(changes).length > 0) {
-    for (const answer of answers) if ('settings' in answer) checkChanges(answer, changes);
-    answers = await configureAll(changes);
+    for (const response of responses) if ('settings' in response) checkChanges(response, changes);
+    responses = await configureAll(changes);
   }
-  const json = { servers: answers, holdsUntil: 'restart' };
-  return result(options, describe(answers), json, exitCodeOfServers(answers));
+  const json = { servers: responses, holdsUntil: 'restart' };
+  return result(options, describe(responses), json, exitCodeOfServers(responses));
 }
 
 async function configureOne(
   address: string,
   changes: ConfigureRequest['changes'],
   client: AdministeredCluster,
-): Promise<Answer> {
+): Promise<ConfigureResponse> {
   try {
     return { address, settings: await client.configure(address, changes) };
   } catch (error) {
@@ -49,7 +49,7 @@ async function configureOne(
 }
 
 function checkChanges(
-  { address, settings }: Extract<Answer, { settings: unknown }>,
+  { address, settings }: Extract<ConfigureResponse, { settings: unknown }>,
   changes: ConfigureRequest['changes'],
 ): void {
   try {
@@ -60,23 +60,23 @@ function checkChanges(
   }
 }
 
-/** Names the settings as the command line does. */
+/** Replaces option names in a message with their command-line names. */
 function withSettingNames(message: string): string {
   return Object.entries(settingNames).reduce((text, [name, option]) => text.replaceAll(option, name), message);
 }
 
-function describe(answers: readonly Answer[]): string {
-  const known = answers.flatMap((answer) => ('settings' in answer ? [answer] : []));
+function describe(responses: readonly ConfigureResponse[]): string {
+  const known = responses.flatMap((response) => ('settings' in response ? [response] : []));
   const rows = Object.entries(settingNames).map(([name, key]) => [
     name,
     ...known.map(({ settings }) => shown(settings[key])),
   ]);
   const lines = known.length === 0 ? [] : table([['SETTING', ...known.map(({ address }) => address)], ...rows]);
-  for (const answer of answers) {
-    if (!('error' in answer)) continue;
-    lines.push(`${answer.address} ${answer.maybeDone ? 'may have been' : 'was not'} changed: ${answer.error}`);
+  for (const response of responses) {
+    if (!('error' in response)) continue;
+    lines.push(`${response.address} ${response.maybeDone ? 'may have been' : 'was not'} changed: ${response.error}`);
   }
-  if (known.length > 0) lines.push('until a server restarts: then its flags hold');
+  if (known.length > 0) lines.push('changes last until a server restarts and reverts to its flags');
   return `${lines.join('\n')}\n`;
 }
 

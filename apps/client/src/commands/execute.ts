@@ -93,7 +93,7 @@ async function remove(key: Uint8Array, client: Client, options: CommonOptions): 
 /** Reports a missing key: as a normal result with JSON output, otherwise on stderr with stdout left empty. */
 function absent(key: Uint8Array, options: CommonOptions): Result {
   if (options.output !== 'json') {
-    throw new NotDoneError(`the key ${shown(key, options.encoding)} is not there`, exitCodes.keyNotFound);
+    throw new NotDoneError(`key ${shown(key, options.encoding)} not found`, exitCodes.keyNotFound);
   }
   return result(options, '', { found: false, ...jsonOf({ key }, options.encoding) }, exitCodes.keyNotFound);
 }

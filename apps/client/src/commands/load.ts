@@ -39,7 +39,7 @@ export interface LoadReport {
 const pauseAfterErrorMs = 10;
 
 /** Grace period for in-flight operations after an interrupt. */
-const lastAnswersMs = 1000;
+const graceMs = 1000;
 
 export interface LoadOptions {
   /** Ends the load early; the report has what was measured until then. */
@@ -95,7 +95,7 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
   const seconds = measuredMs() / 1000;
   tally.measuring = false;
   tally.ended = true;
-  await (signal?.aborted === true ? Promise.race([callers, sleep(lastAnswersMs)]) : callers);
+  await (signal?.aborted === true ? Promise.race([callers, sleep(graceMs)]) : callers);
   const unknown = (tally.errorCodes.get('RAFT_UNKNOWN_OUTCOME') ?? 0) + tally.writesInFlight;
   if (unknown > 0) tally.errorCodes.set('RAFT_UNKNOWN_OUTCOME', unknown);
   return report(request, tally, seconds);

@@ -22,11 +22,8 @@ export async function readValue(source: ValueSource): Promise<Uint8Array> {
       if (bytes > maxBytes) break;
     }
   } catch (error) {
-    throw new UsageError(
-      `--value-file ${file} cannot be read (${(error as NodeJS.ErrnoException).code}): name another`,
-    );
+    throw new UsageError(`cannot read --value-file ${file} (${(error as NodeJS.ErrnoException).code})`);
   }
-  if (bytes > maxBytes)
-    throw new UsageError(`--value-file ${file} has more than ${maxBytes} bytes: use a smaller value`);
+  if (bytes > maxBytes) throw new UsageError(`--value-file ${file} is larger than the limit of ${maxBytes} bytes`);
   return Buffer.concat(chunks);
 }

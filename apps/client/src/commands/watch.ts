@@ -8,7 +8,7 @@ import type { Result } from '../output/result.js';
 
 /** The environment of a command that prints results as they arrive, until the user interrupts it. */
 export interface StreamContext {
-  /** Resolves when the part is written. */
+  /** Resolves when the output has been written. */
   stdout(output: string): void | Promise<void>;
   /** Returns a signal that ends the command successfully. */
   interrupted?(): AbortSignal;

@@ -6,10 +6,10 @@ import { probeTls } from './probe-tls.js';
 import type { Cluster } from './transports.js';
 
 /** Milliseconds to wait for checks that are in progress at the deadline. */
-const lastAnswersMs = 500;
+const graceMs = 500;
 
 /** The failure reason for a server that was reached but did not respond before the deadline. */
-const tooSlow = 'reached, but gave no answer in time';
+const tooSlow = 'connected, but did not respond in time';
 
 /**
  * Text fallback, used only to choose advice: protocol version 1 has no code for a rejected handshake, and grpc-js passes
@@ -19,25 +19,25 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/clients are connected, more/, 'close other clients, or start the servers with a higher --max-clients'],
   [
     /wrong version number|before secure TLS connection/,
-    'they speak no TLS: leave out --tls-ca, --tls-cert and --tls-key',
+    'the servers do not use TLS: remove --tls-ca, --tls-cert and --tls-key',
   ],
   [
     /self-signed certificate|local issuer|unable to verify/,
-    'another authority has signed their certificates: give it as --tls-ca',
+    'their certificates are signed by a different CA: pass that CA as --tls-ca',
   ],
   [
     /in the cert's (list|altnames)|altnames/,
-    'their certificates do not name these hosts: connect by a name that they have',
+    'their certificates are not valid for these hosts: connect with a name that the certificates list',
   ],
 ];
 
 /** Returns specific advice if all servers failed for the same kind of reason, otherwise general advice. */
 function advise(reasons: readonly string[]): string {
   if (reasons.every((reason) => reason === tooSlow)) {
-    return 'the servers may be busy, or the link slow: give more time with --timeout';
+    return 'the servers may be busy or the network slow: increase --timeout';
   }
   const remedy = remedies.find(([pattern]) => reasons.every((reason) => pattern.test(reason)));
-  return remedy?.[1] ?? 'see that they run, and that --peers and --transport are theirs';
+  return remedy?.[1] ?? 'check that the servers are running and that --peers and --transport are correct';
 }
 
 /** Whether a call timed out while a large request or response was still being transferred. */
@@ -58,7 +58,7 @@ export class Attempts implements Connector {
   readonly #connector: Connector;
   /** The last error of each failed server, including the server's reason if it sent one. */
   readonly #failures = new Map<Address, string>();
-  readonly #answered = new Set<Address>();
+  readonly #responded = new Set<Address>();
   /** The protocol detected on each mismatched server; undefined while detection is in progress. */
   readonly #speaks = new Map<Address, string | undefined>();
   readonly #checks: Promise<void>[] = [];
@@ -75,16 +75,16 @@ export class Attempts implements Connector {
 
   connect(address: Address, options?: ConnectOptions): Channel {
     const channel = this.#connector.connect(address, options);
-    const answered = (): unknown => this.#answered.add(address);
+    const responded = (): unknown => this.#responded.add(address);
     const failed = (error: unknown): void => this.#failed(address, error);
     return {
       get closed() {
         return channel.closed;
       },
       request: (payload, options) => {
-        const answer = channel.request(payload, options);
-        answer.then(answered, failed);
-        return answer;
+        const response = channel.request(payload, options);
+        response.then(responded, failed);
+        return response;
       },
       close: () => channel.close(),
     };
@@ -92,7 +92,7 @@ export class Attempts implements Connector {
 
   /** Whether at least one server was tried and the last attempt on every server failed. */
   get hasOnlyFailed(): boolean {
-    return this.#failures.size > 0 && this.#answered.size === 0;
+    return this.#failures.size > 0 && this.#responded.size === 0;
   }
 
   /** Resolves when it is known which of the servers that failed so far speak the other transport. */
@@ -102,27 +102,27 @@ export class Attempts implements Connector {
 
   /** Returns `reason`, the call's own failure reason, with the outcome of the attempts on each server. */
   async explain(reason: string): Promise<string> {
-    await Promise.race([this.checked(), sleep(lastAnswersMs, undefined, { ref: false })]);
+    await Promise.race([this.checked(), sleep(graceMs, undefined, { ref: false })]);
     const { transport } = this.#cluster;
-    const failures = [...this.#failures].filter(([address]) => !this.#answered.has(address));
+    const failures = [...this.#failures].filter(([address]) => !this.#responded.has(address));
     if (failures.length === 0) return reason;
     const each = failures.map(([address, why]) => {
       const spoken = this.#speaks.get(address);
-      return `${address} ${spoken === undefined ? `(${why})` : `speaks ${spoken}`}`;
+      return `${address} ${spoken === undefined ? `(${why})` : `uses ${spoken}`}`;
     });
-    if (this.#answered.size > 0) return `${reason}; not reached over ${transport}: ${each.join(', ')}`;
+    if (this.#responded.size > 0) return `${reason}; unreachable over ${transport}: ${each.join(', ')}`;
     // A running server is more informative than servers that are down.
     const spoken = failures.map(([address]) => this.#speaks.get(address)).find((one) => one !== undefined);
     const advice = spoken === undefined ? advise(failures.map(([, why]) => why)) : adviseToSpeak(spoken);
-    return `no server answers over ${transport}: ${each.join(', ')}; ${advice}`;
+    return `no server is reachable over ${transport}: ${each.join(', ')}; ${advice}`;
   }
 
   #failed(address: Address, error: unknown): void {
     const isLate = error instanceof ChannelError && error.code === 'RAFT_TIMEOUT' && error.delivered === 'maybe';
-    const hadAnswered = this.#answered.delete(address);
+    const hadResponded = this.#responded.delete(address);
     this.#failures.set(address, isLate ? tooSlow : shortReason(error, address));
     const isForeign = suggestsOtherTransport(error);
-    const isClosed = !hadAnswered && error instanceof ChannelError && error.failure === 'closed';
+    const isClosed = !hadResponded && error instanceof ChannelError && error.failure === 'closed';
     if (!(isForeign || isClosed) || this.#speaks.has(address)) return;
     this.#speaks.set(address, undefined);
     this.#checks.push(this.#check(address, isForeign));
@@ -139,7 +139,7 @@ export class Attempts implements Connector {
     }
     const spoken = this.#speaks.get(address);
     if (spoken === undefined || !addresses.every((one) => this.#speaks.get(one) === spoken)) return;
-    const what = `${addresses.join(', ')} ${addresses.length > 1 ? 'speak' : 'speaks'} ${spoken}`;
+    const what = `${addresses.join(', ')} ${addresses.length > 1 ? 'use' : 'uses'} ${spoken}`;
     const message = `${what}${speaksTls ? '' : `, not ${transport}`}: ${adviseToSpeak(spoken)}`;
     this.#rejectAll(new RaftError('RAFT_CHANNEL_REFUSED', message));
   }

@@ -5,7 +5,7 @@ import { maxBatchEntries } from '../backup/batches.js';
 import type { GivenOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { Attempts } from './attempts.js';
-import { findCluster, localPlaces, withCertificates } from './local-clusters.js';
+import { findCluster, localCandidates, withCertificates } from './local-clusters.js';
 import { connectorFor } from './transports.js';
 import type { Cluster } from './transports.js';
 
@@ -82,13 +82,13 @@ async function clusterFor({ request, given, directory, note }: ConnectOptions): 
   const tls = certificates && (await openTlsFiles(certificates));
   for (const risk of tls?.describeRisks() ?? []) note(risk);
   if (addresses !== undefined) return { addresses, transport: transport ?? 'grpc', tls };
-  const places = await withCertificates(localPlaces(directory), tls);
+  const candidates = await withCertificates(localCandidates(directory), tls);
   // `status` shows the current state and does not wait for a cluster to start.
-  if (request.command !== 'status') return findCluster({ places, transport, timeoutMs, note });
-  const found = await findCluster({ places, transport, timeoutMs: 0, note }).catch((error: unknown) => {
+  if (request.command !== 'status') return findCluster({ candidates, transport, timeoutMs, note });
+  const found = await findCluster({ candidates, transport, timeoutMs: 0, note }).catch((error: unknown) => {
     if (error instanceof TimeoutError) return undefined;
     throw error;
   });
-  const [first = { addresses: [], transport: 'grpc' as const, tls }] = places;
+  const [first = { addresses: [], transport: 'grpc' as const, tls }] = candidates;
   return found ?? { addresses: first.addresses, transport: transport ?? first.transport, tls: first.tls };
 }

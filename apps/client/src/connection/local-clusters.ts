@@ -11,20 +11,20 @@ import { suggestsOtherTransport, otherTransport, shortReason, probeServer } from
 import type { Cluster, TransportName } from './transports.js';
 
 /** Candidate addresses of a local cluster, with their default transport. */
-export interface Place extends Cluster {
+export interface Candidate extends Cluster {
   readonly name: string;
   /** The certificates with which `raft-cluster` has started it. */
   readonly certificates?: TlsFileNames | undefined;
 }
 
-const onPorts = (name: string, transport: TransportName, ...ports: number[]): Place => ({
+const onPorts = (name: string, transport: TransportName, ...ports: number[]): Candidate => ({
   name,
   transport,
   addresses: ports.map((port) => `127.0.0.1:${port}`),
 });
 
 /** The defaults of `raft-cluster`, and the addresses in the manual. */
-const defaultPlaces: readonly Place[] = [
+const defaultCandidates: readonly Candidate[] = [
   onPorts('127.0.0.1:7601-7603', 'grpc', 7601, 7602, 7603),
   onPorts('127.0.0.1:50051-50053', 'grpc', 50_051, 50_052, 50_053),
   onPorts('127.0.0.1:8001-8003', 'tcp', 8001, 8002, 8003),
@@ -35,15 +35,15 @@ const pauseMs = 100;
 const othersMs = 100;
 
 /**
- * Returns the cluster that `raft-cluster` has recorded in the working directory, followed by the usual places. Throws
+ * Returns the cluster that `raft-cluster` recorded in the working directory, followed by the default addresses. Throws
  * {@link UsageError}.
  */
-export function localPlaces(directory: string): readonly Place[] {
-  const recorded = recordedPlace(join(directory, '.raft-cluster', 'cluster.json'), directory);
-  if (recorded === undefined) return defaultPlaces;
+export function localCandidates(directory: string): readonly Candidate[] {
+  const recorded = recordedCandidate(join(directory, '.raft-cluster', 'cluster.json'), directory);
+  if (recorded === undefined) return defaultCandidates;
   return [
     recorded,
-    ...defaultPlaces.filter(({ addresses }) => !addresses.some((one) => recorded.addresses.includes(one))),
+    ...defaultCandidates.filter(({ addresses }) => !addresses.some((one) => recorded.addresses.includes(one))),
   ];
 }
 
@@ -54,7 +54,7 @@ interface RecordedCluster {
   readonly tls?: Readonly<Record<TlsFlag, string>>;
 }
 
-function recordedPlace(file: string, directory: string): Place | undefined {
+function recordedCandidate(file: string, directory: string): Candidate | undefined {
   const name = relative(directory, file);
   let text: string;
   try {
@@ -62,7 +62,7 @@ function recordedPlace(file: string, directory: string): Place | undefined {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') return undefined;
-    throw new UsageError(`${name} cannot be read (${code}): name the servers with --peers`);
+    throw new UsageError(`cannot read ${name} (${code}); specify the servers with --peers`);
   }
   try {
     const { transport, nodes, tls } = JSON.parse(text) as RecordedCluster;
@@ -72,29 +72,29 @@ function recordedPlace(file: string, directory: string): Place | undefined {
   } catch {
     // An invalid file is reported below.
   }
-  throw new UsageError(`${name} names no cluster: name the servers with --peers, or remove it`);
+  throw new UsageError(`${name} is not a valid cluster state file; remove it, or specify the servers with --peers`);
 }
 
 /** Loads each candidate's certificates, unless others are given. Rejects with a {@link UsageError}. */
 export async function withCertificates(
-  places: readonly Place[],
+  candidates: readonly Candidate[],
   given: TlsFiles | undefined,
-): Promise<readonly Place[]> {
+): Promise<readonly Candidate[]> {
   return Promise.all(
-    places.map(async (place) => {
-      const { certificates } = place;
-      return { ...place, tls: given ?? (certificates && (await openTlsFiles(certificates))) };
+    candidates.map(async (candidate) => {
+      const { certificates } = candidate;
+      return { ...candidate, tls: given ?? (certificates && (await openTlsFiles(certificates))) };
     }),
   );
 }
 
 export interface Search {
-  readonly places: readonly Place[];
+  readonly candidates: readonly Candidate[];
   /** The required transport; undefined for either. */
   readonly transport: TransportName | undefined;
   /** How long to wait for a cluster, which may still be starting. */
   readonly timeoutMs: number;
-  /** Receives a remark if the chosen cluster is not the obvious one. */
+  /** Receives a notice if the chosen cluster may not be the one that the user expects. */
   note(text: string): void;
 }
 
@@ -105,53 +105,55 @@ type Failures = Map<
 >;
 
 /** Returns the first candidate cluster that responds. Rejects with {@link TimeoutError}. */
-export async function findCluster({ places, transport, timeoutMs, note }: Search): Promise<Cluster> {
+export async function findCluster({ candidates, transport, timeoutMs, note }: Search): Promise<Cluster> {
   const deadline = performance.now() + timeoutMs;
   const failures: Failures = new Map();
   for (;;) {
-    const [first, second] = await checkPlaces(places, transport, failures);
+    const [first, second] = await checkCandidates(candidates, transport, failures);
     if (first !== undefined) {
-      const chosen = `uses the cluster at ${first.name} (${first.transport})`;
-      const recorded = places.find(({ name }) => name.endsWith('.json'))?.name ?? first.name;
-      if (second !== undefined) note(`${chosen}; there is another at ${second.name}: choose with --peers`);
-      else if (first.name !== recorded) note(`${chosen}; that of ${recorded} does not answer`);
+      const chosen = `using the cluster at ${first.name} (${first.transport})`;
+      const recorded = candidates.find(({ name }) => name.endsWith('.json'))?.name ?? first.name;
+      if (second !== undefined) note(`${chosen}; another is running at ${second.name}: choose one with --peers`);
+      else if (first.name !== recorded) note(`${chosen}; the cluster in ${recorded} is not responding`);
       return first;
     }
     if (performance.now() + pauseMs >= deadline) break;
     await sleep(pauseMs);
   }
   const over = transport === undefined ? '' : ` over ${transport}`;
-  const reason = await explain(places, transport, failures);
-  throw new TimeoutError(`not done within ${timeoutMs} ms: no cluster answers on this machine${over}; ${reason}`);
+  const reason = await explain(candidates, transport, failures);
+  throw new TimeoutError(`timed out after ${timeoutMs} ms: no cluster found on this machine${over}; ${reason}`);
 }
 
 async function explain(
-  places: readonly Place[],
+  candidates: readonly Candidate[],
   transport: TransportName | undefined,
   failures: Failures,
 ): Promise<string> {
   const rejections = [...failures].filter(([, { isRejection }]) => isRejection);
-  if (rejections.length > 0) return rejections.map(([address, { why }]) => `${address} refuses: ${why}`).join(', ');
-  const speakOther = places.filter(({ addresses }) =>
+  if (rejections.length > 0)
+    return rejections.map(([address, { why }]) => `${address} rejected the connection: ${why}`).join(', ');
+  const speakOther = candidates.filter(({ addresses }) =>
     addresses.some((address) => failures.get(address)?.isOtherTransport === true),
   );
-  const [other] = transport === undefined ? [] : await checkPlaces(speakOther, otherTransport[transport], new Map());
+  const [other] =
+    transport === undefined ? [] : await checkCandidates(speakOther, otherTransport[transport], new Map());
   if (other !== undefined)
-    return `the one at ${other.name} speaks ${other.transport}: use --transport ${other.transport}`;
-  const names = places.map(({ name }) => name).join(', ');
+    return `the cluster at ${other.name} uses ${other.transport}: add --transport ${other.transport}`;
+  const names = candidates.map(({ name }) => name).join(', ');
   const reasons = [...failures].map(([address, { why }]) => `${address} (${why})`).join(', ');
-  return `${reasons && `${reasons}; `}looked at ${names}: start one with ${startCommand('raft-cluster')}, or say where it is with --peers HOST:PORT,HOST:PORT`;
+  return `${reasons && `${reasons}; `}tried ${names}; start a cluster with ${startCommand('raft-cluster')}, or specify one with --peers HOST:PORT,HOST:PORT`;
 }
 
 /** Returns the candidate clusters that respond, in the given order. */
-async function checkPlaces(
-  places: readonly Place[],
+async function checkCandidates(
+  candidates: readonly Candidate[],
   transport: TransportName | undefined,
   failures: Failures,
-): Promise<readonly Place[]> {
+): Promise<readonly Candidate[]> {
   const enough = new AbortController();
   try {
-    const checks = places.map(async (place) => checkPlace(place, transport, failures, enough.signal));
+    const checks = candidates.map(async (candidate) => checkCandidate(candidate, transport, failures, enough.signal));
     for (const [at, check] of checks.entries()) {
       const first = await check;
       if (first === undefined) continue;
@@ -166,17 +168,19 @@ async function checkPlaces(
   }
 }
 
-async function checkPlace(
-  place: Place,
+async function checkCandidate(
+  candidate: Candidate,
   given: TransportName | undefined,
   failures: Failures,
   signal: AbortSignal,
-): Promise<Place | undefined> {
-  const listening = await Promise.all(place.addresses.map(async (address) => listens(address, failures)));
-  for (const address of place.addresses.filter((_, at) => listening[at])) {
-    for (const transport of given === undefined ? [place.transport, otherTransport[place.transport]] : [given]) {
-      const error = await probeServer(address, { transport, tls: place.tls }, signal);
-      if (error === undefined) return { ...place, transport };
+): Promise<Candidate | undefined> {
+  const listening = await Promise.all(candidate.addresses.map(async (address) => listens(address, failures)));
+  for (const address of candidate.addresses.filter((_, at) => listening[at])) {
+    for (const transport of given === undefined
+      ? [candidate.transport, otherTransport[candidate.transport]]
+      : [given]) {
+      const error = await probeServer(address, { transport, tls: candidate.tls }, signal);
+      if (error === undefined) return { ...candidate, transport };
       failures.set(address, {
         why: shortReason(error, address),
         isRejection: error.code === 'RAFT_CHANNEL_REFUSED',

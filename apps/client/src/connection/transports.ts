@@ -25,22 +25,22 @@ export async function connectorFor({ transport, tls }: Pick<Cluster, 'transport'
 export const otherTransport: Readonly<Record<TransportName, TransportName>> = { grpc: 'tcp', tcp: 'grpc' };
 
 /**
- * Whether an error shows that the server speaks the other transport. No other error is a reason to try that, because
- * each wrong attempt leaves a warning in the server's log.
+ * Whether an error indicates that the server uses the other transport. The other transport is tried only in that case,
+ * because each mismatched attempt leaves a warning in the server's log.
  */
 export function suggestsOtherTransport(error: unknown): boolean {
   return error instanceof ChannelError && error.failure === 'otherTransport';
 }
 
-const answerMs = 1000;
+const probeTimeoutMs = 1000;
 
-/** Requests the status of a server once. Returns the error, or undefined if it answers. */
+/** Requests the status of a server once. Returns the error, or undefined if the server responds. */
 export async function probeServer(
   address: string,
   cluster: Pick<Cluster, 'transport' | 'tls'>,
   signal?: AbortSignal,
 ): Promise<RaftError | undefined> {
-  const client = new KvClient({ peers: [address], connector: await connectorFor(cluster), timeoutMs: answerMs });
+  const client = new KvClient({ peers: [address], connector: await connectorFor(cluster), timeoutMs: probeTimeoutMs });
   try {
     await client.status(address, { signal });
     return undefined;

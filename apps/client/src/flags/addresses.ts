@@ -8,7 +8,7 @@ export function parseServers(text: string, source = '--peers'): readonly string[
   const addresses = items.map((item) => item.slice(item.indexOf('=') + 1));
   for (const address of addresses) parseAddress(address, source);
   const twice = findDuplicate([...ids.map((id) => `node ${id}`), ...addresses.map((one) => one.toLowerCase())]);
-  if (twice !== undefined) throw new UsageError(`${source} names ${twice} twice: name each server once`);
+  if (twice !== undefined) throw new UsageError(`${source} lists ${twice} twice`);
   return addresses;
 }
 
@@ -16,7 +16,7 @@ export function parseServers(text: string, source = '--peers'): readonly string[
 export function parseMember(text: string): { readonly id: string; readonly address: string } {
   const [, id, address] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
   if (id === undefined || address === undefined) {
-    throw new UsageError(`invalid member ${JSON.stringify(text)}: write ID=HOST:PORT, such as 4=127.0.0.1:7604`);
+    throw new UsageError(`invalid member ${JSON.stringify(text)}: expected ID=HOST:PORT, such as 4=127.0.0.1:7604`);
   }
   checkName(id, 'members');
   parseAddress(address, 'members');

@@ -186,7 +186,7 @@ export const program: Program = {
 export function readRequest(line: CommandLine, encoding: Encoding): Request {
   if (line.command === undefined) {
     const names = Object.keys(commands).join(', ');
-    throw new UsageError(`say what to do: one of ${names}; see ${startCommand('raft-client')} --help`);
+    throw new UsageError(`missing command: expected one of ${names}; see ${startCommand('raft-client')} --help`);
   }
   return commands[line.command as Request['command']].read(line, (flag) => {
     const given = line.get(flag);
@@ -204,7 +204,7 @@ function readKey({ command }: CommandLine, bytes: Decode): Uint8Array {
 
 function readValue(line: CommandLine, bytes: Decode): ValueSource {
   const [given, path] = [bytes(value), line.get(valueFile)];
-  if (given !== undefined && path !== undefined) throw new UsageError('a value and --value-file: give one of them');
+  if (given !== undefined && path !== undefined) throw new UsageError('cannot use both a value and --value-file');
   if (path !== undefined) return { file: path };
   if (given !== undefined) return { bytes: given };
   const example = `${startCommand('raft-client')} ${line.command} KEY VALUE`;
@@ -215,7 +215,7 @@ function readSelection(bytes: Decode): { key: Uint8Array } | { prefix: Uint8Arra
   const [one, many] = [bytes(key), bytes(prefix)];
   if (one !== undefined && many === undefined) return { key: one };
   if (many !== undefined && one === undefined) return { prefix: many };
-  throw new UsageError(`watch needs a key or --prefix P, one of them: ${startCommand('raft-client')} watch KEY`);
+  throw new UsageError(`watch needs either a key or --prefix P: ${startCommand('raft-client')} watch KEY`);
 }
 
 function readExpected(line: CommandLine, bytes: Decode): Expected {
@@ -226,7 +226,7 @@ function readExpected(line: CommandLine, bytes: Decode): Expected {
   if (current !== undefined) given.push({ value: current });
   if (revision !== undefined) given.push({ revision });
   if (given[0] !== undefined && given.length === 1) return given[0];
-  throw new UsageError('cas needs to know what must be there: one of --absent, --expect VALUE, --expect-revision N');
+  throw new UsageError('cas needs exactly one condition: --absent, --expect VALUE or --expect-revision N');
 }
 
 function parseConsistency(given: string): ReadLevel {
@@ -234,5 +234,5 @@ function parseConsistency(given: string): ReadLevel {
   const [, name, digits] = /^(at-least|bounded-staleness)=(\d{1,15})$/.exec(given) ?? [];
   if (name === 'at-least') return { atLeast: Number(digits) };
   if (name === 'bounded-staleness' && Number(digits) > 0) return { boundedStalenessMs: Number(digits) };
-  throw new UsageError(`--consistency ${JSON.stringify(given)} is unknown: use ${levels}`);
+  throw new UsageError(`invalid --consistency ${JSON.stringify(given)}: must be ${levels}`);
 }

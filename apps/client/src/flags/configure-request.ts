@@ -33,16 +33,16 @@ export function readConfigure(words: readonly string[], isForAll: boolean): Conf
   const [server, another] = servers;
   if (another !== undefined) {
     throw new UsageError(
-      `configure has no use for ${JSON.stringify(another)}: name one server, or --all; settings are NAME=VALUE`,
+      `unexpected argument ${JSON.stringify(another)}; configure takes one server or --all, and settings as NAME=VALUE`,
     );
   }
   const given = words.filter((word) => word.includes('=')).map(readSetting);
   const twice = findDuplicate(given.map(([name]) => name));
-  if (twice !== undefined) throw new UsageError(`${twice} is given twice: give it once`);
-  if (server !== undefined && isForAll) throw new UsageError(`${server} and --all: name one server, or all`);
+  if (twice !== undefined) throw new UsageError(`${twice} is specified twice`);
+  if (server !== undefined && isForAll) throw new UsageError(`cannot use both a server (${server}) and --all`);
   if (given.length > 0 && server === undefined && !isForAll) {
     throw new UsageError(
-      `configure needs a server for its changes: ${startCommand('raft-client')} configure ID|HOST:PORT NAME=VALUE, or --all`,
+      `configure needs a server to change: ${startCommand('raft-client')} configure ID|HOST:PORT NAME=VALUE, or --all`,
     );
   }
   return {
@@ -57,15 +57,17 @@ function readSetting(word: string): [SettingName, number | { min: number; max: n
   const names = Object.keys(settingNames);
   if (!Object.hasOwn(settingNames, name)) {
     const meant = nearest(name, names);
-    const hint = meant === undefined ? `there are ${names.join(', ')}` : `did you mean ${meant}?`;
-    throw new UsageError(`${JSON.stringify(name)} is no setting that can change while a server runs: ${hint}`);
+    const hint = meant === undefined ? `the settings are ${names.join(', ')}` : `did you mean ${meant}?`;
+    throw new UsageError(`${JSON.stringify(name)} is not a setting that can be changed at run time; ${hint}`);
   }
   const setting = name as SettingName;
   const [, min, max] = /^(\d{1,15})-(\d{1,15})$/.exec(text) ?? [];
   if (setting === 'election-timeout') {
     if (min !== undefined && max !== undefined) return [setting, { min: Number(min), max: Number(max) }];
-    throw new UsageError(`election-timeout is ${JSON.stringify(text)}: give min-max in milliseconds, such as 500-1000`);
+    throw new UsageError(
+      `invalid election-timeout ${JSON.stringify(text)}: must be min-max in milliseconds, such as 500-1000`,
+    );
   }
   if (/^\d{1,15}$/.test(text)) return [setting, Number(text)];
-  throw new UsageError(`${setting} is ${JSON.stringify(text)}: give a whole number`);
+  throw new UsageError(`invalid ${setting} ${JSON.stringify(text)}: must be a whole number`);
 }

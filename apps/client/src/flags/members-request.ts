@@ -24,7 +24,8 @@ export const membersUsage: string =
 export function readMembers(words: readonly string[]): MembersRequest {
   const [action, ...rest] = words;
   if (action === undefined || action === 'list') {
-    if (rest.length > 0) throw new UsageError(`members list has no use for ${JSON.stringify(rest[0])}: leave it out`);
+    if (rest.length > 0)
+      throw new UsageError(`unexpected argument ${JSON.stringify(rest[0])}; members list takes no arguments`);
     return { action: 'list' };
   }
   if (action === 'plan') return { action: 'change', dryRun: true, change: readChange(rest) };
@@ -34,7 +35,7 @@ export function readMembers(words: readonly string[]): MembersRequest {
 function readChange([action, ...words]: readonly string[]): MembershipChange {
   if (action === undefined) throw new UsageError(`plan needs a change: ${membersUsage}`);
   if (!changes.some((change) => change === action)) {
-    throw new UsageError(`unknown: members ${action}; there are ${membersUsage}`);
+    throw new UsageError(`unknown command: members ${action}; usage: ${membersUsage}`);
   }
   const members = words.flatMap(splitList);
   if (action === 'replace') return readReplacement(members);
@@ -45,7 +46,7 @@ function readChange([action, ...words]: readonly string[]): MembershipChange {
   const ids = named.map(({ id }) => id);
   checkUnique(ids);
   const address = findDuplicate(named.map((member) => member.address.toLowerCase()));
-  if (address !== undefined) throw new UsageError(`${address} is named twice: give each node an address of its own`);
+  if (address !== undefined) throw new UsageError(`${address} is listed twice; each node needs a unique address`);
   const addresses = Object.fromEntries(named.map(({ id, address }) => [id, address]));
   if (action === 'move') return { addresses };
   return action === 'add' ? { add: ids, addresses } : { learners: ids, addresses };
@@ -59,7 +60,7 @@ function readReplacement(members: readonly string[]): MembershipChange {
   const { id, address } = parseMember(replacement);
   if (id === old) {
     throw new UsageError(
-      `node ${old} cannot take its own place: give the new node an id that was never used, or members move ${old}=HOST:PORT`,
+      `cannot replace node ${old} with itself; give the new node an unused ID, or run members move ${old}=HOST:PORT`,
     );
   }
   return { add: [id], remove: readIds([old]), addresses: { [id]: address } };
@@ -67,12 +68,12 @@ function readReplacement(members: readonly string[]): MembershipChange {
 
 function readIds(members: readonly string[]): readonly string[] {
   checkUnique(members);
-  const strange = members.find((text) => text.includes('='));
-  if (strange === undefined) return members.map((text) => checkName(text, 'members'));
-  throw new UsageError(`${JSON.stringify(strange)} is no id of a node: give the id alone, such as 4`);
+  const invalid = members.find((text) => text.includes('='));
+  if (invalid === undefined) return members.map((text) => checkName(text, 'members'));
+  throw new UsageError(`invalid node ID ${JSON.stringify(invalid)}: pass only the ID, such as 4`);
 }
 
 function checkUnique(ids: readonly string[]): void {
   const twice = findDuplicate(ids);
-  if (twice !== undefined) throw new UsageError(`${twice} is named twice: name each member once`);
+  if (twice !== undefined) throw new UsageError(`member ${twice} is listed twice`);
 }

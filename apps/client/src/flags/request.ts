@@ -41,7 +41,7 @@ export type Request =
   | ({ readonly command: 'configure' } & ConfigureRequest)
   | ({ readonly command: 'bench' } & BenchRequest);
 
-/** The value, or the file that has it; `-` is stdin. */
+/** The value, or the file that contains it; `-` is stdin. */
 export type ValueSource = { readonly bytes: Uint8Array } | { readonly file: string };
 
 /** The condition of a compare-and-set. */

@@ -12,7 +12,9 @@ export function readToken(file: NamedFile | undefined, env: Environment): string
   const text = file === undefined ? env['RAFT_TOKEN'] : readFile(file.path, name);
   const token = text === undefined ? undefined : plainValue(text);
   if (token === undefined || isToken(token)) return token;
-  throw new UsageError(`${name} holds no token: it is one word, as ${startCommand('raft-server token')} prints it`);
+  throw new UsageError(
+    `${name} does not contain a valid token: expected one word, as printed by ${startCommand('raft-server token')}`,
+  );
 }
 
 function readFile(file: string, name: string): string {
@@ -21,8 +23,7 @@ function readFile(file: string, name: string): string {
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const { code } = error as NodeJS.ErrnoException;
-    const reason =
-      code === 'ENOENT' ? 'names a file that does not exist' : `names a file that cannot be read (${code})`;
-    throw new UsageError(`${name} ${reason}: give the name of the file that holds the token`);
+    const reason = code === 'ENOENT' ? 'file does not exist' : `cannot read the file (${code})`;
+    throw new UsageError(`${name}: ${reason}; pass the name of the file that contains the token`);
   }
 }

@@ -16,9 +16,7 @@ export const exitCodes = {
   output: 6,
 } as const;
 
-/**
- * The request was answered but not fulfilled: the condition of a compare-and-set did not hold, or the key is absent.
- */
+/** The request completed but had no effect, for example because a compare-and-set failed or the key does not exist. */
 export class NotDoneError extends Error {
   override readonly name = 'NotDoneError';
   readonly exitCode: number;
@@ -29,7 +27,7 @@ export class NotDoneError extends Error {
   }
 }
 
-/** Undefined for an unexpected error. */
+/** Returns undefined for an unexpected error. */
 export function exitCodeOf(error: unknown): number | undefined {
   if (error instanceof NotDoneError) return error.exitCode;
   if (error instanceof UsageError) return exitCodes.usage;

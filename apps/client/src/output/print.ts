@@ -14,7 +14,7 @@ export function jsonOf(
   return { key: toBase64(parts.key), ...(parts.value ? { value: toBase64(parts.value) } : {}), encoding: 'base64' };
 }
 
-/** Returns the bytes of a value and a line feed, for a program or a file, or the value in base64. */
+/** Returns a value, as raw bytes or base64, followed by a line feed. */
 export function rawOf(value: Uint8Array, encoding: Encoding): Uint8Array {
   return Buffer.concat([encoding === 'base64' ? Buffer.from(toBase64(value)) : value, Buffer.from('\n')]);
 }
@@ -38,7 +38,7 @@ export function itemLine(item: { readonly key: Uint8Array; readonly value: Uint8
   return `${shown(item.key, encoding)}\t${shown(item.value, encoding)}`;
 }
 
-/** Formats left-aligned columns with two blanks between them. */
+/** Formats left-aligned columns separated by two spaces. */
 export function table(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows) row.forEach((cell, at) => void (widths[at] = Math.max(widths[at] ?? 0, cell.length)));

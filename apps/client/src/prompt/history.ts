@@ -11,7 +11,7 @@ export function readHistory(): string[] {
   try {
     return readFileSync(file(), 'utf8').split('\n').filter(Boolean).toReversed();
   } catch {
-    // There is none yet, or no home directory.
+    // The history file or the home directory does not exist.
     return [];
   }
 }

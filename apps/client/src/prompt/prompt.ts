@@ -22,7 +22,7 @@ const help = [
 export async function runPrompt(context: ProgramContext): Promise<number> {
   const unknown = describeUnknownVariables(context.env);
   if (unknown !== undefined) context.stderr(`raft-client: ${unknown}\n`);
-  // Otherwise each command would name them again.
+  // Remove the unknown variables, so that each command does not warn about them again.
   const known = Object.entries(context.env).filter(([name, value]) => !describeUnknownVariables({ [name]: value }));
   const env = Object.fromEntries(known);
   const connections = new Connections();
@@ -45,7 +45,7 @@ export async function runPrompt(context: ProgramContext): Promise<number> {
     terminal.write(null, { ctrl: true, name: 'e' });
     terminal.write(null, { ctrl: true, name: 'u' });
   });
-  // Ctrl-D leaves the cursor behind the prompt.
+  // Ctrl-D leaves the cursor on the prompt line, so a newline is printed on exit.
   let isEnded = true;
   terminal.prompt();
   for await (const line of terminal) {
@@ -80,7 +80,7 @@ async function run(line: string, connections: Connections, context: ProgramConte
     if (words.length === 0) return;
     if (words.join(' ').toLowerCase() === 'help') return await context.stdout(help);
     if (/(^import|value.file[= ]) ?-( |$)/i.test(words.join(' '))) {
-      throw new UsageError('stdin is this prompt: give the name of a file instead of -');
+      throw new UsageError('cannot read from stdin at the prompt; pass a file name instead of -');
     }
     // The servers may be gone, so make the next command rediscover them.
     if ((await runLine(words, context, connections)) === exitCodes.failed) await connections.close();
@@ -90,7 +90,7 @@ async function run(line: string, connections: Connections, context: ProgramConte
   }
 }
 
-/** Completes the last word: a command, what it takes, or a flag. */
+/** Completes the last word: a command, a subcommand or a flag. */
 function complete(line: string): [matches: string[], word: string] {
   const words = line.trimStart().split(/\s+/);
   const word = words.at(-1) ?? '';

@@ -21,6 +21,6 @@ export function splitWords(line: string): string[] {
       word = undefined;
     }
   }
-  if (quote !== undefined) throw new UsageError(`the text after ${quote} has no end: close it with another ${quote}`);
+  if (quote !== undefined) throw new UsageError(`unterminated quote: missing closing ${quote}`);
   return word === undefined ? words : [...words, word];
 }

@@ -1,4 +1,4 @@
-# Machines are drained one by one: two of three nodes are a majority.
+# Drain one machine at a time, so that two of the three nodes keep a quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

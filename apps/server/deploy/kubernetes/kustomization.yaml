@@ -1,4 +1,4 @@
-# Three nodes as a StatefulSet. docs/kubernetes.md says how to make the secrets, and what to do later.
+# Three nodes as a StatefulSet. See docs/kubernetes.md for how to create the secrets and operate the cluster.
 #   kubectl apply -k apps/server/deploy/kubernetes
 resources:
   - service.yaml
@@ -25,5 +25,5 @@ secretGenerator:
       - secrets/admin.token
 
 generatorOptions:
-  # The servers read new certificates and tokens by themselves: a new name would restart them.
+  # The servers reload certificates and tokens automatically. A new secret name would restart them unnecessarily.
   disableNameSuffixHash: true

@@ -1,5 +1,5 @@
-# After a majority was lost for ever: makes the data of one node, here raft-2, the start of a new cluster. It is no part
-# of the kustomization: docs/kubernetes.md says when to use it.
+# Starts a new cluster from the data of one node (here raft-2) after a majority is permanently lost. This job is not
+# part of the kustomization; docs/kubernetes.md explains when to use it.
 apiVersion: batch/v1
 kind: Job
 metadata:

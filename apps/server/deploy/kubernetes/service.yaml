@@ -1,4 +1,4 @@
-# Gives each node a name of its own, such as raft-0.raft, also before it is ready: the nodes need each other for that.
+# Gives each node a DNS name, such as raft-0.raft, even before it is ready: nodes must reach each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -6,7 +6,7 @@ metadata:
 spec:
   serviceName: raft
   replicas: 3
-  # A new cluster begins once all nodes are up.
+  # Start the pods in parallel, because a new cluster bootstraps only when all of its nodes are up.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   selector:
@@ -15,9 +15,9 @@ spec:
     metadata:
       labels: { app: raft }
     spec:
-      # The server transfers its leadership and closes its log within 8 seconds.
+      # The server transfers leadership and closes its log within 8 seconds.
       terminationGracePeriodSeconds: 20
-      # Variables of services would look like flags of the server.
+      # The RAFT_* variables that Kubernetes injects for services would be mistaken for server flags.
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext:
@@ -36,7 +36,7 @@ spec:
       containers:
         - name: raft
           image: raft-server
-          # raft-client finds the cluster by the same variables: kubectl exec raft-0 -- raft-client status
+          # raft-client uses the same variables to find the cluster: kubectl exec raft-0 -- raft-client status
           env:
             - name: RAFT_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -69,7 +69,7 @@ spec:
               containerPort: 7600
             - name: http
               containerPort: 7700
-          # To read a large log takes time after a start.
+          # Reading a large log at startup can take a while.
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2

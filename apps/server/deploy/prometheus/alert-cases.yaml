@@ -1,7 +1,7 @@
 rule_files: [alerts.yaml]
 evaluation_interval: 15s
 tests:
-  - name: a quiet cluster raises none
+  - name: a healthy cluster fires no alerts
     interval: 15s
     input_series:
       - { series: 'up{job="raft", instance="a"}', values: '1x100' }
@@ -14,7 +14,7 @@ tests:
       - { series: 'raft_snapshot_failures_total{job="raft", instance="a"}', values: '0x100' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 20m, exp_samples: [] }
-  - name: every fault raises its own
+  - name: each fault fires its alert
     interval: 15s
     input_series:
       - { series: 'up{job="raft", instance="a"}', values: '1x100' }

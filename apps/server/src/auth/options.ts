@@ -55,7 +55,7 @@ function readClusterToken(
 ): AuthOptions['clusterToken'] {
   if (file === undefined && variable === undefined) {
     if (!optional) return undefined;
-    throw new UsageError('--cluster-token-optional needs the token that is introduced: add --cluster-token-file FILE');
+    throw new UsageError('--cluster-token-optional requires a cluster token; add --cluster-token-file FILE');
   }
   return (warn) => {
     const source = file === undefined ? 'RAFT_CLUSTER_TOKEN' : `${file.name} ${file.path}`;
@@ -66,7 +66,7 @@ function readClusterToken(
     // A second line is used during token rotation.
     const tokens = parseSecrets(content.text, source);
     if (tokens.length === 0) {
-      throw new UsageError(`${source} is empty: put a long random text there, the same for all nodes`);
+      throw new UsageError(`${source} is empty: it must contain a long random secret that is the same on all nodes`);
     }
     const risk = describeUpgradeRisk(content, tokens);
     if (risk !== undefined) warn?.(`${source} ${risk}; see "Cluster token files" in docs/upgrading.md`);
@@ -75,8 +75,8 @@ function readClusterToken(
 }
 
 /**
- * Earlier versions read the file as UTF-8, accept every line as a secret, and connect with the first. Where that gives
- * a different secret, they and this node reject each other, and the rejection alone does not tell the operator why.
+ * Earlier versions read the file as UTF-8, accept every line as a secret, and connect with the first one. If that yields
+ * a different secret, old and new nodes reject each other, and the rejection alone does not tell the operator why.
  */
 function describeUpgradeRisk({ text, encoding }: TextFile, tokens: readonly string[]): string | undefined {
   if (encoding !== 'utf-8') return 'is UTF-16, from which earlier versions read a different secret';
@@ -98,7 +98,7 @@ export interface Exposure extends Pick<
   readonly needsTls: boolean;
 }
 
-const trustedNetwork = 'keep the port on a network that you trust and say so with --insecure';
+const trustedNetwork = 'keep the port on a trusted network and pass --insecure';
 
 /** Returns a warning if unauthenticated clients can use the port, or undefined. */
 export function describeExposure({ listen, needsTls, insecure, ...given }: Exposure): string | undefined {
@@ -109,15 +109,15 @@ export function describeExposure({ listen, needsTls, insecure, ...given }: Expos
   if (hasTokens && hasClusterToken) return undefined;
   const missing = [...(hasTokens ? [] : ['--auth-tokens']), ...(hasClusterToken ? [] : ['--cluster-token-file'])];
   const what = hasTokens
-    ? 'connect as a peer, and so change everything'
+    ? 'connect as a peer and gain full control'
     : hasClusterToken
       ? 'read, write and remove members'
       : 'read, write, remove members and connect as a peer';
   const remedy = given.clusterTokenOptional
-    ? `${hasTokens ? 'Leave' : 'Add --auth-tokens and leave'} out --cluster-token-optional once all nodes have the token`
-    : 'Add them';
+    ? `${hasTokens ? 'Remove' : 'Add --auth-tokens and remove'} --cluster-token-optional once all nodes have the token`
+    : 'Add the missing flags';
   return (
-    `ANYONE who reaches ${listen} can ${what}: it demands neither TLS nor ${missing.join(' nor ')}. ` +
+    `ANYONE who can reach ${listen} can ${what}: it is not protected by TLS or ${missing.join(' or ')}. ` +
     `${remedy}, or ${trustedNetwork}`
   );
 }
@@ -129,7 +129,7 @@ export function describeHttpExposure({
   insecure,
 }: Pick<AuthOptions, 'authTokens' | 'insecure'> & { readonly http: string | undefined }): string | undefined {
   if (http === undefined || authTokens !== undefined || insecure || isLoopback(http)) return undefined;
-  return `ANYONE who reaches --http ${http} can read the state of the cluster. Add --auth-tokens, or ${trustedNetwork}`;
+  return `ANYONE who can reach --http ${http} can read the cluster status. Add --auth-tokens, or ${trustedNetwork}`;
 }
 
 function isLoopback(address: string): boolean {

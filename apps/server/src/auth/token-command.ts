@@ -38,7 +38,7 @@ export function readTokenOptions(line: CommandLine): TokenOptions {
   };
 }
 
-/** Makes a token and returns what to print. Throws {@link UsageError}. */
+/** Creates a token and returns the text to print. Throws {@link UsageError}. */
 export async function runToken({ name, role, addTo }: TokenOptions): Promise<string> {
   const token = makeToken();
   const line = tokenLine(name, role, token);
@@ -52,7 +52,7 @@ export async function runToken({ name, role, addTo }: TokenOptions): Promise<str
     await writeFile(file, encoding === 'utf-16be' ? bytes.swap16() : bytes, { flag: 'a', mode: 0o600 });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw new UsageError(`${flag} ${file} cannot be written (${code}): name another file`);
+    throw new UsageError(`cannot write ${flag} ${file} (${code}); choose another file`);
   }
   return token;
 }

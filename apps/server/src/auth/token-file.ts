@@ -10,7 +10,7 @@ import { parseTokens, TokenTable } from './tokens.js';
 
 export interface TokenFile {
   readonly tokens: KvTokens;
-  /** Checks the file for a change, as a timer does every second. */
+  /** Reloads the file if it has changed. A timer calls this every second. */
   poll(): Promise<void>;
   close(): void;
 }
@@ -18,7 +18,7 @@ export interface TokenFile {
 /** Polling interval. Polling also detects a retargeted symlink, which is how Kubernetes updates secrets. */
 const pollMs = 1000;
 
-/** Reads the file of `--auth-tokens`, and again whenever it changes. Throws {@link UsageError}. */
+/** Loads the `--auth-tokens` file and reloads it whenever it changes. Throws {@link UsageError}. */
 export async function openTokenFile(path: string, logger: Logger): Promise<TokenFile> {
   const table = new TokenTable();
   const source = `--auth-tokens ${path}`;
@@ -31,7 +31,8 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
   let seen = version;
   /** The failure already logged for the current version of the file. */
   let failure: string | undefined;
-  if (load() === 0) throw new UsageError(`${source} has no token: make one with ${startCommand('raft-server')} token`);
+  if (load() === 0)
+    throw new UsageError(`${source} contains no tokens; create one with ${startCommand('raft-server')} token`);
   const poll = async (): Promise<void> => {
     const found = await versionOf(path);
     // A file that is rewritten in place is empty or incomplete for a moment, which must not revoke a token.
@@ -42,13 +43,13 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
     try {
       const tokens = load();
       version = found;
-      if (tokens > 0) logger('info', `read ${path} again`, { tokens });
-      else logger('warn', `${source} has no token any more: every client is rejected`);
+      if (tokens > 0) logger('info', `reloaded ${path}`, { tokens });
+      else logger('warn', `${source} no longer contains any tokens: all clients will be rejected`);
     } catch (error) {
       // Keep the old tokens, so that an invalid file does not lock everyone out. Retry on the next poll, because a fix
       // with chmod does not change the file's version.
       const reason = error instanceof Error ? error.message : String(error);
-      if (reason !== failure) logger('error', `${reason}; the tokens from before stay valid`);
+      if (reason !== failure) logger('error', `${reason}; keeping the previous tokens`);
       failure = reason;
     }
   };
@@ -74,9 +75,9 @@ export function readSecretFile(path: string, flag: string): TextFile {
   } catch (error) {
     if (error instanceof UsageError) throw error;
     if (!existsSync(path)) {
-      throw new UsageError(`${flag} names a file that does not exist: give the name of a file, not the secret itself`);
+      throw new UsageError(`${flag}: file does not exist; pass a file name, not the secret itself`);
     }
     const { code } = error as NodeJS.ErrnoException;
-    throw new UsageError(`${flag} ${path} cannot be read (${code}): give a file that this user may read`);
+    throw new UsageError(`cannot read ${flag} ${path} (${code}); check the file's permissions`);
   }
 }

@@ -5,7 +5,7 @@ import { UsageError } from '../usage-error.js';
 
 export const roles: readonly KvRole[] = ['read', 'write', 'admin'];
 
-/** More tokens make each look-up slow. */
+/** Limits the cost of a lookup, which compares against every token. */
 const maxTokens = 1000;
 
 /** Generates a token with 192 random bits. The prefix makes it recognizable to people and secret scanners. */
@@ -14,8 +14,8 @@ export function makeToken(): string {
 }
 
 /**
- * Returns the line for a token in the file of `--auth-tokens`. A plain hash is enough: a slow one protects passwords,
- * which can be guessed, and 192 random bits cannot be.
+ * Returns a token's line for the `--auth-tokens` file. A fast hash is sufficient: slow hashes protect guessable
+ * passwords, and 192 random bits cannot be guessed.
  */
 export function tokenLine(name: string, role: KvRole, token: string): string {
   return `${name} ${role} ${hashOf(token).toString('hex')}`;
@@ -38,12 +38,12 @@ export function parseTokens(text: string, source: string): readonly Entry[] {
     if (name === undefined || name === '') continue;
     const known = roles.find((one) => one === role);
     if (known === undefined || !/^[0-9a-f]{64}$/i.test(hash ?? '') || more.length > 0) {
-      const wanted = `"name role hash", as \`${startCommand('raft-server')} token --name NAME --role read|write|admin\` prints it`;
-      throw new UsageError(`${source}: line ${at + 1} is not ${wanted}`);
+      const wanted = `"name role hash", as printed by \`${startCommand('raft-server')} token --name NAME --role read|write|admin\``;
+      throw new UsageError(`${source}: line ${at + 1} is invalid: expected ${wanted}`);
     }
     entries.push({ name, role: known, hash: Buffer.from(hash!, 'hex') });
   }
-  if (entries.length > maxTokens) throw new UsageError(`${source} has more than ${maxTokens} tokens: remove some`);
+  if (entries.length > maxTokens) throw new UsageError(`${source} has too many tokens (the limit is ${maxTokens})`);
   return entries;
 }
 

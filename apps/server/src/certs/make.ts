@@ -23,12 +23,12 @@ interface Pair {
   readonly key: string;
 }
 
-const authorityName = 'raft test authority';
-const authorityDays = 3650;
+const caName = 'raft test authority';
+const caDays = 3650;
 /** Added to every node certificate, so that local clients can connect. */
 const localNames = ['localhost', '127.0.0.1', '::1'];
 
-export const authorityFile = 'ca.pem';
+export const caFile = 'ca.pem';
 
 export function pairOf(directory: string, name: string): Pair {
   return { cert: join(directory, `${name}.pem`), key: join(directory, `${name}.key`) };
@@ -40,7 +40,7 @@ export function pairOf(directory: string, name: string): Pair {
  */
 export async function makeCertificates({ directory, nodes, clients, days }: CertificatesOptions): Promise<string[]> {
   await makeDirectory(directory).catch((error: NodeJS.ErrnoException) => {
-    throw new UsageError(`${directory} cannot be made (${error.code}): choose another directory`);
+    throw new UsageError(`cannot create ${directory} (${error.code}); choose another directory`);
   });
   const requests: (CertificateRequest & { readonly file: string })[] = [
     ...[...nodes].map(([id, host]) => ({
@@ -52,17 +52,17 @@ export async function makeCertificates({ directory, nodes, clients, days }: Cert
     })),
     ...clients.map((commonName) => ({ file: commonName, kind: 'client' as const, commonName, days })),
   ];
-  const authority = pairOf(directory, 'ca');
-  const lines = [await provide(authority, { kind: 'ca', commonName: authorityName, days: authorityDays })];
-  const issuer = await readIssuer(authority);
+  const ca = pairOf(directory, 'ca');
+  const lines = [await provide(ca, { kind: 'ca', commonName: caName, days: caDays })];
+  const issuer = await readIssuer(ca);
   for (const request of requests) lines.push(await provide(pairOf(directory, request.file), request, issuer));
   return lines;
 }
 
 /** Creates a certificate unless it already exists. */
 async function provide({ cert, key }: Pair, request: CertificateRequest, issuer?: Issuer): Promise<string> {
-  const isThere = existsSync(cert) && existsSync(key);
-  if (!isThere) {
+  const alreadyExists = existsSync(cert) && existsSync(key);
+  if (!alreadyExists) {
     const issued = issue(request, issuer);
     await writeNew(key, issued.key, 0o600);
     await writeNew(cert, issued.cert, 0o644);
@@ -72,28 +72,34 @@ async function provide({ cert, key }: Pair, request: CertificateRequest, issuer?
     (isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name)) !== undefined;
   const missing = request.names?.find((name) => !localNames.includes(name) && !isNamed(name));
   if (missing !== undefined) {
-    throw new UsageError(`${cert} is there and does not name ${missing}: move it and ${key} away to get new ones`);
+    throw new UsageError(
+      `${cert} already exists and is not valid for ${missing}; remove it and ${key} to generate new ones`,
+    );
   }
   if (Date.parse(certificate.validTo) < Date.now()) {
-    throw new UsageError(`${cert} expired on ${certificate.validTo}: move it and ${key} away to get new ones`);
+    throw new UsageError(`${cert} expired on ${certificate.validTo}; remove it and ${key} to generate new ones`);
   }
-  const what = { ca: 'authority', node: `node ${request.commonName}`, client: 'client' }[request.kind];
+  const what = { ca: 'CA', node: `node ${request.commonName}`, client: 'client' }[request.kind];
   const until = new Date(certificate.validTo).toISOString().slice(0, 10);
-  return `${isThere ? 'kept' : 'made'} ${cert}, ${key}: ${what}, valid until ${until}`;
+  return `${alreadyExists ? 'kept' : 'created'} ${cert}, ${key}: ${what}, valid until ${until}`;
 }
 
 async function writeNew(file: string, text: string, mode: number): Promise<void> {
   await writeFile(file, text, { flag: 'wx', mode }).catch((error: NodeJS.ErrnoException) => {
     const what =
-      error.code === 'EEXIST' ? 'is there already, without its other half' : `cannot be written (${error.code})`;
-    throw new UsageError(`${file} ${what}: move it away, or choose another directory`);
+      error.code === 'EEXIST'
+        ? 'already exists without its matching key or certificate'
+        : `cannot be written (${error.code})`;
+    throw new UsageError(`${file} ${what}; remove it, or choose another directory`);
   });
 }
 
 async function readIssuer({ cert, key }: Pair): Promise<Issuer> {
   const { subject } = new X509Certificate(await readFile(cert));
-  if (subject !== `CN=${authorityName}`) {
-    throw new UsageError(`${cert} was not made here: use the tool that made it, or choose another directory`);
+  if (subject !== `CN=${caName}`) {
+    throw new UsageError(
+      `${cert} was not created by this command; use the tool that created it, or choose another directory`,
+    );
   }
-  return { commonName: authorityName, key: createPrivateKey(await readFile(key)) };
+  return { commonName: caName, key: createPrivateKey(await readFile(key)) };
 }

@@ -32,5 +32,7 @@ export function readCertificatesOptions(line: CommandLine): CertificatesOptions 
   const clients = names.split(',').map((name) => checkName(name.trim(), line.source(flags.clients)));
   const taken = clients.find((name) => name === 'ca' || name.startsWith('node-'));
   if (taken === undefined) return { directory: out, nodes, clients, days };
-  throw new UsageError(`${line.source(flags.clients)}: ${taken} is the name of another file: choose another one`);
+  throw new UsageError(
+    `${line.source(flags.clients)}: ${taken} is reserved for CA and node files; choose another name`,
+  );
 }

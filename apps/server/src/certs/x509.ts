@@ -48,17 +48,15 @@ export function issue(request: CertificateRequest, issuer?: Issuer): Issued {
 }
 
 function extensions({ kind, names = [] }: CertificateRequest, own: KeyObject, issuer: KeyObject): Buffer[] {
-  const isAuthority = kind === 'ca';
+  const isCa = kind === 'ca';
   const [serverAuth, clientAuth] = [oid('1.3.6.1.5.5.7.3.1'), oid('1.3.6.1.5.5.7.3.2')];
   return [
-    extension('2.5.29.19', true, sequence(...(isAuthority ? [yes] : []))),
+    extension('2.5.29.19', true, sequence(...(isCa ? [yes] : []))),
     // keyCertSign and cRLSign, or digitalSignature.
-    extension('2.5.29.15', true, der(0x03, Buffer.from(isAuthority ? [1, 0x06] : [7, 0x80]))),
+    extension('2.5.29.15', true, der(0x03, Buffer.from(isCa ? [1, 0x06] : [7, 0x80]))),
     extension('2.5.29.14', false, octets(keyId(own))),
     extension('2.5.29.35', false, sequence(der(0x80, keyId(issuer)))),
-    ...(isAuthority
-      ? []
-      : [extension('2.5.29.37', false, sequence(...(kind === 'node' ? [serverAuth] : []), clientAuth))]),
+    ...(isCa ? [] : [extension('2.5.29.37', false, sequence(...(kind === 'node' ? [serverAuth] : []), clientAuth))]),
     ...(names.length === 0 ? [] : [extension('2.5.29.17', false, sequence(...names.map(alternativeName)))]),
   ];
 }

@@ -1,10 +1,10 @@
 import { join, resolve } from 'node:path';
 import { openTlsFiles } from '@raft/cli';
-import { authorityFile, makeCertificates, pairOf } from '../certs/make.js';
+import { caFile, makeCertificates, pairOf } from '../certs/make.js';
 import type { ClusterOptions } from './options.js';
 import type { TlsFlagValues } from './state.js';
 
-/** The files of each node, and those for clients. */
+/** The TLS files for each node and for clients. */
 export interface ClusterCertificates {
   node(id: string): TlsFlagValues;
   readonly client: TlsFlagValues;
@@ -35,7 +35,7 @@ export async function certificatesFor({
   });
   const filesOf = (name: string): TlsFlagValues => {
     const { cert, key } = pairOf(folder, name);
-    return { 'tls-ca': join(folder, authorityFile), 'tls-cert': cert, 'tls-key': key };
+    return { 'tls-ca': join(folder, caFile), 'tls-cert': cert, 'tls-key': key };
   };
   return { node: (id) => filesOf(`node-${id}`), client: filesOf('client') };
 }

@@ -28,20 +28,22 @@ export function dataFolder({ nodes, basePort }: ClusterOptions): string {
 export async function layOut(options: ClusterOptions): Promise<ClusterState> {
   const { directory } = options;
   await makeDirectory(directory).catch((error: NodeJS.ErrnoException) => {
-    throw new UsageError(`--data ${directory} cannot be made (${error.code}): choose another`);
+    throw new UsageError(`cannot create --data ${directory} (${error.code}); choose another directory`);
   });
   const earlier = await readState(directory);
   if (earlier !== undefined && runningProcesses(earlier).length > 0) {
     const pids = runningProcesses(earlier).map(({ pid }) => pid);
     throw new UsageError(
-      `a cluster runs in ${directory} already (process ${pids.join(', ')}): stop it first, or choose another --data and --base-port`,
+      `a cluster is already running in ${directory} (process ${pids.join(', ')}); stop it first, or choose another --data and --base-port`,
     );
   }
   if (options.fresh) await wipe(directory, earlier !== undefined);
   const state = makeState(options);
   const busy = await busyAddresses(state.nodes.flatMap(({ address, http }) => [address, http]));
   if (busy.length > 0) {
-    throw new UsageError(`${busy.join(', ')} in use: stop what listens there, or choose another --base-port`);
+    throw new UsageError(
+      `${busy.join(', ')} already in use; stop the process that is listening there, or choose another --base-port`,
+    );
   }
   return state;
 }
@@ -60,13 +62,13 @@ function makeState({ nodes, basePort, transport, storage }: ClusterOptions): Clu
   };
 }
 
-/** Removes the files of a cluster and no others. */
+/** Removes only the files that a cluster creates. */
 async function wipe(directory: string, known: boolean): Promise<void> {
   const names = await readdir(directory);
-  const strange = names.filter((name) => !ownFile.test(name));
-  if (strange.length > 0 && !known) {
+  const unexpected = names.filter((name) => !ownFile.test(name));
+  if (unexpected.length > 0 && !known) {
     throw new UsageError(
-      `${directory} holds ${strange[0]} and no ${basename(stateFile(''))}: --fresh removes only a cluster's data`,
+      `refusing to clear ${directory}: it contains ${unexpected[0]} and no ${basename(stateFile(''))}, and --fresh only removes cluster data`,
     );
   }
   for (const name of names.filter((name) => ownFile.test(name))) {

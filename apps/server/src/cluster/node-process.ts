@@ -10,7 +10,7 @@ import { dataFolder } from './layout.js';
 import type { ClusterOptions } from './options.js';
 import type { ClusterState, NodeState, TlsFlagValues } from './state.js';
 
-/** Both programs are bundled into the same folder. */
+/** Both commands are bundled into the same directory. */
 const serverProgram = fileURLToPath(new URL('main.js', import.meta.url));
 const clusterProgram = fileURLToPath(new URL('cluster.js', import.meta.url));
 
@@ -29,7 +29,7 @@ export interface NodeProcess {
   setIsolated(isIsolated: boolean): void;
   /** Returns the entries that a leader most recently overwrote in this node's log. Foreground mode only. */
   dropped(): DroppedEntries | undefined;
-  /** Allows this process to end before the server. */
+  /** Allows this process to exit while the server keeps running. */
   release(): void;
 }
 

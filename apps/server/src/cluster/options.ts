@@ -18,7 +18,7 @@ const flags = {
   transport: { ...choice('transport', 'Transport', transportNames, { default: 'grpc' }), choices: ['grpc', 'tcp'] },
   storage: choice('storage', 'Storage backend', storageNames, { default: 'simplefile' }),
   directory: directory('data', "Directory of the nodes' data, logs and cluster.json", '.raft-cluster'),
-  fresh: toggle('fresh', 'Remove what an earlier cluster left in the directory'),
+  fresh: toggle('fresh', "Delete the previous cluster's data before starting"),
   basePort: integer('base-port', `Port of the first node on 127.0.0.1; status pages start ${httpPortOffset} higher`, {
     min: 1024,
     max: 65_400,
@@ -70,11 +70,11 @@ export interface ClusterOptions {
 export function readClusterOptions(line: CommandLine): ClusterOptions {
   const options = line.read(flags);
   if (!transports[options.transport].listens) {
-    throw new UsageError(`--transport ${options.transport} reaches no other process: use grpc or tcp`);
+    throw new UsageError(`--transport ${options.transport} cannot connect separate processes; use grpc or tcp`);
   }
   const files = readTlsFiles(line);
   if (line.get(tls) && files !== undefined) {
-    throw new UsageError(`${line.source(tls)} makes certificates, and ${files.ca.name} names some: give one of them`);
+    throw new UsageError(`${line.source(tls)} generates certificates and cannot be combined with ${files.ca.name}`);
   }
   return {
     ...options,

@@ -38,7 +38,7 @@ export async function servePage(
     },
     maxViewers(),
   );
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+  const handler = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://page');
     const foreign = foreignOrigin(request.headers, []);
     if (foreign !== undefined) return send(response, 403, { error: foreign });
@@ -48,18 +48,22 @@ export async function servePage(
     if (route === 'POST /node') {
       const action = nodeActions.find((name) => name === searchParams.get('action'));
       const isDone = action !== undefined && nodes.act(searchParams.get('id') ?? '', action);
-      return send(response, isDone ? 200 : 409, isDone ? { ok: true } : { error: 'this node cannot do that now' });
+      return send(
+        response,
+        isDone ? 200 : 409,
+        isDone ? { ok: true } : { error: "action not possible in the node's current state" },
+      );
     }
     if (route === 'POST /load') {
       const perSecond = loads.find((each) => String(each) === searchParams.get('writes'));
-      if (perSecond === undefined) return send(response, 400, { error: `writes is one of ${loads.join(', ')}` });
+      if (perSecond === undefined) return send(response, 400, { error: `writes must be one of ${loads.join(', ')}` });
       load.set(perSecond);
       return send(response, 200, { ok: true });
     }
-    send(response, 404, { error: 'there are GET / and /events, POST /node and /load' });
+    send(response, 404, { error: 'not found; the routes are GET /, GET /events, POST /node and POST /load' });
   };
-  const server = await openHttpServer(`127.0.0.1:${port}`, answer).catch(async (error: unknown) => {
-    if (error instanceof UsageError) return openHttpServer('127.0.0.1:0', answer);
+  const server = await openHttpServer(`127.0.0.1:${port}`, handler).catch(async (error: unknown) => {
+    if (error instanceof UsageError) return openHttpServer('127.0.0.1:0', handler);
     throw error;
   });
   const stopReloading = certificates?.watch(logger);

@@ -13,7 +13,7 @@ export interface Times {
   readonly readMs: number;
 }
 
-/** What the cluster has done since its start. */
+/** The results of the startup checks. */
 export interface Started {
   readonly reports: readonly StatusReport[];
   readonly times: Times;
@@ -38,11 +38,11 @@ export function describeCluster(
   ]);
   const storage = options.durable
     ? `${layout.storage} in ${join(options.directory, dataFolder(options))}`
-    : `${layout.storage}, lost when they stop`;
+    : `${layout.storage} (data is lost on shutdown)`;
   return [
     `${layout.nodes.length} ${layout.nodes.length === 1 ? 'node' : 'nodes'}, transport ${layout.transport}${layout.tls ? ' with TLS' : ''}, storage ${storage}`,
     ...alignColumns(rows),
-    `node ${leaderId} leads in term ${reports[0]?.term}; a key was written in ${ms(times.writeMs)} and read in ${ms(times.readMs)}`,
+    `node ${leaderId} is the leader in term ${reports[0]?.term}; a test key was written in ${ms(times.writeMs)} and read in ${ms(times.readMs)}`,
     `look: http://${page}`,
     ...hints(layout, options),
   ];
@@ -53,7 +53,7 @@ function hints(layout: ClusterState, options: ClusterOptions): string[] {
   const start = { env: process.env, file: process.argv[1] ?? '', directory: process.cwd() };
   const client = commandFor('raft-client', start);
   const stop = commandFor('raft-cluster stop', start);
-  // Both programs find a cluster in the default directory without flags.
+  // Both commands find a cluster in the default directory without flags.
   const isDefault = options.directory === resolve('.raft-cluster');
   const peers = layout.nodes.map(({ address }) => address).join(',');
   const where = isDefault

@@ -15,10 +15,10 @@ import { withoutProcesses, writeState } from './state.js';
 import type { ClusterState } from './state.js';
 import { stopTimeoutMs } from './stop.js';
 
-/** Milliseconds from the first process to a leader that all nodes agree on. */
+/** Time limit from spawning the first process until all nodes agree on a leader. */
 const leaderTimeoutMs = 30_000;
 
-/** Resolves when the line is written, or cannot be. */
+/** Resolves when the line has been written or the write has failed. */
 export type Print = (line: string) => Promise<void>;
 
 /**
@@ -43,12 +43,12 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
   const nodes = new NodeProcesses({
     start: (node) => startNode(node, layout, options, certificates?.node(node.id)),
     onRestart: ({ node, identity }) => {
-      void print(`node ${node.id} starts again (process ${identity.pid})`);
-      save().catch((error: unknown) => void print(`cluster.json cannot be written: ${String(error)}`));
+      void print(`node ${node.id} restarted (process ${identity.pid})`);
+      save().catch((error: unknown) => void print(`cannot write cluster.json: ${String(error)}`));
     },
     onEnd({ node, identity, logFile }, how) {
       if (!isUp || stop.aborted) return;
-      void print(`node ${node.id} (process ${identity.pid}) ended with ${how}: see ${logFile}`);
+      void print(`node ${node.id} (process ${identity.pid}) exited with ${how}; see ${logFile}`);
     },
     onAllEnded: () => allEnded.abort(),
   });
@@ -62,7 +62,7 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
   try {
     for (const node of layout.nodes) nodes.start(node);
     await save();
-    const started = await Promise.race([bringUp(layout, nodes, cancelled), firstDeath(nodes.all), aborted(stop)]);
+    const started = await Promise.race([bringUp(layout, nodes, cancelled), firstExit(nodes.all), aborted(stop)]);
     if (started !== undefined) {
       isUp = true;
       if (!options.detach) {
@@ -76,7 +76,7 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
     }
     if (options.detach && !stop.aborted) return void nodes.all.forEach((node) => node.release());
     await Promise.race([aborted(allEnded.signal), aborted(stop)]);
-    if (!stop.aborted) throw new ClusterError('every node has ended');
+    if (!stop.aborted) throw new ClusterError('all nodes have exited');
   } catch (error) {
     failed.abort();
     await stopAll();
@@ -109,16 +109,16 @@ async function bringUp(
   if (cancelled.aborted) return undefined;
   if (reports === undefined) {
     throw new ClusterError(
-      `no leader within ${leaderTimeoutMs / 1000} s: see ${nodes.all.map(({ logFile }) => logFile).join(', ')}`,
+      `no leader was elected within ${leaderTimeoutMs / 1000} s; see ${nodes.all.map(({ logFile }) => logFile).join(', ')}`,
     );
   }
   return { reports, times: await writeAndRead(layout) };
 }
 
-/** Rejects if a node ends before the cluster is up. */
-async function firstDeath(nodes: readonly NodeProcess[]): Promise<never> {
+/** Rejects if a node exits before the cluster is up. */
+async function firstExit(nodes: readonly NodeProcess[]): Promise<never> {
   const { node, how, logFile } = await Promise.race(nodes.map(async (one) => ({ ...one, how: await one.ended })));
-  throw new ClusterError(`node ${node.id} ended with ${how}: ${lastLine(logFile) || `see ${logFile}`}`);
+  throw new ClusterError(`node ${node.id} exited with ${how}: ${lastLine(logFile) || `see ${logFile}`}`);
 }
 
 async function aborted(signal: AbortSignal): Promise<void> {

@@ -35,7 +35,7 @@ export function stateFile(directory: string): string {
   return join(directory, 'cluster.json');
 }
 
-/** Undefined if there is no file. Throws {@link UsageError} for an invalid one. */
+/** Returns undefined if the file does not exist. Throws {@link UsageError} if it is invalid. */
 export async function readState(directory: string): Promise<ClusterState | undefined> {
   const file = stateFile(directory);
   let text: string;
@@ -44,7 +44,7 @@ export async function readState(directory: string): Promise<ClusterState | undef
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') return undefined;
-    throw new UsageError(`${file} cannot be read (${code}): change its rights or choose another --data`);
+    throw new UsageError(`cannot read ${file} (${code}); fix its permissions, or choose another --data`);
   }
   try {
     const state = JSON.parse(text) as ClusterState;
@@ -52,7 +52,7 @@ export async function readState(directory: string): Promise<ClusterState | undef
   } catch {
     // Reported below, like other invalid content.
   }
-  throw new UsageError(`${file} is not a cluster's: choose another --data, or remove it`);
+  throw new UsageError(`${file} is not a valid cluster state file; remove it, or choose another --data`);
 }
 
 /** Replaces the file atomically, because other programs may read it at any time. */

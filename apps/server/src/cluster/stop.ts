@@ -6,7 +6,7 @@ import { readState, runningProcesses, withoutProcesses, writeState } from './sta
 /** Milliseconds after which a server that has not stopped is killed. */
 export const stopTimeoutMs = 12_000;
 
-/** Stops the processes of the cluster in this directory and no others. Returns a line about what it did. */
+/** Stops only the processes of the cluster in this directory. Returns a one-line summary. */
 export async function stopCluster(directory: string): Promise<string> {
   const state = await readState(directory);
   if (state === undefined) return `no cluster was started in ${directory}`;
@@ -19,10 +19,12 @@ export async function stopCluster(directory: string): Promise<string> {
   const killed = await stopProcesses(nodes);
   const now = (await readState(directory)) ?? state;
   await writeState(directory, withoutProcesses(now));
-  if (nodes.length === 0 && supervisor === undefined) return `no cluster runs in ${directory}`;
+  if (nodes.length === 0 && supervisor === undefined) return `no cluster is running in ${directory}`;
   const forced =
-    killed.length === 0 ? '' : `; killed, since they did not stop: ${killed.map(({ pid }) => pid).join(', ')}`;
-  return `the cluster in ${directory} is stopped${forced}`;
+    killed.length === 0
+      ? ''
+      : `; killed processes that did not stop in time: ${killed.map(({ pid }) => pid).join(', ')}`;
+  return `stopped the cluster in ${directory}${forced}`;
 }
 
 /** Sends SIGTERM, waits, and kills any remaining processes. Returns the processes that had to be killed. */

@@ -14,7 +14,7 @@ import { delegate } from './delegate.js';
  */
 export async function runSupervisedNode(args: readonly string[]): Promise<never> {
   const values = await readFlags(program, args, {}, version);
-  if (typeof values === 'string') throw new UsageError('a node needs the flags of a server');
+  if (typeof values === 'string') throw new UsageError('a supervised node requires raft-server flags');
   const options = readOptions(values);
   const { transport, storage } = options;
   let isIsolated = false;

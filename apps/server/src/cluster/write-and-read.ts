@@ -21,12 +21,11 @@ export async function writeAndRead(layout: ClusterState): Promise<Times> {
     const written = performance.now();
     const found = await client.get(key);
     const read = performance.now();
-    if (Buffer.from(found?.value ?? []).toString() !== text) throw new ClusterError('a key was written and not found');
+    if (Buffer.from(found?.value ?? []).toString() !== text)
+      throw new ClusterError('the test key was written but could not be read back');
     return { writeMs: written - started, readMs: read - written };
   } catch (error) {
-    throw error instanceof RaftError
-      ? new ClusterError(`a key could not be written and read: ${error.message}`)
-      : error;
+    throw error instanceof RaftError ? new ClusterError(`cannot write and read a test key: ${error.message}`) : error;
   } finally {
     client.close();
   }

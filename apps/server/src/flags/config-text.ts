@@ -6,7 +6,7 @@ import { UsageError } from '../usage-error.js';
 const maxTokens = 5000;
 const maxDepth = 16;
 
-/** Reads the text of a file for `--config`, which may set the flags in `names`. Throws {@link UsageError}. */
+/** Parses a `--config` file, which may set the flags in `names`. Throws {@link UsageError}. */
 export function parseConfig(text: string, source: string, names: readonly string[]): ReadonlyMap<string, string> {
   checkSize(text, source);
   let content: unknown;
@@ -16,18 +16,18 @@ export function parseConfig(text: string, source: string, names: readonly string
     content = parse(text, { schema: 'failsafe', prettyErrors: true, logLevel: 'error' });
   } catch (error) {
     const [reason] = (error as Error).message.split('\n');
-    throw new UsageError(`${source} is not YAML: ${reason}`);
+    throw new UsageError(`${source} is not valid YAML: ${reason}`);
   }
   if (content === null || content === '') return new Map();
   if (typeof content !== 'object' || Array.isArray(content)) {
-    throw new UsageError(`${source} has no flags: write lines such as "id: 1"`);
+    throw new UsageError(`${source} must map flag names to values, such as "id: 1"`);
   }
   return new Map(
     Object.entries(content).map(([name, value]) => {
       if (!names.includes(name)) {
         const meant = nearest(name, names);
-        const advice = meant === undefined ? 'leave it out' : `did you mean ${meant}?`;
-        throw new UsageError(`${source}: ${name} is unknown there: ${advice}`);
+        const advice = meant === undefined ? 'remove it' : `did you mean ${meant}?`;
+        throw new UsageError(`${source}: unknown option ${name}; ${advice}`);
       }
       return [name, textOf(value, `${source}: ${name}`)];
     }),
@@ -41,15 +41,18 @@ function checkSize(text: string, source: string): void {
   for (const token of new Lexer().lex(text)) {
     // The parser advances only while its output is consumed.
     Array.from(parser.next(token));
-    if (parser.stack.length > maxDepth) throw new UsageError(`${source} is too deep: write lines such as "id: 1"`);
-    if (++tokens > maxTokens) throw new UsageError(`${source} is too long: give long lists as one text, with commas`);
+    if (parser.stack.length > maxDepth)
+      throw new UsageError(`${source} is nested too deeply; use lines such as "id: 1"`);
+    if (++tokens > maxTokens)
+      throw new UsageError(`${source} is too long; write long lists as one comma-separated string`);
   }
 }
 
 function textOf(value: unknown, name: string): string {
   if (typeof value === 'string') return value;
   const parts = Object.entries(value ?? {}).map(([key, part]): string => {
-    if (typeof part !== 'string') throw new UsageError(`${name} is too deep: give a text, a list or a map of texts`);
+    if (typeof part !== 'string')
+      throw new UsageError(`${name} is nested too deeply: must be a string, or a list or map of strings`);
     return Array.isArray(value) ? part : `${key}=${part}`;
   });
   return parts.join(',');

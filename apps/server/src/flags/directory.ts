@@ -19,14 +19,14 @@ const data = directory('data', '');
 
 export interface SettledDirectory {
   readonly directory: string;
-  /** A remark for the person who chose the directory. */
+  /** A warning to show to the user. */
   readonly note: string | undefined;
 }
 
 /**
- * Chooses the directory of `--data`, or returns undefined without that flag. Earlier versions took the text literally,
- * with its quotes, line ending or `~`, so that directory is used if only it has data. Throws {@link UsageError} if both
- * have data, and for a path with a variable or `~user` that the shell has not expanded.
+ * Resolves the `--data` directory, or returns undefined without that flag. Earlier versions took the value literally,
+ * including quotes, a line ending or `~`, so the literal path is used if it is the only one with data. Throws
+ * {@link UsageError} if both paths have data, or if the path contains an unexpanded variable or `~user`.
  */
 export async function settleDirectory(
   line: CommandLine,
@@ -38,15 +38,15 @@ export async function settleDirectory(
     const [meant, odd] = [resolve(directory), JSON.stringify(resolve(literal))];
     if (await hasData(directory)) {
       throw new UsageError(
-        `${name}: there are data in ${meant} and also in ${odd}, the name to the letter: move away those that are out of date`,
+        `${name}: found data in both ${meant} and the literal path ${odd}; move the outdated directory away`,
       );
     }
-    const note = `${name} means ${meant}, but the data are in ${odd}, the name to the letter, and are used there: stop the server and move them`;
+    const note = `${name} resolves to ${meant}, but the data is in the literal path ${odd}, which is used instead; stop the server and move the data`;
     return { directory: literal, note };
   }
   const [, path, left] = /^(.*?(^~[^/]*|\$\w+|\$\{\w+\})[^/]*)/.exec(directory) ?? [];
   if (path !== undefined && !(await exists(path))) {
-    throw new UsageError(`${name}: nothing has replaced ${left} in ${directory}: write the directory in full`);
+    throw new UsageError(`${name}: ${left} was not expanded in ${directory}; use the full path`);
   }
   return { directory, note: undefined };
 }

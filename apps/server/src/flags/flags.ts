@@ -5,8 +5,8 @@ import { UsageError } from '../usage-error.js';
 import { configFlags, configurableFlags } from './config-file.js';
 
 /**
- * Reads the command line, the environment, and the file of `--config` if the program has that flag, in this order of
- * precedence. Returns a string if the user only asked to see that, such as the help. Throws {@link UsageError}.
+ * Reads flags from the command line, the environment and the `--config` file (if supported), in that order of
+ * precedence. Returns the text to print for requests such as `--help`. Throws {@link UsageError}.
  */
 export async function readFlags(
   program: Program,
@@ -30,6 +30,6 @@ function readConfig(path: string, source: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    throw new UsageError(`${source} cannot be read (${(error as NodeJS.ErrnoException).code})`);
+    throw new UsageError(`cannot read ${source} (${(error as NodeJS.ErrnoException).code})`);
   }
 }

@@ -14,13 +14,13 @@ export interface TlsOptions {
   readonly optional: boolean;
 }
 
-/** Undefined for a server without TLS. Throws {@link UsageError}. */
+/** Returns undefined for a server without TLS. Throws {@link UsageError}. */
 export function readTls(line: CommandLine): TlsOptions | undefined {
   const files = readTlsFiles(line);
   const optional = line.get(tlsOptional);
   if (files !== undefined) return { files, optional };
   if (!optional) return undefined;
-  throw new UsageError(`${line.source(tlsOptional)} needs certificates: add --tls-ca, --tls-cert and --tls-key`);
+  throw new UsageError(`${line.source(tlsOptional)} requires certificates; add --tls-ca, --tls-cert and --tls-key`);
 }
 
 /** Reads the files. Returns undefined for a server without TLS. Throws {@link UsageError}. */

@@ -34,7 +34,7 @@ type Server = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 export interface ComposeOptions extends ServerOptions {
   readonly version: string;
   readonly logger: Logger;
-  /** The node has stopped because of an error. */
+  /** Called when the node stops because of an error. */
   onFatal(error: RaftError): void;
 }
 
@@ -45,7 +45,7 @@ const minTokenLength = 16;
 const maxHistoryBytes = 64 * 1024 * 1024;
 
 /**
- * Composes one storage, one transport and one node, and starts them. Throws {@link UsageError} or {@link RaftError}.
+ * Creates and starts the storage backend, the transport and the node. Throws {@link UsageError} or {@link RaftError}.
  */
 export async function startServer(options: ComposeOptions): Promise<RunningServer> {
   const certificates = await openCertificates(options, options.logger);
@@ -57,7 +57,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   if (clusterToken?.tokens.some((token) => token.length < minTokenLength) === true) {
     logger(
       'warn',
-      `the cluster token is shorter than ${minTokenLength} characters: a recorded handshake lets others guess it`,
+      `the cluster token is shorter than ${minTokenLength} characters and could be brute-forced from a captured handshake`,
     );
   }
   const connector = await options.transport.connector?.({
@@ -161,7 +161,7 @@ async function transferLeadership(node: Server, electionTimeoutMs: number, logge
     await node.transferLeadership(undefined, { timeoutMs: Math.min(2 * electionTimeoutMs, maxTransferMs) });
   } catch (error) {
     // The server stops anyway, and the others elect a leader.
-    logger('warn', 'leadership was not transferred', { error });
+    logger('warn', 'leadership transfer failed', { error });
   }
 }
 
@@ -172,7 +172,7 @@ async function transferLeadership(node: Server, electionTimeoutMs: number, logge
 function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): void } {
   let bound: Required<KvNode> | undefined;
   const node = (): Required<KvNode> => {
-    if (bound === undefined) throw new Error('a request came before the transport was started');
+    if (bound === undefined) throw new Error('received a request before the transport was started');
     return bound;
   };
   return {
@@ -200,7 +200,7 @@ export function asUsageError(error: unknown, options: Pick<ServerOptions, 'liste
   if (error instanceof TransportError) {
     return new UsageError(
       error.code === 'RAFT_ADDRESS_IN_USE'
-        ? `--listen ${options.listen} is in use: stop what listens there, or choose another port`
+        ? `--listen ${options.listen} is already in use; stop the process that is listening there, or choose another port`
         : `--listen: ${error.message}`,
     );
   }
@@ -211,14 +211,14 @@ export function asUsageError(error: unknown, options: Pick<ServerOptions, 'liste
     return new UsageError(`--data: ${error.message}`);
   }
   if (error instanceof StorageError && isForbidden(error.cause)) {
-    return new UsageError(`--data: ${error.message}: change the rights of what is there, or choose another`);
+    return new UsageError(`--data: ${error.message}; fix the file permissions, or choose another directory`);
   }
   if (error instanceof RaftError && (error.code === 'RAFT_INVALID_ARGUMENT' || error.code === 'RAFT_MEMORY_FULL'))
     return new UsageError(error.message);
   return error;
 }
 
-/** A writable directory may contain files that are not. */
+/** Detects permission errors. Even a writable directory may contain read-only files. */
 function isForbidden(cause: unknown): boolean {
   const { code } = (cause ?? {}) as NodeJS.ErrnoException;
   return code === 'EACCES' || code === 'EPERM' || code === 'EROFS';

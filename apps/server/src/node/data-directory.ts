@@ -20,13 +20,13 @@ export async function prepareDirectory(directory: string, storageName: string): 
   const found = detectStorage(files);
   if (found === undefined || found === storageName) return;
   throw new UsageError(
-    `--data ${directory} holds data of --storage ${found}, not of ${storageName}: use that, or another directory`,
+    `--data ${directory} contains data for --storage ${found}, not ${storageName}; use that backend, or another directory`,
   );
 }
 
 /**
- * Creates a directory with its parents, durably. Unlike Node's recursive mkdir, it does not loop if the file system
- * denies an existing parent. The path is not normalized: what comes before a `..` may be a symbolic link.
+ * Durably creates a directory and its parents. Unlike Node's recursive mkdir, it does not loop forever if the file
+ * system reports ENOENT under an existing parent. The path is not normalized, because `..` may follow a symbolic link.
  */
 export async function makeDirectory(path: string): Promise<void> {
   const make = async (): Promise<void> => {
@@ -63,8 +63,8 @@ async function syncDirectory(path: string): Promise<void> {
 
 async function explain(directory: string, error: NodeJS.ErrnoException): Promise<string> {
   const found = await stat(directory).catch(() => undefined);
-  if (found !== undefined && !found.isDirectory()) return 'is a file: name a directory';
+  if (found !== undefined && !found.isDirectory()) return 'is a file, not a directory';
   if (found !== undefined)
-    return `cannot be written to by this user (${error.code}): change its rights or choose another`;
-  return `cannot be made (${error.code}): make it, or choose another`;
+    return `is not writable by this user (${error.code}); fix its permissions, or choose another directory`;
+  return `cannot be created (${error.code}); create it manually, or choose another directory`;
 }

@@ -5,7 +5,7 @@ import { detectStorage } from '../storages.js';
 import type { ServerOptions } from './options.js';
 import { UsageError } from '../usage-error.js';
 
-/** Marks the data of a node that started its cluster: nothing else distinguishes it from a node that was added. */
+/** Marks the data of a node that bootstrapped its cluster. Nothing else distinguishes it from a node that joined. */
 const markName = 'FOUNDED';
 
 type Options = Pick<ServerOptions, 'id' | 'clusterId' | 'peers' | 'directory'>;
@@ -16,9 +16,9 @@ export async function hasData(directory: string): Promise<boolean> {
 }
 
 /**
- * Returns whether the directory has data of an earlier start. Throws {@link UsageError} if `--join` was given and the
- * node started a cluster before: it would continue in that cluster and join no other. A node that was added with
- * `--join` is restarted with it every time.
+ * Returns whether the directory contains data from a previous run. Throws {@link UsageError} if `--join` is used on a
+ * node that bootstrapped a cluster, because the node would resume in that cluster instead of joining another. A node
+ * that was added with `--join` may always be restarted with that flag.
  */
 export async function checkEarlierData({ id, clusterId, peers, directory }: Options): Promise<'none' | 'some'> {
   if (directory === '') return 'none';
@@ -31,8 +31,8 @@ export async function checkEarlierData({ id, clusterId, peers, directory }: Opti
   const members = await readFile(path, 'utf8').catch(() => undefined);
   if (peers !== undefined || members === undefined) return 'some';
   throw new UsageError(
-    `--join: ${directory} has the data of node ${id} of cluster ${clusterId}, which began with --peers ${members.trim()}: ` +
-      'start it with --peers to go on there, or begin anew with another directory or this one emptied',
+    `cannot use --join: ${directory} contains the data of node ${id} of cluster ${clusterId}, which was bootstrapped with --peers ${members.trim()}; ` +
+      'use --peers to resume in that cluster, or an empty directory to join another',
   );
 }
 
@@ -41,7 +41,7 @@ export async function writeFoundedMark({ peers, directory }: Options): Promise<v
   if (directory !== '' && peers !== undefined) await writeFile(join(directory, markName), `${listMembers(peers)}\n`);
 }
 
-/** Returns a remark about flags that differ from the data, as a message and its fields; undefined if there is none. */
+/** Returns a log message and its fields if the flags disagree with the stored membership, or undefined. */
 export function describeFlagMismatch(
   { peers }: Pick<Options, 'peers'>,
   { membership, removed }: Pick<NodeStatus, 'membership' | 'removed'>,
@@ -51,17 +51,17 @@ export function describeFlagMismatch(
   const members = listMembers(ids.map((id) => [id, membership.addresses[id] ?? '']));
   if (peers === undefined) {
     return removed
-      ? ['--join: the cluster has removed this node, which waits to be added to it again', { membership: members }]
+      ? ['--join: this node was removed from the cluster and is waiting to be added again', { membership: members }]
       : [
-          '--join: the node goes on in the cluster that its data are from; another takes it with an empty directory only',
+          '--join: resuming in the cluster that the stored data belongs to; joining another cluster requires an empty directory',
           { membership: members },
         ];
   }
   const given = listMembers([...peers].toSorted(([a], [b]) => (a < b ? -1 : 1)));
   if (given === members) return undefined;
-  const why = [...peers.keys()].toSorted().join() === ids.join() ? 'gives other addresses than' : 'is not';
+  const why = [...peers.keys()].toSorted().join() === ids.join() ? 'has different addresses than' : 'differs from';
   return [
-    `--peers ${why} the membership that the data hold: the membership says who takes part, and its addresses are tried first`,
+    `--peers ${why} the stored membership; the stored membership determines the members, and its addresses are tried first`,
     { membership: members, peers: given },
   ];
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 
-/** Holds the id of the parent that has started this process with the requested heap. */
+/** Holds the PID of the parent that started this process with the requested heap size. */
 const variable = 'HEAP_SET_BY';
 const signals = ['SIGTERM', 'SIGINT'] as const;
 

@@ -3,17 +3,17 @@ import type { Socket } from 'node:net';
 import { isViewer } from '@raft/monitor/internal';
 import { openFileBudget } from '@raft/cli';
 
-/** Connections that follow `/events`: 128, or fewer under a low open file limit. */
+/** Maximum number of `/events` subscribers: 128, or fewer under a low open file limit. */
 export function maxViewers(): number {
   return Math.floor(openFileBudget().http / 3);
 }
 
-/** Requests in flight on one connection. A client that pipelines more loses the connection. */
+/** Maximum in-flight requests per connection. A client that pipelines more is disconnected. */
 const maxPipelined = 32;
 
 /** Evicts the oldest connection when a limit is reached, so that health probes always get a response. */
 export function limitConnections(server: Server): void {
-  // A third is for connections without a request. Viewers can take only half of those with one in flight.
+  // Idle connections get a third of the budget and busy ones the rest. Viewers can use only half of the busy share.
   const maxIdle = maxViewers();
   const maxBusy = 2 * maxViewers();
   const idle = new Set<Socket>();

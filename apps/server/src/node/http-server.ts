@@ -15,7 +15,7 @@ export interface HttpServer {
 /** Port 0 chooses a free one. Throws {@link UsageError} if it cannot listen on the address. */
 export async function openHttpServer(
   address: string,
-  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void> | void,
+  handler: (request: IncomingMessage, response: ServerResponse) => Promise<void> | void,
 ): Promise<HttpServer> {
   const { host, port } = parseAddress(address, '--http', true);
   const timeouts = { requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 };
@@ -23,9 +23,9 @@ export async function openHttpServer(
   const server = createServer({ ...timeouts, connectionsCheckingInterval: 1000 });
   limitConnections(server);
   server.on('request', (request, response) => {
-    // Node.js still parses the requests that have arrived on a connection that a limit has closed.
+    // Node.js still parses buffered requests on a connection that was closed for exceeding a limit.
     if (request.socket.destroyed) return;
-    answer(request, response)?.catch((error: unknown) => sendFailure(response, error));
+    handler(request, response)?.catch((error: unknown) => sendFailure(response, error));
   });
   await listen(server, host, port, address);
   const bound = (server.address() as AddressInfo).port;
@@ -43,7 +43,7 @@ async function listen(server: Server, host: string, port: number, address: strin
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       const what =
-        error.code === 'EADDRINUSE' ? 'is in use: choose another port' : `cannot be listened on: ${error.message}`;
+        error.code === 'EADDRINUSE' ? 'is already in use; choose another port' : `cannot be bound: ${error.message}`;
       reject(new UsageError(`--http ${address} ${what}`));
     });
     // Without `exclusive`, the workers of node:cluster would share the port, and probes would reach any of them.

@@ -58,7 +58,7 @@ export function readLimits(line: CommandLine): ConnectionLimits {
   return Object.fromEntries(Object.entries(line.read(limitFlags)).filter(([, value]) => value !== undefined));
 }
 
-/** Logs it if the open file limit allows fewer clients than `--max-clients`: as a warning if that flag was given. */
+/** Logs if the open file limit allows fewer clients than `--max-clients`. It is a warning if that flag was set. */
 export function logClientLimit({ maxClients }: ConnectionLimits, logger: Logger): void {
   const { limit, clients } = openFileBudget();
   const wanted = maxClients ?? defaultMaxClients;

@@ -81,7 +81,7 @@ function boundedSink(output: Output, render: (line: string) => string): Sink {
   const reportDropped = (): void => {
     if (isClosed || dropped === 0) return;
     const time = new Date().toISOString();
-    const msg = 'log lines were dropped: stderr was not read';
+    const msg = 'dropped log lines because stderr was not being read';
     output.write(render(`${JSON.stringify({ level: 'warn', time, event: 'log_dropped', dropped, msg })}\n`));
     dropped = 0;
   };

@@ -125,7 +125,7 @@ export const program: Program = {
   envPrefix: 'RAFT_',
   epilogue:
     'Every flag can be set in the environment: --election-timeout as RAFT_ELECTION_TIMEOUT, and so on.\n' +
-    'The command line overrides the environment, which overrides the file of --config.\n' +
+    'Flags override the environment, which overrides the --config file.\n' +
     'Exit codes: 0 stopped on request, 1 failed while running, 2 cannot start with these options.',
 };
 
@@ -170,7 +170,7 @@ export interface ServerOptions extends AuthOptions {
 
 /** Runs all validation that needs no disk or network access. Throws {@link UsageError}. */
 export function readOptions(line: CommandLine): ServerOptions {
-  const id = line.require(cluster.id, 'the id of this node, such as 1');
+  const id = line.require(cluster.id, 'the ID of this node, such as 1');
   const values = line.read({
     clusterId: cluster.clusterId,
     ...network,
@@ -184,9 +184,7 @@ export function readOptions(line: CommandLine): ServerOptions {
   const peers = readPeers(line, id, transport);
   const listen = values.listen ?? peers?.get(id);
   if (listen === undefined) {
-    throw new UsageError(
-      '--join needs an address to listen on, at which the cluster reaches this node: add --listen HOST:PORT',
-    );
+    throw new UsageError('--join requires an address at which the cluster can reach this node; add --listen HOST:PORT');
   }
   // A transport that does not listen accepts any string as an address.
   if (transport.listens) for (const flag of [network.listen, network.advertise]) checkAddress(line, flag);
@@ -215,7 +213,7 @@ export function readOptions(line: CommandLine): ServerOptions {
 export function describeRisks({ priority, clusterTokenFile }: ServerOptions): string[] {
   const openFile = clusterTokenFile && describeOpenFile(clusterTokenFile);
   const lateElections =
-    '--priority 0: this node campaigns only when nobody has led for four election timeouts; where all nodes have it, each election takes so long';
+    '--priority 0: this node campaigns only after four election timeouts without a leader; if all nodes have priority 0, every election takes that long';
   return [...(openFile === undefined ? [] : [openFile]), ...(priority > 0 ? [] : [lateElections])];
 }
 
@@ -225,14 +223,14 @@ function readPeers(line: CommandLine, id: string, { listens }: TransportChoice):
     // RAFT_PEERS may be set for raft-client.
     if (!line.hasArgument(cluster.peers)) return undefined;
     throw new UsageError(
-      '--join and --peers: a node that joins learns the members from the cluster; leave one of them out',
+      '--join cannot be combined with --peers: a joining node learns the membership from the cluster',
     );
   }
   const given = line.require(cluster.peers, '"1=host:port,2=host:port", or --join');
   const peers = parsePeers(given, line.source(cluster.peers), !listens);
   if (peers.has(id)) return peers;
   const known = [...peers.keys()].join(', ');
-  throw new UsageError(`${line.source(cluster.id)} ${id} is not in --peers: use one of ${known}, or add it to --peers`);
+  throw new UsageError(`${line.source(cluster.id)} ${id} is not in --peers; use one of ${known}, or add it to --peers`);
 }
 
 /** Only `--http` may use port 0, because the log names the actual port. Peers must know the other port in advance. */
@@ -246,8 +244,8 @@ function checkReach({ transport, transportName, peers }: ServerOptions): void {
   if (transport.listens || peers?.size === 1) return;
   throw new UsageError(
     peers === undefined
-      ? `--transport ${transportName} reaches no cluster to join: use grpc or tcp`
-      : `--transport ${transportName} reaches no other process, but --peers names ${peers.size} nodes: use grpc or tcp, or name one node`,
+      ? `--transport ${transportName} cannot join a cluster; use grpc or tcp`
+      : `--transport ${transportName} cannot connect separate processes, but --peers lists ${peers.size} nodes; use grpc or tcp, or list one node`,
   );
 }
 
@@ -255,8 +253,8 @@ function checkStorage({ storage, storageName, directory }: ServerOptions): void 
   if (storage.needsData === (directory !== '')) return;
   throw new UsageError(
     storage.needsData
-      ? `--storage ${storageName} needs a directory for its files: add --data DIR`
-      : `--storage ${storageName} writes nothing to ${directory}: use simplefile or level, or leave --data out`,
+      ? `--storage ${storageName} requires a data directory; add --data DIR`
+      : `--storage ${storageName} would not write anything to ${directory}; use simplefile or level, or remove --data`,
   );
 }
 

@@ -14,7 +14,7 @@ export interface SameClusterOptions {
 }
 
 type Own = Pick<NodeStatus, 'clusterUuid' | 'groupId' | 'stores'>;
-type Answer = 'same cluster' | 'none' | { readonly mismatch: string };
+type ProbeResult = 'same cluster' | 'none' | { readonly mismatch: string };
 
 /**
  * Throws {@link UsageError} if the data belongs to a different cluster than the `--peers` nodes, because clients would
@@ -26,18 +26,18 @@ export async function checkSameCluster(
   own: Own,
   { id, directory, peers, timeoutMs }: SameClusterOptions,
 ): Promise<void> {
-  // Without either the node has no data of a cluster yet.
+  // Without a cluster UUID or store IDs, the data does not belong to any cluster yet.
   const hasCluster = own.clusterUuid !== '' || Object.keys(own.stores ?? {}).length > 0;
   if (transport.probe === undefined || peers === undefined || !hasCluster || directory === '') return;
   const others = [...peers].filter(([other]) => other !== id);
-  const answers = await Promise.all(
+  const results = await Promise.all(
     others.map(async ([other, address]) => within(timeoutMs, probeMember(transport, own, other, address))),
   );
-  const mismatch = answers.find((answer) => typeof answer === 'object')?.mismatch;
-  if (mismatch === undefined || answers.includes('same cluster')) return;
+  const mismatch = results.find((probed) => typeof probed === 'object')?.mismatch;
+  if (mismatch === undefined || results.includes('same cluster')) return;
   throw new UsageError(
-    `--data ${directory} and --peers are of two clusters: ${mismatch}. ` +
-      'Name the directory that belongs to these nodes, or the nodes that belong to this directory',
+    `--data ${directory} and --peers belong to different clusters: ${mismatch}. ` +
+      'Use the data directory of these peers, or the peers of this data directory',
   );
 }
 
@@ -46,7 +46,7 @@ async function probeMember(
   own: Own,
   id: NodeId,
   address: Address,
-): Promise<Answer> {
+): Promise<ProbeResult> {
   try {
     const found = (await transport.probe?.(address, id))?.get(own.groupId);
     // If the cluster has no UUID, identify its members by their store IDs.
@@ -55,16 +55,16 @@ async function probeMember(
     // An empty node belongs to no cluster. A member without a UUID is identified by its store ID.
     if (!isNamed) return recorded !== '' && found?.storeId === recorded ? 'same cluster' : 'none';
     if (own.clusterUuid !== '' || recorded === '' || found.storeId === recorded) return 'same cluster';
-    const whose = `${address} answers, but it belongs to the cluster ${found.clusterUuid}`;
-    return { mismatch: `${whose}, and the data to one that an earlier version began` };
+    const whose = `${address} belongs to cluster ${found.clusterUuid}`;
+    return { mismatch: `${whose}, but the data belongs to a cluster created by an earlier version` };
   } catch (error) {
     const isMismatch = error instanceof ChannelError && error.failure === 'otherCluster';
     return isMismatch ? { mismatch: error.message } : 'none';
   }
 }
 
-async function within(timeoutMs: number, answer: Promise<Answer>): Promise<Answer> {
+async function within(timeoutMs: number, probed: Promise<ProbeResult>): Promise<ProbeResult> {
   let timer: NodeJS.Timeout | undefined;
-  const timedOut = new Promise<Answer>((resolve) => (timer = setTimeout(() => resolve('none'), timeoutMs)));
-  return Promise.race([answer, timedOut]).finally(() => clearTimeout(timer));
+  const timedOut = new Promise<ProbeResult>((resolve) => (timer = setTimeout(() => resolve('none'), timeoutMs)));
+  return Promise.race([probed, timedOut]).finally(() => clearTimeout(timer));
 }

@@ -15,12 +15,11 @@ const stopTimeoutMs = 8_000;
 const fatalTimeoutMs = 3_000;
 const flushTimeoutMs = 1_000;
 
-/** Why the server ends. */
+/** The reason for the shutdown. */
 type Ending = { readonly kind: 'asked'; readonly by: string } | { readonly kind: 'failed'; readonly error: unknown };
 
 /**
- * Runs until a signal, the end of stdin or a fatal error, then ends the process with its exit code. `notes` are remarks
- * for the log.
+ * Runs until a signal, the end of stdin or a fatal error, and then exits the process. `notes` are logged as warnings.
  */
 export async function runServer(options: ServerOptions, notes: readonly string[]): Promise<never> {
   const { id, clusterId, logLevel, logFormat } = options;
@@ -38,9 +37,9 @@ async function start(options: ServerOptions, log: Log, onFatal: (error: unknown)
   const server = await startServer({ ...options, version, logger: log.logger, onFatal });
   announce(server, options, log);
   if (earlierData === 'none') {
-    // Without the mark, a later start with `--join` is not recognized as a mistake.
+    // Without the marker, a later start with `--join` cannot be detected as an operator error.
     await writeFoundedMark(options).catch((error: unknown) =>
-      log.logger('warn', 'FOUNDED cannot be written', { error }),
+      log.logger('warn', 'cannot write the FOUNDED marker file', { error }),
     );
   } else {
     const [message, fields] = describeFlagMismatch(options, server.status()) ?? [];
@@ -62,7 +61,7 @@ function watchProcess(options: ServerOptions, log: Log, end: (ending: Ending) =>
     process.stdin.on('end', ended).on('error', ended).resume();
   }
   const onBug = (error: unknown): void => {
-    log.logger('error', 'an unhandled error', { stack: error instanceof Error ? error.stack : undefined });
+    log.logger('error', 'unhandled error', { stack: error instanceof Error ? error.stack : undefined });
     end({ kind: 'failed', error });
   };
   process.on('uncaughtException', onBug).on('unhandledRejection', onBug);
@@ -82,7 +81,7 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
   };
   log.logger('info', `starting, ${where}`, { event: 'starting', ...fields });
   server.announce((waitsFor) => {
-    const caveat = waitsFor === undefined ? '' : ` (no reads yet: it waits for ${waitsFor})`;
+    const caveat = waitsFor === undefined ? '' : ` (not serving reads yet: waiting for ${waitsFor})`;
     log.logger('info', `up, ${where}${caveat}`, { event: 'up', ...fields, ready: waitsFor === undefined });
   });
   const needsTls = tls?.optional === false;
@@ -104,10 +103,9 @@ async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): 
     () => undefined,
   );
   const outcome = await within(closing, failed ? fatalTimeoutMs : stopTimeoutMs);
-  if (outcome.kind === 'failed')
-    log.logger('error', 'not everything could be closed', { error: messageOf(outcome.error) });
+  if (outcome.kind === 'failed') log.logger('error', 'shutdown failed', { error: messageOf(outcome.error) });
   if (failed) log.line(`raft-server: ${messageOf(ending.error)}`);
-  else if (outcome.kind === 'late') log.line(`raft-server: not stopped within ${stopTimeoutMs} ms, ended by force`);
+  else if (outcome.kind === 'late') log.line(`raft-server: shutdown timed out after ${stopTimeoutMs} ms; forcing exit`);
   else if (outcome.kind === 'failed') log.line(`raft-server: ${messageOf(outcome.error)}`);
   await log.flush(flushTimeoutMs);
   // Use SIGKILL because `process.exit` waits for file I/O threads, which a failed disk can block forever.

@@ -9,9 +9,9 @@ const progressIntervalMs = 5000;
 const maxLeaderlessMs = 10_000;
 
 /**
- * Logs the progress of the log replay, and then once that reads succeed. Calls `up` once: after the first successful
- * read, or with what the node is waiting for if it depends on other nodes. Otherwise a script that waits for `up` before
- * it adds this node, or starts the next one, would wait forever. Returns a function that stops the checks.
+ * Logs the progress of log replay, and one more line when reads succeed. Calls `up` exactly once: after the first
+ * successful read or, if the node depends on other nodes, with what it is waiting for. Otherwise a script that waits for
+ * `up` before it adds this node or starts the next one would hang. Returns a function that stops the checks.
  */
 export function logStartup(
   node: Pick<MonitoredNode, 'status' | 'barrier'>,
@@ -34,7 +34,7 @@ export function logStartup(
     const now = performance.now();
     if (reason === undefined) {
       upOnce();
-      return logger('info', 'ready: reads are answered', { event: 'ready', afterMs: Math.round(now - start) });
+      return logger('info', 'ready: serving reads', { event: 'ready', afterMs: Math.round(now - start) });
     }
     const { appliedIndex, commitIndex, leaderId, membership } = node.status();
     const isReplaying = appliedIndex < commitIndex;
@@ -45,7 +45,7 @@ export function logStartup(
     else if (now >= busyAt + leaderlessMs) upOnce('a leader');
     if (isReplaying && now >= loggedAt + progressIntervalMs) {
       loggedAt = now;
-      logger('info', `not ready yet: entry ${appliedIndex} of ${commitIndex} is applied`, {
+      logger('info', `not ready yet: applied ${appliedIndex} of ${commitIndex} entries`, {
         event: 'replaying',
         appliedIndex,
         commitIndex,

@@ -89,28 +89,27 @@ function describe(
   difference: Difference | undefined,
 ): string[] {
   const lines = sides.flatMap(({ directory, nodeId, clusterId, firstIndex, lastIndex, lastTerm, damage }) => {
-    const whose = nodeId === undefined ? 'identity damaged' : `node ${nodeId} of cluster ${clusterId}`;
-    const log =
-      lastIndex < firstIndex ? 'no entries' : `entries ${firstIndex} to ${lastIndex}, the last of term ${lastTerm}`;
+    const whose = nodeId === undefined ? 'identity corrupt' : `node ${nodeId} of cluster ${clusterId}`;
+    const log = lastIndex < firstIndex ? 'no entries' : `entries ${firstIndex} to ${lastIndex}, last term ${lastTerm}`;
     return [
       `${directory}: ${whose}, ${log}`,
-      ...(damage === null ? [] : [`DAMAGED, only what is before is compared: ${damage}`]),
+      ...(damage === null ? [] : [`CORRUPT, comparing only the entries before the corruption: ${damage}`]),
     ];
   });
-  if (from > to) return [...lines, 'they have no entry in common, so nothing can be compared'];
+  if (from > to) return [...lines, 'the logs do not overlap, so there is nothing to compare'];
   if (difference === undefined) {
     const ahead =
       sides[0].lastIndex === sides[1].lastIndex
         ? ''
-        : `; one goes on to ${Math.max(...sides.map(({ lastIndex }) => lastIndex))}`;
-    return [...lines, `the same from ${from} to ${to}${ahead}`];
+        : `; one log continues to ${Math.max(...sides.map(({ lastIndex }) => lastIndex))}`;
+    return [...lines, `identical from ${from} to ${to}${ahead}`];
   }
   const { index, what, left, right } = difference;
-  if (index > from) lines.push(`the same from ${from} to ${index - 1}`);
-  lines.push(`they part at entry ${index}: its ${what} is ${left} in the first, ${right} in the second`);
+  if (index > from) lines.push(`identical from ${from} to ${index - 1}`);
+  lines.push(`the logs diverge at entry ${index}: its ${what} is ${left} in the first, ${right} in the second`);
   if (sides[0].clusterId !== sides[1].clusterId)
-    lines.push('they are of two clusters, which may have nothing in common');
+    lines.push('the logs belong to different clusters and may be unrelated');
   else if (what !== 'term')
-    lines.push('one index and term with different content can never be: one of them is damaged');
+    lines.push('entries with the same index and term must be identical, so one of the logs is corrupt');
   return lines;
 }

@@ -42,23 +42,23 @@ export async function verify(inspector: StorageInspector, { asJson }: StorageOpt
 }
 
 const advice: Readonly<Record<Verification['problems'][number]['kind'], string>> = {
-  torn: 'nothing that was acknowledged is missing, and the next start cuts it off',
-  snapshot: 'the log is whole: the node fetches a snapshot from the others',
-  corrupt: 'a start refuses: let the node come back empty from the others, or see `storage repair`',
+  torn: 'no acknowledged data is missing, and the next start truncates the torn write',
+  snapshot: 'the log is intact, and the node will fetch a snapshot from its peers',
+  corrupt: 'the node will refuse to start; let it rejoin with an empty directory, or see `storage repair`',
 };
 
 /** Returns the only group, or undefined if there is none. Throws {@link UsageError} for several. */
 export function onlyGroup(groups: Verification['groups'], directory: string): GroupVerification | undefined {
   if (groups.length <= 1) return groups[0];
   throw new UsageError(
-    `${directory} holds the groups ${groups.map(({ groupId }) => groupId).join(', ')}: name one with --group`,
+    `${directory} contains multiple groups (${groups.map(({ groupId }) => groupId).join(', ')}); select one with --group`,
   );
 }
 
 function describeIdentity({ identity }: StorageInspector, { problems, groups }: Verification): string {
   if (groups.length > 1) return `of ${groups.length} groups`;
   if (identity) return `node ${identity.nodeId} of cluster ${identity.clusterId}, store ${identity.storeId}`;
-  return problems.length === 0 ? 'none yet: nothing was ever written' : 'damaged';
+  return problems.length === 0 ? 'none (nothing has been written yet)' : 'corrupt';
 }
 
 function describeVerification(inspector: StorageInspector, found: Verification): string[] {
@@ -67,17 +67,17 @@ function describeVerification(inspector: StorageInspector, found: Verification):
     `identity   ${describeIdentity(inspector, found)}`,
     ...groups.flatMap(describeGroup),
     ...problems.map(
-      ({ kind, message }) => `${kind === 'torn' ? 'torn      ' : 'DAMAGED   '} ${message}; ${advice[kind]}`,
+      ({ kind, message }) => `${kind === 'torn' ? 'torn      ' : 'CORRUPT   '} ${message}; ${advice[kind]}`,
     ),
-    `${counted(found.records, 'record')}, ${problems.length === 0 ? 'all is well' : counted(problems.length, 'problem')}`,
+    `${counted(found.records, 'record')}, ${problems.length === 0 ? 'no problems' : counted(problems.length, 'problem')}`,
   ];
 }
 
 function describeGroup({ groupId, hardState, firstIndex, lastIndex, lastTerm, snapshot }: GroupVerification): string[] {
   return [
     `group      ${groupId ?? 'unknown'}`,
-    `hard state term ${hardState.term}, vote for ${hardState.votedFor ?? 'nobody'}, commit index ${hardState.commitIndex}`,
-    `log        ${lastIndex < firstIndex ? 'empty' : `entries ${firstIndex} to ${lastIndex}, the last of term ${lastTerm}`}`,
+    `hard state term ${hardState.term}, voted for ${hardState.votedFor ?? 'nobody'}, commit index ${hardState.commitIndex}`,
+    `log        ${lastIndex < firstIndex ? 'empty' : `entries ${firstIndex} to ${lastIndex}, last term ${lastTerm}`}`,
     `snapshot   ${snapshot === undefined ? 'none' : `index ${snapshot.index}, term ${snapshot.term}`}`,
   ];
 }

@@ -33,12 +33,12 @@ async function kindOf(directory: string, asked: StorageOptions['storage']): Prom
   }
   const found = detectStorage(files);
   if (found === undefined) {
-    const what = files.length === 0 ? 'is empty' : `holds no data of ${inspectableNames.join(' or ')}`;
+    const what = files.length === 0 ? 'is empty' : `contains no ${inspectableNames.join(' or ')} data`;
     throw new UsageError(`not a storage directory: ${directory} ${what}`);
   }
   if (asked === undefined || asked.name === found) return found;
   throw new UsageError(
-    `${directory} holds a storage of ${found}, not of ${asked.flag} ${asked.name}: leave that out, or say ${found}`,
+    `${directory} contains ${found} data, which does not match ${asked.flag} ${asked.name}; omit the option, or set it to ${found}`,
   );
 }
 

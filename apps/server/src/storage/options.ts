@@ -8,7 +8,7 @@ import type { StorageName } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 
 const flags = {
-  data: directory('data', 'Data directory, which no server may have open'),
+  data: directory('data', 'Data directory; must not be in use by a server'),
   storage: { ...choice('storage', 'Storage backend; detected by default', storageNames), choices: inspectableNames },
   group: text('group', 'The Raft group, if the directory has several', {
     defaultDescription: 'all, for dump and verify',
@@ -69,19 +69,20 @@ export interface StorageOptions {
 /** `suffix` makes the default name of the copy unique. Throws {@link UsageError}. */
 export function readStorageOptions(line: CommandLine, suffix: string): StorageOptions {
   const command = line.command as StorageCommand | undefined;
-  if (command === undefined) throw new UsageError(`say what to do: one of ${Object.keys(commands).join(', ')}`);
-  const data = resolve(line.require(flags.data, 'the directory of the storage'));
+  if (command === undefined)
+    throw new UsageError(`missing command: expected one of ${Object.keys(commands).join(', ')}`);
+  const data = resolve(line.require(flags.data, 'the data directory'));
   const { storage: name, group, output } = line.read(flags);
   const flag = line.source(flags.storage);
   if (name !== undefined && !inspectableNames.includes(name)) {
-    throw new UsageError(`${flag} ${name} leaves nothing to look into: use ${listOf(inspectableNames)}`);
+    throw new UsageError(`${flag} ${name} stores nothing on disk to inspect; use ${listOf(inspectableNames)}`);
   }
   return {
     command,
     directory: data,
     storage: name && { name, flag },
     groupId: group,
-    other: command === 'diff' ? resolve(line.require(other, "the directory of the other node's storage")) : '',
+    other: command === 'diff' ? resolve(line.require(other, "the other node's data directory")) : '',
     asJson: output === 'json',
     copyTo: resolve(line.get(copyTo) ?? `${data}.before-${command}-${suffix}`),
     // RAFT_PEERS is set for other programs, and must not become the membership of a new cluster.

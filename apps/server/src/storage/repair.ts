@@ -16,20 +16,21 @@ export async function repair(inspector: StorageInspector, options: StorageOption
 function describeRepair(plan: RepairPlan, options: StorageOptions): string[] {
   const left = plan.left.map(
     (what) =>
-      `stays damaged: ${what}; in a running cluster the node fetches another's, and a new cluster cannot begin with it`,
+      `cannot be repaired: ${what}; in a running cluster the node fetches a copy from a peer, but it cannot seed a new cluster`,
   );
   if (plan.steps.length === 0) return left.length > 0 ? left : ['there is nothing to repair'];
   const lines = [...describeSteps(plan, options), ...left];
   if (plan.lost !== undefined)
     lines.push(
-      `the log loses ${describeRange(plan.lost)}${plan.lost.to === undefined ? ', however many there were' : ''}`,
+      `the log loses ${describeRange(plan.lost)}${plan.lost.to === undefined ? ' (the count is unknown)' : ''}`,
     );
-  else if (plan.forgets) lines.push('entries after the last one, or a vote, may be lost: the files do not show it');
+  else if (plan.forgets)
+    lines.push('later entries or a vote may have been lost; the files do not show whether they were');
   lines.push(
     plan.forgets
-      ? 'this node may have acknowledged what it has lost: it comes back as one that has lost its storage, does not vote until the ' +
-          'cluster has readmitted it, and gets the entries from the others'
-      : 'nothing that this node has acknowledged is lost',
+      ? 'this node may have acknowledged the lost data, so it rejoins like a node that lost its storage: it fetches the entries ' +
+          'from its peers and does not vote until the cluster readmits it'
+      : 'no data that this node acknowledged is lost',
   );
   return [...lines, ...ending(plan.applied)];
 }
@@ -39,12 +40,12 @@ export async function recover(inspector: StorageInspector, options: StorageOptio
   const { identity } = inspector;
   if (newClusterId === undefined) {
     throw new UsageError(
-      '--new-cluster-id is missing: give the new cluster an id, so that the old nodes are strangers to it',
+      '--new-cluster-id is missing: the new cluster needs a different ID so that it rejects the old nodes',
     );
   }
   const group = onlyGroup((await inspector.verify()).groups, options.directory);
   if (identity === undefined) {
-    throw new UsageError(`${options.directory} has no readable identity: it cannot start a cluster`);
+    throw new UsageError(`cannot recover from ${options.directory}: its identity is unreadable`);
   }
   const configuration = await membersOf(inspector, identity.nodeId, group?.snapshot, options);
   const plan = await inspector.recover({ apply, copyTo, clusterId: newClusterId, configuration });
@@ -62,7 +63,7 @@ async function membersOf(
 ): Promise<Configuration> {
   const none = { outgoing: [], learners: [], stores: {}, returning: [] };
   if (peers !== undefined) {
-    if (!peers.has(nodeId)) throw new UsageError(`--peers lacks node ${nodeId}, whose data these are: name it too`);
+    if (!peers.has(nodeId)) throw new UsageError(`--peers must include node ${nodeId}, which owns this data`);
     return { ...none, voters: [...peers.keys()].toSorted(), addresses: Object.fromEntries(peers) };
   }
   let latest = snapshot?.configuration;
@@ -83,22 +84,22 @@ function describeRecovery(plan: RecoverPlan, configuration: Configuration, optio
   const { voters } = configuration;
   const { before, after, commitIndex, lastIndex, entry, applied } = plan;
   const lines = [
-    `cluster ${before.clusterId} ends for node ${before.nodeId}; cluster ${after.clusterId} begins with ${voters.length === 1 ? 'it alone' : `the voters ${voters.join(', ')}`}`,
+    `node ${before.nodeId} leaves cluster ${before.clusterId} and starts cluster ${after.clusterId} ${voters.length === 1 ? 'as its only voter' : `with voters ${voters.join(', ')}`}`,
     ...describeSteps(plan, options),
-    `entry ${entry.index} of term ${entry.term} has the new membership`,
-    `commands up to entry ${commitIndex} were committed, and this node has them`,
+    `entry ${entry.index} (term ${entry.term}) contains the new membership`,
+    `this node has the committed commands up to entry ${commitIndex}`,
   ];
   if (lastIndex > commitIndex) {
     const range = describeRange({ from: commitIndex + 1, to: lastIndex });
-    lines.push(`${range} may never have been committed: from now on that counts as committed`);
+    lines.push(`${range} may never have been committed, but will be treated as committed`);
   }
   lines.push(
-    `what other nodes had acknowledged after entry ${lastIndex} IS LOST, and its amount is unknown: ` +
-      'compare with the other directories that are left (`storage diff`), and recover the one whose last entry has the ' +
-      'latest term, and of several such the one that goes furthest',
+    `anything that other nodes acknowledged after entry ${lastIndex} IS LOST, and the amount is unknown: ` +
+      'compare the surviving directories (`storage diff`) and recover the one whose last entry has the highest term, ' +
+      'or the longest log if the terms are equal',
     'at the first start, all sessions end and revisions jump ahead, based on the system clock: make sure that it is correct',
-    `nodes of cluster ${before.clusterId} can never come back to it: let them join empty, with --join, and \`${startCommand('raft-client')} members add\``,
-    `start this one with ${startFlags(after, configuration)}`,
+    `nodes of cluster ${before.clusterId} cannot rejoin with their old data: start them empty with --join, and run \`${startCommand('raft-client')} members add\``,
+    `start this node with ${startFlags(after, configuration)}`,
   );
   return [...lines, ...ending(applied)];
 }
@@ -109,10 +110,10 @@ function describeSteps(
 ): string[] {
   return [
     ...steps.map((step) => `${applied ? 'done' : 'to do'}: ${step}`),
-    `${applied ? 'a copy of what is changed is' : 'a copy of what is changed will be'} in ${options.copyTo}: put back, with new files removed, it is as before`,
+    `the original files ${applied ? 'are' : 'will be'} backed up in ${options.copyTo}; to undo, restore them and remove any new files`,
   ];
 }
 
 function ending(applied: boolean): string[] {
-  return applied ? [] : ['nothing was changed: add --apply to do it'];
+  return applied ? [] : ['nothing was changed; add --apply to make these changes'];
 }

@@ -40,7 +40,7 @@ async function perform(
     case 'verify':
       return verify(inspector, options, print);
     case 'diff':
-      if (options.other === options.directory) throw new UsageError(`${options.directory} is given twice: name two`);
+      if (options.other === options.directory) throw new UsageError(`cannot compare ${options.directory} with itself`);
       return diff(inspector, await open(options.other), options, print);
     case 'repair':
       return repair(inspector, options, print);
