@@ -1,4 +1,4 @@
-// The exports that also run in browsers: bundlers take this file for a page.
+// The exports that also run in browsers. Bundlers use this file as the browser entry point.
 
 // The simulator: whole clusters of real nodes on virtual time, from a seed.
 export { simulate } from './simulator/node/simulation.js';
@@ -7,7 +7,7 @@ export type { OwnMachine } from './simulator/node/clients/own-machine.js';
 export type { OwnStorage } from './simulator/node/cluster/mirror.js';
 export type { Counts, Situation, Strikes } from './simulator/node/coverage.js';
 
-// Checkers of histories: what clients saw, held against what was promised.
+// History checkers, which compare what clients observed with the consistency guarantees.
 export { checkLinearizable } from './checker/linearizable.js';
 export type { Anomaly } from './checker/linearizable.js';
 export { checkLogOrder } from './checker/log-order.js';
@@ -18,7 +18,7 @@ export type { NamedCommand } from './checker/exactly-once.js';
 export { describeOperation, readHistory, writeHistory } from './checker/history.js';
 export type { Operation } from './checker/history.js';
 
-// Scenario scripts: the consensus by itself, a line at a time.
+// Scenario scripts, which drive the Raft core one line at a time.
 export { runScenario, ScenarioError, scenarioPurpose } from './scenario/run.js';
 export type { ScenarioStep } from './scenario/run.js';
 export { ScenarioPlayer } from './scenario/player.js';

@@ -1,4 +1,4 @@
-// Conformance suites: for those who write a storage, a transport or a state machine.
+// Conformance suites for authors of storage backends, transports and state machines.
 export type { Suite, SuiteCase } from './suite.js';
 export { storageSuite } from './storage-suite/index.js';
 export type { StorageSuiteOptions } from './storage-suite/index.js';
@@ -22,7 +22,7 @@ export type {
 export { stateMachineSuite } from './state-machine-suite/index.js';
 export type { StateMachineSuiteOptions } from './state-machine-suite/index.js';
 
-// Many seeds in threads.
+// Runs the simulator on many seeds in worker threads.
 export { simulateMany } from './simulator/batch/batch.js';
 export type { BatchOptions } from './simulator/batch/batch.js';
 

@@ -1,4 +1,4 @@
-/** @internal What the page needs to play a seed of the core level. It is outside the compatibility promise. */
+/** @internal Exports that the dashboard needs to replay a core-level seed. They have no compatibility guarantee. */
 export { simulateCore } from './simulator/core/simulation.js';
 export type { Turn } from './simulator/core/host.js';
 export type { Member, Spectator } from './simulator/core/member.js';

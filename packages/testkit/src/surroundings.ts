@@ -1,8 +1,8 @@
-/** The globals that make a program nondeterministic. */
+/** Replacements for the globals that make code nondeterministic. */
 export interface Surroundings {
-  /** Returns the time in milliseconds since 1970. The default is the real time. */
+  /** Returns the time in milliseconds since the Unix epoch. Default: the real clock. */
   readonly now?: () => number;
-  /** Replaces `Math.random`, which is the default. */
+  /** Returns a random number. Default: the real `Math.random`. */
   readonly random?: () => number;
 }
 

@@ -11,8 +11,8 @@ export function concat(chunks: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Returns equal texts for equal values of any type that `structuredClone` copies, regardless of the order of properties and of the type of byte
- * views. Properties that are undefined do not count.
+ * Serializes any value that `structuredClone` can copy, so that equal values give equal strings. Property order, the
+ * class of a byte array and undefined properties are ignored.
  */
 export function describe(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);

@@ -18,11 +18,11 @@ export function checkExactlyOnce(commands: readonly NamedCommand[], applied: rea
     .filter(([, count]) => count > 1)
     .map(([name, count]) => `${name} was applied ${count} times`);
   const given = new Set(commands.map(({ name }) => name));
-  for (const name of times.keys()) if (!given.has(name)) problems.push(`${name} was applied, but nobody gave it`);
+  for (const name of times.keys()) if (!given.has(name)) problems.push(`${name} was applied, but never submitted`);
   for (const { name, end } of commands) {
     const isApplied = times.has(name);
     if (end === 'done' && !isApplied) problems.push(`${name} was acknowledged, but never applied`);
-    if (end === 'no' && isApplied) problems.push(`${name} was said to be certainly not done, but was applied`);
+    if (end === 'no' && isApplied) problems.push(`${name} was reported as not applied, but was applied`);
   }
   return problems;
 }

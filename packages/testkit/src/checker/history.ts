@@ -42,7 +42,7 @@ export function readHistory(text: string): Operation[] {
     try {
       value = JSON.parse(line);
     } catch {
-      throw new Error(`line ${place + 1} of the history is no JSON`);
+      throw new Error(`line ${place + 1} of the history is not valid JSON`);
     }
     const problem = validateOperation(value);
     if (problem !== undefined) throw new Error(`line ${place + 1} of the history: ${problem}`);
@@ -51,15 +51,15 @@ export function readHistory(text: string): Operation[] {
 }
 
 function validateOperation(value: unknown): string | undefined {
-  if (typeof value !== 'object' || value === null) return 'an object was expected';
+  if (typeof value !== 'object' || value === null) return 'expected an object';
   const operation = value as Readonly<Record<string, unknown>>;
   const { op } = operation;
   const isText = (name: string): boolean => typeof operation[name] === 'string';
   const isTextOrNull = (name: string): boolean => isText(name) || operation[name] === null;
   for (const name of ['client', 'key']) if (!isText(name)) return `${name} must be a string`;
   if (op !== 'get' && op !== 'set' && op !== 'delete' && op !== 'cas') return 'op must be get, set, delete or cas';
-  if ((op === 'set' || op === 'cas') && !isText('value')) return `a ${op} needs a value, a string`;
-  if (op === 'cas' && !isTextOrNull('expected')) return 'a cas needs what it expects, a string or null';
+  if ((op === 'set' || op === 'cas') && !isText('value')) return `value must be a string for a ${op}`;
+  if (op === 'cas' && !isTextOrNull('expected')) return 'expected must be a string or null for a cas';
   if ('output' in operation && !isTextOrNull('output')) return 'output must be a string or null';
   if ('ok' in operation && typeof operation['ok'] !== 'boolean') return 'ok must be true or false';
   const { call, return: end, outcome } = operation;
@@ -75,7 +75,7 @@ function validateOperation(value: unknown): string | undefined {
 /** Returns a one-line, human-readable description of the operation. */
 export function describeOperation(operation: Operation): string {
   const { client, op, key, value, expected, output, ok, call } = operation;
-  const end = isUnknown(operation) ? 'no answer' : operation.return;
+  const end = isUnknown(operation) ? 'no response' : operation.return;
   const asked = op === 'cas' ? `${show(expected)} -> ${show(value)}` : op === 'set' ? show(value) : '';
   const answer = isUnknown(operation)
     ? ''
@@ -84,10 +84,10 @@ export function describeOperation(operation: Operation): string {
       : ok === undefined
         ? ''
         : op === 'delete'
-          ? ` (${ok ? 'was' : 'was not'} there)`
+          ? ` (${ok ? 'existed' : 'not found'})`
           : ok
             ? ' swapped'
-            : ` refused${output === undefined ? '' : `, found ${show(output)}`}`;
+            : ` failed${output === undefined ? '' : `, found ${show(output)}`}`;
   return `[${call} .. ${end}] ${client}: ${op} ${key} ${asked}${answer}`.replaceAll(/ +/g, ' ').trimEnd();
 }
 

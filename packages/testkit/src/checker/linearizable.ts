@@ -172,7 +172,7 @@ class Search {
 }
 
 function undecided({ key }: Operation): string {
-  return `too many calls at a time on ${key} to tell whether they are linearizable: write each value only once, or use more keys`;
+  return `too many concurrent calls on ${key} to decide whether they are linearizable; write each value only once, or use more keys`;
 }
 
 /** A set of configurations, without those that another one covers. */
@@ -224,7 +224,7 @@ export function checkLinearizable(history: readonly Operation[]): Anomaly[] {
     if (some === undefined) return [];
     const counterexample = shorten(some);
     const lines = counterexample.map((operation) => `  ${describeOperation(operation)}`);
-    return [{ key, counterexample, report: `no order explains these calls on ${key}:\n${lines.join('\n')}` }];
+    return [{ key, counterexample, report: `no valid order exists for these calls on ${key}:\n${lines.join('\n')}` }];
   });
 }
 

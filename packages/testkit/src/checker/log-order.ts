@@ -28,10 +28,12 @@ export function checkLogOrder(history: readonly PlacedOperation[], writes: reado
     const place = index ?? firstPlace(operation, keys.get(operation.key) ?? [], before);
     const what = describeOperation(operation);
     if (index !== undefined && index <= before)
-      problems.push(`${what} took place at ${index}, but what had returned before shows the log up to ${before}`);
-    if (place === undefined) problems.push(`${what} is not what the log up to ${before} leads to, or later ones`);
+      problems.push(`${what} took effect at index ${index}, but an earlier call had already observed index ${before}`);
+    if (place === undefined) problems.push(`${what} does not match the state at index ${before} or any later index`);
     else if (index === undefined && place >= firstCalledAfter(calls, operation.return as number))
-      problems.push(`${what} shows the log up to ${place}, part of which was written later`);
+      problems.push(
+        `${what} observed the log up to index ${place}, which includes a write that began after it returned`,
+      );
     if (!isUnknown(operation)) finished.push({ return: operation.return as number, place: place ?? before });
   }
   return problems;

@@ -36,14 +36,14 @@ export function checkSequential(history: readonly PlacedOperation[], writes: rea
     if (operation.index !== undefined) {
       if (operation.index <= before)
         problems.push(
-          `${describeOperation(operation)} took place at ${operation.index}, but ${before} was seen before`,
+          `${describeOperation(operation)} took effect at index ${operation.index}, but the client had already observed index ${before}`,
         );
       seen.set(operation.client, Math.max(before, operation.index));
     } else if (operation.op === 'get') {
       const from = Math.max(before, operation.atLeast ?? 0);
       const place = firstPlace(operation, keys.get(operation.key) ?? [], from);
       if (place === undefined)
-        problems.push(`${describeOperation(operation)} is not what any replica held at ${from} of the log or later`);
+        problems.push(`${describeOperation(operation)} does not match the state at index ${from} or any later index`);
       seen.set(operation.client, place ?? from);
     }
   }

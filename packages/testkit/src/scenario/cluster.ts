@@ -109,13 +109,13 @@ export class ScriptedCluster {
 
   node(id: NodeId): ScriptedNode {
     const node = this.#nodes.get(id);
-    if (node === undefined) throw new Error(`${id} is not up`);
+    if (node === undefined) throw new Error(`node ${id} is not running`);
     return node;
   }
 
   disk(id: NodeId): Disk {
     const disk = this.#disks.get(id);
-    if (disk === undefined) throw new Error(`there is no node ${id}`);
+    if (disk === undefined) throw new Error(`unknown node ${id}`);
     return disk;
   }
 
@@ -173,7 +173,7 @@ export class ScriptedCluster {
   turn(id: NodeId): void {
     const node = this.node(id);
     for (let steps = 0; ; steps++) {
-      if (steps > MAX_STEPS) throw new Error(`${id} has more effects after each turn`);
+      if (steps > MAX_STEPS) throw new Error(`node ${id} never becomes idle: every step produces more effects`);
       const effects = node.step(this.now);
       this.#carryOut(node, effects);
       this.#check(node);
@@ -235,7 +235,7 @@ export class ScriptedCluster {
       }
       yield* this.timeout(due.id);
     }
-    throw new Error('time does not advance: each deadline is followed by another one at the same time');
+    throw new Error('time does not advance: deadlines keep expiring at the same instant');
   }
 
   /**
@@ -263,7 +263,7 @@ export class ScriptedCluster {
   /** Delivers messages in order until none is in flight. */
   *settle(): ClusterEvents {
     for (let steps = 0; ; steps++) {
-      if (steps > MAX_STEPS) throw new Error('each message is answered by another one');
+      if (steps > MAX_STEPS) throw new Error('the cluster never settles: every message triggers another one');
       const next = this.network.inFlight.find(({ message }) => !this.#paused.has(message.to));
       if (next === undefined) return;
       yield* this.#deliver('inFlight', next);
@@ -303,7 +303,7 @@ export class ScriptedCluster {
   }
 
   read(id: NodeId, name: string, level: 'linearizable' | 'lease'): void {
-    if (this.readNames.includes(name)) throw new Error(`there was a read ${name} already`);
+    if (this.readNames.includes(name)) throw new Error(`duplicate read name ${name}`);
     this.node(id).raft.read(this.readNames.push(name) - 1, level, this.now);
     this.turn(id);
   }

@@ -23,7 +23,7 @@ export class Stage {
   #cluster: ScriptedCluster | undefined;
 
   get cluster(): ScriptedCluster {
-    if (this.#cluster === undefined) throw new Error('there is no cluster before the first action');
+    if (this.#cluster === undefined) throw new Error('the cluster does not exist until the first action');
     return this.#cluster;
   }
 
@@ -78,7 +78,7 @@ function route([link = '', kind, number]: readonly string[]): Route {
 
 function options([name = '', value = '']: readonly string[]): Partial<RaftOptions> {
   if (!Object.hasOwn(defaultOptions, name))
-    throw new Error(`there is no option ${name}, only ${Object.keys(defaultOptions).join(', ')}`);
+    throw new Error(`unknown option ${name}; valid options: ${Object.keys(defaultOptions).join(', ')}`);
   const isSwitch = typeof defaultOptions[name as keyof typeof defaultOptions] === 'boolean';
   checkWords([value], [isSwitch ? 'switch' : 'number'], []);
   return { [name]: isSwitch ? value === 'on' : numberIn(value) };
@@ -127,7 +127,7 @@ const actions: Readonly<Record<string, Command>> = {
     yield* cluster.timeout(id);
     yield* cluster.settle();
     const { role } = cluster.node(id).raft;
-    if (role !== 'leader') throw new Error(`${id} was not elected: it is ${role}`);
+    if (role !== 'leader') throw new Error(`node ${id} was not elected; its role is ${role}`);
   }),
   pass: takes(['number'], ({ cluster }, [ms = '']) => cluster.pass(numberIn(ms), false)),
   run: takes(['number'], ({ cluster }, [ms = '']) => cluster.pass(numberIn(ms), true)),
@@ -170,7 +170,7 @@ const actions: Readonly<Record<string, Command>> = {
   }),
   /** Completes the oldest write of a frozen disk. */
   sync: takes(['node'], ({ cluster }, [id = '']) => {
-    if (!cluster.node(id).sync()) throw new Error(`the disk of ${id} has nothing to write`);
+    if (!cluster.node(id).sync()) throw new Error(`node ${id} has no pending writes to sync`);
     cluster.turn(id);
   }),
   fill: takes(['node'], ({ cluster }, [id = '']) => void (cluster.disk(id).isFull = true)),
@@ -180,7 +180,8 @@ const actions: Readonly<Record<string, Command>> = {
   }),
   forward: takes(['node', 'text'], ({ cluster }, [id = '', text = '']) => {
     const command = { type: EntryType.command, data: new TextEncoder().encode(text) };
-    if (cluster.node(id).raft.forward([command], cluster.now) === undefined) throw new Error(`${id} knows no leader`);
+    if (cluster.node(id).raft.forward([command], cluster.now) === undefined)
+      throw new Error(`node ${id} cannot forward the command: no known leader`);
     cluster.turn(id);
   }),
   read: takes(['node', 'text', 'level?'], ({ cluster }, [id = '', name = '', level]) =>
@@ -217,7 +218,7 @@ export function* play(stage: Stage, line: string): Generator<ScenarioEvent, void
   const action = actions[name];
   if (action === undefined) {
     const isLate = name in setups;
-    throw new Error(isLate ? `${name} must come before the first action` : `there is no command ${name}`);
+    throw new Error(isLate ? `${name} must come before the first action` : `unknown command ${name}`);
   }
   yield* stage.start();
   let isEvent = true;

@@ -44,7 +44,7 @@ export function expectation(
   }
   checkWords([subject], ['node'], nodes);
   const property = properties[name];
-  if (property === undefined) throw new Error(`there is no expectation ${name}`);
+  if (property === undefined) throw new Error(`unknown expectation ${name}`);
   const wanted = rest.join(' ');
   same(line, name === 'follows' || name === 'vote' ? wanted || 'nobody' : wanted, property(cluster, subject));
 }
@@ -61,7 +61,7 @@ function leaders(cluster: ScriptedCluster): NodeId[] {
 }
 
 function readState(cluster: ScriptedCluster, name: string): string {
-  if (!cluster.readNames.includes(name)) throw new Error(`there was no read ${name}`);
+  if (!cluster.readNames.includes(name)) throw new Error(`unknown read ${name}`);
   if (!cluster.reads.has(name)) return 'waiting';
   return cluster.reads.get(name) === undefined ? 'refused' : 'answered';
 }

@@ -26,7 +26,7 @@ function describeEvent(event: ScenarioStep['event']): string {
     case 'deadline':
       return `${event.node} reaches its deadline`;
     case 'arrival':
-      return `${event.node} gets ${event.envelope.kind} from ${event.envelope.message.from}`;
+      return `${event.node} receives ${event.envelope.kind} from ${event.envelope.message.from}`;
   }
 }
 

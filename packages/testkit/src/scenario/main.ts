@@ -10,7 +10,7 @@ const known = readdirSync(folder).map((file) => file.replace(/\.txt$/, ''));
 function main(names: readonly string[]): number {
   const paths = names.map((name) => (known.includes(name) ? `${folder}${name}.txt` : name));
   const missing = paths.find((path) => !existsSync(path));
-  if (missing !== undefined) console.error(`There is no scenario and no file ${missing}.`);
+  if (missing !== undefined) console.error(`No such scenario or file: ${missing}`);
   if (missing !== undefined || names.length === 0) {
     console.error(`pnpm scenario NAME|FILE …\n${known.map((name) => `  ${name}`).join('\n')}`);
     return missing === undefined ? 0 : 2;

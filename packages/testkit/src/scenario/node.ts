@@ -65,7 +65,8 @@ export class ScriptedNode extends Host {
 
   /** Takes a snapshot of the applied state. Throws if nothing is applied. */
   snapshot(): void {
-    if (this.appliedIndex === 0) throw new Error(`${this.id} has applied nothing that a snapshot could hold`);
+    if (this.appliedIndex === 0)
+      throw new Error(`node ${this.id} cannot take a snapshot: no entries have been applied`);
     this.takeSnapshot([new TextEncoder().encode(JSON.stringify(this.applied))]);
   }
 

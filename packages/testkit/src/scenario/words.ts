@@ -20,11 +20,11 @@ const kinds: Readonly<Record<Kind, (word: string, nodes: readonly NodeId[]) => v
   text() {},
   number: (word) => void numberIn(word),
   name(word, nodes) {
-    if (!/^[\w.-]+$/.test(word)) throw new Error(`a name such as 1 was expected, not ${word}`);
-    if (nodes.includes(word)) throw new Error(`there is a node ${word} already`);
+    if (!/^[\w.-]+$/.test(word)) throw new Error(`expected a node name such as 1, got ${word}`);
+    if (nodes.includes(word)) throw new Error(`duplicate node ${word}`);
   },
   node(word, nodes) {
-    if (!nodes.includes(word)) throw new Error(`there is no node ${word}, only ${nodes.join(', ') || 'none at all'}`);
+    if (!nodes.includes(word)) throw new Error(`unknown node ${word}; known nodes: ${nodes.join(', ') || 'none'}`);
   },
   /** Node ids, separated by commas. */
   nodes(word, nodes) {
@@ -53,17 +53,16 @@ export function checkWords(words: readonly string[], form: readonly Form[], node
   const repeated = form.findLast((part) => /[+*]$/.test(part));
   for (const [place, word] of words.entries()) {
     const part = form[place] ?? repeated;
-    if (part === undefined) throw new Error(`nothing was expected where ${word} is`);
+    if (part === undefined) throw new Error(`unexpected argument ${word}`);
     kinds[part.replace(/\W$/, '') as Kind](word, nodes);
   }
   const missing = form[words.length];
-  if (missing !== undefined && !/[?*]$/.test(missing))
-    throw new Error(`one more word was expected: ${missing.replace('+', '')}`);
+  if (missing !== undefined && !/[?*]$/.test(missing)) throw new Error(`missing argument: ${missing.replace('+', '')}`);
 }
 
 export function numberIn(word: string): number {
   const value = Number(word);
-  if (word === '' || !Number.isFinite(value)) throw new Error(`a number was expected, not ${word}`);
+  if (word === '' || !Number.isFinite(value)) throw new Error(`expected a number, got ${word}`);
   return value;
 }
 
@@ -71,11 +70,11 @@ export function numberIn(word: string): number {
 export function endsOf(link: string): [NodeId, NodeId] {
   const [from, to, ...more] = link.split('->');
   if (from === undefined || to === undefined || more.length > 0)
-    throw new Error(`a link such as 1->2 was expected, not ${link}`);
+    throw new Error(`expected a link such as 1->2, got ${link}`);
   return [from, to];
 }
 
 function oneOf(known: readonly string[], word: string): void {
   if (!known.includes(word))
-    throw new Error(`${known.join(', ').replace(/, ([^,]+)$/, ' or $1')} was expected, not ${word}`);
+    throw new Error(`expected ${known.join(', ').replace(/, ([^,]+)$/, ' or $1')}, got ${word}`);
 }

@@ -10,8 +10,8 @@ type Entry = Applied<unknown>;
 export interface Workbench {
   readonly create: () => Machine;
   /**
-   * The commands with log indices, which have gaps as in a log with other entries. Each read returns new copies, because a
-   * machine may have modified the previous ones.
+   * The commands with their log indices, which have gaps, as in a log that also holds other entry types. Each access
+   * returns new copies, because a state machine may have modified the previous ones.
    */
   readonly entries: readonly Entry[];
   /** The commands as the caller passed them. */
@@ -26,11 +26,15 @@ export interface StateMachineCase {
 
 async function apply(machine: Machine, entries: readonly Entry[]): Promise<readonly unknown[]> {
   const results = await machine.apply(entries);
-  assert.equal(results.length, entries.length, `apply gave ${results.length} results for ${entries.length} commands`);
+  assert.equal(
+    results.length,
+    entries.length,
+    `apply returned ${results.length} results for ${entries.length} commands`,
+  );
   return results;
 }
 
-/** Returns the answer of a query, or the error that it throws: that is an answer too. */
+/** Returns the result of a query, or the error that it throws, which is compared like any other result. */
 async function answer(machine: Machine, query: unknown): Promise<unknown> {
   try {
     return await machine.query(query);
@@ -60,7 +64,7 @@ function plain(value: unknown): unknown {
 async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const chunk of chunks) {
-    assert.ok(chunk instanceof Uint8Array, 'a snapshot yields chunks that are Uint8Array');
+    assert.ok(chunk instanceof Uint8Array, 'snapshot must yield Uint8Array chunks');
     parts.push(new Uint8Array(chunk));
   }
   return Buffer.concat(parts);
@@ -81,7 +85,10 @@ async function restored(bench: Workbench, bytes: Uint8Array, size: number): Prom
   return machine;
 }
 
-/** Returns all results and answers of a machine that is replaced halfway by one restored from its snapshot. */
+/**
+ * Applies all commands, swapping in a state machine restored from a snapshot halfway through. Returns the results of
+ * all commands and queries.
+ */
 async function wholeLife(bench: Workbench): Promise<unknown> {
   const half = bench.entries.length >> 1;
   let machine = bench.create();
@@ -109,8 +116,8 @@ function clock(stepMs: number): Surroundings {
 }
 
 /**
- * Returns random numbers of which seven in eight are below 0.001, or above 0.999. The eighth is at the other end, so that a loop
- * that waits for such a number ends.
+ * Returns a biased `Math.random`: seven in eight values are below 0.001 (`low`) or above 0.999 (`high`). The eighth is
+ * at the opposite extreme, so that a loop waiting for such a value still terminates.
  */
 function chance(usual: 'low' | 'high'): Surroundings {
   const random = seededRandom(1);
@@ -123,7 +130,7 @@ function chance(usual: 'low' | 'high'): Surroundings {
   };
 }
 
-/** A clock step longer than the usual expiry times. */
+/** A clock step of 1,000 days, which is longer than typical expiry times. */
 const yearsMs = 1000 * 24 * 60 * 60 * 1000;
 
 export const cases: readonly StateMachineCase[] = [
@@ -133,27 +140,27 @@ export const cases: readonly StateMachineCase[] = [
       const { entries } = bench;
       const before = structuredClone(entries);
       await apply(bench.create(), entries);
-      assert.deepEqual(structuredClone(entries), before, 'a command was written to');
+      assert.deepEqual(structuredClone(entries), before, 'apply modified a command');
     },
   },
   {
-    name: 'queries see the commands as soon as apply is done',
+    name: 'queries see the commands as soon as apply completes',
     async run(bench) {
       const machine = bench.create();
       const applied = machine.apply(bench.entries);
       if (applied instanceof Promise) await applied;
       const shown = structuredClone(await Promise.all(bench.queries.map((query) => answer(machine, query))));
       await new Promise((resolve) => setImmediate(resolve));
-      assert.deepEqual(await answers(machine, bench), shown, 'apply was done before its commands were');
+      assert.deepEqual(await answers(machine, bench), shown, 'apply completed before its commands took effect');
     },
   },
   {
-    name: 'commands change the answers to queries',
+    name: 'commands change query results',
     async run(bench) {
       const machine = bench.create();
       const before = await answers(machine, bench);
       await apply(machine, bench.entries);
-      assert.notDeepEqual(await answers(machine, bench), before, 'no query shows what the commands did');
+      assert.notDeepEqual(await answers(machine, bench), before, 'no query reflects the effects of the commands');
     },
   },
   {
@@ -170,7 +177,7 @@ export const cases: readonly StateMachineCase[] = [
     async run(bench) {
       const soon = await wholeLifeIn(clock(1), bench);
       const late = await wholeLifeIn(clock(yearsMs), bench);
-      assert.deepEqual(late, soon, 'a machine whose clock is years ahead differs: let the commands bring the time');
+      assert.deepEqual(late, soon, 'the results depend on the clock; pass the time in the command instead');
     },
   },
   {
@@ -178,7 +185,7 @@ export const cases: readonly StateMachineCase[] = [
     async run(bench) {
       const low = await wholeLifeIn(chance('low'), bench);
       const high = await wholeLifeIn(chance('high'), bench);
-      assert.deepEqual(high, low, 'a machine with other random numbers differs: let the commands bring them');
+      assert.deepEqual(high, low, 'the results depend on Math.random; pass random values in the command instead');
     },
   },
   {
@@ -191,8 +198,8 @@ export const cases: readonly StateMachineCase[] = [
       const inThrees: unknown[] = [];
       for (let at = 0; at < bench.entries.length; at += 3)
         inThrees.push(...structuredClone(await apply(thirds, bench.entries.slice(at, at + 3))));
-      assert.deepEqual(alone, results, 'one by one, the results differ');
-      assert.deepEqual(inThrees, results, 'in threes, the results differ');
+      assert.deepEqual(alone, results, 'the results differ when commands are applied one at a time');
+      assert.deepEqual(inThrees, results, 'the results differ when commands are applied in batches of three');
       assert.deepEqual(await answers(single, bench), await answers(whole, bench), 'the states differ');
     },
   },
@@ -206,15 +213,19 @@ export const cases: readonly StateMachineCase[] = [
         assert.deepEqual(
           results,
           structuredClone(await apply(left, [entry])),
-          'a machine that was asked answers otherwise',
+          'running queries changed the result of a later command',
         );
       }
-      assert.deepEqual(await answers(asked, bench), await answers(asked, bench), 'the second answer is another');
+      assert.deepEqual(
+        await answers(asked, bench),
+        await answers(asked, bench),
+        'repeating a query returned a different result',
+      );
       assert.deepEqual(await answers(asked, bench), await answers(left, bench), 'the states differ');
     },
   },
   {
-    name: 'results and answers do not change after they are returned',
+    name: 'command and query results do not change after they are returned',
     async run(bench) {
       const machine = bench.create();
       const half = bench.entries.length >> 1;
@@ -222,18 +233,26 @@ export const cases: readonly StateMachineCase[] = [
       const given = [results, await Promise.all(bench.queries.map((query) => answer(machine, query)))];
       const then = structuredClone(given);
       await apply(machine, bench.entries.slice(half));
-      assert.deepEqual(structuredClone(given), then, 'an answer is part of the state, and goes on changing');
+      assert.deepEqual(
+        structuredClone(given),
+        then,
+        'a returned result changed later; return a copy instead of part of the state',
+      );
     },
   },
   {
-    name: 'a snapshot restores the state on another machine, whatever the chunk size',
+    name: 'a snapshot restores the state on another machine, regardless of chunk size',
     async run(bench) {
       const machine = bench.create();
       await apply(machine, bench.entries);
       const bytes = await collect(machine.snapshot());
       for (const size of [1, 7, 4096, Math.max(1, bytes.length)]) {
         const copy = await restored(bench, bytes, size);
-        assert.deepEqual(await answers(copy, bench), await answers(machine, bench), `in chunks of ${size} bytes`);
+        assert.deepEqual(
+          await answers(copy, bench),
+          await answers(machine, bench),
+          `the state differs after restoring from chunks of ${size} bytes`,
+        );
       }
     },
   },
@@ -265,7 +284,7 @@ export const cases: readonly StateMachineCase[] = [
       await apply(machine, bench.entries.slice(0, half));
       const then = await answers(machine, bench);
       const chunks = machine.snapshot()[Symbol.asyncIterator]();
-      // A node requests the first chunk at once, and the others while it applies commands.
+      // A node requests the first chunk immediately, and the rest while it keeps applying commands.
       const first = chunks.next();
       await apply(machine, bench.entries.slice(half, half + 2));
       const parts: Uint8Array[] = [];
@@ -276,7 +295,7 @@ export const cases: readonly StateMachineCase[] = [
       }
       await apply(machine, rest);
       const copy = await restored(bench, Buffer.concat(parts), 64);
-      assert.deepEqual(await answers(copy, bench), then, 'later commands are in the snapshot, or earlier ones are not');
+      assert.deepEqual(await answers(copy, bench), then, 'the snapshot includes later commands or lacks earlier ones');
     },
   },
   {
@@ -286,7 +305,11 @@ export const cases: readonly StateMachineCase[] = [
       const machine = bench.create();
       await apply(machine, bench.entries);
       await machine.restore(cut(empty, 16));
-      assert.deepEqual(await answers(machine, bench), await answers(bench.create(), bench), 'something was left over');
+      assert.deepEqual(
+        await answers(machine, bench),
+        await answers(bench.create(), bench),
+        'some of the old state survived restore',
+      );
       const results = structuredClone(await apply(machine, bench.entries));
       assert.deepEqual(results, structuredClone(await apply(bench.create(), bench.entries)), 'the results differ');
     },
@@ -300,15 +323,19 @@ export const cases: readonly StateMachineCase[] = [
       const copy = bench.create();
       await apply(copy, bench.entries.slice(1, 3));
       for (const good of [0, bytes.length >> 1, bytes.length]) {
-        const damage = new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is damaged');
+        const damage = new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is corrupt');
         const outcome = await copy.restore(failing(bytes.subarray(0, good), damage)).then(
           () => 'restored',
           (error: unknown) => error,
         );
-        const what = `chunks that throw after ${good} of ${bytes.length} bytes`;
-        assert.ok(outcome === damage, `restore has to reject with the error of ${what}, not: ${String(outcome)}`);
+        const what = `a snapshot stream that failed after ${good} of ${bytes.length} bytes`;
+        assert.ok(outcome === damage, `restore must reject with the error of ${what}, got: ${String(outcome)}`);
         await copy.restore(cut(bytes, 64));
-        assert.deepEqual(await answers(copy, bench), await answers(machine, bench), `restored whole, after ${what}`);
+        assert.deepEqual(
+          await answers(copy, bench),
+          await answers(machine, bench),
+          `the state differs after retrying restore following ${what}`,
+        );
       }
     },
   },
@@ -325,29 +352,29 @@ export const cases: readonly StateMachineCase[] = [
     },
   },
   {
-    name: 'resultCodec decodes what it has encoded',
+    name: 'resultCodec round-trips every result',
     async run(bench) {
       const machine = bench.create();
       const { resultCodec } = machine;
       for (const result of await apply(machine, bench.entries)) {
         if (resultCodec === undefined) continue;
         const bytes = resultCodec.encode(result);
-        assert.ok(bytes instanceof Uint8Array, 'a codec encodes to a Uint8Array');
+        assert.ok(bytes instanceof Uint8Array, 'resultCodec.encode must return a Uint8Array');
         assert.deepEqual(plain(resultCodec.decode(bytes)), plain(result));
       }
     },
   },
   {
-    name: 'codec decodes what it has encoded',
+    name: 'codec round-trips every command',
     async run(bench) {
       const { codec } = bench.create();
       for (const command of bench.commands) {
         if (codec === undefined) {
-          assert.ok(command instanceof Uint8Array, 'without a codec, commands are Uint8Array');
+          assert.ok(command instanceof Uint8Array, 'commands must be Uint8Array if there is no codec');
           continue;
         }
         const bytes = codec.encode(command);
-        assert.ok(bytes instanceof Uint8Array, 'a codec encodes to a Uint8Array');
+        assert.ok(bytes instanceof Uint8Array, 'codec.encode must return a Uint8Array');
         assert.deepEqual(plain(codec.decode(bytes)), plain(command));
       }
     },

@@ -6,25 +6,25 @@ import type { Workbench } from './cases.js';
 export interface StateMachineSuiteOptions<Command, Result, Query, Answer> {
   /** Name of the state machine in test reports. */
   readonly name: string;
-  /** Creates a machine that has applied no command. */
+  /** Creates a state machine in its initial state. */
   readonly create: () => StateMachine<Command, Result, Query, Answer>;
-  /** At least ten commands that change the state in this order. They should include every kind of command. */
+  /** At least ten commands that change the state when applied in order. Include every kind of command. */
   readonly commands: readonly Command[];
-  /** Queries whose answers together show the whole state. */
+  /** Queries whose results together cover the whole state. */
   readonly queries: readonly Query[];
 }
 
 /**
- * Returns cases that check whether a machine fulfils the contract of `StateMachine`. Throws RangeError for fewer than ten
- * commands or no query.
+ * Returns test cases that check a state machine against the `StateMachine` contract. Throws a RangeError if there are
+ * fewer than ten commands or no queries.
  */
 export function stateMachineSuite<Command, Result, Query, Answer>(
   options: StateMachineSuiteOptions<Command, Result, Query, Answer>,
 ): Suite {
   const { name, create, commands, queries } = options;
   if (commands.length < 10)
-    throw new RangeError(`a state machine is tried with 10 commands at least, not ${commands.length}`);
-  if (queries.length === 0) throw new RangeError('a state machine is tried with one query at least');
+    throw new RangeError(`the state machine suite needs at least 10 commands, got ${commands.length}`);
+  if (queries.length === 0) throw new RangeError('the state machine suite needs at least one query');
   const bench: Workbench = {
     create,
     get entries() {
@@ -43,7 +43,7 @@ export function stateMachineSuite<Command, Result, Query, Answer>(
   };
 }
 
-/** Returns a copy of the command, encoded and decoded as in the log. */
+/** Returns a copy of the command that has been encoded and decoded, as if it had been read from the log. */
 function travelled<Command>(command: Command, codec: Codec<Command> | undefined): unknown {
   if (codec !== undefined) return codec.decode(new Uint8Array(codec.encode(command)));
   return command instanceof Uint8Array ? new Uint8Array(command) : command;

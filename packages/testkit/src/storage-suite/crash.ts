@@ -8,7 +8,7 @@ import { assertLog, batch, commands, opened, pattern, snapshotMeta, takeSnapshot
 import type { StorageCase, StorageWorld } from './world.js';
 
 async function crashed(world: StorageWorld): ReturnType<typeof opened> {
-  assert.ok(world.crash, 'a world with the ability crash has a method crash');
+  assert.ok(world.crash, 'supports.crash is set, but the world has no crash method');
   await world.crash();
   return opened(world);
 }
@@ -16,11 +16,13 @@ async function crashed(world: StorageWorld): ReturnType<typeof opened> {
 async function snapshotIs(storage: Storage, index: number, data: Uint8Array): Promise<void> {
   const reader = await storage.openSnapshot();
   assert.equal(reader?.meta.index, index);
-  assert.ok((await readAll(reader.chunks())).equals(data), `the data of snapshot ${index} differ`);
+  assert.ok((await readAll(reader.chunks())).equals(data), `snapshot ${index} has the wrong data`);
   await reader.close();
 }
 
-/** Crashes while random steps are in flight. The restored state must be that of the last acknowledged step or a later one. */
+/**
+ * Crashes while random steps are in flight. The restored state must match the last acknowledged step or a later one.
+ */
 async function walk(world: StorageWorld, seed: number): Promise<void> {
   const random = seededRandom(seed);
   let twin = new Content();
@@ -37,14 +39,14 @@ async function walk(world: StorageWorld, seed: number): Promise<void> {
       const done = applyStep(storage, step).then(() => {
         acknowledged = Math.max(acknowledged, number);
       });
-      // A crash may reject the steps in flight, which is no failure of the case.
+      // A crash may reject the steps in flight, which does not fail the test.
       done.catch(() => undefined);
       steps.push(done);
     }
     await steps[Math.floor(random() * (steps.length + 1))];
     const certain = acknowledged;
     const again = await crashed(world);
-    const what = `seed ${seed}, life ${life}: ${certain} of ${states.length - 1} steps were acknowledged`;
+    const what = `seed ${seed}, crash ${life}: ${certain} of ${states.length - 1} steps were acknowledged`;
     const found = await assertHoldsOneOf(again.storage, again.restored, states.slice(certain), what);
     twin = states[certain + found]!.copy();
     twin.base = { index: again.restored.firstIndex - 1, term: again.restored.terms[0]!.term };
@@ -68,7 +70,7 @@ export const crashCases: readonly StorageCase[] = [
         applyToTwin(twin, step);
         await applyStep(storage, step);
         ({ storage, restored } = await crashed(world));
-        await assertHolds(storage, restored, twin, `life ${life}`);
+        await assertHolds(storage, restored, twin, `after crash ${life}`);
         assert.equal(restored.storeId, storeId);
       }
     },

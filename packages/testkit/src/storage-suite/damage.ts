@@ -15,24 +15,24 @@ function noise(bytes: number): Uint8Array {
 }
 
 async function damage(world: StorageWorld, part: DamagedPart): Promise<void> {
-  assert.ok(world.damage, 'a world with the ability damage has a method damage');
+  assert.ok(world.damage, 'supports.damage is set, but the world has no damage method');
   await world.damage(part);
 }
 
-/** Reads the whole log. Passes on errors of the storage, and asserts that the entries are those that were appended. */
+/** Reads the whole log and asserts that it matches the appended entries. Storage errors propagate to the caller. */
 async function readLog(world: StorageWorld): Promise<void> {
   const { storage, restored } = await opened(world);
   assert.equal(restored.lastIndex, count, 'acknowledged entries are missing');
   for (const entry of commands(1, count, 1, entryBytes)) {
     const read = await storage.entries(entry.index, entry.index, entryBytes);
-    assert.deepEqual(plain(read), plain([entry]), `entry ${entry.index} is not what was appended`);
+    assert.deepEqual(plain(read), plain([entry]), `entry ${entry.index} differs from the one appended`);
   }
 }
 
-/** Reads the snapshot up to the corrupt chunk, and returns the error code from there. */
+/** Reads the snapshot until an error occurs. Returns the data read so far and the error code, if any. */
 async function readDamaged(storage: Storage): Promise<{ readonly data: Buffer; readonly code: string | undefined }> {
   const reader = await storage.openSnapshot();
-  assert.ok(reader, 'openSnapshot returns no reader for the corrupt snapshot');
+  assert.ok(reader, 'openSnapshot returned no reader for the corrupt snapshot');
   const read: Uint8Array[] = [];
   let code: string | undefined;
   try {
@@ -44,7 +44,7 @@ async function readDamaged(storage: Storage): Promise<{ readonly data: Buffer; r
   return { data: Buffer.concat(read), code };
 }
 
-/** Cases for data that changed on the disk: the storage must detect this instead of returning them. */
+/** Cases for on-disk corruption, which the storage backend must detect instead of returning corrupt data. */
 export const damageCases: readonly StorageCase[] = [
   {
     name: 'a corrupt log entry is detected at open or on read',
@@ -54,7 +54,7 @@ export const damageCases: readonly StorageCase[] = [
       for (const entry of commands(1, count, 1, entryBytes)) await storage.append(batch([entry]));
       await storage.close();
       await damage(world, 'log');
-      await assertRejects(readLog(world), 'RAFT_STORAGE_CORRUPT', 'reading a damaged log');
+      await assertRejects(readLog(world), 'RAFT_STORAGE_CORRUPT', 'reading a corrupt log');
     },
   },
   {
@@ -65,17 +65,20 @@ export const damageCases: readonly StorageCase[] = [
       const whole = noise(1_000_000);
       await storage.append(batch(commands(1, 5, 3)));
       await takeSnapshot(storage, 3, [whole]);
-      // The first open after a snapshot may still move its data to the final file.
+      // A backend may not move the snapshot data to its final file until the next open, so reopen first.
       await (await reopened(world, storage)).storage.close();
       await damage(world, 'snapshot');
       const again = await opened(world);
       const { data, code } = await readDamaged(again.storage);
-      assert.ok(data.equals(whole.subarray(0, data.length)), 'the reader gave data that were not written');
-      assert.equal(code, 'RAFT_STORAGE_CORRUPT', `reading a damaged snapshot ended with ${code ?? 'no error'}`);
+      assert.ok(data.equals(whole.subarray(0, data.length)), 'the reader returned corrupt data');
+      assert.equal(code, 'RAFT_STORAGE_CORRUPT', `reading a corrupt snapshot ended with ${code ?? 'no error'}`);
       await again.storage.append(batch(commands(6, 6, 3)));
       await assertLog(again.storage, commands(1, 6, 3));
       await takeSnapshot(again.storage, 4, [whole]);
-      assert.ok((await presentSnapshot(again.storage))?.equals(whole), 'the next snapshot is not what was written');
+      assert.ok(
+        (await presentSnapshot(again.storage))?.equals(whole),
+        'the replacement snapshot differs from the data written',
+      );
     },
   },
 ];

@@ -11,7 +11,7 @@ type Step = { readonly append: LogBatch } | { readonly compact: number } | { rea
 
 const snapshotBytes = 300_000;
 
-/** Every kind of write. The list is short because all steps run again for each disk operation that can fail. */
+/** Covers every kind of write. The list is short because it is rerun for each disk operation that can fail. */
 const steps: readonly Step[] = [
   { append: batch([], { hardState: { term: 1, votedFor: 'n1', commitIndex: 0 } }) },
   { append: batch(commands(1, 2, 1, 4000)) },
@@ -37,7 +37,7 @@ interface Outcome {
 
 const diedAt: unique symbol = Symbol('the process was killed');
 
-/** Runs the steps until one fails. It retries a few times if the disk is full, because such an error can be temporary. */
+/** Runs the steps until one fails. Retries a few times if the disk is full, because that error can be temporary. */
 async function run(world: StorageWorld, disk: FaultyDisk, todo: readonly Step[]): Promise<Outcome> {
   let acknowledged = 0;
   let snapshot = 0;
@@ -56,7 +56,7 @@ async function run(world: StorageWorld, disk: FaultyDisk, todo: readonly Step[])
   try {
     await Promise.race([work(), killed]);
   } catch (error) {
-    assert.ok(error instanceof RaftError || error === diedAt, `not a storage error: ${String(error)}`);
+    assert.ok(error instanceof RaftError || error === diedAt, `expected a storage error, got ${String(error)}`);
     if (error instanceof RaftError && error.code === 'RAFT_STORAGE_IO') await assertFailStop(storage, disk);
   }
   return { acknowledged, snapshot };
@@ -101,11 +101,11 @@ async function assertFailStop(storage: Storage, disk: FaultyDisk): Promise<void>
       () => true,
       () => false,
     );
-    assert.notEqual(await Promise.race([answered, disk.killed()]), true, `${name} resolved after a write that failed`);
+    assert.notEqual(await Promise.race([answered, disk.killed()]), true, `${name} resolved after a failed write`);
   }
 }
 
-/** Asserts that all acknowledged steps are restored, and each later step either completely or not at all. */
+/** Asserts that all acknowledged steps are restored, and that each later step is restored completely or not at all. */
 async function verify(world: StorageWorld, outcome: Outcome, what: string): Promise<void> {
   const twin = new Content();
   const states = [twin.copy()];
@@ -125,7 +125,7 @@ async function verify(world: StorageWorld, outcome: Outcome, what: string): Prom
   assert.equal(restored.snapshot?.index ?? 0, index, what);
   if (reader) {
     const data = await readAll(reader.chunks());
-    assert.ok(data.equals(pattern(snapshotBytes, index)), `${what}: the data of snapshot ${index} differ`);
+    assert.ok(data.equals(pattern(snapshotBytes, index)), `${what}: snapshot ${index} has the wrong data`);
     await reader.close();
   }
   await storage.append(batch([command(restored.lastIndex + 1, 9)]));
@@ -133,11 +133,11 @@ async function verify(world: StorageWorld, outcome: Outcome, what: string): Prom
 }
 
 function diskOf(world: StorageWorld): FaultyDisk {
-  assert.ok(world.disk && world.crash, 'a world with the ability faultyDisk has a disk, and a method crash');
+  assert.ok(world.disk && world.crash, 'supports.faultyDisk is set, but the world lacks a disk or a crash method');
   return world.disk;
 }
 
-/** Repeats the steps, with the fault at the first disk operation, then at the second, until none is left to fail. */
+/** Reruns the steps with the fault injected at the first disk operation, then at the second, and so on to the last. */
 async function failEach(fault: DiskFault, world: StorageWorld, fresh: () => Promise<StorageWorld>): Promise<void> {
   let here = world;
   for (let at = 1; ; at++) {
@@ -150,7 +150,7 @@ async function failEach(fault: DiskFault, world: StorageWorld, fresh: () => Prom
     await verify(here, outcome, `${fault} at operation ${at}`);
     if (here !== world) await here.dispose();
     if (isUntouched) {
-      assert.ok(at > steps.length, `only ${at - 1} operations were done: the disk does not count them`);
+      assert.ok(at > steps.length, `the disk counted only ${at - 1} operations; it must count every operation`);
       return;
     }
     here = await fresh();
@@ -190,7 +190,7 @@ const faults: readonly DiskFault[] = [
   'torn write',
 ];
 
-/** These cases inject a fault at the N-th disk operation, for every N, as the tests of SQLite do. */
+/** These cases inject a fault at the Nth disk operation, for every N, as SQLite's tests do. */
 export const faultyDiskCases: readonly StorageCase[] = [
   ...faults.map((fault) => ({
     name: `no acknowledged write is lost, whichever disk operation fails: ${fault}`,

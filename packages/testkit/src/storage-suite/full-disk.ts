@@ -8,12 +8,18 @@ import { assertRejects, batch, command, commands, opened, pattern, reopened, sna
 import type { StorageCase, StorageWorld } from './world.js';
 
 const entryBytes = 32 * 1024;
-/** A storage may have preallocated space. If it accepts more batches than this, the disk is not full. */
+/**
+ * Limit on the batches to append. A backend may accept some into preallocated space, but more than this means that the
+ * disk is not full.
+ */
 const mostBatches = 8192;
 
-/** Fills the disk and appends three batches at a time until one is rejected. The model gets the acknowledged ones. */
+/**
+ * Fills the disk and appends three batches at a time until one is rejected. Applies the acknowledged batches to the
+ * model.
+ */
 async function appendUntilFull(world: StorageWorld, storage: Storage, twin: Content): Promise<void> {
-  assert.ok(world.fill, 'a world with the ability fullDisk has a method fill');
+  assert.ok(world.fill, 'supports.fullDisk is set, but the world has no fill method');
   await world.fill();
   for (let count = 0; count < mostBatches; count += 3) {
     const next = twin.lastIndex + 1;
@@ -34,11 +40,11 @@ async function appendUntilFull(world: StorageWorld, storage: Storage, twin: Cont
 function assertFull(error: unknown): void {
   assert.ok(
     error instanceof RaftError && error.code === 'RAFT_STORAGE_FULL',
-    `not RAFT_STORAGE_FULL: ${String(error)}`,
+    `expected RAFT_STORAGE_FULL, got ${String(error)}`,
   );
 }
 
-/** Cases for a disk without space: rejected writes must change nothing, and the storage must recover. */
+/** Cases for a full disk: rejected writes must have no effect, and the backend must recover once space is freed. */
 export const fullDiskCases: readonly StorageCase[] = [
   {
     name: 'a full disk rejects a batch and those after it; appends succeed once space is free',

@@ -12,11 +12,11 @@ import { snapshotCases } from './snapshots.js';
 import type { StorageAbilities, StorageCase, StorageWorld, StorageWorldFactory } from './world.js';
 
 export interface StorageSuiteOptions {
-  /** Name of the storage in test reports. */
+  /** Name of the storage backend in test reports. */
   readonly name: string;
-  /** Creates a new world for each case. */
+  /** Creates a new test environment (a world) for each case. */
   readonly open: StorageWorldFactory;
-  /** Optional abilities of these worlds. The default is none. */
+  /** The optional features that the worlds support. Default: none. */
   readonly supports?: StorageAbilities;
 }
 
@@ -35,7 +35,7 @@ const cases: readonly StorageCase[] = [
 
 const timeoutMs = 120_000;
 
-/** Returns cases that check whether a storage fulfils the contract of `Storage`. */
+/** Returns test cases that check a storage backend against the `Storage` contract. */
 export function storageSuite({ name, open, supports = {} }: StorageSuiteOptions): Suite {
   return { name: `${name}: storage suite`, cases: cases.map((each) => prepared(each, open, supports)) };
 }
@@ -45,7 +45,7 @@ function prepared({ name, needs, run }: StorageCase, open: StorageWorldFactory, 
   return {
     name,
     timeoutMs,
-    skipped: needs === undefined || supports[needs] ? undefined : `needs the ability ${needs}`,
+    skipped: needs === undefined || supports[needs] ? undefined : `requires supports.${needs}`,
     async run() {
       const world = await fresh();
       try {

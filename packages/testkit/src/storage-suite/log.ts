@@ -305,7 +305,7 @@ export const logCases: readonly StorageCase[] = [
         steps.push(
           storage.entries(8, 40, 1_000_000).then((entries) => {
             const terms = new Set(entries.slice(2).map((entry) => entry.term));
-            assert.ok(terms.size <= 1, `one read shows entries of terms ${[...terms].join(', ')}`);
+            assert.ok(terms.size <= 1, `a single read returned entries from terms ${[...terms].join(', ')}`);
             for (const [i, entry] of entries.entries()) {
               const expected = command(8 + i, i < 2 ? 1 : [...terms][0]!, 100);
               assert.deepEqual(plain([entry]), plain([expected]));
@@ -327,7 +327,7 @@ export const logCases: readonly StorageCase[] = [
       );
       const reads = Array.from({ length: 20 }, async () => {
         const last = (await storage.entries(1, 60, 1_000_000)).at(-1)?.index ?? 0;
-        // The promises of durable appends resolve within this turn, possibly after the read.
+        // The promises of durable appends resolve in this event-loop iteration, but possibly after the read.
         await new Promise((resolve) => setImmediate(resolve));
         assert.ok(last === 0 || durable.has(last), `entry ${last} was read before it was durable`);
       });
@@ -367,12 +367,15 @@ export const logCases: readonly StorageCase[] = [
       let next = 1;
       while (next <= count) {
         const some = await again.storage.entries(next, count, 50_000);
-        assert.ok(some.length > 0 && some.length <= 71, `${some.length} entries of 700 bytes in 50000`);
+        assert.ok(
+          some.length > 0 && some.length <= 71,
+          `a read limited to 50000 bytes returned ${some.length} entries of 700 bytes`,
+        );
         for (const entry of some) {
           const expected = command(next, 1 + Math.floor((next - ((next - 1) % 200)) / 5000), 700);
           assert.equal(entry.index, expected.index);
           assert.equal(entry.term, expected.term);
-          assert.ok(Buffer.compare(entry.data, expected.data) === 0, `the data of entry ${next} differ`);
+          assert.ok(Buffer.compare(entry.data, expected.data) === 0, `entry ${next} has the wrong data`);
           next++;
         }
       }

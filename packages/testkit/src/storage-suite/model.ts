@@ -35,14 +35,14 @@ export function applyStep(storage: Storage, step: Step): Promise<void> {
   return 'append' in step ? storage.append(step.append) : storage.compact(step.compact);
 }
 
-/** Asserts that a storage that was just opened has restored the model's state. */
+/** Asserts that a newly opened storage backend has restored the model's state. */
 export async function assertHolds(storage: Storage, restored: Restored, twin: Content, what = ''): Promise<void> {
   await assertHoldsOneOf(storage, restored, [twin], what);
 }
 
 /**
- * Asserts that the storage has restored the state of one of the models, and returns its position. The log may start earlier
- * than the model's, because a crash may undo a compaction.
+ * Asserts that the storage backend has restored the state of one of the models, and returns that model's index. The log
+ * may start earlier than the model's, because a crash may undo a compaction.
  */
 export async function assertHoldsOneOf(
   storage: Storage,
@@ -58,7 +58,7 @@ export async function assertHoldsOneOf(
     next += some.length;
   }
   const found = twins.findIndex((twin) => isSame(twin, restored, entries));
-  assert.ok(found >= 0, `${what}: found ${summary(restored)}, not ${twins.map(summaryOf).join(' or ')}`);
+  assert.ok(found >= 0, `${what}: found ${summary(restored)}, expected ${twins.map(summaryOf).join(' or ')}`);
   return found;
 }
 

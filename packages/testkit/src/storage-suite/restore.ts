@@ -27,7 +27,7 @@ export const restoreCases: readonly StorageCase[] = [
       await second.storage.append(batch(commands(1, 3, 1)));
       await second.storage.append(batch([], { resetTo: { index: 9, term: 1 } }));
       const third = await reopened(world, second.storage);
-      assert.equal(third.restored.storeId, restored.storeId, 'a reset made another store id');
+      assert.equal(third.restored.storeId, restored.storeId, 'a log reset changed the storeId');
       const other = await fresh();
       try {
         assert.notEqual((await opened(other)).restored.storeId, restored.storeId);

@@ -20,19 +20,22 @@ import type { StorageCase } from './world.js';
 /** Asserts that the current snapshot is complete and has one of these indices. */
 async function assertPresent(storage: Storage, restored: Restored, allowed: readonly number[]): Promise<void> {
   const index = restored.snapshot?.index ?? 0;
-  assert.ok(allowed.includes(index), `snapshot ${index} was restored, not ${allowed.join(' or ')}`);
+  assert.ok(allowed.includes(index), `snapshot ${index} was restored, expected ${allowed.join(' or ')}`);
   const found = await presentSnapshot(storage);
-  assert.ok(found?.equals(pattern(dataBytes, index)), `the data of snapshot ${index} differ`);
+  assert.ok(found?.equals(pattern(dataBytes, index)), `snapshot ${index} has the wrong data`);
 }
 
 /** Checks the metadata of the reader, which the leader sends to followers. */
 async function assertMeta(storage: Storage, meta: SnapshotMeta): Promise<void> {
   const reader = await storage.openSnapshot();
-  assert.deepEqual(reader?.meta, meta, 'what the reader says of the snapshot');
+  assert.deepEqual(reader?.meta, meta, 'the snapshot reader has the wrong metadata');
   await reader?.close();
 }
 
-/** Runs `meanwhile` after the first chunk of snapshot 3. The rest must stay readable, also from a new offset. */
+/**
+ * Runs `meanwhile` after reading the first chunk of snapshot 3, and asserts that the reader can still read the rest and
+ * restart from an offset.
+ */
 async function assertStaysReadable(storage: Storage, meanwhile: () => Promise<void>): Promise<void> {
   const whole = pattern(900_000, 1);
   await takeSnapshot(storage, 3, [whole.subarray(0, 300_000), whole.subarray(300_000)]);
@@ -43,14 +46,14 @@ async function assertStaysReadable(storage: Storage, meanwhile: () => Promise<vo
     if (seen.length === 0) await meanwhile();
     seen.push(chunk);
   }
-  assert.ok(bytes(...seen).equals(whole), 'what was being read is not what was written');
+  assert.ok(bytes(...seen).equals(whole), 'the data read differs from the data written');
   const end = await readAll(reader.chunks(200_000));
-  assert.ok(end.equals(whole.subarray(200_000)), 'what is read again is not what was written');
+  assert.ok(end.equals(whole.subarray(200_000)), 'the data reread from an offset differs from the data written');
   assert.deepEqual([reader.meta.index, reader.size], [3, 900_000]);
   await reader.close();
 }
 
-/** Size of a snapshot that takes many writes, so that a concurrent call can interrupt them. */
+/** A snapshot size that takes many writes, so that a concurrent call can land between them. */
 const dataBytes = 3_000_000;
 
 const bytes = (...chunks: Uint8Array[]): Buffer => Buffer.concat(chunks);
@@ -115,7 +118,7 @@ export const snapshotCases: readonly StorageCase[] = [
     async run(world) {
       const { storage } = await opened(world);
       const writer = await storage.createSnapshot(snapshotMeta(1));
-      // A Buffer, of which `slice` copies nothing.
+      // Use a Buffer, because its `slice` returns a view instead of a copy.
       const buffer = Buffer.alloc(1000);
       for (let i = 0; i < 5; i++) {
         buffer.fill(i);
@@ -193,13 +196,13 @@ export const snapshotCases: readonly StorageCase[] = [
       await assertRejects(
         storage.createSnapshot(snapshotMeta(6)),
         'RAFT_INVALID_ARGUMENT',
-        'createSnapshot while another is written',
+        'createSnapshot while another snapshot is being written',
       );
       await writer.commit();
       await assertRejects(
         storage.createSnapshot(snapshotMeta(4)),
         'RAFT_INVALID_ARGUMENT',
-        'createSnapshot at 4 when the present one is at 5',
+        'createSnapshot at index 4 when the current snapshot is at 5',
       );
       await takeSnapshot(storage, 5, [pattern(3, 3)]);
       assert.deepEqual(await presentSnapshot(storage), Buffer.from(pattern(3, 3)));
@@ -299,7 +302,7 @@ export const snapshotCases: readonly StorageCase[] = [
         await turns(moment);
         await storage.close();
         ({ storage, restored } = await opened(world));
-        // If the old commit still wrote after the close, it would corrupt this write.
+        // If the previous commit kept writing after close, it would corrupt this write.
         await storage.append(batch([], { hardState: { term: index, votedFor: 'n1', commitIndex: 0 } }));
         const allowed = (await committed) ? [index] : [present];
         await assertPresent(storage, restored, allowed);

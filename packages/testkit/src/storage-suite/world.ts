@@ -1,25 +1,29 @@
 import assert from 'node:assert/strict';
 import type { Configuration, Entry, LogBatch, Restored, SnapshotMeta, Storage, StorageIdentity } from '@raft/core';
 
-/** The data of one case. The storage's author implements it, and declares its optional methods as abilities. */
+/**
+ * The test environment for one case, which owns the stored data. The author of the storage backend implements it and
+ * declares its optional members in `supports`.
+ */
 export interface StorageWorld {
-  /** Returns a storage that is not open yet. It restores the data that earlier storages of this world have written. */
+  /** Returns an unopened storage backend. Opening it restores the data that earlier instances in this world wrote. */
   storage(): Storage;
-  /** Closes all storages and removes the data. */
+  /** Closes all storage instances and deletes the data. */
   dispose(): Promise<void>;
   /**
-   * Ability `crash`. Simulates the end of the process, or better a power failure, which loses all data that is not synced.
-   * Writes in flight may or may not take effect. The cases do not wait for the earlier storages after a crash.
+   * Required by `supports.crash`. Simulates a process crash or, preferably, a power failure that loses all unsynced
+   * data. Writes in flight may or may not take effect. After a crash, the cases do not wait for earlier storage
+   * instances.
    */
   crash?(): Promise<void>;
-  /** Ability `fullDisk`. Leaves no space on the disk until {@link StorageWorld.free} is called. */
+  /** Required by `supports.fullDisk`. Keeps the disk full until {@link StorageWorld.free} is called. */
   fill?(): Promise<void>;
   free?(): Promise<void>;
-  /** Ability `faultyDisk`. */
+  /** Required by `supports.faultyDisk`. */
   readonly disk?: FaultyDisk;
   /**
-   * Ability `damage`. Changes a stored byte in the middle of the log's entries or of the snapshot's data. The cases call it
-   * only while no storage is open.
+   * Required by `supports.damage`. Corrupts one stored byte in the middle of the log entries or the snapshot data. It
+   * is only called while the storage is closed.
    */
   damage?(part: DamagedPart): Promise<void>;
 }
@@ -28,19 +32,22 @@ export type DamagedPart = 'log' | 'snapshot';
 
 export type StorageWorldFactory = () => StorageWorld | Promise<StorageWorld>;
 
-/** A disk with fault injection, which the storages of a world use. */
+/** A disk with fault injection, shared by all storage instances in a world. */
 export interface FaultyDisk {
   /** Number of operations of any kind since the last call of {@link FaultyDisk.failAt}. */
   readonly operations: number;
   /** Injects `fault` into the `at`-th operation after this call. With 0, no operation fails. */
   failAt(at: number, fault: DiskFault): void;
-  /** Resolves when a fault has killed the process, whose calls then never settle. Each `failAt` starts a new promise. */
+  /**
+   * Resolves when a fault kills the process, after which its calls never settle. Each `failAt` creates a new promise.
+   */
   killed(): Promise<void>;
 }
 
 /**
- * With `for ever`, all later operations fail too. A `short write` succeeds, but returns that it wrote fewer bytes. A `kill` ends
- * the process at the operation. A `torn write` does the same, and leaves the operation partially done.
+ * With a `for ever` fault, all later operations fail too. A `short write` succeeds but reports fewer bytes than
+ * requested. A `kill` ends the process at the operation. A `torn write` does the same, but leaves the operation
+ * partially done.
  */
 export type DiskFault =
   | 'EIO once'
@@ -51,13 +58,13 @@ export type DiskFault =
   | 'kill'
   | 'torn write';
 
-/** Optional abilities of a world. Cases that need an undeclared ability are reported as skipped. */
+/** The optional features of a world. Cases that need an unsupported feature are reported as skipped. */
 export interface StorageAbilities {
   /** The storage is durable, and its world has `crash`. */
   readonly crash?: boolean;
   /** The world has `fill` and `free`. */
   readonly fullDisk?: boolean;
-  /** The world has `crash` and a `disk`, and each run of a case does the same disk operations. */
+  /** The world has `crash` and a `disk`, and every run of a case performs the same disk operations. */
   readonly faultyDisk?: boolean;
   /** The world has `damage`, and the storage detects corrupt data. */
   readonly damage?: boolean;
@@ -66,7 +73,7 @@ export interface StorageAbilities {
 export interface StorageCase {
   readonly name: string;
   readonly needs?: keyof StorageAbilities;
-  /** Throws an `AssertionError` if the storage violates its contract. `fresh` creates further worlds. */
+  /** Throws an `AssertionError` if the storage backend violates its contract. `fresh` creates additional worlds. */
   run(world: StorageWorld, fresh: () => Promise<StorageWorld>): Promise<void>;
 }
 
@@ -78,7 +85,7 @@ export async function opened(world: StorageWorld): Promise<{ storage: Storage; r
   return { storage, restored: await storage.open(identity) };
 }
 
-/** Closes a storage and opens the data again. */
+/** Closes a storage instance and opens a new one on the same data. */
 export async function reopened(
   world: StorageWorld,
   storage: Storage,
@@ -87,7 +94,7 @@ export async function reopened(
   return opened(world);
 }
 
-/** Returns bytes that depend on their position and the seed, so that misplaced data differ. */
+/** Returns bytes that depend on their position and the seed, so that misplaced data is detected. */
 export function pattern(bytes: number, seed: number): Uint8Array {
   const data = new Uint8Array(bytes);
   const period = Math.min(bytes, 65_536);
@@ -148,11 +155,11 @@ export function assertEntries(found: readonly Entry[], expected: readonly Entry[
   for (const [i, entry] of expected.entries()) {
     const { index, term, type, data } = found[i]!;
     assert.deepEqual({ index, term, type }, { index: entry.index, term: entry.term, type: entry.type });
-    assert.ok(Buffer.compare(data, entry.data) === 0, `the data of entry ${index} differ`);
+    assert.ok(Buffer.compare(data, entry.data) === 0, `entry ${index} has the wrong data`);
   }
 }
 
-/** Delays in turns of the event loop: they place a concurrent call at different points of an operation. */
+/** Delays in event-loop iterations, used to start a concurrent call at different points of an operation. */
 export const moments: readonly number[] = [0, 1, 3, 10, 30];
 
 export async function turns(count: number): Promise<void> {
@@ -164,12 +171,12 @@ export async function assertRejects(promise: Promise<unknown>, code: string, cal
   const outcome = await promise.then(
     () => 'it resolved',
     (error: unknown) => {
-      // A failed assertion explains more than its code.
+      // Rethrow failed assertions, whose message is more useful than their code.
       if (error instanceof assert.AssertionError) throw error;
       return codeOf(error) === code ? undefined : `it rejected with code ${codeOf(error)}: ${String(error)}`;
     },
   );
-  assert.ok(outcome === undefined, `${call} has to reject with ${code}, but ${outcome}`);
+  assert.ok(outcome === undefined, `${call} must reject with ${code}, but ${outcome}`);
 }
 
 export const codeOf = (error: unknown): string => String((error as { code?: unknown } | undefined)?.code);

@@ -10,10 +10,10 @@ const text = (data: Uint8Array): string => new TextDecoder().decode(data);
 /** Returns the error of a request that must fail. */
 async function failure(request: Promise<Uint8Array>): Promise<ChannelError> {
   const error = await request.then(
-    (answer) => assert.fail(`answered ${answer.length} bytes`),
+    (answer) => assert.fail(`expected the request to fail, got a response of ${answer.length} bytes`),
     (cause: unknown) => cause,
   );
-  assert.ok(error instanceof ChannelError, `a ChannelError, not ${String(error)}`);
+  assert.ok(error instanceof ChannelError, `expected a ChannelError, got ${String(error)}`);
   return error;
 }
 
@@ -29,7 +29,7 @@ function expectFailure(
   return observed(checked);
 }
 
-/** Starts a node that leaves its calls unanswered, and opens a channel to it. */
+/** Starts a node that records its calls without responding, and opens a channel to it. */
 async function heldCalls(stage: Stage): Promise<{ calls: Call[]; channel: Channel; stop: () => Promise<void> }> {
   const calls: Call[] = [];
   const node = await stage.start({ nodeId: '1', onCall: (call) => void calls.push(call) });
@@ -56,7 +56,10 @@ export const callCases: readonly TransportCase[] = [
       const channel = await echo(stage);
       for (const size of [0, 1, 65_536, 1_100_000]) {
         const answer = await channel.request(pattern(size, size));
-        assert.ok(Buffer.from(pattern(size, size)).equals(answer), `${size} bytes`);
+        assert.ok(
+          Buffer.from(pattern(size, size)).equals(answer),
+          `the payload of ${size} bytes was not echoed intact`,
+        );
       }
     },
   },
@@ -123,7 +126,7 @@ export const callCases: readonly TransportCase[] = [
     async run(stage) {
       const { calls, channel } = await heldCalls(stage);
       let cancelled = 0;
-      // The first connection of a process may take longer than the deadline below.
+      // Connect first, because a process's first connection may take longer than the timeout below.
       const first = channel.request(bytes('first'), { timeoutMs: 10_000 });
       await allArrive(stage, calls, 1);
       calls.pop()?.respond(bytes('first'));
@@ -133,8 +136,12 @@ export const callCases: readonly TransportCase[] = [
       await allArrive(stage, calls, 2);
       for (const call of calls) call.oncancel = () => (cancelled += 1);
       await expectFailure(slow, 'RAFT_TIMEOUT', 'maybe');
-      assert.doesNotMatch((await failure(slow)).message, /\d\.\d+ ms/, 'whole milliseconds are for people');
-      await stage.until(() => cancelled >= 1, 'the call is cancelled');
+      assert.doesNotMatch(
+        (await failure(slow)).message,
+        /\d\.\d+ ms/,
+        'the error message must round the timeout to whole milliseconds',
+      );
+      await stage.until(() => cancelled >= 1, 'the call is canceled');
       calls[0]?.respond(bytes('too late'));
       calls[1]?.respond(bytes('in time'));
       assert.equal(text(await quick), 'in time');
@@ -152,7 +159,7 @@ export const callCases: readonly TransportCase[] = [
       calls[0]!.oncancel = () => (cancelled += 1);
       abort.abort();
       await expectFailure(request, 'RAFT_ABORTED', 'maybe');
-      await stage.until(() => cancelled >= 1, 'the call is cancelled');
+      await stage.until(() => cancelled >= 1, 'the call is canceled');
       await expectFailure(channel.request(bytes('y'), { signal: abort.signal }), 'RAFT_ABORTED', 'no');
       assert.equal(calls.length, 1);
     },
@@ -192,7 +199,7 @@ export const callCases: readonly TransportCase[] = [
       assert.equal(channel.closed, true);
       await request;
       await expectFailure(channel.request(bytes('y')), 'RAFT_CHANNEL_LOST', 'no');
-      await stage.until(() => cancelled >= 1, 'the call is cancelled');
+      await stage.until(() => cancelled >= 1, 'the call is canceled');
     },
   },
   {

@@ -12,13 +12,13 @@ import type { Stage, TransportAbilities, TransportCase, TransportWorld, Transpor
 export interface TransportSuiteOptions {
   /** Name of the transport in test reports. */
   readonly name: string;
-  /** Creates a new world for each case. */
+  /** Creates a new test environment (a world) for each case. */
   readonly open: TransportWorldFactory;
-  /** Abilities of the transport. By default it has all of them. */
+  /** The optional features that the transport supports. Default: all. */
   readonly supports?: Partial<TransportAbilities>;
   /**
-   * Longest wait for a single event, in milliseconds. It must exceed the time to connect and to detect a silent peer. The default
-   * is 10,000.
+   * Timeout for each expected event, in milliseconds. It must exceed the time needed to connect and to detect an
+   * unresponsive peer. Default: 10,000.
    */
   readonly patienceMs?: number;
 }
@@ -31,7 +31,7 @@ const cases: readonly TransportCase[] = [
   ...callCases.map((each): TransportCase => ({ ...each, needs: 'clients' })),
 ];
 
-/** Returns cases that check whether a transport fulfils the contracts of `Transport`, `Connector` and `Channel`. */
+/** Returns test cases that check a transport against the `Transport`, `Connector` and `Channel` contracts. */
 export function transportSuite(options: TransportSuiteOptions): Suite {
   return { name: `${options.name}: transport suite`, cases: cases.map((each) => prepared(each, options)) };
 }
@@ -41,7 +41,7 @@ function prepared({ name, needs, run }: TransportCase, options: TransportSuiteOp
   const missing = needs !== undefined && supports[needs] === false;
   return {
     name,
-    skipped: missing ? `needs the ability "${needs}"` : undefined,
+    skipped: missing ? `requires supports.${needs}` : undefined,
     timeoutMs: 6 * patienceMs,
     async run() {
       const world = await open();
@@ -55,7 +55,8 @@ function prepared({ name, needs, run }: TransportCase, options: TransportSuiteOp
 }
 
 function connectorOf(world: TransportWorld): Connector {
-  const connector = world.connector?.() ?? assert.fail('a world that supports clients has a connector');
+  const connector =
+    world.connector?.() ?? assert.fail('the world has no connector method; add one or set supports.clients to false');
   return {
     connect(address) {
       const channel = connector.connect(address);
@@ -75,7 +76,10 @@ function stageOf(world: TransportWorld, patienceMs: number): Stage {
     start: (options) => world.start(options),
     unusedAddress: () => world.unusedAddress(),
     connector: () => connectorOf(world),
-    silence: (node) => (world.silence === undefined ? assert.fail('such a world can silence') : world.silence(node)),
+    silence: (node) =>
+      world.silence === undefined
+        ? assert.fail('the world has no silence method; add one or set supports.silence to false')
+        : world.silence(node),
     dispose: () => world.dispose(),
     until: (condition, what) => until(condition, what, patienceMs),
   };

@@ -3,18 +3,18 @@ import type { Message } from '@raft/core';
 import { allArrive, connectedPair, pattern, piece, turn, withData } from './world.js';
 import type { TransportCase } from './world.js';
 
-/** A retained message may keep this many other bytes alive, because small messages can share a receive buffer. */
+/** A retained message may keep this many extra bytes alive, because small messages can share a receive buffer. */
 const slackBytes = 65_536;
 
 function dataOf(message: Message | undefined): Uint8Array {
   if (message?.type === 'appendEntries' && message.entries[0] !== undefined) return message.entries[0].data;
   if (message?.type === 'installSnapshot') return message.data;
   if (message?.type === 'propose' && message.commands[0] !== undefined) return message.commands[0].data;
-  return assert.fail(`a message with data, not ${message?.type}`);
+  return assert.fail(`expected a message with data, got ${message?.type}`);
 }
 
 function assertBytes(actual: Uint8Array, expected: Uint8Array, what: string): void {
-  assert.ok(Buffer.from(expected.buffer).equals(actual), `the data of ${what} differ`);
+  assert.ok(Buffer.from(expected.buffer).equals(actual), `${what} has the wrong data`);
 }
 
 export const memoryCases: readonly TransportCase[] = [
@@ -74,7 +74,10 @@ export const memoryCases: readonly TransportCase[] = [
       for (const message of b.inbox.messages) {
         const data = dataOf(message);
         const kept = data.buffer.byteLength;
-        assert.ok(kept <= data.length + slackBytes, `${data.length} bytes of ${message.type} retain ${kept}`);
+        assert.ok(
+          kept <= data.length + slackBytes,
+          `a ${message.type} message with ${data.length} bytes of data retains a buffer of ${kept} bytes`,
+        );
       }
     },
   },

@@ -84,7 +84,10 @@ const oneOfEach: readonly Message[] = [
   { type: 'proposeResponse', ...ids, id: 6, index: 12, accepted: 2, count: 2, refusal: undefined },
 ];
 
-/** Makes messages comparable: bytes by value, and in any order, because other messages may overtake snapshot chunks. */
+/**
+ * Normalizes messages for comparison. Bytes are compared by value, and order is ignored because other messages may
+ * overtake snapshot chunks.
+ */
 function plain(messages: readonly Message[]): string[] {
   const text = (message: Message): string =>
     JSON.stringify(message, (_, value: unknown) => (value instanceof Uint8Array ? [...value] : (value ?? null)));
@@ -155,7 +158,7 @@ export const messageCases: readonly TransportCase[] = [
         sending = false;
       }
       await allArrive(stage, received, 100);
-      await stage.until(() => a.inbox.messages.length > 0, 'an answer arrives');
+      await stage.until(() => a.inbox.messages.length > 0, 'a response arrives');
       assert.equal(nested, 0);
     },
   },
@@ -189,7 +192,7 @@ export const messageCases: readonly TransportCase[] = [
         a.transport.send('nobody', [numbered('1', '2', 200 + i)]);
       }
       const last = (box: typeof other): number | undefined => box.messages.at(-1)?.term;
-      await stage.until(() => last(b.inbox) === 20 && last(other) === 120, 'both groups get theirs');
+      await stage.until(() => last(b.inbox) === 20 && last(other) === 120, 'both groups receive their messages');
       const numbers = (from: number): number[] => Array.from({ length: 20 }, (_, i) => from + i + 1);
       assert.deepEqual(
         b.inbox.messages.map(({ term }) => term),
@@ -225,7 +228,7 @@ export const messageCases: readonly TransportCase[] = [
       await stage.until(() => {
         a.transport.send('marker', [numbered('1', '2', 1)]);
         return marker.messages.length > 0;
-      }, 'another group gets its messages');
+      }, 'another group receives its messages');
       assert.equal(b.inbox.messages.length, 0);
       const again = inbox();
       b.transport.attach('g', again);

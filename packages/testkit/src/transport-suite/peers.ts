@@ -3,7 +3,7 @@ import type { NodeId } from '@raft/core';
 import { connect, inbox, numbered, startMember, startNodes, startPair, turn } from './world.js';
 import type { Member, Stage, TransportCase } from './world.js';
 
-/** Sends to peers for 50 turns, which is long enough to connect. */
+/** Sends to the peers for 50 event-loop iterations, which is long enough to connect. */
 async function sendForAWhile({ transport, nodeId }: Member, ...to: readonly NodeId[]): Promise<void> {
   for (let i = 1; i <= 50; i += 1) {
     transport.send(

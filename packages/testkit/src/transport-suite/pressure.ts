@@ -20,12 +20,12 @@ export const pressureCases: readonly TransportCase[] = [
       const [a, b] = await connectedPair(stage, { maxQueuedBytes: 1_000_000 });
       const data = pattern(10_000, 1);
       for (let i = 1; i <= 500; i += 1) a.transport.send('g', [withData('1', '2', i, data)]);
-      await stage.until(() => b.inbox.messages.length > 0, 'the first arrive');
+      await stage.until(() => b.inbox.messages.length > 0, 'the first messages arrive');
       // Messages arrive in order, so all queued ones have arrived before this one.
       await stage.until(() => {
         a.transport.send('g', [numbered('1', '2', 9)]);
         return b.inbox.messages.at(-1)?.type === 'requestVoteResponse';
-      }, 'a later one arrives');
+      }, 'a later message arrives');
       const arrived = b.inbox.messages.flatMap((message) =>
         message.type === 'appendEntries' ? [message.prevLogIndex + 1] : [],
       );
@@ -41,12 +41,15 @@ export const pressureCases: readonly TransportCase[] = [
     },
   },
   {
-    name: 'queued snapshot chunks leave room for other messages',
+    name: 'queued snapshot chunks do not crowd out other messages',
     async run(stage) {
       const [a, b] = await connectedPair(stage, { maxQueuedBytes: 1_000_000 });
       for (let i = 1; i <= 100; i += 1) a.transport.send('g', [piece('1', '2', i, pattern(20_000, i))]);
       a.transport.send('g', [numbered('1', '2', 777)]);
-      await stage.until(() => b.inbox.messages.some(({ term }) => term === 777), 'a message sent after them arrives');
+      await stage.until(
+        () => b.inbox.messages.some(({ term }) => term === 777),
+        'a message sent after the chunks arrives',
+      );
     },
   },
   {
@@ -56,11 +59,14 @@ export const pressureCases: readonly TransportCase[] = [
       for (let i = 0; i < 16; i += 1) a.transport.send('g', [piece('1', '2', i, pattern(262_144, i))]);
       a.transport.send('g', [numbered('1', '2', 777)]);
       const pieces = (): number => b.inbox.messages.filter(({ type }) => type === 'installSnapshot').length;
-      await stage.until(() => pieces() >= 16 && b.inbox.messages.some(({ term }) => term === 777), 'all arrive');
+      await stage.until(
+        () => pieces() >= 16 && b.inbox.messages.some(({ term }) => term === 777),
+        'all messages arrive',
+      );
       const { calls } = b.inbox;
       const at = calls.findIndex((call) => call.some(({ term }) => term === 777));
       const earlier = calls.slice(0, at).flat().length;
-      assert.ok(earlier <= 2, `${earlier} of 16 chunks arrived before it`);
+      assert.ok(earlier <= 2, `${earlier} of 16 snapshot chunks arrived before the message that should overtake them`);
     },
   },
   {
@@ -99,7 +105,7 @@ export const pressureCases: readonly TransportCase[] = [
         for (let i = 1; i <= 100; i += 1) a.transport.send('g', [withData('1', away, i, new Uint8Array(1_000_000))]);
         await turn();
         const kept = (await keptBytes()) - before;
-        // The limit lies far from both figures, because the memory includes the rest of the process.
+        // The threshold is far from both sizes, because the measurement includes the rest of the process's memory.
         assert.ok(
           kept < 50_000_000,
           `${kept} of 100,000,000 bytes are queued for peer ${away}, but the limit is 5,000,000`,

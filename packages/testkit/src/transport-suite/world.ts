@@ -10,15 +10,15 @@ import type {
   Transport,
 } from '@raft/core';
 
-/** The network of one case. The transport's author implements it. */
+/** The test environment for one case, which provides the network. The author of the transport implements it. */
 export interface TransportWorld {
   /** Creates and starts the transport of a node. */
   start(options: NodeOptions): Promise<StartedNode>;
   /** Returns an address where no node listens. */
   unusedAddress(): Promise<Address>;
-  /** Ability `clients`. Returns a connector that opens channels to the nodes of this world. */
+  /** Required by `supports.clients`. Returns a connector that opens channels to the nodes of this world. */
   connector?(): Connector;
-  /** Ability `silence`. Makes a node unresponsive without closing its connections. */
+  /** Required by `supports.silence`. Makes a node unresponsive without closing its connections. */
   silence?(node: StartedNode): void;
   /** Closes all transports and channels. */
   dispose(): Promise<void>;
@@ -31,11 +31,11 @@ export interface NodeOptions {
   /** Address of an earlier node of this world, or an unused one. By default the world chooses an address. */
   readonly address?: Address;
   readonly onCall?: CallHandler;
-  /** Ability `clusters`. By default all nodes of a world are in the same cluster. */
+  /** Used with `supports.clusters`. By default, all nodes of a world are in the same cluster. */
   readonly clusterId?: string;
-  /** Limit of the send queue of each peer, in bytes. The default must be larger than what any case sends. */
+  /** Size limit of each peer's send queue, in bytes. The default must exceed the amount that any case sends. */
   readonly maxQueuedBytes?: number;
-  /** Ability `silence`. The case may call {@link TransportWorld.silence} for this node. */
+  /** Used with `supports.silence`. Whether the case may call {@link TransportWorld.silence} for this node. */
   readonly silenceable?: boolean;
 }
 
@@ -44,9 +44,9 @@ export interface StartedNode {
   readonly address: Address;
 }
 
-/** Optional abilities of a transport. Cases that need a missing ability are skipped. */
+/** The optional features of a transport. Cases that need an unsupported feature are skipped. */
 export interface TransportAbilities {
-  /** The transport connects to the addresses from `setPeers`. One within a single process may not need them. */
+  /** The transport connects to the addresses passed to `setPeers`. An in-process transport may not need them. */
   readonly addresses: boolean;
   /** The transport knows the id of its cluster, and rejects nodes of other clusters. */
   readonly clusters: boolean;
@@ -56,7 +56,7 @@ export interface TransportAbilities {
   readonly clients: boolean;
 }
 
-/** A world whose optional methods are all present, since cases without their ability are skipped. */
+/** The world as a case sees it. All optional methods are present, because cases that need a missing one are skipped. */
 export interface Stage extends Required<TransportWorld> {
   /** Resolves once `condition` holds. Fails with `what` after the suite's `patienceMs`. */
   until(condition: () => boolean, what: string | (() => string)): Promise<void>;
@@ -73,22 +73,26 @@ export interface TransportCase {
 export async function until(condition: () => boolean, what: string | (() => string), withinMs = 20_000): Promise<void> {
   const end = performance.now() + withinMs;
   while (!condition()) {
-    if (performance.now() > end) assert.fail(`not within ${withinMs} ms: ${typeof what === 'string' ? what : what()}`);
+    if (performance.now() > end)
+      assert.fail(`timed out after ${withinMs} ms waiting until ${typeof what === 'string' ? what : what()}`);
     await turn();
   }
 }
 
-/** Number of turns to wait for duplicates after the last expected message. */
+/** Number of event-loop iterations to wait for duplicates after the last expected message. */
 const TURNS_AFTER = 10;
 
-/** Waits until all sent messages have arrived. Fails with their number if some are missing or duplicated. */
+/** Waits until all sent messages have arrived. Fails with the count if any are missing or duplicated. */
 export async function allArrive(stage: Stage, arrived: readonly unknown[], sent: number): Promise<void> {
   await stage.until(
     () => arrived.length >= sent,
-    () => `all arrive: ${arrived.length} of ${sent} came`,
+    () => `all messages arrive (received ${arrived.length} of ${sent})`,
   );
   for (let i = 0; i < TURNS_AFTER && arrived.length === sent; i += 1) await turn();
-  assert.ok(arrived.length === sent, `${arrived.length} came instead of ${sent}: was something delivered twice?`);
+  assert.ok(
+    arrived.length === sent,
+    `received ${arrived.length} messages, expected ${sent}; check for duplicate delivery`,
+  );
 }
 
 /** Prevents an unhandled rejection if the case fails before it awaits the promise. */
@@ -97,7 +101,7 @@ export function observed<T>(promise: Promise<T>): Promise<T> {
   return promise;
 }
 
-/** Waits for one turn of the event loop, including its timers and sockets. */
+/** Waits for one event-loop iteration, including timers and socket I/O. */
 export function turn(): Promise<void> {
   return new Promise((resolve) => {
     setTimeout(resolve, 1);
@@ -179,7 +183,7 @@ export function piece(from: NodeId, to: NodeId, offset: number, data: Uint8Array
   };
 }
 
-/** Returns bytes that depend on their position and the seed, so that misplaced data differ. */
+/** Returns bytes that depend on their position and the seed, so that misplaced data is detected. */
 export function pattern(bytes: number, seed: number): Uint8Array {
   const data = new Uint8Array(bytes);
   for (let i = 0; i < bytes; i += 1) data[i] = (i * 31 + seed * 17 + (i >> 8)) & 0xff;
@@ -212,7 +216,7 @@ export async function startNodes(
   return nodes;
 }
 
-/** {@link startNodes} for two. */
+/** Like {@link startNodes}, for two nodes. */
 export async function startPair(
   world: TransportWorld,
   options: Omit<NodeOptions, 'nodeId'> = {},
@@ -222,8 +226,8 @@ export async function startPair(
 }
 
 /**
- * Sends a numbered message each turn until one arrives, because messages may be lost before the connection exists. Returns
- * the next number.
+ * Sends a numbered message in each event-loop iteration until one arrives, because messages may be lost until the
+ * connection is established. Returns the next unused number.
  */
 export async function sendUntilReceived(
   from: Transport,
@@ -250,7 +254,7 @@ export async function connect(stage: Stage, from: Member, to: Member): Promise<v
   to.inbox.calls.length = 0;
 }
 
-/** Starts nodes and connects each to each other, because messages may be lost before that. */
+/** Starts nodes and waits until every pair is connected, because messages may be lost until then. */
 export async function connectedNodes(
   stage: Stage,
   count: number,
@@ -261,7 +265,7 @@ export async function connectedNodes(
   return nodes;
 }
 
-/** {@link connectedNodes} for two. */
+/** Like {@link connectedNodes}, for two nodes. */
 export async function connectedPair(
   stage: Stage,
   options: Omit<NodeOptions, 'nodeId'> = {},

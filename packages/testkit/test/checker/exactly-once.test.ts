@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkExactlyOnce } from '../../src/index.js';
 
-test('acknowledged commands are applied once, refused ones never, the others at most once, and no strange ones', () => {
+test('reports commands that were lost, applied twice, applied after a rejection or never submitted', () => {
   const commands = [
     { name: 'a', end: 'done' },
     { name: 'b', end: 'maybe' },
@@ -13,7 +13,7 @@ test('acknowledged commands are applied once, refused ones never, the others at 
   expect(checkExactlyOnce(commands, ['a', 'b', 'b'])).toEqual(['b was applied 2 times']);
   expect(checkExactlyOnce(commands, ['a', 'a', 'c'])).toEqual([
     'a was applied 2 times',
-    'c was said to be certainly not done, but was applied',
+    'c was reported as not applied, but was applied',
   ]);
-  expect(checkExactlyOnce(commands, ['a', 'ghost'])).toEqual(['ghost was applied, but nobody gave it']);
+  expect(checkExactlyOnce(commands, ['a', 'ghost'])).toEqual(['ghost was applied, but never submitted']);
 });

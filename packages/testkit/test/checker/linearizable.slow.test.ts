@@ -25,7 +25,7 @@ const swap = (ends: Ends, expected: string | null, value: string): Operation => 
   value,
   ok: true,
 });
-/** Its caller does not know whether it swapped. */
+/** A compare-and-set whose caller does not know whether it swapped. */
 const trySwap = (ends: Ends, expected: string | null, value: string): Operation => ({
   ...base(ends),
   op: 'cas',
@@ -43,12 +43,12 @@ const refused = (ends: Ends, expected: string | null, output: string | null): Op
 
 const isLinearizable = (history: readonly Operation[]): boolean => checkLinearizable(history).length === 0;
 
-/** Name, whether it has an order, and the calls. */
+/** Each row has a name, whether the history is linearizable, and its calls. */
 const histories: [string, boolean, Operation[]][] = [
-  ['nothing', true, []],
+  ['an empty history', true, []],
   ['a key that was never written', true, [get([0, 1], null)]],
-  ['a value from nowhere', false, [get([0, 1], 'a')]],
-  ['a write, then its value', true, [set([0, 1], 'a'), get([2, 3], 'a')]],
+  ['a read of a value that was never written', false, [get([0, 1], 'a')]],
+  ['a write followed by a read of its value', true, [set([0, 1], 'a'), get([2, 3], 'a')]],
   ['a write that the next read misses', false, [set([0, 1], 'a'), get([2, 3], null)]],
   ['a write in flight may be missed', true, [set([0, 5], 'a'), get([2, 3], null)]],
   ['a write in flight may be seen', true, [set([0, 5], 'a'), get([2, 3], 'a')]],
@@ -58,48 +58,48 @@ const histories: [string, boolean, Operation[]][] = [
     [set([0, 9], 'a'), get([2, 3], 'a'), get([4, 5], null)],
   ],
   ['an older value after a newer one', false, [set([0, 1], 'a'), set([2, 3], 'b'), get([4, 5], 'b'), get([6, 7], 'a')]],
-  ['two writes at once, either is last', true, [set([0, 9], 'a'), set([1, 8], 'b'), get([10, 11], 'a')]],
+  ['two concurrent writes, either of which may win', true, [set([0, 9], 'a'), set([1, 8], 'b'), get([10, 11], 'a')]],
   [
-    'two writes at once, each last in turn',
+    'two concurrent writes that both appear to win',
     false,
     [set([0, 9], 'a'), set([1, 8], 'b'), get([10, 11], 'a'), get([12, 13], 'b')],
   ],
-  ['a write that was perhaps done, much later', true, [set([0, null], 'a'), get([1, 2], null), get([3, 4], 'a')]],
-  ['a write that was perhaps done, and undone', false, [set([0, null], 'a'), get([3, 4], 'a'), get([5, 6], null)]],
-  ['a write that was perhaps done, before it was asked for', false, [get([0, 1], 'a'), set([2, null], 'a')]],
-  ['a lost write', false, [set([0, 1], 'a'), set([2, 3], 'b'), get([4, 5], 'a')]],
-  ['a deletion, then nothing', true, [set([0, 1], 'a'), remove([2, 3], true), get([4, 5], null)]],
-  ['a deletion that the next read misses', false, [set([0, 1], 'a'), remove([2, 3], true), get([4, 5], 'a')]],
-  ['a deletion of nothing that found something', false, [remove([0, 1], true)]],
-  ['a deletion of something that found nothing', false, [set([0, 1], 'a'), remove([2, 3], false)]],
   [
-    'two deletions that both found the one value',
-    false,
-    [set([0, 1], 'a'), remove([2, 5], true), remove([3, 6], true)],
+    'a write without a response that takes effect much later',
+    true,
+    [set([0, null], 'a'), get([1, 2], null), get([3, 4], 'a')],
   ],
+  [
+    'a write without a response that is seen and then disappears',
+    false,
+    [set([0, null], 'a'), get([3, 4], 'a'), get([5, 6], null)],
+  ],
+  ['a write without a response that is seen before it starts', false, [get([0, 1], 'a'), set([2, null], 'a')]],
+  ['a lost write', false, [set([0, 1], 'a'), set([2, 3], 'b'), get([4, 5], 'a')]],
+  ['a delete followed by a read that finds no key', true, [set([0, 1], 'a'), remove([2, 3], true), get([4, 5], null)]],
+  ['a deletion that the next read misses', false, [set([0, 1], 'a'), remove([2, 3], true), get([4, 5], 'a')]],
+  ['a delete that finds a key that was never written', false, [remove([0, 1], true)]],
+  ['a delete that misses an existing key', false, [set([0, 1], 'a'), remove([2, 3], false)]],
+  ['two deletes that both find the same value', false, [set([0, 1], 'a'), remove([2, 5], true), remove([3, 6], true)]],
   [
     'a value that comes back after its deletion',
     false,
     [set([0, 1], 'a'), remove([2, 3]), get([4, 5], null), get([6, 7], 'a')],
   ],
-  [
-    'a deletion that was perhaps done',
-    true,
-    [set([0, 1], 'a'), remove([2, null]), get([3, 4], 'a'), get([5, 6], null)],
-  ],
+  ['a delete without a response', true, [set([0, 1], 'a'), remove([2, null]), get([3, 4], 'a'), get([5, 6], null)]],
   ['two swaps of one value', false, [set([0, 1], 'a'), swap([2, 5], 'a', 'b'), swap([2, 5], 'a', 'c')]],
   [
-    'two swaps of one value, one perhaps',
+    'two swaps of one value, one of them without a response',
     true,
     [set([0, 1], 'a'), trySwap([2, null], 'a', 'b'), swap([2, 5], 'a', 'c'), get([6, 7], 'c')],
   ],
-  ['a swap of what is not there', true, [swap([0, 1], null, 'a'), get([2, 3], 'a')]],
-  ['two swaps of what is not there', false, [swap([0, 1], null, 'a'), swap([2, 3], null, 'b')]],
-  ['a swap that was refused without reason', false, [set([0, 1], 'a'), refused([2, 3], 'a', 'a')]],
+  ['a swap that creates a missing key', true, [swap([0, 1], null, 'a'), get([2, 3], 'a')]],
+  ['two swaps that both create the same key', false, [swap([0, 1], null, 'a'), swap([2, 3], null, 'b')]],
+  ['a swap that fails although the value matches', false, [set([0, 1], 'a'), refused([2, 3], 'a', 'a')]],
   ['a swap that found another value', true, [set([0, 1], 'a'), refused([2, 3], 'b', 'a')]],
-  ['a swap that found what was not there', false, [set([0, 1], 'a'), refused([2, 3], 'b', 'c')]],
+  ['a failed swap that reports a value that was never written', false, [set([0, 1], 'a'), refused([2, 3], 'b', 'c')]],
   [
-    'a read of a swap that needs an unanswered swap that needs an unanswered write',
+    'a read that depends on a chain of writes and swaps without responses',
     true,
     [set([0, null], 'a'), trySwap([1, null], 'a', 'b'), swap([2, 3], 'b', 'c'), get([4, 5], 'c')],
   ],
@@ -109,7 +109,7 @@ const histories: [string, boolean, Operation[]][] = [
     [set([0, 1], 'a'), trySwap([2, 3], 'x', 'b'), get([4, 5], 'a')],
   ],
   [
-    'a swap with an unknown outcome, of an unanswered write',
+    'a swap with an unknown outcome that depends on a write without a response',
     true,
     [set([0, null], 'a'), trySwap([2, 3], 'a', 'b'), get([4, 5], 'b')],
   ],
@@ -118,7 +118,7 @@ const histories: [string, boolean, Operation[]][] = [
     false,
     [set([0, 1], 'a'), trySwap([2, 3], 'a', 'b'), get([4, 5], 'a')],
   ],
-  ['a call that was certainly not done', true, [{ ...set([0, 1], 'a'), outcome: 'fail' }, get([2, 3], null)]],
+  ['a write that definitely failed', true, [{ ...set([0, 1], 'a'), outcome: 'fail' }, get([2, 3], null)]],
 ];
 
 describe('linearizability', () => {
@@ -128,14 +128,14 @@ describe('linearizability', () => {
     expect(isLinearizableByBruteForce(operations.filter(({ outcome }) => outcome !== 'fail'))).toBe(expected);
   });
 
-  it('looks at each key by itself', () => {
+  it('checks each key independently', () => {
     const good = set([0, 1], 'a');
     const bad = { ...get([2, 3], null), key: 'other' };
     expect(isLinearizable([good, bad])).toBe(true);
     expect(checkLinearizable([{ ...good, key: 'x' }, { ...bad, key: 'x' }, bad]).map(({ key }) => key)).toEqual(['x']);
   });
 
-  it('says the same as trying everything, of thousands of small random histories', () => {
+  it('agrees with a brute-force search on thousands of small random histories', () => {
     const seed = 20;
     const random = seededRandom(seed);
     const verdicts = { true: 0, false: 0 };
@@ -145,12 +145,12 @@ describe('linearizability', () => {
       verdicts[`${expected}`]++;
       expect(isLinearizable(history), `seed ${seed}, history ${run}: ${JSON.stringify(history)}`).toBe(expected);
     }
-    // Neither is rare.
+    // Make sure that both verdicts are well covered.
     expect(verdicts.true).toBeGreaterThan(1000);
     expect(verdicts.false).toBeGreaterThan(1000);
   });
 
-  it('gives counterexamples that are wrong by themselves, and of which nothing can be left out', () => {
+  it('returns counterexamples that are not linearizable and contain no redundant reads', () => {
     const random = seededRandom(21);
     let found = 0;
     for (let run = 0; run < 2000; run++) {
@@ -167,7 +167,7 @@ describe('linearizability', () => {
     expect(found).toBeGreaterThan(500);
   });
 
-  it('finds the few calls that matter in a long history', () => {
+  it('shrinks a long history to the few calls that matter', () => {
     const history = [...longHistory(100), set([5000, 5001], 'x'), get([5002, 5003], '0-0')];
     const [anomaly] = checkLinearizable(history);
     expect(anomaly?.counterexample.length).toBeLessThanOrEqual(3);
@@ -183,13 +183,13 @@ describe('linearizability', () => {
     expect(checkLinearizable(lost)[0]?.counterexample).toEqual(lost.slice(-2));
   });
 
-  it('is quick with many calls at a time, and many without an answer', () => {
+  it('handles many concurrent calls and many calls without a response', () => {
     const history = longHistory(300);
     expect(isLinearizable(history)).toBe(true);
     expect(isLinearizable([...history, get([5000, 5001], '0-0')])).toBe(false);
   });
 
-  it('finds an order of ten thousand calls of ten clients on one key within about as many choices', () => {
+  it('finds an order for 10,000 calls by ten clients on one key within five choices per call', () => {
     for (const seed of [1, 2, 3]) {
       const history = busyHistory(seed, 10, 1000);
       expect(hasWitness(simplify(history), 5 * history.length), `seed ${seed}`).toBe(true);
@@ -197,14 +197,14 @@ describe('linearizability', () => {
     }
   });
 
-  it('does so for fifty clients whose deletions are each followed by the swap that needs it', () => {
+  it('finds an order within five choices per call for fifty clients whose swaps depend on deletes', () => {
     for (const seed of [1, 2, 3]) {
       const history = busyHistory(seed, 50, 400, 0);
       expect(hasWitness(simplify(history), 5 * history.length), `seed ${seed}`).toBe(true);
     }
   });
 
-  it('finds a stale read among the calls of fifty clients on one key, and an order where there is none', () => {
+  it('accepts a valid history of fifty clients on one key, and detects a stale read in it', () => {
     const history = busyHistory(4, 50, 40);
     expect(isLinearizable(history)).toBe(true);
     const old = history.find(({ op, return: end }) => op === 'set' && end !== null);
@@ -217,14 +217,14 @@ describe('linearizability', () => {
     expect(anomaly?.counterexample.length).toBeLessThanOrEqual(4);
   });
 
-  it('says so when it cannot decide', () => {
+  it('throws if it cannot decide', () => {
     expect(() => firstUnexplained(alike(busyHistory(3, 40, 40)), 1)).toThrow(
-      /^too many calls at a time on k to tell .* write each value only once/,
+      /^too many concurrent calls on k to decide .* write each value only once/,
     );
   });
 });
 
-/** Few values, many times each: nothing shows which write a read has seen. */
+/** Maps all values onto a few that repeat often, so that a read no longer identifies the write that it observed. */
 function alike(history: readonly Operation[]): Operation[] {
   const last = (value: string | null | undefined): string | null => value?.at(-1) ?? null;
   return history.map((operation): Operation => {
@@ -238,7 +238,10 @@ function alike(history: readonly Operation[]): Operation[] {
   });
 }
 
-/** All call at the same time, as soon as their last call has returned; `lost`: the share of calls that get no answer. */
+/**
+ * Generates a history in which every client starts its next call soon after the previous one returns. `lost` is the
+ * fraction of calls that get no response.
+ */
 function busyHistory(seed: number, clients: number, calls: number, lost = 0.02): Operation[] {
   const random = seededRandom(seed);
   const times = Array.from({ length: clients }, (_, lane) => {
@@ -268,7 +271,7 @@ function busyHistory(seed: number, clients: number, calls: number, lost = 0.02):
         return isLost ? { ...common, op: 'delete' } : { ...common, op: 'delete', ok };
       }
       const before = held;
-      const expected = random() < 0.6 ? before : 'nobody’s';
+      const expected = random() < 0.6 ? before : 'never written';
       if (expected === before) held = value;
       if (isLost) return { ...common, op: 'cas', value, expected };
       return expected === before
@@ -277,7 +280,7 @@ function busyHistory(seed: number, clients: number, calls: number, lost = 0.02):
     });
 }
 
-/** Six writers at a time, one of which never gets an answer, and a reader after them. */
+/** Generates rounds of six concurrent writes, one of which never gets a response, each followed by a read. */
 function longHistory(rounds: number): Operation[] {
   const history: Operation[] = [];
   for (let i = 0; i < rounds; i++) {
@@ -288,7 +291,10 @@ function longHistory(rounds: number): Operation[] {
   return history;
 }
 
-/** Half of them are taken from a run that is right, and then perhaps spoilt: pure chance hardly ever is. */
+/**
+ * Generates a small history. Purely random histories are rarely linearizable, so most start from a valid execution and
+ * may then have some results altered.
+ */
 function randomHistory(random: () => number): Operation[] {
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
   const values = ['a', 'b', 'c'];

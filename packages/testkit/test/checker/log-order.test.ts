@@ -21,11 +21,11 @@ const read = (output: string | null, call: number, end: number): PlacedOperation
   return: end,
 });
 
-/** The key shows what was written last. */
+/** Each write sets the key to a value that names its log index. */
 const writes: readonly Write[] = [3, 5, 9].map((index) => ({ index, key: 'k', value: `v${index}` }));
 
-describe('a history whose writes have known places in the log', () => {
-  it('is linearizable when each call lies after all that had returned', () => {
+describe('a history whose writes have known log indices', () => {
+  it('is linearizable if each call takes effect after all calls that returned before it', () => {
     const history = [
       read(null, 0, 5),
       write(3, 1, 10),
@@ -41,14 +41,26 @@ describe('a history whose writes have known places in the log', () => {
   });
 
   it.each<[string, PlacedOperation[], string]>([
-    ['a read of what was overwritten before', [write(3, 1, 2), write(5, 3, 4), read('v3', 5, 6)], '= v3 is not what'],
-    ['a read that misses a write', [write(3, 1, 2), read(null, 3, 4)], '= nothing is not what the log up to 3'],
-    ['reads that go back', [write(3, 1, 9), read('v3', 2, 3), read(null, 4, 5)], '= nothing is not what'],
-    ['a read of what is written later', [read('v3', 1, 2), write(3, 3, 4)], 'part of which was written later'],
-    ['writes against their order', [write(5, 1, 2), write(3, 3, 4)], 'set all v3 took place at 3, but'],
-    ['a write that is too early, without an answer', [write(5, 1, 2), write(3, 3, null)], 'took place at 3'],
-    ['a read of what was never there', [read('v7', 1, 2)], '= v7 is not what'],
-  ])('is not with %s', (_, history, why) => {
+    [
+      'a read of an overwritten value',
+      [write(3, 1, 2), write(5, 3, 4), read('v3', 5, 6)],
+      '= v3 does not match the state',
+    ],
+    ['a read that misses a write', [write(3, 1, 2), read(null, 3, 4)], '= nothing does not match the state at index 3'],
+    [
+      'reads that go back in time',
+      [write(3, 1, 9), read('v3', 2, 3), read(null, 4, 5)],
+      '= nothing does not match the state',
+    ],
+    [
+      'a read of a write that starts later',
+      [read('v3', 1, 2), write(3, 3, 4)],
+      'includes a write that began after it returned',
+    ],
+    ['writes that are logged out of order', [write(5, 1, 2), write(3, 3, 4)], 'set all v3 took effect at index 3, but'],
+    ['an out-of-order write without a response', [write(5, 1, 2), write(3, 3, null)], 'took effect at index 3'],
+    ['a read of a value that was never written', [read('v7', 1, 2)], '= v7 does not match the state'],
+  ])('is not linearizable with %s', (_, history, why) => {
     expect(checkLogOrder(history, writes).join('\n')).toContain(why);
   });
 });

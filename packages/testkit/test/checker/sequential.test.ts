@@ -31,20 +31,20 @@ const wrote = (client: string, value: string, index: number): PlacedOperation =>
 });
 
 const histories: [string, boolean, PlacedOperation[]][] = [
-  ['a replica that has nothing yet', true, [read('1', null)]],
+  ['a replica that has applied nothing yet', true, [read('1', null)]],
   ['a replica that lags behind', true, [read('1', 'a'), read('1', 'a'), read('1', 'b'), read('1', null)]],
-  ['a replica that goes back', false, [read('1', 'b'), read('1', 'a')]],
+  ['a replica that goes back in time', false, [read('1', 'b'), read('1', 'a')]],
   ['two clients on two replicas', true, [read('1', 'b'), read('2', 'a'), read('2', 'b')]],
-  ['one key that is newer than another', false, [read('1', 'b'), read('1', null, 0, 'other')]],
-  ['nothing, once it was deleted', true, [read('1', 'b'), read('1', null), read('1', null)]],
+  ['a stale key read after a newer write to another key', false, [read('1', 'b'), read('1', null, 0, 'other')]],
+  ['a missing key after its deletion', true, [read('1', 'b'), read('1', null), read('1', null)]],
   ['a value after its deletion', false, [read('1', 'b'), read('1', null), read('1', 'b')]],
-  ['a value that nobody wrote', false, [read('1', 'c')]],
-  ['a place that was asked for', true, [read('1', 'b', 5)]],
-  ['a value from before the place that was asked for', false, [read('1', 'a', 5)]],
-  ['an own write', true, [wrote('1', 'b', 5), read('1', 'b')]],
-  ['an own write that is missed', false, [wrote('1', 'b', 5), read('1', 'a')]],
+  ['a value that was never written', false, [read('1', 'c')]],
+  ['a read at the requested index', true, [read('1', 'b', 5)]],
+  ['a read from before the requested index', false, [read('1', 'a', 5)]],
+  ['a client that reads its own write', true, [wrote('1', 'b', 5), read('1', 'b')]],
+  ['a client that misses its own write', false, [wrote('1', 'b', 5), read('1', 'a')]],
   ['a write that another client misses', true, [wrote('1', 'b', 5), read('2', 'a')]],
-  ['a write after what was seen of a later one', false, [read('1', 'b'), wrote('1', 'a', 2)]],
+  ['a write ordered before one that the client already read', false, [read('1', 'b'), wrote('1', 'a', 2)]],
 ];
 
 test.each(histories)('%s: sequentially consistent is %s', (_, expected, history) => {
@@ -52,7 +52,7 @@ test.each(histories)('%s: sequentially consistent is %s', (_, expected, history)
   expect(checkSequential(history.toReversed(), writes.toReversed()).length === 0).toBe(expected);
 });
 
-/** Tries every place in the log for every call. */
+/** Reference implementation: tries every log index for every call. */
 function bruteForce(calls: readonly PlacedOperation[], log: readonly Write[], end: number): boolean {
   const valueAt = (key: string, index: number): string | null =>
     log.findLast((write) => write.key === key && write.index <= index)?.value ?? null;
@@ -67,7 +67,7 @@ function bruteForce(calls: readonly PlacedOperation[], log: readonly Write[], en
   return search(calls, 0);
 }
 
-test('says the same as trying everything, of thousands of small random histories', () => {
+test('agrees with a brute-force search on thousands of small random histories', () => {
   const random = seededRandom(3);
   const whole = (max: number): number => Math.floor(random() * (max + 1));
   const verdicts = { true: 0, false: 0 };

@@ -13,7 +13,7 @@ const json = <T>(): Codec<T> => ({
   decode: (bytes) => JSON.parse(new TextDecoder().decode(bytes)) as T,
 });
 
-/** Accounts that money moves between; the bank's own may be overdrawn. */
+/** A state machine that transfers money between accounts. Only the account `bank` may be overdrawn. */
 export class Bank implements StateMachine<Transfer, boolean, string, Balance> {
   readonly codec: Codec<Transfer> = json();
   readonly resultCodec: Codec<boolean> = json();
@@ -49,7 +49,7 @@ export class Bank implements StateMachine<Transfer, boolean, string, Balance> {
 
 const people = ['ann', 'bob', 'cid'];
 
-/** What its suite and the simulator want to know. */
+/** Options for the state machine suite and the simulator. */
 export const bank = {
   name: 'a bank',
   create: (): Bank => new Bank(),

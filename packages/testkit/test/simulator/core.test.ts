@@ -12,7 +12,7 @@ function run(from: number, seeds: number, coverage: CoreCoverage, nodes?: number
   for (let seed = from; seed < from + seeds; seed++) {
     const result = simulateCore({ seed, nodes });
     const replay = `pnpm simulate --level core --from ${seed} --seeds 1${nodes === undefined ? '' : ` --nodes ${nodes}`}`;
-    if (result.failure) throw new Error(`seed ${seed} failed; to see it again: ${replay}`, { cause: result.failure });
+    if (result.failure) throw new Error(`seed ${seed} failed; to reproduce: ${replay}`, { cause: result.failure });
     coverage.add(result);
   }
 }
@@ -21,13 +21,13 @@ describe('a simulated cluster', () => {
   const coverage = new CoreCoverage();
 
   it.each(Array.from({ length: BATCHES }, (_, batch) => 1 + batch * SEEDS_PER_BATCH))(
-    `keeps its promises through storms and agrees after them (${SEEDS_PER_BATCH} seeds from %i)`,
+    `stays safe under faults and converges afterward (${SEEDS_PER_BATCH} seeds from %i)`,
     (from) => run(from, SEEDS_PER_BATCH, coverage),
-    // A second each when the machine is free.
+    // Each batch takes about a second on an idle machine.
     120_000,
   );
 
-  it('has met every situation that can go wrong', () => {
+  it('covers every tracked situation', () => {
     expect(coverage.missing).toEqual([]);
   });
 
@@ -57,11 +57,13 @@ describe('a simulated cluster', () => {
     const { log } = simulateCore({ seed: 7, log: true });
     expect(lines.slice(0, log.length)).toEqual(log);
     expect(lines.at(-1)).toMatch(/^1 seeds passed in /);
-    await expect(simulateMany({ ...batch, stateMachine: bank }, () => {})).rejects.toThrow('takes no stateMachine');
+    await expect(simulateMany({ ...batch, stateMachine: bank }, () => {})).rejects.toThrow(
+      'stateMachine and storage options are not supported',
+    );
     await expect(simulateMany({ ...batch, level: 'cores' as 'core' }, () => {})).rejects.toThrow('invalid level');
   });
 
-  it('does the same for the same seed, and something else for another', () => {
+  it('produces the same run for the same seed, and a different run for another seed', () => {
     const hashes = [7, 8, 7, 8].map((seed) => simulateCore({ seed, nodes: 5 }).hash);
     expect(hashes[2]).toBe(hashes[0]);
     expect(hashes[3]).toBe(hashes[1]);

@@ -21,12 +21,12 @@ const snapshot = (index: number, term: number): SnapshotMeta => ({
   configurationIndex: 1,
 });
 
-/** Steps that no node may take, each with the message of the violated invariant. */
+/** Illegal steps, each with the message of the invariant that it violates. */
 const violations: readonly (readonly [what: string, message: string, act: (stage: Stage) => void])[] = [
   ['writes an earlier term', 'the term of 2 goes back from 1 to 0', (stage) => stage.hard('2', 0, undefined)],
   ['changes its vote', '2 changes its vote from 1 to 3 in term 1', (stage) => stage.hard('2', 1, '3')],
   ['forgets its vote', '2 changes its vote from 1 to undefined in term 1', (stage) => stage.hard('2', 1, undefined)],
-  ['shows an earlier term', 'the term of 2 goes back from 1 to 0', (stage) => stage.step('2', { term: 0 })],
+  ['reports an earlier term', 'the term of 2 goes back from 1 to 0', (stage) => stage.step('2', { term: 0 })],
   [
     'drops entries while it leads',
     'Leader Append-Only: 1 drops 1 entries while it leads',
@@ -38,17 +38,17 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'drops what is committed',
+    'drops a committed entry',
     '2 drops the committed entry 2:1 in term 1',
     (stage) => stage.write('2', { truncateFrom: 2 }),
   ],
   [
-    'drops what is committed, all at once',
+    'drops committed entries by resetting its log',
     '2 drops the committed entry 1:1 in term 1',
     (stage) => stage.write('2', { resetTo: { index: 0, term: 0 } }),
   ],
   [
-    'leads without its own disk’s knowledge',
+    'becomes leader before its term is durable',
     '2 leads in term 2: its disk does not have that term',
     (stage) => {
       stage.hard('2', 2, '2', false);
@@ -56,7 +56,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'leads beside another',
+    'becomes a second leader in the same term',
     'Election Safety: 1 and 2 lead in term 1',
     (stage) => {
       stage.disk('2').durable.hardState = { term: 1, votedFor: '2', commitIndex: 0 };
@@ -84,7 +84,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'leads without what is committed',
+    'becomes leader without a committed entry',
     'Leader Completeness: 3 leads in term 2 without the committed entry 2:1',
     (stage) => {
       stage.disk('3').written.entries.pop();
@@ -92,7 +92,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'commits what a later leader has not',
+    'commits an entry that a later leader lacks',
     'Leader Completeness: 3 leads in term 2 without the committed entry 3:1',
     (stage) => {
       stage.elect('3', 2, ['2', '3']);
@@ -102,7 +102,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
   ],
   [
     'commits an older term’s entry by counting (figure 8)',
-    'figure 8: the leader of term 2 commits 3:1 by itself',
+    'figure 8: the leader of term 2 directly commits 3:1 from an earlier term',
     (stage) => {
       stage.replicate([entry(3, 1)]);
       stage.elect('2', 2, ['2', '3']);
@@ -110,7 +110,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'commits before a quorum’s disks have it',
+    'commits an entry before it is durable on a quorum',
     'the leader of term 1 commits 3, which no quorum has on its disks',
     (stage) => {
       for (const id of ids) stage.write(id, { entries: [entry(3, 1)] }, id === '1');
@@ -118,26 +118,30 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'commits what no disk has',
+    'commits an entry that is on no disk',
     '1 commits entry 3, which is on no disk',
     (stage) => stage.step('1', { commitIndex: 3, lastIndex: 3 }),
   ],
-  ['takes a commit back', 'the commit index of 1 goes back to 1', (stage) => stage.step('1', { commitIndex: 1 })],
+  [
+    'decreases its commit index',
+    'the commit index of 1 goes back to 1',
+    (stage) => stage.step('1', { commitIndex: 1 }),
+  ],
   [
     'commits beyond its log',
     'the commit index of 2 is past the end of its log',
     (stage) => stage.step('2', { commitIndex: 3 }),
   ],
   [
-    'takes for committed what is not',
-    '2 takes entry 3 for committed, which no leader has committed',
+    'treats an uncommitted entry as committed',
+    '2 mistakes entry 3 for committed, but no leader has committed it',
     (stage) => {
       stage.write('2', { entries: [entry(3, 1)] });
       stage.step('2', { commitIndex: 3 });
     },
   ],
   [
-    'has something else where an entry is committed',
+    'has a different entry at a committed index',
     'State Machine Safety: 2 has 2:0 where 2:1 is committed',
     (stage) => {
       stage.disk('2').written.entries[1] = entry(2, 0);
@@ -145,33 +149,33 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'holds another entry of the same term',
-    'Log Matching: 2 holds another entry 3 of term 1',
+    'has a different entry with the same index and term',
+    'Log Matching: 2 has a different entry 3 in term 1',
     (stage) => {
       stage.write('1', { entries: [entry(3, 1)] });
       stage.write('2', { entries: [entry(3, 1, 'other')] });
     },
   ],
   [
-    'holds the same entry after another',
-    'Log Matching: before 4:1 2 has 0, not 1',
+    'has the same entry with a different predecessor',
+    'Log Matching: the entry before 4:1 has term 0 on 2, not 1',
     (stage) => {
       stage.write('1', { entries: [entry(3, 1), entry(4, 1)] });
       stage.write('2', { entries: [entry(3, 0), entry(4, 1)] });
     },
   ],
   [
-    'takes an application back',
+    'decreases its applied index',
     'the applied index of 1 goes back to 1',
     (stage) => stage.step('1', { appliedIndex: 1 }),
   ],
   [
-    'applies what is not committed',
+    'reports an uncommitted entry as applied',
     '2 has applied 1, which is not committed',
     (stage) => stage.step('2', { appliedIndex: 1 }),
   ],
   [
-    'applies what its disk has not',
+    'applies an entry that is not on its disk',
     '2 has applied 2, which is not on its disk',
     (stage) => {
       stage.disk('2').durable.entries.pop();
@@ -187,7 +191,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'gives the machine what nobody has committed',
+    'passes an uncommitted command to the state machine',
     '1 applies 3, which no leader has committed',
     (stage) => {
       stage.apply('1', [entry(3, 1)], ['three']);
@@ -195,28 +199,24 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'gives the machine another command',
+    'passes the wrong command to the state machine',
     'State Machine Safety: 2 applies 1:1, but 1:1 is committed',
     (stage) => {
       stage.apply('2', [entry(1, 1, 'other')], ['one']);
       stage.step('2', { commitIndex: 2 });
     },
   ],
+  ['skips a command', '2 skips the command at 1', (stage) => stage.step('2', { commitIndex: 2, appliedIndex: 1 })],
   [
-    'leaves a command out',
-    '2 leaves out the command at 1',
-    (stage) => stage.step('2', { commitIndex: 2, appliedIndex: 1 }),
-  ],
-  [
-    'has another result',
-    'State Machine Safety: the command at 1 has another outcome on 2 than elsewhere',
+    'gets a different result for a command',
+    'State Machine Safety: the command at 1 has a different result on 2 than on other nodes',
     (stage) => {
       stage.apply('2', [entry(1, 1)], ['another']);
       stage.step('2', { commitIndex: 2, appliedIndex: 1 });
     },
   ],
   [
-    'starts from a snapshot of what nobody has applied',
+    'restores a snapshot of entries that no node has applied',
     '1 applies 4, but no node has applied the entry before it',
     (stage) => {
       stage.replicate([entry(3, 1), entry(4, 1)]);
@@ -228,7 +228,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'sends under another name',
+    'sends a message with the wrong sender id',
     '1 sends a message from 2 to 3',
     (stage) => {
       stage.send('1', { type: 'readIndex', from: '2', to: '3' });
@@ -236,23 +236,23 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'sends entries and does not lead',
-    '2 sends entries in term 1 and does not lead',
+    'sends entries but is not the leader',
+    '2 sends entries in term 1 but is not the leader',
     (stage) => {
       stage.send('2', { type: 'appendEntries', to: '3', prevLogIndex: 2, prevLogTerm: 1, entries: [] });
       stage.step('2');
     },
   ],
   [
-    'sends a snapshot and does not lead',
-    '2 sends a snapshot in term 1 and does not lead',
+    'sends a snapshot but is not the leader',
+    '2 sends a snapshot in term 1 but is not the leader',
     (stage) => {
       stage.send('2', { type: 'installSnapshot', to: '3', snapshot: snapshot(2, 1) });
       stage.step('2');
     },
   ],
   [
-    'sends a snapshot of something else',
+    'sends a snapshot that does not match the committed log',
     '1 has a snapshot that ends at 2:0, but 2:1 is committed',
     (stage) => {
       stage.send('1', { type: 'installSnapshot', to: '3', snapshot: snapshot(2, 0) });
@@ -260,23 +260,23 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'has a snapshot with the membership of another place',
-    '1 has a snapshot 2 with the membership of 2, not of 0',
+    'sends a snapshot with the wrong configuration',
+    '1 has snapshot 2 with the configuration from index 2, not 0',
     (stage) => {
       stage.send('1', { type: 'installSnapshot', to: '3', snapshot: { ...snapshot(2, 1), configurationIndex: 2 } });
       stage.step('1');
     },
   ],
   [
-    'claims a snapshot that it has not',
-    '2 says that it has installed snapshot 9, which its disk has not',
+    'acknowledges a snapshot that it has not stored',
+    '2 reports snapshot 9 as installed, but it is not on its disk',
     (stage) => {
       stage.send('2', { type: 'installSnapshotResponse', to: '1', outcome: 'installed', index: 9 });
       stage.step('2');
     },
   ],
   [
-    'sends a term before its disk has it',
+    'sends a term before it is durable',
     '2 sends term 2 (requestVoteResponse), but its disk has 1',
     (stage) => {
       stage.hard('2', 2, undefined, false);
@@ -285,7 +285,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'sends a vote before its disk has it',
+    'sends a vote before it is durable',
     '2 sends its vote for 3 in term 2, but its disk has 1',
     (stage) => {
       stage.hard('2', 2, '3', false);
@@ -294,7 +294,7 @@ const violations: readonly (readonly [what: string, message: string, act: (stage
     },
   ],
   [
-    'acknowledges before its disk has it',
+    'acknowledges an entry before it is durable',
     '2 claims to match the leader of term 1 up to 3:1, but its disk has term undefined there',
     (stage) => {
       for (const id of ['1', '2'] as const) stage.write(id, { entries: [entry(3, 1)] }, id === '1');
@@ -319,11 +319,11 @@ describe('the invariants', () => {
     expect(messageOf(act)).toBe(message);
   });
 
-  it('are all shown to fail', () => {
+  it('each have a test that violates them', () => {
     const sources = ['node/checks/invariants', 'shared/messages', 'shared/ledger'].map((name) =>
       readFileSync(new URL(`../../src/simulator/${name}.ts`, import.meta.url), 'utf8'),
     );
-    // The beginning of each text that a check can fail with, up to what is filled in last.
+    // Extract every failure message from the source, and turn its placeholders into wildcards.
     const texts = sources.join('').matchAll(/\(\) =>\s*`([^`]*)`/g);
     const patterns = [...texts].map(([, text = '']) =>
       text.replaceAll(/\$\{[^}]*\}|[.*+?^()|[\]\\]/g, (part) => (part.startsWith('$') ? '.*' : `\\${part}`)),
@@ -348,7 +348,7 @@ describe('the invariants', () => {
     expect(stage.invariants.ledger.committedIndex).toBe(3);
   });
 
-  it('know of entries that a leader with a full disk sent in the step in which it was deposed', () => {
+  it('account for entries that a leader with a full disk sent in the step in which it was deposed', () => {
     const stage = settled();
     stage.send('1', { type: 'appendEntries', to: '2', prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 1)] });
     stage.step('1', { role: 'follower' });
@@ -357,7 +357,7 @@ describe('the invariants', () => {
     expect(() => stage.step('2')).not.toThrow();
   });
 
-  it('know that a full disk rejects what follows a rejected batch too (seed 2468)', () => {
+  it('allow a full disk to also reject the batches after a rejected one (seed 2468)', () => {
     const stage = settled();
     stage.write('2', { entries: [entry(3, 1)] });
     stage.step('2');
@@ -369,7 +369,7 @@ describe('the invariants', () => {
     expect(() => stage.refuse('2', { entries: [entry(4, 2)] })).not.toThrow();
   });
 
-  it('know that the first write after a full disk keeps later ones waiting (seed 21507)', () => {
+  it('allow the log to lag until the second write after a full disk (seed 21507)', () => {
     const stage = settled();
     stage.refuse('1', { entries: [entry(3, 1)] });
     stage.step('1', { role: 'follower' });
@@ -378,12 +378,12 @@ describe('the invariants', () => {
     stage.step('3', { commitIndex: 3 });
     stage.write('1', { entries: [entry(3, 1)] });
     expect(() => stage.step('1', { term: 2, commitIndex: 3 })).not.toThrow();
-    // From now on it has to be right.
+    // After the second write, the log on disk must match the committed entries.
     stage.write('1', { truncateFrom: 3, entries: [entry(3, 1)] });
     expect(() => stage.step('1', { term: 2, commitIndex: 3 })).toThrow('State Machine Safety');
   });
 
-  it('know that what a disk holds that has failed is older than what its node knows (seed 4805)', () => {
+  it('allow a failed disk to lag behind the in-memory state of its node (seed 4805)', () => {
     const stage = settled();
     stage.write('2', { entries: [entry(3, 1)] });
     stage.step('2');

@@ -9,7 +9,7 @@ import type { Balance, Transfer } from './bank.js';
 
 testSuite(stateMachineSuite(bank));
 
-/** Runs seeds until one fails; undefined when all pass. */
+/** Runs seeds until one fails, and returns its failure message. Returns undefined if all pass. */
 async function failureOf(create: () => Bank, seeds = 40): Promise<string | undefined> {
   for (let seed = 1; seed <= seeds; seed++) {
     const { failure } = await simulate({ seed, nodes: 3, stateMachine: { ...bank, create } });
@@ -19,7 +19,7 @@ async function failureOf(create: () => Bank, seeds = 40): Promise<string | undef
 }
 
 describe('a state machine under test', () => {
-  it('goes through the storms, with sessions, snapshots and reads of every level', async () => {
+  it('passes under faults, with sessions, snapshots and reads at every level', async () => {
     const results: SimulationResult[] = [];
     for (let seed = 1; seed <= 12; seed++) {
       const result = await simulate({ seed, stateMachine: bank });
@@ -42,7 +42,7 @@ describe('a state machine under test', () => {
     expect(hashes[0]).toBe(hashes[1]);
   }, 300_000);
 
-  it('needs no codec for results; then nobody has sessions', async () => {
+  it('runs without sessions if it has no resultCodec', async () => {
     const create = (): Bank => Object.defineProperty(new Bank(), 'resultCodec', { value: undefined });
     for (let seed = 1; seed <= 4; seed++) {
       const { failure, counts } = await simulate({ seed, nodes: 3, stateMachine: { ...bank, create } });
@@ -51,7 +51,7 @@ describe('a state machine under test', () => {
     }
   }, 300_000);
 
-  it('may reject commands: the error is the same result everywhere', async () => {
+  it('may reject commands, with the same error on every node', async () => {
     const create = defineStateMachine({
       initial: { balance: 0 },
       commands: {
@@ -68,17 +68,17 @@ describe('a state machine under test', () => {
     if (failure !== undefined) throw failure;
   }, 300_000);
 
-  it('is found out when its results depend on more than the commands', async () => {
+  it('fails if its results depend on more than the commands', async () => {
     let calls = 0;
     class Moody extends Bank {
       protected override transfer(transfer: Transfer): boolean {
         return calls++ % 50 === 0 ? false : super.transfer(transfer);
       }
     }
-    expect(await failureOf(() => new Moody())).toMatch(/has another outcome on \d than elsewhere|replayed/);
+    expect(await failureOf(() => new Moody())).toMatch(/has a different result on \d than on other nodes|replayed/);
   }, 300_000);
 
-  it('is found out when it ends leases by its own clock, the same way each time', async () => {
+  it('fails reproducibly if it expires leases using its local clock', async () => {
     class Leasing extends Bank {
       #leaseEnds = 0;
       protected override transfer(transfer: Transfer): boolean {
@@ -89,24 +89,26 @@ describe('a state machine under test', () => {
     }
     const create = (): Bank => new Leasing();
     const failure = await failureOf(create);
-    expect(failure).toMatch(/has another outcome on \d than elsewhere|replayed/);
+    expect(failure).toMatch(/has a different result on \d than on other nodes|replayed/);
     expect(await failureOf(create)).toBe(failure);
   }, 300_000);
 
-  it('is found out when it forgets what was not used for a year, by its own clock', async () => {
+  it('fails if it expires data after a year using its local clock', async () => {
     class Forgetting extends Bank {
       protected override transfer(transfer: Transfer): boolean {
-        // Kept with the balances, so that snapshots bring it.
+        // Store the timestamp with the balances, so that snapshots include it.
         const used = `${transfer.from} was used`;
         const isOld = Date.now() - (this.balances.get(used) ?? Date.now()) > 365 * 24 * 60 * 60 * 1000;
         this.balances.set(used, Date.now());
         return !isOld && super.transfer(transfer);
       }
     }
-    expect(await failureOf(() => new Forgetting())).toMatch(/has another outcome on \d than elsewhere|replayed/);
+    expect(await failureOf(() => new Forgetting())).toMatch(
+      /has a different result on \d than on other nodes|replayed/,
+    );
   }, 300_000);
 
-  it('is found out when its snapshot leaves something out', async () => {
+  it('fails if its snapshot omits some state', async () => {
     class Forgetful extends Bank {
       override async *snapshot(): AsyncGenerator<Uint8Array> {
         this.balances.delete('cid');
@@ -116,7 +118,7 @@ describe('a state machine under test', () => {
     expect(await failureOf(() => new Forgetful())).toBeDefined();
   }, 300_000);
 
-  it('is found out when its snapshot shows more than the state as of the call', async () => {
+  it('fails if its snapshot includes commands applied after the call', async () => {
     class Late extends Bank {
       override async *snapshot(): AsyncGenerator<Uint8Array> {
         yield new Uint8Array();
@@ -127,7 +129,7 @@ describe('a state machine under test', () => {
     expect(await failureOf(() => new Late())).toBeDefined();
   }, 300_000);
 
-  it('is found out when it answers from an earlier state', async () => {
+  it('fails if its queries return stale results', async () => {
     class Stale extends Bank {
       #seen = new Map<string, Balance>();
       override query(account: string): Balance {
@@ -136,10 +138,10 @@ describe('a state machine under test', () => {
         return before;
       }
     }
-    expect(await failureOf(() => new Stale())).toMatch(/not linearizable|not sequentially|holds/);
+    expect(await failureOf(() => new Stale())).toMatch(/not linearizable|not sequentially|has state/);
   }, 300_000);
 
-  it('is found out when a query changes the state', async () => {
+  it('fails if a query changes the state', async () => {
     class Greedy extends Bank {
       override query(account: string): Balance {
         const balance = super.query(account);
@@ -157,6 +159,6 @@ describe('a state machine under test', () => {
         return super.apply(entries);
       }
     }
-    expect(await failureOf(() => new Strict())).toMatch(/stopped itself.*no more than twenty/);
+    expect(await failureOf(() => new Strict())).toMatch(/shut down without a disk failure.*no more than twenty/);
   }, 300_000);
 });

@@ -11,7 +11,9 @@ import { flaws, over } from '../storage-suite/flaws.js';
 
 const worlds = { made: 0, gone: 0 };
 
-/** Keeps its data over closes, and so over crashes, which only close it. */
+/**
+ * An in-memory backend that keeps its data when closed. It therefore survives simulated crashes, which only close it.
+ */
 function inMemory(wrap: (storage: Storage) => Storage = (storage) => storage): OwnStorage {
   return {
     open() {
@@ -41,7 +43,7 @@ function onDisk(
   };
 }
 
-/** Compacts with the next write; a crash before it undoes that, as the contract allows. */
+/** Defers each compaction until the next append, so that a crash can undo it, as the contract allows. */
 function compactsLate(storage: Storage): Storage {
   let through = 0;
   const compact = async (): Promise<void> => {
@@ -72,17 +74,17 @@ async function failureOf(make: () => OwnStorage, seeds = 30): Promise<string | u
 describe('a storage under test', () => {
   it.each([
     ['in memory', () => inMemory()],
-    ['in files, on a disk that loses what was not synced', () => onDisk()],
+    ['in files, on a disk that loses unsynced writes,', () => onDisk()],
     ['whose compactions become durable later', () => onDisk(undefined, compactsLate)],
   ])(
-    '%s goes through the storms',
+    '%s passes under faults',
     async (_, make) => {
       expect(await failureOf(make, 8)).toBeUndefined();
     },
     300_000,
   );
 
-  it('changes nothing but the time that a run takes, and is let go of in the end', async () => {
+  it('does not affect the simulated run, and is disposed of afterward', async () => {
     const before = { ...worlds };
     const first = await simulate({ seed: 4, nodes: 5, storage: inMemory() });
     expect(worlds.made - before.made).toBeGreaterThanOrEqual(5);
@@ -93,12 +95,12 @@ describe('a storage under test', () => {
   }, 300_000);
 
   it.each([
-    ['keeps the first hard state', /what it restores should be .*"term"/],
-    ['compacts nothing', /COMPACTED|what it restores/],
-    ['has a new store id each time', /the store id should be/],
-    ['reads as much as there is', /entries \d+ to \d+ within \d+ bytes should be/],
+    ['keeps the first hard state', /the restored state should be .*"term"/],
+    ['never compacts', /COMPACTED|the restored state/],
+    ['returns a new store id on every open', /the store id should be/],
+    ['ignores maxBytes', /entries \d+ to \d+ within \d+ bytes should be/],
   ])(
-    'is found out when it %s',
+    'fails if it %s',
     async (name, message) => {
       const flaw = flaws.find((one) => one.name === name);
       expect(await failureOf(() => inMemory(flaw?.wrap))).toMatch(message);
@@ -106,8 +108,8 @@ describe('a storage under test', () => {
     300_000,
   );
 
-  it('is found out when it acknowledges before anything is synced', async () => {
+  it('fails if it acknowledges writes before syncing them', async () => {
     const flaw = diskFlaws.find(({ name }) => name === 'acknowledges before anything is synced');
-    expect(await failureOf(() => onDisk(flaw?.fileSystem))).toMatch(/cannot open|what it restores should be/);
+    expect(await failureOf(() => onDisk(flaw?.fileSystem))).toMatch(/cannot open|the restored state should be/);
   }, 300_000);
 });

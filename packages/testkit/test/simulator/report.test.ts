@@ -7,7 +7,7 @@ import type { SimulationOptions } from '../../src/index.js';
 import { Coverage } from '../../src/simulator/node/coverage.js';
 import { bank, Bank } from './bank.js';
 
-/** Its snapshots leave an account out, which shows once a node has started from one. */
+/** Drops an account on restore. The bug shows once a node has restored a snapshot. */
 class Forgetful extends Bank {
   override async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     await super.restore(chunks);
@@ -35,7 +35,7 @@ describe('a run that fails', () => {
     return lines;
   }
 
-  it('is cut down to the faults that matter, and says what happened, where the log is, and how to repeat it', async () => {
+  it('is shrunk to the relevant faults, and reports the failure, the log path and how to reproduce it', async () => {
     const lines = await report({ nodes: 3, stateMachine: forgetful });
     const text = lines.join('\n');
     const seed = Number(/^seed (\d+) failed: Violation: /m.exec(text)?.[1]);
@@ -58,33 +58,33 @@ describe('a run that fails', () => {
 
   it('shows the command line, if there is one', async () => {
     const lines = await report({ stateMachine: forgetful }, 'pnpm simulate');
-    expect(lines.at(-1)).toMatch(/^to see it again: pnpm simulate --from \d+ --seeds 1 --faults (?:[\d,]+|none)$/);
+    expect(lines.at(-1)).toMatch(/^to reproduce: pnpm simulate --from \d+ --seeds 1 --faults (?:[\d,]+|none)$/);
   }, 300_000);
 
-  it('names its seed before it shrinks the failure', async () => {
+  it('prints its seed before shrinking the failure', async () => {
     const lines = await report({ nodes: 3, stateMachine: forgetful }, 'pnpm simulate');
     expect(lines[0]).toMatch(/^seed \d+ failed: /);
-    expect(lines[1]).toMatch(/^to see it again: pnpm simulate --from \d+ --seeds 1 --nodes 3$/);
+    expect(lines[1]).toMatch(/^to reproduce: pnpm simulate --from \d+ --seeds 1 --nodes 3$/);
   }, 300_000);
 
   it.each([
-    ['unhandledRejection', 'a rejection', (): void => void Promise.reject(new Error('nobody cares'))],
+    ['unhandledRejection', 'unhandled rejection', (): void => void Promise.reject(new Error('stray error'))],
     [
       'uncaughtException',
-      'an exception',
+      'uncaught exception',
       (): void =>
         void setImmediate(() => {
-          throw new Error('nobody cares');
+          throw new Error('stray error');
         }),
     ],
-  ] as const)('is one in which something is left alone: %s', async (event, what, leave) => {
+  ] as const)('reports an error that has no handler: %s', async (event, what, leave) => {
     class Careless extends Bank {
       override query(account: string): number | undefined {
         if (account === 'bob') leave();
         return super.query(account);
       }
     }
-    // The test runner would take them for its own.
+    // Remove the test runner's listeners, which would report the error as a test failure.
     const listeners = process.listeners(event as 'unhandledRejection');
     process.removeAllListeners(event);
     try {
@@ -93,7 +93,7 @@ describe('a run that fails', () => {
         nodes: 3,
         stateMachine: { ...bank, create: () => new Careless() },
       });
-      expect(failure?.message).toBe(`${what} without a handler: nobody cares`);
+      expect(failure?.message).toBe(`${what}: stray error`);
       expect(process.listenerCount(event)).toBe(0);
     } finally {
       for (const listener of listeners) process.on(event, listener);
@@ -102,34 +102,34 @@ describe('a run that fails', () => {
 });
 
 describe('a batch', () => {
-  it('only names a failure, where that is asked for', async () => {
+  it('prints only the seed and message of a failure with the brief option', async () => {
     const lines: string[] = [];
     const options = { from: 1, seeds: 50, nodes: 3, stateMachine: forgetful, brief: true };
     expect(await simulateMany(options, (line) => lines.push(line))).toBe(1);
     expect(lines.join()).toMatch(/^seed \d+ failed: /);
   }, 300_000);
 
-  it('refuses what cannot be run, instead of running nothing', async () => {
+  it('rejects invalid options instead of running nothing', async () => {
     const run = (options: object): Promise<number> => simulateMany({ from: 1, seeds: 1, ...options }, () => {});
-    await expect(run({ from: undefined })).rejects.toThrow('from must be a whole number from 0 to 4294967295');
-    await expect(run({ seeds: 0 })).rejects.toThrow('seeds must be a whole number from 1 to 4294967295, not 0');
-    await expect(run({ nodes: 12 })).rejects.toThrow('nodes must be a whole number from 1 to 9, not 12');
-    await expect(run({ seeds: 2, onlyFaults: [0] })).rejects.toThrow('seeds must be 1 with faults');
+    await expect(run({ from: undefined })).rejects.toThrow('from must be an integer from 0 to 4294967295');
+    await expect(run({ seeds: 0 })).rejects.toThrow('seeds must be an integer from 1 to 4294967295, not 0');
+    await expect(run({ nodes: 12 })).rejects.toThrow('nodes must be an integer from 1 to 9, not 12');
+    await expect(run({ seeds: 2, onlyFaults: [0] })).rejects.toThrow('seeds must be 1 when faults are selected');
     await expect(run({ onlyFaults: [999] })).rejects.toThrow('seed 1 has no fault 999');
-    await expect(simulate({ seed: 1.5 })).rejects.toThrow('seed must be a whole number');
-    await expect(simulate({ seed: 1, nodes: 0 })).rejects.toThrow('nodes must be a whole number');
+    await expect(simulate({ seed: 1.5 })).rejects.toThrow('seed must be an integer');
+    await expect(simulate({ seed: 1, nodes: 0 })).rejects.toThrow('nodes must be an integer');
     await expect(simulate({ seed: 1, onlyFaults: [999] })).rejects.toThrow(
-      /^seed 1 has no fault 999: they are 0 to \d+$/,
+      /^seed 1 has no fault 999: valid faults are 0 to \d+$/,
     );
   });
 
-  it('fails for what was never met, where that is asked for', async () => {
+  it('fails on uncovered situations with the demandCoverage option', async () => {
     const lines: string[] = [];
     const options = { from: 1, seeds: 1, nodes: 1, workers: 1, demandCoverage: true };
     expect(await simulateMany(options, (line) => lines.push(line))).toBe(1);
-    expect(lines.find((line) => line.startsWith('never met: '))).toMatch(/jointPhases.*partition with lease/);
+    expect(lines.find((line) => line.startsWith('not covered: '))).toMatch(/jointPhases.*partition with lease/);
     expect(await simulateMany({ ...options, demandCoverage: false }, () => {})).toBe(0);
-    // Only the map has compare-and-set.
+    // Only the key-value store has compare-and-set.
     expect(new Coverage([]).missing).toContain('swaps');
     expect(new Coverage([], { isMap: false }).missing).not.toContain('swaps');
   }, 300_000);

@@ -1,14 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/index.js';
 
-/** What every storm must leave standing is looked at by the simulation itself; CI runs many more of them. */
+/**
+ * Runs a few seeds and returns their hashes. The simulator checks the invariants itself, and CI runs many more seeds.
+ */
 async function run(from: number, seeds: number, nodes?: number): Promise<string[]> {
   const hashes: string[] = [];
   for (let seed = from; seed < from + seeds; seed++) {
     const { failure, hash } = await simulate({ seed, nodes });
     if (failure !== undefined) {
       const replay = `pnpm simulate --from ${seed} --seeds 1${nodes === undefined ? '' : ` --nodes ${nodes}`}`;
-      throw new Error(`seed ${seed} failed; to see it: ${replay}`, { cause: failure });
+      throw new Error(`seed ${seed} failed; to reproduce: ${replay}`, { cause: failure });
     }
     hashes.push(hash);
   }
@@ -17,20 +19,20 @@ async function run(from: number, seeds: number, nodes?: number): Promise<string[
 
 describe('a simulated cluster of real nodes', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
-    'of %i keeps its promises through a storm and agrees after it',
+    'stays safe under faults and converges afterward with %i nodes',
     async (nodes) => {
       await run(1000, 2, nodes);
     },
     300_000,
   );
 
-  it('does the same for the same seed, and something else for another', async () => {
+  it('produces the same run for the same seed, and a different run for another seed', async () => {
     const hashes = await run(1, 3, 5);
     expect(await run(1, 3, 5)).toEqual(hashes);
     expect(new Set(hashes).size).toBe(3);
   }, 300_000);
 
-  it('gives histories in which the calls of each client follow each other, for checkers that rely on it', async () => {
+  it('produces histories in which the calls of each client do not overlap, as some checkers require', async () => {
     const ends = new Map<string, number>();
     let calls = 0;
     for (let seed = 1; seed <= 4; seed++) {
@@ -44,7 +46,7 @@ describe('a simulated cluster of real nodes', () => {
     expect(calls).toBeGreaterThan(100);
   }, 300_000);
 
-  it('does the same whether it is logged or not', async () => {
+  it('produces the same run with and without logging', async () => {
     const { hash } = await simulate({ seed: 5, nodes: 3 });
     const logged = await simulate({ seed: 5, nodes: 3, log: true });
     expect(logged.hash).toBe(hash);

@@ -16,7 +16,7 @@ export const entry = (index: number, term: number, text = `${index}:${term}`): E
   data: bytes(text),
 });
 
-/** Three nodes whose steps a test scripts, so that they can do what no node does. */
+/** Three fake nodes whose steps are scripted by a test, so that they can violate the invariants. */
 export class Stage {
   readonly disks: ReadonlyMap<NodeId, Disk>;
   readonly invariants: Invariants;
@@ -37,7 +37,7 @@ export class Stage {
     return this.disks.get(id) as Disk;
   }
 
-  /** Writes, and syncs by default. */
+  /** Writes a batch, and syncs it unless `isSynced` is false. */
   write(id: NodeId, batch: Partial<LogBatch>, isSynced = true): void {
     const whole = { entries: [], ...batch };
     this.invariants.appending(id, whole);
@@ -46,7 +46,7 @@ export class Stage {
     this.invariants.appended(id, whole, true);
   }
 
-  /** A full disk takes nothing of it. */
+  /** Attempts a write that the disk rejects because it is full. */
   refuse(id: NodeId, batch: Partial<LogBatch>): void {
     const whole = { entries: [], ...batch };
     this.invariants.appending(id, whole);
@@ -85,7 +85,7 @@ export class Stage {
     this.step(id, { term, role: 'leader' });
   }
 
-  /** The leader and others have entries on their disks. */
+  /** Writes the entries durably on the given nodes. */
   replicate(entries: readonly Entry[], on: readonly NodeId[] = ids): void {
     for (const id of on) {
       this.write(id, { entries });

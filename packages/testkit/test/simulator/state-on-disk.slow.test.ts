@@ -3,11 +3,12 @@ import { simulate } from '../../src/index.js';
 import { bank } from './bank.js';
 
 it.each([
-  ['the map', undefined],
+  ['the key-value store', undefined],
   ['a state machine under test', bank],
-])('%s goes through the storms with its state on a disk', { timeout: 300_000 }, async (_, stateMachine) => {
+])('%s passes under faults with its state persisted on disk', { timeout: 300_000 }, async (_, stateMachine) => {
   const counts = { snapshotsInstalled: 0, startsFromSnapshot: 0, commandsRepeated: 0 };
-  // Any change to a node maps seeds to other runs, so continue until each situation has occurred. Every run must pass.
+  // Any change to the node code changes what each seed does, so keep going until every situation has occurred. Every
+  // run must pass.
   for (let seed = 1; seed <= 4 || (seed <= 40 && Object.values(counts).includes(0)); seed++) {
     const result = await simulate({ seed, stateMachine, stateOnDisk: true });
     if (result.failure !== undefined) throw new Error(`seed ${seed} failed`, { cause: result.failure });

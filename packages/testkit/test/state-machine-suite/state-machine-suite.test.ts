@@ -12,7 +12,7 @@ const key = (name: string): Uint8Array => new TextEncoder().encode(name);
 
 testSuite(
   stateMachineSuite<Uint8Array, KvResult, KvQuery, KvAnswer>({
-    name: 'the replicated map',
+    name: 'the key-value store',
     create: () => new KvStateMachine(),
     commands: [
       ...Array.from({ length: 8 }, (_, place) => encodeSet(`k${place}`, `v${place}`.repeat(50))),
@@ -66,7 +66,7 @@ testSuite(stateMachineSuite(options(sound)));
 
 testSuite(
   stateMachineSuite({
-    name: 'functions that may reject a command',
+    name: 'a defineStateMachine machine that may reject commands',
     create: defineStateMachine({
       initial: { balance: 0 },
       commands: {
@@ -97,11 +97,11 @@ function leavingOut(isLeftOut: () => boolean): Sum {
   };
 }
 
-/** Faulty machines, each with the name of the case that must detect it. */
+/** Faulty state machines, each with a pattern for the name of the case that must detect it. */
 const broken: [what: string, caught: RegExp, create: () => Sum][] = [
   [
-    'says that it is done before it is',
-    /as soon as apply is done/,
+    'returns from apply before the commands take effect',
+    /as soon as apply completes/,
     () => {
       const machine = sound();
       return {
@@ -113,9 +113,9 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
       };
     },
   ],
-  ['does nothing', /commands change the answers/, () => ({ ...sound(), query: () => 0 })],
+  ['returns a constant from every query', /commands change query results/, () => ({ ...sound(), query: () => 0 })],
   [
-    'looks at chance',
+    'stores random numbers',
     /the same commands give/,
     () => {
       const machine = sound();
@@ -123,7 +123,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'makes names at random',
+    'generates random ids',
     /the same commands give/,
     () => {
       const machine = sound();
@@ -135,9 +135,9 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
       };
     },
   ],
-  ['leaves something to chance, rarely', /depend on Math.random/, () => leavingOut(() => Math.random() < 0.01)],
+  ['occasionally skips a command at random', /depend on Math.random/, () => leavingOut(() => Math.random() < 0.01)],
   ...[() => Date.now(), () => new Date().getTime(), () => performance.now()].map((now): (typeof broken)[number] => [
-    `ends leases by its own clock (${String(now)})`,
+    `expires leases using its local clock (${String(now)})`,
     /depend on the clock/,
     () => {
       let leaseEnds = 0;
@@ -149,7 +149,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ]),
   [
-    'forgets what was not used for a month, by its own clock',
+    'expires data after a month using its local clock',
     /depend on the clock/,
     () => {
       let used = Number.POSITIVE_INFINITY;
@@ -161,7 +161,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'counts the batches',
+    'depends on the batch size',
     /how commands are batched/,
     () => {
       const machine = sound();
@@ -172,12 +172,12 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'loses a result',
+    'returns too few results',
     /how commands are batched/,
     () => ({ ...sound(), apply: (entries: readonly Applied<string>[]) => entries.slice(1).map(() => 1) }),
   ],
   [
-    'changes when it is asked',
+    'changes its state in a query',
     /queries do not change/,
     () => {
       const machine = sound();
@@ -185,7 +185,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'gives its own state away',
+    'returns a reference to its internal state',
     /do not change after they are returned/,
     () => {
       const machine = sound();
@@ -193,8 +193,8 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'takes the chunks for wholes',
-    /whatever the chunk size/,
+    'parses each chunk as a whole snapshot',
+    /regardless of chunk size/,
     () => {
       const machine = sound();
       const restore = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
@@ -204,7 +204,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'has no snapshot of nothing',
+    'writes no snapshot when it is empty',
     /empty machine/,
     () => {
       const machine = sound();
@@ -217,7 +217,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'forgets what it needs to go on',
+    'omits some of its state from snapshots',
     /same results as the original/,
     () => {
       const machine = sound();
@@ -229,7 +229,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'snapshots what comes later too',
+    'includes later commands in a snapshot',
     /state at the time of the call/,
     () => {
       const machine = sound();
@@ -245,7 +245,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'adds to its state at a restore',
+    'merges a snapshot into its existing state',
     /replaces the whole state/,
     () => {
       const machine = sound();
@@ -260,7 +260,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'takes what it gets of a damaged snapshot',
+    'ignores errors from a corrupt snapshot',
     /error of a corrupt snapshot/,
     () => {
       const machine = sound();
@@ -268,7 +268,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'reads no further than it has to',
+    'stops reading a snapshot before the stream ends',
     /error of a corrupt snapshot/,
     () => {
       const machine = sound();
@@ -286,7 +286,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'keeps what a failed restore has read',
+    'keeps the chunks from a failed restore',
     /error of a corrupt snapshot/,
     () => {
       const machine = sound();
@@ -302,7 +302,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'stands still while a snapshot is not read to its end',
+    'stops applying commands after an abandoned snapshot',
     /an abandoned snapshot/,
     () => {
       const machine = sound();
@@ -321,29 +321,29 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'keeps results that it cannot read again',
-    /resultCodec decodes/,
+    'has a lossy resultCodec',
+    /resultCodec round-trips/,
     () => ({
       ...sound(),
       resultCodec: { encode: (value) => new Uint8Array([value % 2]), decode: (bytes) => bytes[0] ?? 0 },
     }),
   ],
   [
-    'decodes something else',
-    /^codec decodes/,
+    'has a codec that decodes the wrong command',
+    /^codec round-trips/,
     () => ({ ...sound(), codec: { encode: (text) => new TextEncoder().encode(text), decode: () => '7' } }),
   ],
 ];
 
-describe('a state machine that', () => {
-  it.each(broken)('%s is found out', async (_, caught, create) => {
+describe('the state machine suite', () => {
+  it.each(broken)('detects a machine that %s', async (_, caught, create) => {
     const failed: string[] = [];
     for (const { name, run } of stateMachineSuite(options(create)).cases)
       await run().catch(() => void failed.push(name));
     expect(failed).toEqual(expect.arrayContaining([expect.stringMatching(caught)]));
   });
 
-  it('looks at the clock finds the right one when the suite is done, also when it failed', async () => {
+  it('restores the clock and Math.random, even when a case fails', async () => {
     const globals = (): unknown[] => [Date, performance.now, Math.random];
     const before = globals();
     const throwing = (): Sum => ({ ...sound(), apply: () => assert.fail('never') });
@@ -351,12 +351,12 @@ describe('a state machine that', () => {
     expect(globals()).toEqual(before);
   });
 
-  it('is tried with too little is refused', () => {
-    expect(() => stateMachineSuite({ ...options(sound), commands: ['1'] })).toThrow('10 commands at least');
-    expect(() => stateMachineSuite({ ...options(sound), queries: [] })).toThrow('one query at least');
+  it('rejects too few commands or queries', () => {
+    expect(() => stateMachineSuite({ ...options(sound), commands: ['1'] })).toThrow('at least 10 commands');
+    expect(() => stateMachineSuite({ ...options(sound), queries: [] })).toThrow('at least one query');
   });
 
-  it('writes into its commands is found out, and spoils no other case', async () => {
+  it('detects a machine that modifies its commands, without affecting other cases', async () => {
     class Wiping extends KvStateMachine {
       override apply(entries: readonly Applied<Uint8Array>[]): readonly KvResult[] {
         const results = super.apply(entries);
@@ -367,7 +367,7 @@ describe('a state machine that', () => {
     const commands = Array.from({ length: 12 }, (_, place) => encodeSet(`k${place}`, 'v'));
     const before = structuredClone(commands);
     const suite = stateMachineSuite<Uint8Array, KvResult, KvQuery, KvAnswer>({
-      name: 'a map that spoils its commands',
+      name: 'a store that modifies its commands',
       create: () => new Wiping(),
       commands,
       queries: [{ type: 'list', prefix: new Uint8Array() }],
@@ -378,7 +378,7 @@ describe('a state machine that', () => {
     expect(commands).toEqual(before);
   });
 
-  it('has a codec that gives other types of bytes, leaves out what is undefined, or adds chance, is right', async () => {
+  it('accepts a codec that returns Buffers, omits undefined fields and adds random bytes', async () => {
     type Command = { readonly bytes: Uint8Array; readonly note?: string | undefined };
     const create = (): StateMachine<Command, number, 'all', unknown> => {
       const machine = sound();
@@ -396,7 +396,7 @@ describe('a state machine that', () => {
     for (const { run } of suite.cases) await run();
   });
 
-  it('is found out by every case', () => {
+  it('has a faulty machine for every case', () => {
     const names = stateMachineSuite(options(sound)).cases.map(({ name }) => name);
     const others = [/^apply does not modify/];
     expect(

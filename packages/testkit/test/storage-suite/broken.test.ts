@@ -23,7 +23,7 @@ function memoryCases({ wrap }: Pick<Flaw, 'wrap'>): readonly SuiteCase[] {
   return storageSuite({ name: 'broken', open }).cases;
 }
 
-/** Returns the suite for a memory storage that has this flaw once its data are corrupt. */
+/** Returns the suite for a memory storage that shows this flaw once its data is corrupt. */
 function damageCases({ wrap }: Pick<DamageFlaw, 'wrap'>): readonly SuiteCase[] {
   const open = (): StorageWorld => {
     const damaged = new Set<DamagedPart>();
@@ -65,26 +65,26 @@ async function fails(cases: readonly SuiteCase[], breaks: readonly string[]): Pr
         () => 'passes',
         () => 'fails',
       );
-      assert.equal(outcome, 'fails', `the storage passes: ${name}`);
+      assert.equal(outcome, 'fails', `the flawed storage backend passed: ${name}`);
     }
   }
 }
 
-describe('a broken storage fails every clause that it breaks: it', { timeout: 60_000 }, () => {
+describe('the storage suite detects a backend that', { timeout: 60_000 }, () => {
   test.each(flaws)('$name', (flaw) => fails(memoryCases(flaw), flaw.breaks));
   test.each(damageFlaws)('$name', (flaw) => fails(damageCases(flaw), flaw.breaks));
   test.each(diskFlaws)('$name', (flaw) => fails(diskCases(flaw), flaw.breaks));
 
-  test('with the call that was to be rejected, and how', async () => {
-    const flaw = flaws.find(({ name }) => name === 'refuses nothing');
+  test('accepts an invalid batch, and names the call and the expected error code', async () => {
+    const flaw = flaws.find(({ name }) => name === 'accepts invalid batches');
     const broken = memoryCases(flaw!).find(({ name }) =>
       name.startsWith('rejects batches that do not continue the log'),
     );
-    const message = /append of entry 5 has to reject with RAFT_INVALID_ARGUMENT, but it resolved$/;
+    const message = /append of entry 5 must reject with RAFT_INVALID_ARGUMENT, but it resolved$/;
     await assert.rejects(broken!.run(), { message });
   });
 
-  test('and each clause is broken by one of them', () => {
+  test('violates any one case (every case has a matching flaw)', () => {
     const beginnings = [...flaws, ...damageFlaws, ...diskFlaws].flatMap(({ breaks }) => breaks);
     const unbroken = diskCases({}).filter(({ name }) => !beginnings.some((each) => name.startsWith(each)));
     assert.deepEqual(

@@ -13,7 +13,7 @@ export interface DamageFlaw {
 
 const flipped = (bytes: Uint8Array): Uint8Array => bytes.map((byte, i) => (i === 500 ? byte ^ 1 : byte));
 
-const damage = new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is damaged');
+const damage = new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is corrupt');
 
 /** Replaces how the storage reads snapshots. */
 const reading = (storage: Storage, read: (chunks: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>): Storage =>
@@ -44,7 +44,7 @@ export const damageFlaws: readonly DamageFlaw[] = [
       ),
   },
   {
-    name: 'cuts the log off where it is damaged',
+    name: 'truncates the log at a corrupt entry',
     breaks: ['a corrupt log'],
     wrap: (storage, damaged) =>
       over(storage, {
@@ -57,7 +57,7 @@ export const damageFlaws: readonly DamageFlaw[] = [
       }),
   },
   {
-    name: 'reports damage after it has returned the data',
+    name: 'reports corruption only after returning the data',
     breaks: ['a corrupt snapshot'],
     wrap: (storage, damaged) =>
       reading(storage, async function* (chunks) {
@@ -66,7 +66,7 @@ export const damageFlaws: readonly DamageFlaw[] = [
       }),
   },
   {
-    name: 'does not go on after it has met a damaged snapshot',
+    name: 'rejects appends after reading a corrupt snapshot',
     breaks: ['a corrupt snapshot'],
     wrap: (storage, damaged) =>
       reading(

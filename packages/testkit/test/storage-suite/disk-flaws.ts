@@ -45,7 +45,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
     }),
   },
   {
-    name: 'takes a failed write for a good one',
+    name: 'treats a failed write as successful',
     breaks: [
       'no acknowledged write is lost, whichever disk operation fails: EIO once',
       'no acknowledged write is lost, whichever disk operation fails: EIO for ever',
@@ -59,7 +59,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
       })),
   },
   {
-    name: 'goes on compacting after a write that failed',
+    name: 'keeps compacting after a failed write',
     breaks: [
       'no acknowledged write is lost, whichever disk operation fails: EIO once',
       'no acknowledged write is lost, whichever disk operation fails: EIO for ever',
@@ -77,7 +77,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
     },
   },
   {
-    name: 'does not look how much was written',
+    name: 'ignores short writes',
     breaks: ['no acknowledged write is lost, whichever disk operation fails: short write'],
     fileSystem: (right) =>
       withFiles(right, (file) => ({
@@ -86,7 +86,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
       })),
   },
   {
-    name: 'says of some batches that were refused that they are done',
+    name: 'acknowledges some batches that the full disk rejected',
     breaks: ['a full disk', 'a storage closed'],
     wrap(storage) {
       let count = 0;
@@ -99,7 +99,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
     },
   },
   {
-    name: 'truncates for a batch that it refuses',
+    name: 'truncates the log for a rejected batch',
     breaks: ['a rejected batch'],
     wrap: (storage) =>
       over(storage, {
@@ -114,7 +114,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
       }),
   },
   {
-    name: 'forgets votes while the disk is full',
+    name: 'drops votes while the disk is full',
     breaks: ['a vote on a full disk'],
     wrap: (storage, isFull) =>
       over(storage, {
@@ -122,7 +122,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
       }),
   },
   {
-    name: 'loses the present snapshot when there is no space for another',
+    name: 'loses the current snapshot when the disk is full',
     breaks: ['a snapshot that runs out of space'],
     wrap: (storage, isFull) =>
       over(storage, { openSnapshot: async () => (isFull() ? undefined : storage.openSnapshot()) }),

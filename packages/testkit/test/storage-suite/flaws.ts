@@ -71,19 +71,19 @@ function codeOf(error: unknown): string {
 let storesMade = 0;
 
 export const flaws: readonly Flaw[] = [
-  restoring('has a new store id each time', ['the storeId survives'], (restored) => ({
+  restoring('returns a new store id on every open', ['the storeId survives'], (restored) => ({
     ...restored,
     storeId: `store-${++storesMade}`,
   })),
-  restoring('has the same store id everywhere', ['the storeId survives'], (restored) => ({
+  restoring('uses the same store id for every store', ['the storeId survives'], (restored) => ({
     ...restored,
     storeId: 'the only store',
   })),
-  restoring('begins in term 1', ['a new storage is empty'], (restored) => ({
+  restoring('starts in term 1', ['a new storage is empty'], (restored) => ({
     ...restored,
     hardState: { ...restored.hardState, term: Math.max(1, restored.hardState.term) },
   })),
-  restoring('has numbers of 32 bits', ['large terms', 'a snapshot retains'], (restored) => ({
+  restoring('truncates numbers to 32 bits', ['large terms', 'a snapshot retains'], (restored) => ({
     ...restored,
     hardState: { ...restored.hardState, term: restored.hardState.term % 2 ** 32 },
     snapshot: restored.snapshot && { ...restored.snapshot, index: restored.snapshot.index % 2 ** 32 },
@@ -96,11 +96,11 @@ export const flaws: readonly Flaw[] = [
       terms: restored.terms.map((run, i) => (i === 0 ? { ...run, term: 0 } : run)),
     }),
   ),
-  restoring('knows a hundred terms', ['restores a log'], (restored) => ({
+  restoring('restores only 100 terms', ['restores a log'], (restored) => ({
     ...restored,
     terms: restored.terms.slice(0, 100),
   })),
-  restoring('forgets who learns', ['a snapshot retains'], (restored) => ({
+  restoring('drops the learners from a snapshot', ['a snapshot retains'], (restored) => ({
     ...restored,
     snapshot: restored.snapshot && {
       ...restored.snapshot,
@@ -108,20 +108,20 @@ export const flaws: readonly Flaw[] = [
     },
   })),
   appending(
-    'takes everything for commands',
+    'stores every entry as a command',
     ['entries of all types', 'every entry type', 'truncated and compacted'],
     (batch) => ({ ...batch, entries: batch.entries.map((entry): Entry => ({ ...entry, type: 1 })) }),
   ),
   appending(
-    'truncates only to put something in place',
+    'ignores a truncation without replacement entries',
     ['truncation removes a suffix', 'truncating from lastIndex'],
     (batch) => (batch.entries.length > 0 ? batch : { ...batch, truncateFrom: undefined }),
   ),
-  appending('knows no reset', ['a reset discards', 'a reset to a lower index', 'the log continues'], (batch) => ({
+  appending('ignores log resets', ['a reset discards', 'a reset to a lower index', 'the log continues'], (batch) => ({
     ...batch,
     resetTo: undefined,
   })),
-  appending('cuts large entries', ['stores batches of 70,000'], (batch) => ({
+  appending('truncates the data of large entries', ['stores batches of 70,000'], (batch) => ({
     ...batch,
     entries: batch.entries.map((entry) => ({ ...entry, data: entry.data.subarray(0, 1_000_000) })),
   })),
@@ -130,7 +130,7 @@ export const flaws: readonly Flaw[] = [
     entries: batch.entries.slice(0, 65_535),
   })),
   {
-    name: 'is a new store after a reset',
+    name: 'changes its store id after a log reset',
     breaks: ['the storeId survives'],
     wrap(storage) {
       let resets = 0;
@@ -147,7 +147,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   appending(
-    'loses a byte now and then',
+    'drops a byte from some entries',
     ['random operations match', 'concurrent truncations take', 'compaction during appends'],
     (batch) => ({
       ...batch,
@@ -176,7 +176,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'drops at a close what is in flight',
+    name: 'drops pending appends on close',
     breaks: ['close waits for pending', 'reads in flight'],
     wrap(storage) {
       let closed = 0;
@@ -195,12 +195,12 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'is for anybody',
+    name: 'does not check the identity on open',
     breaks: ['open rejects another cluster'],
     wrap: (storage) => over(storage, { open: () => storage.open({ clusterId: 'c', nodeId: 'n', groupId: 'g' }) }),
   },
   {
-    name: 'votes in a batch that it refuses',
+    name: 'stores the vote of a rejected batch',
     breaks: ['an invalid batch changes'],
     wrap: (storage) =>
       over(storage, {
@@ -229,12 +229,12 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'reads as much as there is',
+    name: 'ignores maxBytes',
     breaks: ['a read returns', 'a large log'],
     wrap: (storage) => over(storage, { entries: (from, to) => storage.entries(from, to, Number.MAX_SAFE_INTEGER) }),
   },
   {
-    name: 'reads into the same buffer again',
+    name: 'reuses its read buffer',
     breaks: ['entries that were read', 'truncation removes a suffix'],
     wrap(storage) {
       const buffer = new Uint8Array(4_000_000);
@@ -250,7 +250,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'truncates late',
+    name: 'applies a truncating batch in two steps',
     breaks: ['concurrent truncations take', 'each read is consistent'],
     wrap: (storage) =>
       over(storage, {
@@ -263,12 +263,12 @@ export const flaws: readonly Flaw[] = [
       }),
   },
   {
-    name: 'compacts nothing',
+    name: 'never compacts',
     breaks: ['compaction removes a prefix', 'compaction during appends', 'the log accepts appends'],
     wrap: (storage) => over(storage, { compact: async () => {} }),
   },
   {
-    name: 'leaves out of a read what is compacted meanwhile',
+    name: 'omits concurrently compacted entries from a read',
     breaks: ['a read during a compaction'],
     wrap: (storage) => {
       let first = 1;
@@ -286,7 +286,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'refuses all after a refusal',
+    name: 'rejects every append after one rejection',
     breaks: ['an invalid batch does not affect', 'rejects batches that do not continue'],
     wrap(storage) {
       let refused: Error | undefined;
@@ -303,7 +303,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'refuses nothing',
+    name: 'accepts invalid batches',
     breaks: ['rejects batches that do not continue', 'an invalid batch changes'],
     wrap: (storage) =>
       over(storage, {
@@ -314,7 +314,7 @@ export const flaws: readonly Flaw[] = [
       }),
   },
   {
-    name: 'shows what is not durable',
+    name: 'returns entries that are not durable yet',
     breaks: ['reads return only durable'],
     wrap(storage) {
       let last = Promise.resolve();
@@ -328,7 +328,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'has a snapshot from the start',
+    name: 'returns a snapshot before one is committed',
     breaks: ['a snapshot becomes'],
     wrap: (storage) =>
       over(storage, {
@@ -350,7 +350,7 @@ export const flaws: readonly Flaw[] = [
       abort: () => writer.abort(),
     };
   }),
-  reading('returns another membership in a snapshot', ['a snapshot becomes', 'a snapshot retains'], (reader) => ({
+  reading('returns the wrong membership for a snapshot', ['a snapshot becomes', 'a snapshot retains'], (reader) => ({
     ...reader,
     meta: { ...reader.meta, configuration: { ...reader.meta.configuration, voters: ['n9'] } },
     chunks: (offset) => reader.chunks(offset),
@@ -377,7 +377,7 @@ export const flaws: readonly Flaw[] = [
     abort: () => writer.commit().catch(() => undefined),
   })),
   {
-    name: 'aborts nothing',
+    name: 'ignores snapshot aborts',
     breaks: ['an aborted snapshot'],
     wrap: (storage) =>
       over(storage, {
@@ -388,7 +388,7 @@ export const flaws: readonly Flaw[] = [
       }),
   },
   {
-    name: 'writes many snapshots at once, old ones too',
+    name: 'accepts concurrent and outdated snapshots',
     breaks: ['rejects a second snapshot'],
     wrap: (storage) =>
       over(storage, {
@@ -399,7 +399,7 @@ export const flaws: readonly Flaw[] = [
       }),
   },
   {
-    name: 'says that a snapshot is committed which a close has cut off',
+    name: 'acknowledges a snapshot commit that close interrupted',
     breaks: ['a snapshot commit', 'a snapshot being written'],
     wrap: (storage) =>
       over(storage, {
@@ -410,7 +410,7 @@ export const flaws: readonly Flaw[] = [
       }),
   },
   {
-    name: 'writes a snapshot into the one that is being committed',
+    name: 'writes a new snapshot into the one being committed',
     breaks: ['a snapshot created'],
     wrap(storage) {
       let committing: SnapshotWriter | undefined;
@@ -429,7 +429,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'appends nothing while a snapshot is written',
+    name: 'rejects appends while a snapshot is being written',
     breaks: ['the log accepts appends'],
     wrap(storage) {
       let isWriting = false;
@@ -446,18 +446,18 @@ export const flaws: readonly Flaw[] = [
       });
     },
   },
-  reading('reads from the start only', ['a snapshot can be read', 'two readers can read'], (reader) => ({
+  reading('ignores the snapshot read offset', ['a snapshot can be read', 'two readers can read'], (reader) => ({
     ...reader,
     chunks: () => reader.chunks(),
   })),
-  reading('reads the newest', ['an open reader survives'], (reader, storage) => ({
+  reading('switches open readers to the newest snapshot', ['an open reader survives'], (reader, storage) => ({
     ...reader,
     async *chunks(offset) {
       const newest = await storage.openSnapshot();
       yield* newest?.chunks(offset) ?? [];
     },
   })),
-  reading('finds snapshots by their index', ['an open reader survives another snapshot'], (reader, storage) => ({
+  reading('identifies snapshots only by index', ['an open reader survives another snapshot'], (reader, storage) => ({
     ...reader,
     async *chunks(offset) {
       const present = await storage.openSnapshot();
@@ -465,7 +465,7 @@ export const flaws: readonly Flaw[] = [
     },
   })),
   {
-    name: 'ends the reading of a snapshot with a compaction',
+    name: 'ends snapshot reads when the log is compacted',
     breaks: ['log compaction does not affect'],
     wrap(storage) {
       let compactions = 0;
@@ -492,12 +492,12 @@ export const flaws: readonly Flaw[] = [
       });
     },
   },
-  reading('reads on after it was closed', ['a closed snapshot reader'], (reader) => ({
+  reading('allows reads from a closed snapshot reader', ['a closed snapshot reader'], (reader) => ({
     ...reader,
     close: async () => {},
   })),
   {
-    name: 'has one place of reading for all',
+    name: 'shares one read position among all snapshot readers',
     breaks: ['two readers can read'],
     wrap(storage) {
       let shared: AsyncIterator<Uint8Array> | undefined;
@@ -520,7 +520,7 @@ export const flaws: readonly Flaw[] = [
     },
   },
   {
-    name: 'works while it is closed',
+    name: 'accepts appends while closed',
     breaks: ['rejects calls before'],
     wrap: (storage) =>
       over(storage, {
@@ -531,7 +531,7 @@ export const flaws: readonly Flaw[] = [
       }),
   },
   {
-    name: 'opens for everyone',
+    name: 'allows a second open',
     breaks: ['rejects a second open'],
     wrap(storage) {
       let restored: Restored | undefined;

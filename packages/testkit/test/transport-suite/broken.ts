@@ -99,7 +99,10 @@ function givesUp(): Break {
   });
 }
 
-/** Queues without limit for peers that disconnected (`false`) or never connected (`undefined`), until they connect. */
+/**
+ * Queues messages without limit for peers that disconnected (`false`) or never connected (`undefined`), until they
+ * connect.
+ */
 function hoards(whenThere: false | undefined): Break {
   return transports((inner) => {
     const isThere = new Map<NodeId, boolean>();
@@ -234,22 +237,24 @@ const shared = new Uint8Array(300_000);
 
 /** Faulty transports by the name of their fault. */
 export const broken: Readonly<Record<string, Break>> = {
-  'changes what it carries': receives((messages) =>
+  'modifies messages': receives((messages) =>
     messages.map((message) => ('storeId' in message ? { ...message, storeId: `${message.storeId}?` } : message)),
   ),
   'loses some messages': receives((messages) => messages.filter(({ term }) => term % 97 !== 13)),
-  'hands over in another order': receivesLate((messages) => messages.toReversed()),
-  'sends to the first peer of a call only': sends((messages) => messages.filter(({ to }) => to === messages[0]?.to)),
-  'delivers within send': synchronous(),
+  'reorders messages': receivesLate((messages) => messages.toReversed()),
+  'sends only to the first peer in a send call': sends((messages) =>
+    messages.filter(({ to }) => to === messages[0]?.to),
+  ),
+  'delivers synchronously within send': synchronous(),
   'mixes senders': receivesLate((messages) => messages),
-  'knows one group only': transports((inner) => ({ send: (_, messages) => inner.send('g', messages) })),
-  'throws for strangers': sends((messages) => {
+  'sends everything to one group': transports((inner) => ({ send: (_, messages) => inner.send('g', messages) })),
+  'throws for unknown peers': sends((messages) => {
     if (messages.some(({ to }) => to === '9')) throw new Error('who is 9?');
     return [...messages];
   }),
   'does not detach': transports(() => ({ detach() {} })),
   'sends in one direction only': sends((messages, nodeId) => (nodeId === '1' ? [...messages] : [])),
-  'throws after the close': transports((inner) => {
+  'throws after close': transports((inner) => {
     let closed = false;
     return {
       close() {
@@ -263,37 +268,37 @@ export const broken: Readonly<Record<string, Break>> = {
     };
   }),
   // The world still closes the inner transport.
-  'goes on after the close': transports(() => ({ async close() {} })),
-  'cuts off long messages': bytes((data) => (data.length > 250_000 ? data.slice(1) : data)),
-  'uses its buffers again': bytes((data) => {
+  'keeps delivering after close': transports(() => ({ async close() {} })),
+  'truncates large messages': bytes((data) => (data.length > 250_000 ? data.slice(1) : data)),
+  'reuses its buffers': bytes((data) => {
     shared.set(data);
     return shared.subarray(0, data.length);
   }),
-  'gives views of large buffers': bytes((data) => {
+  'delivers views of large buffers': bytes((data) => {
     const large = new Uint8Array(1_000_000);
     large.set(data);
     return large.subarray(0, data.length);
   }),
-  'has no limit': starts(({ nodeId, silenceable = false }) => ({ nodeId, silenceable })),
-  'keeps everything for peers that have gone': hoards(false),
-  'keeps everything for peers that never came': hoards(undefined),
-  'drops the oldest': dropsTheOldest(),
-  'lets pieces of snapshots take the room': piecesTakeTheRoom(),
-  'sends one message after the other': inStep(),
-  'waits for the first peer of a call': sends((messages) => messages.filter(({ to }) => to === messages[0]?.to)),
-  'lets one group starve': sends((messages, _, group) => (group === 'small' ? [] : [...messages])),
-  'gives up peers': givesUp(),
-  'does not tell of peers that go': receivers((inner) => ({ receive: (messages) => inner.receive(messages) })),
-  'does not tell of peers that come back': receivers((inner) => ({
+  'ignores maxQueuedBytes': starts(({ nodeId, silenceable = false }) => ({ nodeId, silenceable })),
+  'queues without limit for disconnected peers': hoards(false),
+  'queues without limit for peers that never connected': hoards(undefined),
+  'drops the oldest messages': dropsTheOldest(),
+  'lets snapshot chunks fill the queue': piecesTakeTheRoom(),
+  'sends messages strictly one at a time': inStep(),
+  'blocks on the first peer in a send call': sends((messages) => messages.filter(({ to }) => to === messages[0]?.to)),
+  'starves one group': sends((messages, _, group) => (group === 'small' ? [] : [...messages])),
+  'never reconnects': givesUp(),
+  'never reports peerDown': receivers((inner) => ({ receive: (messages) => inner.receive(messages) })),
+  'never reports peerUp': receivers((inner) => ({
     receive: (messages) => inner.receive(messages),
     peerDown: (peer) => inner.peerDown?.(peer),
   })),
-  'tells one group only': receivers((inner, group) => ({
+  'reports peer events to only one group': receivers((inner, group) => ({
     receive: (messages) => inner.receive(messages),
     peerDown: (peer) => (group === 'g' ? inner.peerDown?.(peer) : undefined),
     peerUp: (peer) => (group === 'g' ? inner.peerUp?.(peer) : undefined),
   })),
-  'tells of peers that are there': receivers((inner) => ({
+  'reports peerDown for connected peers': receivers((inner) => ({
     receive(messages) {
       inner.receive(messages);
       for (const { from } of messages) inner.peerDown?.(from);
@@ -301,7 +306,7 @@ export const broken: Readonly<Record<string, Break>> = {
     peerDown: (peer) => inner.peerDown?.(peer),
     peerUp: (peer) => inner.peerUp?.(peer),
   })),
-  'answers only those that it was told of': transports((inner) => {
+  'replies only to configured peers': transports((inner) => {
     const named = new Set<NodeId>();
     return {
       setPeers(group, addresses) {
@@ -315,8 +320,8 @@ export const broken: Readonly<Record<string, Break>> = {
         ),
     };
   }),
-  'trusts peers more than setPeers': trustsPeersMore(),
-  'forgets no peer': transports((inner) => {
+  'prefers announced addresses to those from setPeers': trustsPeersMore(),
+  'never forgets a removed peer': transports((inner) => {
     const all = new Map<NodeId, Address>();
     return {
       setPeers(group, addresses) {
@@ -325,15 +330,15 @@ export const broken: Readonly<Record<string, Break>> = {
       },
     };
   }),
-  'stays with the first address': setPeersAs((id, address, first) => first.get(id) ?? address),
-  'takes anybody at an address': anyId(),
-  'knows no clusters': starts(({ nodeId }) => ({ nodeId })),
-  'serves nobody': starts(({ nodeId }) => ({ nodeId })),
-  'cuts off long answers': calls((handler) => (call) => {
+  'keeps using the first address of a peer': setPeersAs((id, address, first) => first.get(id) ?? address),
+  'does not check the node id at an address': anyId(),
+  'ignores the cluster id': starts(({ nodeId }) => ({ nodeId })),
+  'ignores the call handler': starts(({ nodeId }) => ({ nodeId })),
+  'truncates large responses': calls((handler) => (call) => {
     handler(otherCall(call, { respond: (payload) => call.respond(payload.subarray(0, 100_000)) }));
   }),
-  'mixes up answers': mixesAnswers(),
-  'hands over requests in another order': calls((handler) => {
+  'mixes up responses': mixesAnswers(),
+  'reorders requests': calls((handler) => {
     let held: Parameters<typeof handler>[0][] = [];
     return (call) => {
       held.push(call);
@@ -343,10 +348,10 @@ export const broken: Readonly<Record<string, Break>> = {
       }, 10);
     };
   }),
-  'answers what was refused': calls((handler) => (call) => {
+  'turns a failed call into a response': calls((handler) => (call) => {
     handler(otherCall(call, { fail: () => call.respond(new Uint8Array(0)) }));
   }),
-  'takes the last answer': calls((handler) => (call) => {
+  'uses the last response to a call': calls((handler) => (call) => {
     let last = new Uint8Array(0);
     const respond = (payload: Uint8Array): void => {
       last = new Uint8Array(payload);
@@ -354,15 +359,18 @@ export const broken: Readonly<Record<string, Break>> = {
     };
     handler(otherCall(call, { respond }));
   }),
-  'serves clients unasked': starts((options) => ({ onCall: (call) => call.respond(call.payload), ...options })),
-  'knows no timeout': channels((inner) => ({
+  'responds without a call handler': starts((options) => ({
+    onCall: (call) => call.respond(call.payload),
+    ...options,
+  })),
+  'ignores timeouts': channels((inner) => ({
     request: (payload, options) => inner.request(payload, { ...options, timeoutMs: 60_000 }),
   })),
   'does not cancel calls': calls((handler) => (call) => handler(otherCall(call, { oncancel: undefined }))),
-  'knows no abort': channels((inner) => ({
+  'ignores abort signals': channels((inner) => ({
     request: (payload, options) => inner.request(payload, { timeoutMs: options?.timeoutMs }),
   })),
-  'says of everything that it may be delivered': channels((inner) => ({
+  'reports every failed request as maybe delivered': channels((inner) => ({
     async request(payload, options) {
       try {
         return await inner.request(payload, options);
@@ -379,7 +387,7 @@ export const broken: Readonly<Record<string, Break>> = {
       }),
   })),
   'does not close channels': channels(() => ({ close() {} })),
-  'connects once': channels((inner) => {
+  'never retries a failed connection': channels((inner) => {
     let failed: unknown;
     return {
       async request(payload, options) {

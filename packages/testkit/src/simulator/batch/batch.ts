@@ -62,13 +62,14 @@ export async function simulateMany(options: BatchOptions, print: (line: string) 
   const { level = 'node', stateMachine, storage } = options;
   if (!Object.hasOwn(levels, level)) throw new RangeError(`invalid level "${level}": must be node or core`);
   if (level === 'core' && (stateMachine ?? storage) !== undefined)
-    throw new RangeError('the core level takes no stateMachine or storage');
+    throw new RangeError('the stateMachine and storage options are not supported at the core level');
   checkWhole('from', options.from, 0, MAX_SEED);
   checkWhole('seeds', options.seeds, 1, MAX_SEED + 1 - options.from);
   if (options.nodes !== undefined) checkWhole('nodes', options.nodes, 1, 9);
   if (options.workers !== undefined) checkWhole('workers', options.workers, 1, 64);
   if (options.onlyFaults !== undefined) {
-    if (options.seeds > 1) throw new RangeError('seeds must be 1 with faults, as each seed has others');
+    if (options.seeds > 1)
+      throw new RangeError('seeds must be 1 when faults are selected, because each seed plans different faults');
     checkOptions(optionsOf(options, options.from), levels[level].drawProfile);
   }
   const start = performance.now();
@@ -103,21 +104,21 @@ async function report(
   const run = isUnfinished ? failed.unfinished : optionsOf(options, failed.seed);
   print(`seed ${run.seed} failed: ${isUnfinished ? failed.why : failed.failure?.message}`);
   if (options.brief === true) return;
-  print(`to see it again: ${replay(run, onlyFaults, command)}`);
+  print(`to reproduce: ${replay(run, onlyFaults, command)}`);
   if (isUnfinished) {
     mkdirSync(logFolder, { recursive: true });
     const path = join(logFolder, `simulation-${run.seed}.log`);
     // The run takes longer when it logs every event.
     const seedTimeoutMs = Math.max(5000, 2 * timeoutOf(options));
     await inThread({ seedTimeoutMs }, (ask) => ask({ record: run, path })).catch(() => 'as before');
-    print(`all events up to then: ${path}`);
+    print(`partial event log: ${path}`);
     return;
   }
-  print('with fewer faults …');
+  print('shrinking the list of faults …');
   const lines = isInThisThread(options)
     ? await failureReport(run, failed, logFolder, command)
     : await inThread(options, (ask) => ask({ report: failed, run, logFolder, command })).catch((error: Error) => [
-        `no more is known: ${error.message}`,
+        `shrinking failed: ${error.message}`,
       ]);
   for (const line of lines as string[]) print(line);
 }
@@ -172,14 +173,14 @@ async function inThread<T>(
   const answered = (): Promise<unknown> => new Promise((resolve, reject) => ([settle, fail] = [resolve, reject]));
   worker.on('message', (answer) => settle(answer));
   // A thread ends with an error if, for example, its memory is exhausted.
-  worker.on('error', (error) => fail(new Error(`its thread ended: ${messageOf(error)}`)));
+  worker.on('error', (error) => fail(new Error(`the worker thread crashed: ${messageOf(error)}`)));
   const ready = answered();
   try {
     return await use(async (task) => {
       await ready;
       const answer = answered();
-      const timer = setTimeout(() => fail(new Error('it did not come to an end in time')), timeoutOf(options));
-      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, no window
+      const timer = setTimeout(() => fail(new Error('the run timed out')), timeoutOf(options));
+      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is a worker thread, not a window
       worker.postMessage(task);
       return answer.finally(() => clearTimeout(timer));
     });

@@ -45,11 +45,11 @@ export async function failureReport(
     ...log.slice(-LAST_LINES),
     `seed ${options.seed} failed: ${failed.failure?.stack ?? failed.failure?.message}`,
     `with ${faults.length} of ${failed.plannedFaults} faults: ${result.failure?.message}`,
-    ...log.filter((line) => / \*\* (?:no more )?fault \d+: /.test(line)),
-    `all events: ${logPath}`,
-    ...(history ? [`what the callers saw: ${write('.history.jsonl', writeHistory(history))}`] : []),
-    ...(options.level === 'core' ? [`to watch it: pnpm playground '${pageLink(options, faults)}'`] : []),
-    `to see it again: ${replay(options, faults, command)}`,
+    ...log.filter((line) => / \*\* (?:end of )?fault \d+: /.test(line)),
+    `event log: ${logPath}`,
+    ...(history ? [`client history: ${write('.history.jsonl', writeHistory(history))}`] : []),
+    ...(options.level === 'core' ? [`to visualize: pnpm playground '${pageLink(options, faults)}'`] : []),
+    `to reproduce: ${replay(options, faults, command)}`,
   ];
 }
 
@@ -87,11 +87,11 @@ export function summary(totals: Totals, coverage: SituationCounter, seconds: num
   const hoursPerMinute = totals.virtualMs / 3_600_000 / (seconds / 60);
   return [
     ...coverage.table(),
-    ...(missing.length > 0 ? [`never met: ${missing.join(', ')}`] : []),
+    ...(missing.length > 0 ? [`not covered: ${missing.join(', ')}`] : []),
     [
       `${totals.seeds} seeds passed in ${seconds.toFixed(1)} s`,
-      `${hoursPerMinute.toFixed(2)} simulated hours a minute`,
-      `${Math.round(totals.steps / seconds)} events a second`,
+      `${hoursPerMinute.toFixed(2)} simulated hours per minute`,
+      `${Math.round(totals.steps / seconds)} events per second`,
       ...Object.entries(highlights).flatMap(([name, label]) => (name in counts ? `${counts[name]} ${label}` : [])),
       ...(totals.operations > 0 ? [`${totals.operations} operations checked`] : []),
     ].join(', '),

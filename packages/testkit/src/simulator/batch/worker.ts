@@ -31,8 +31,8 @@ async function answer(task: Task): Promise<unknown> {
 }
 
 parentPort?.on('message', (task: Task) => {
-  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, no window
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is a worker thread, not a window
   void answer(task).then((result) => parentPort?.postMessage(result));
 });
-// oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, no window
+// oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is a worker thread, not a window
 parentPort?.postMessage('ready');

@@ -11,14 +11,14 @@ export function disagreement(
 ): string | undefined {
   if (leader === undefined) return 'there is no leader';
   const { raft } = leader.host;
-  if (broken.has(leader.id)) return `${leader.id} leads, which is broken`;
+  if (broken.has(leader.id)) return `the leader ${leader.id} has a permanent fault`;
   const { configuration, commitIndex, configurationIndex } = raft;
   if (configuration.outgoing.length > 0 || configurationIndex > commitIndex)
-    return `${leader.id} changes the membership`;
-  for (const id of raft.wipedMembers) if (!broken.has(id)) return `${id} is not admitted again`;
+    return `${leader.id} has a membership change in progress`;
+  for (const id of raft.wipedMembers) if (!broken.has(id)) return `${id} has not been readmitted`;
   const refusal = raft.validateProposal(1);
-  if (refusal !== undefined) return `${leader.id} takes no commands: ${refusal}`;
-  if (!configuration.voters.includes(leader.id)) return `${leader.id} leads and has no vote`;
+  if (refusal !== undefined) return `${leader.id} rejects proposals: ${refusal}`;
+  if (!configuration.voters.includes(leader.id)) return `the leader ${leader.id} is not a voter`;
   const named = membersOf(raft.configuration);
   for (const { id, host, reading, disk } of members) {
     if (broken.has(id) || !named.has(id) || isTakenForForeign(id, host.raft, raft)) continue;
@@ -26,7 +26,7 @@ export function disagreement(
     if (host.appliedIndex !== raft.lastIndex || host.raft.lastIndex !== raft.lastIndex)
       return `${id} has applied ${host.appliedIndex} of ${host.raft.lastIndex}, the leader has ${raft.lastIndex}`;
     if (disk.unsynced.length > 0) return `${id} is still writing`;
-    if (reading.size > 0) return `${id} has not answered ${reading.size} reads`;
+    if (reading.size > 0) return `${id} has ${reading.size} pending reads`;
     const progress = raft.progress.get(id);
     if (progress === undefined) continue;
     const { state, inflightMessages, inflightBytes, matchIndex } = progress;

@@ -49,12 +49,12 @@ export class Checker {
   /** A node was started from its disk. */
   started({ id, raft, disk, appliedIndex }: Host): void {
     const { term, votedFor, commitIndex } = disk.hardState;
-    must(raft.term === term && raft.votedFor === votedFor, () => `${id} restarts with another term or vote`);
+    must(raft.term === term && raft.votedFor === votedFor, () => `${id} restarts with a different term or vote`);
     must(raft.role === 'follower', () => `${id} starts as ${raft.role}`);
     must(
       raft.commitIndex === Math.max(commitIndex, disk.base.index, disk.snapshot?.meta.index ?? 0) &&
         raft.lastIndex === disk.lastIndex,
-      () => `${id} restarts with another commit index or log than its disk has`,
+      () => `${id} restarts with a different commit index or log than its disk has`,
     );
     const log = new Content();
     log.base = disk.base.index < this.ledger.base.index ? disk.base : this.ledger.base;
@@ -124,7 +124,8 @@ export class Checker {
     const lastTerm = log.termAt(log.lastIndex);
     must(
       raft.lastIndex === log.lastIndex && raft.termAt(raft.lastIndex) === lastTerm,
-      () => `${id} says its log ends at ${raft.lastIndex}, but it was seen to end at ${log.lastIndex}:${lastTerm}`,
+      () =>
+        `${id} reports last index ${raft.lastIndex}, but its log was observed to end at ${log.lastIndex}:${lastTerm}`,
     );
   }
 
@@ -147,9 +148,12 @@ export class Checker {
   #checkWrite(id: NodeId, { log }: Seen, { entries, resetTo, truncateFrom }: LogBatch): void {
     must(
       entries.every((entry) => entry === log.entry(entry.index)),
-      () => `${id} writes other entries than it has`,
+      () => `${id} writes entries that differ from its in-memory log`,
     );
-    must(resetTo === undefined || truncateFrom === undefined, () => `${id} resets its log and truncates it`);
+    must(
+      resetTo === undefined || truncateFrom === undefined,
+      () => `${id} resets and truncates its log in the same batch`,
+    );
   }
 
   #checkTerm({ id, raft }: Host, seen: Seen): void {
@@ -157,7 +161,7 @@ export class Checker {
     const asked = raft.votedFor === undefined ? undefined : this.#disks.get(raft.votedFor);
     must(
       asked === undefined || asked.before !== undefined || asked.hardState.term >= raft.term || raft.votedFor === id,
-      () => `${id} votes for ${raft.votedFor} in term ${raft.term}, who has not asked for votes in that term`,
+      () => `${id} votes for ${raft.votedFor} in term ${raft.term}, but that node did not request votes in that term`,
     );
     seen.term = raft.term;
     seen.votedFor = raft.votedFor;
@@ -231,7 +235,10 @@ export class Checker {
       this.ledger.checkCommitted(id, entry.index, entry);
       must(disk.holds(entry.index, entry.term), () => `${id} applies ${entry.index}, which is not on its disk`);
     }
-    must(appliedIndex === seen.appliedIndex, () => `${id} miscounts what it has applied`);
+    must(
+      appliedIndex === seen.appliedIndex,
+      () => `${id} reports an applied index that does not match the entries it applied`,
+    );
   }
 
   #checkWindows({ id, raft }: Host): void {
@@ -244,7 +251,7 @@ export class Checker {
       );
       must(
         matchIndex < nextIndex && nextIndex <= raft.lastIndex + 1,
-        () => `${id} takes ${peer} to match up to ${matchIndex} and sends ${nextIndex} next`,
+        () => `${id} has inconsistent progress for ${peer}: match index ${matchIndex}, next index ${nextIndex}`,
       );
     }
   }
@@ -253,8 +260,7 @@ export class Checker {
   #checkLease({ id, raft }: Host): void {
     must(
       this.ledger.lastTerm <= raft.term,
-      () =>
-        `${id} answers a read by its lease in term ${raft.term}, but another node leads in term ${this.ledger.lastTerm}`,
+      () => `${id} serves a lease read in term ${raft.term}, but another node leads in term ${this.ledger.lastTerm}`,
     );
   }
 
@@ -262,7 +268,7 @@ export class Checker {
   #checkMessage({ id, raft, disk }: Host, seen: Seen, message: Message, isLeaving: boolean): void {
     checkMessage(this.ledger, { id, durable: disk, storeId: disk.storeId }, raft, message);
     if (message.type === 'appendEntries') {
-      must(raft.role === 'leader' || isLeaving, () => `${id} sends entries and does not lead`);
+      must(raft.role === 'leader' || isLeaving, () => `${id} sends entries but is not the leader`);
       this.#checkEntries(id, seen, message);
       this.reads.roundSent(message.term, message.round);
     } else if (message.type === 'appendEntriesResponse') {
@@ -271,7 +277,7 @@ export class Checker {
     } else if (message.type === 'installSnapshotResponse' && message.outcome === 'installed') {
       must(
         message.index <= Math.max(disk.lastIndex, disk.snapshot?.meta.index ?? 0),
-        () => `${id} says that it has installed ${message.index}, which is not on its disk`,
+        () => `${id} reports snapshot ${message.index} as installed, but it is not on its disk`,
       );
       this.#acknowledges(seen, message.term, message.index);
     }
@@ -288,12 +294,12 @@ export class Checker {
       isHeartbeatOnly ||
         (log.termAt(prevLogIndex) === prevLogTerm &&
           entries.every((entry, offset) => entry === log.entry(prevLogIndex + 1 + offset))),
-      () => `${id} sends entries after ${prevLogIndex} that are not those of its log`,
+      () => `${id} sends entries after ${prevLogIndex} that do not match its log`,
     );
     const bytes = entries.reduce((sum, entry) => sum + entry.data.length + ENTRY_OVERHEAD_BYTES, 0);
     must(
       entries.length <= 1 || bytes <= this.#limits.maxMessageBytes,
-      () => `${id} sends ${entries.length} entries of ${bytes} bytes in a message`,
+      () => `${id} exceeds maxMessageBytes with a message of ${entries.length} entries and ${bytes} bytes`,
     );
     this.#largestMessageBytes = Math.max(this.#largestMessageBytes, bytes);
   }
@@ -307,7 +313,7 @@ export class Checker {
     for (let from = raft.lastIndex; from >= raft.firstIndex; from--) {
       const cached = raft.cachedEntries(from, from, 1);
       if (cached === undefined) break;
-      must(cached[0] === log.entry(from), () => `${id} has another entry ${from} in memory`);
+      must(cached[0] === log.entry(from), () => `${id} has the wrong entry ${from} in its cache`);
     }
   }
 }

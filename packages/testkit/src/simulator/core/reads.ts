@@ -37,24 +37,27 @@ export class ReadChecker {
   responded(id: NodeId, term: Term, round: number): void {
     const rounds = this.#rounds.get(term);
     const latest = rounds?.latest ?? 0;
-    must(round <= latest, () => `${id} answers round ${round} in term ${term}, whose leader has begun ${latest}`);
+    must(
+      round <= latest,
+      () => `${id} responds to round ${round} in term ${term}, but the leader has only started round ${latest}`,
+    );
     rounds?.responses.set(id, this.step);
   }
 
-  /** `index` is undefined if the read failed, and `leader` if a follower served it. */
+  /** `index` is undefined if the read failed. `leader` is undefined if a follower served the read. */
   ended(read: number, index: LogIndex | undefined, leader: Confirmer | undefined): void {
     const began = this.#pending.get(read);
-    must(began !== undefined, () => `read ${read} is answered twice, or was never requested`);
+    must(began !== undefined, () => `read ${read} completed twice, or was never requested`);
     this.#pending.delete(read);
     if (index === undefined) return;
     must(
       index >= began.ackedIndex,
-      () => `read ${read} may be answered at ${index}, but ${began.ackedIndex} was acknowledged before it began`,
+      () => `read ${read} was confirmed at index ${index}, but ${began.ackedIndex} was acknowledged before it began`,
     );
     if (leader === undefined || began.level === 'lease') return;
     const responses = this.#rounds.get(leader.term)?.responses;
     const hasResponded = (voter: NodeId): boolean => voter === leader.id || (responses?.get(voter) ?? -1) > began.step;
     const isConfirmed = leader.configurations.some((one) => isQuorum(one, hasResponded));
-    must(isConfirmed, () => `read ${read} may be answered, but no quorum was asked`);
+    must(isConfirmed, () => `read ${read} was confirmed without a response from a quorum`);
   }
 }

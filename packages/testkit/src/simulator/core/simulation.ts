@@ -111,7 +111,7 @@ class Simulation implements World, CoreScene, LoadScene {
     if (this.profile.raft.quiesce) this.#reportConnections();
     this.agenda.runUntil(stormMs);
     this.#calm();
-    this.#converge('after the storm');
+    this.#converge('after the faults ended');
     this.#isolateForAWhile();
     this.#restartUnseen();
     const { committedIndex } = this.checker.ledger;
@@ -307,14 +307,14 @@ class Simulation implements World, CoreScene, LoadScene {
     this.agenda.runUntil(this.agenda.now + electionTimeoutMs.max * this.dice.between(1, 8));
     const back = (): void => {
       fault?.undo();
-      this.#converge('after the return of a lost node');
+      this.#converge('after an isolated node reconnected');
     };
     // Without PreVote, the member has a higher term by now and deposes the leader when it returns.
     if (preVote) back();
     const { role, term: termAfter } = leader.host.raft;
     must(
       role === 'leader' && termAfter === term,
-      () => `${lost}, which was lost, deposes ${leader.id}, the leader of term ${term}`,
+      () => `the isolated node ${lost} deposes ${leader.id}, the leader of term ${term}`,
     );
     if (!preVote) back();
   }
@@ -333,7 +333,7 @@ class Simulation implements World, CoreScene, LoadScene {
     const one = this.dice.pick(others);
     one.crash();
     one.restart();
-    this.#converge('after a restart that nobody noticed');
+    this.#converge('after an undetected restart');
   }
 
   // Convergence

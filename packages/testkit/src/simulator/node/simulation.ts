@@ -112,9 +112,9 @@ class Simulation implements World, NodeScene, LoadScene {
   async run(): Promise<SimulationResult> {
     let failure: Error | undefined;
     const stray = (what: string) => (error: unknown) =>
-      this.violated(new Violation(`${what} without a handler: ${messageOf(error)}`, { cause: error }));
-    const [rejected, thrown] = [stray('a rejection'), stray('an exception')];
-    // In a browser such errors are in its console.
+      this.violated(new Violation(`${what}: ${messageOf(error)}`, { cause: error }));
+    const [rejected, thrown] = [stray('unhandled rejection'), stray('uncaught exception')];
+    // Browsers have no `process`, and report such errors in the console instead.
     const { process } = globalThis as Partial<Pick<typeof globalThis, 'process'>>;
     process?.on('unhandledRejection', rejected).on('uncaughtException', thrown);
     try {
@@ -154,13 +154,13 @@ class Simulation implements World, NodeScene, LoadScene {
     this.#faults.plan(this.profile.faults, this.#options.onlyFaults);
     await this.#runUntil(this.profile.stormMs);
     this.#calm();
-    await this.#converge('after the storm');
+    await this.#converge('after the faults ended');
     await this.#runUntil(this.agenda.now + 12 * this.electionTimeoutMs.max + this.profile.load.gapMs * 2);
     // Each call ends by its deadline, but a client with a session retries, possibly on nodes that were removed.
     const latest = this.agenda.now + (MAX_TRIES + 3) * this.profile.load.timeoutMs.max + this.profile.load.restMs;
     while (this.#pending > 0 && this.agenda.now < latest)
       await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
-    must(this.#pending === 0, () => 'a call hangs: neither its result nor an error came by its deadline');
+    must(this.#pending === 0, () => 'a call hangs: it neither resolved nor rejected by its deadline');
     await this.#serve();
     await this.#converge('after one more write and read');
     await this.application.check(this, this.invariants.commands);
@@ -423,6 +423,6 @@ class Simulation implements World, NodeScene, LoadScene {
         (error: unknown) => this.violated(error),
       );
     await this.#runUntil(this.agenda.now + this.profile.load.timeoutMs.max * 2);
-    must(ends.join() === 'done,done', () => `the last write and the last read end in: ${ends.join()}`);
+    must(ends.join() === 'done,done', () => `the final write and read did not both succeed: ${ends.join()}`);
   }
 }

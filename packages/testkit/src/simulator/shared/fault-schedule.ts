@@ -74,7 +74,7 @@ export class FaultSchedule<Scene extends FaultScene> {
     const fault = this.#active.get(number);
     if (fault === undefined) return;
     this.#active.delete(number);
-    this.#scene.note(() => `** no more fault ${number}: ${fault.description}`);
+    this.#scene.note(() => `** end of fault ${number}: ${fault.description}`);
     fault.undo();
   }
 }

@@ -97,10 +97,11 @@ export class Ledger {
       return;
     }
     const same = known.entry.type === entry.type && this.#isSameData(known.entry.data, entry.data);
-    must(same, () => `Log Matching: ${id} holds another entry ${entry.index} of term ${entry.term}`);
+    must(same, () => `Log Matching: ${id} has a different entry ${entry.index} in term ${entry.term}`);
     must(
       known.previousTerm === previousTerm || known.previousTerm === undefined || previousTerm === undefined,
-      () => `Log Matching: before ${entry.index}:${entry.term} ${id} has ${previousTerm}, not ${known.previousTerm}`,
+      () =>
+        `Log Matching: the entry before ${entry.index}:${entry.term} has term ${previousTerm} on ${id}, not ${known.previousTerm}`,
     );
   }
 
@@ -181,7 +182,10 @@ export class Ledger {
   commit(term: Term, entries: readonly Entry[], isDurable: (entry: Entry) => boolean): void {
     const last = entries.at(-1);
     if (last === undefined) return;
-    must(last.term === term, () => `figure 8: the leader of term ${term} commits ${last.index}:${last.term} by itself`);
+    must(
+      last.term === term,
+      () => `figure 8: the leader of term ${term} directly commits ${last.index}:${last.term} from an earlier term`,
+    );
     must(isDurable(last), () => `the leader of term ${term} commits ${last.index}, which no quorum has on its disks`);
     for (const [later, { id }] of this.#leaderships) {
       const there = later <= term ? term : this.leaderTermAt(later, last.index);
@@ -207,7 +211,7 @@ export class Ledger {
   /** State Machine Safety: no node may hold another entry at a committed index. */
   checkCommitted(id: NodeId, index: LogIndex, entry: Entry | undefined): void {
     const known = this.committed(index)?.entry;
-    must(known !== undefined, () => `${id} takes entry ${index} for committed, which no leader has committed`);
+    must(known !== undefined, () => `${id} mistakes entry ${index} for committed, but no leader has committed it`);
     if (entry === undefined) return;
     must(
       known.term === entry.term && this.#isSameData(known.data, entry.data),

@@ -31,7 +31,7 @@ export function checkMessage(
     case 'appendEntries':
       must(
         ledger.isLeader(message.term, id) && message.term === status.term,
-        () => `${id} sends entries in term ${message.term} and does not lead`,
+        () => `${id} sends entries in term ${message.term} but is not the leader`,
       );
       // If the leader is deposed in this step and its disk is full, only this message reveals that it had the entry.
       if (message.entries.at(-1)?.term === message.term)
@@ -45,7 +45,7 @@ export function checkMessage(
     case 'installSnapshot':
       must(
         ledger.isLeader(message.term, id) && message.term === status.term,
-        () => `${id} sends a snapshot in term ${message.term} and does not lead`,
+        () => `${id} sends a snapshot in term ${message.term} but is not the leader`,
       );
       checkSnapshot(ledger, id, message.snapshot);
       break;
@@ -54,7 +54,7 @@ export function checkMessage(
         message.outcome !== 'installed' ||
           message.index <= (durable.snapshot?.meta.index ?? 0) ||
           message.index <= status.commitIndex,
-        () => `${id} says that it has installed snapshot ${message.index}, which its disk has not`,
+        () => `${id} reports snapshot ${message.index} as installed, but it is not on its disk`,
       );
       break;
     default:
@@ -77,7 +77,8 @@ export function checkSnapshot(
   must(
     configurationIndex === (there?.index ?? 0) &&
       (there === undefined || isSame(encodeConfiguration(configuration), there.data)),
-    () => `${id} has a snapshot ${index} with the membership of ${configurationIndex}, not of ${there?.index ?? 0}`,
+    () =>
+      `${id} has snapshot ${index} with the configuration from index ${configurationIndex}, not ${there?.index ?? 0}`,
   );
 }
 

@@ -45,7 +45,7 @@ export function checkOptions({ seed, nodes, onlyFaults = [] }: RunOptions, drawP
   const unknown = onlyFaults.find((number) => !(number in faults));
   if (unknown !== undefined)
     throw new RangeError(
-      `seed ${seed} has no fault ${unknown}: ${faults.length === 0 ? 'it plans none' : `they are 0 to ${faults.length - 1}`}`,
+      `seed ${seed} has no fault ${unknown}: ${faults.length === 0 ? 'it plans none' : `valid faults are 0 to ${faults.length - 1}`}`,
     );
 }
 
@@ -55,5 +55,5 @@ export const MAX_SEED: number = 2 ** 32 - 1;
 /** Throws a RangeError unless the value is an integer from `min` to `max`. */
 export function checkWhole(name: string, value: unknown, min: number, max: number): void {
   if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return;
-  throw new RangeError(`${name} must be a whole number from ${min} to ${max}, not ${String(value)}`);
+  throw new RangeError(`${name} must be an integer from ${min} to ${max}, not ${String(value)}`);
 }

@@ -2,7 +2,10 @@ import type { Operation } from '../../../src/index.js';
 
 type Value = string | null;
 
-/** What an operation does to a value, and whether it fits: written plainly, apart from the checker's own. */
+/**
+ * Returns the value after the operation, or undefined if its response is impossible. It deliberately shares no code
+ * with the checker.
+ */
 function apply(operation: Operation, value: Value): Value | undefined {
   const answered = operation.return !== null;
   if (operation.op === 'get') return answered && operation.output !== value ? undefined : value;
@@ -17,7 +20,7 @@ function apply(operation: Operation, value: Value): Value | undefined {
   return swapped ? operation.value : value;
 }
 
-/** Tries every order of every choice of the calls that may or may not have been done. */
+/** Tries every order of the calls, with every subset of the calls that have no response. */
 export function isLinearizableByBruteForce(operations: readonly Operation[]): boolean {
   const end = (operation: Operation): number => operation.return ?? Number.POSITIVE_INFINITY;
   function search(left: readonly Operation[], value: Value): boolean {

@@ -17,18 +17,20 @@ function participants(members: readonly Member[], { membership }: NodeStatus): M
 export function disagreement(members: readonly Member[], leader: Member | undefined): string | undefined {
   const leading = leader?.status;
   if (leader === undefined || leading === undefined) return 'there is no leader';
-  if (leading.membership.outgoing.length > 0) return 'a joint phase goes on';
+  if (leading.membership.outgoing.length > 0) return 'a joint consensus phase is still in progress';
   const present = participants(members, leading);
   for (const { id, status, disk, address } of present) {
     if (status === undefined) return `${id} is down`;
     // A single node has no peer that could report its address.
     const known = leading.membership.addresses[id];
-    if (known !== address && present.length > 1) return `${id} is at ${address}, and taken to be at ${known}`;
+    if (known !== address && present.length > 1)
+      return `${id} is at ${address}, but the leader has its address as ${known}`;
     if (status.leaderId !== leader.id) return `${id} follows ${status.leaderId}, not ${leader.id}`;
     const { appliedIndex, lastIndex } = status;
     if (appliedIndex !== leading.lastIndex || lastIndex !== leading.lastIndex)
       return `${id} has applied ${appliedIndex} of ${lastIndex}, the leader has ${leading.lastIndex}`;
-    if (describe(status.membership) !== describe(leading.membership)) return `${id} knows of another membership`;
+    if (describe(status.membership) !== describe(leading.membership))
+      return `${id} has a different membership than the leader`;
     if (disk.unsynced > 0) return `${id} is still writing`;
   }
   for (const { id, inflightMessages, inflightBytes, matchIndex, state } of leading.peers) {
@@ -52,6 +54,6 @@ export async function checkContents(
   const leading = leader?.status;
   for (const { id, machine: own } of leading === undefined ? [] : participants(members, leading)) {
     const content = await application.contents(own);
-    must(content === expected, () => `${id} holds ${content}, but the commands lead to ${expected}`);
+    must(content === expected, () => `${id} has state ${content}, but replaying the commands gives ${expected}`);
   }
 }

@@ -235,7 +235,7 @@ export class Invariants {
     }
     must(
       commitIndex <= this.ledger.committedIndex,
-      () => `${id} takes entry ${commitIndex} for committed, which no leader has committed`,
+      () => `${id} mistakes entry ${commitIndex} for committed, but no leader has committed it`,
     );
     if (seen.isLagging) return;
     const until = Math.min(commitIndex, Math.max(written.lastIndex, written.snapshot?.meta.index ?? 0));
@@ -307,7 +307,7 @@ export class Invariants {
   /** Every node must reach the same outcome at an index as the first node that applied it. */
   #recordOutcome(id: NodeId, index: LogIndex, outcome: number | undefined): void {
     const type = this.ledger.committed(index)?.entry.type;
-    must(type !== EntryType.command || outcome !== undefined, () => `${id} leaves out the command at ${index}`);
+    must(type !== EntryType.command || outcome !== undefined, () => `${id} skips the command at ${index}`);
     if (index > this.#outcomeIndex) {
       must(
         index === this.#outcomeIndex + 1,
@@ -320,7 +320,7 @@ export class Invariants {
     }
     must(
       this.#outcomes[index] === outcome,
-      () => `State Machine Safety: the command at ${index} has another outcome on ${id} than elsewhere`,
+      () => `State Machine Safety: the command at ${index} has a different result on ${id} than on other nodes`,
     );
   }
 }

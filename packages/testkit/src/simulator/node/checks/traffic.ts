@@ -39,7 +39,7 @@ export class Traffic implements NetworkWatcher {
   losing(node: NodeId, peer: NodeId): void {
     const { coverage, trace, agenda } = this.#world;
     coverage.counts.peersLost++;
-    trace.note(agenda.now, () => `${node}  has lost ${peer}`);
+    trace.note(agenda.now, () => `${node}  lost its connection to ${peer}`);
   }
 
   /**

@@ -44,10 +44,8 @@ export class Admin {
   async #transfer(): Promise<void> {
     const member = this.#scene.leader ?? this.#dice.pick(this.#scene.members);
     const target = this.#dice.chance(0.7) ? this.#dice.pick(this.#scene.members).id : undefined;
-    const isDone = await this.#ask(
-      member,
-      `${member.id} transfers its leadership to ${target ?? 'any voter'}`,
-      (node) => node.transferLeadership(target, this.#patience()),
+    const isDone = await this.#ask(member, `${member.id} transfers leadership to ${target ?? 'any voter'}`, (node) =>
+      node.transferLeadership(target, this.#patience()),
     );
     this.#scene.coverage.counts[isDone ? 'transfersDone' : 'transfersFailed']++;
   }
@@ -131,7 +129,7 @@ export class Admin {
       return true;
     } catch (error) {
       if (!(error instanceof RaftError || error instanceof LostCallError)) throw error;
-      this.#scene.note(() => `-- not done: ${what}: ${error.message}`);
+      this.#scene.note(() => `-- failed: ${what}: ${error.message}`);
       return false;
     }
   }

@@ -46,7 +46,7 @@ export class TaggedMachine implements Machine {
   apply(entries: readonly Applied<Uint8Array>[]): readonly PlacedResult[] | Promise<readonly PlacedResult[]> {
     const placed = (results: readonly unknown[]): PlacedResult[] => {
       if (results.length !== entries.length)
-        throw new Error(`apply gave ${results.length} results for ${entries.length} commands`);
+        throw new Error(`apply returned ${results.length} results for ${entries.length} commands`);
       return entries.map(({ index }, place) => ({ index, result: results[place] }));
     };
     const results = this.#inner.apply(

@@ -123,7 +123,7 @@ export class Disk {
     for (const write of unsynced.slice(0, survived)) this.#settle(write);
     this.mirror?.crash();
     const torn = unsynced[survived]?.canTear === true && this.#dice.chance(0.7);
-    if (torn) this.repairs.push('cut off a write that was torn by a crash');
+    if (torn) this.repairs.push('truncated a write that was torn by a crash');
     this.#unsynced = [];
     this.written = this.durable.copy();
     this.owner = undefined;

@@ -170,7 +170,7 @@ export class Member implements NodeVictim {
     process.run('arrival', () => {
       void transport.start();
       node.start().catch((error: unknown) => {
-        this.#note(() => `does not start: ${String(error)}`);
+        this.#note(() => `fails to start: ${String(error)}`);
         agenda.after(0, () => this.#endedByItself(process, error));
       });
     });
@@ -179,9 +179,9 @@ export class Member implements NodeVictim {
   /** Handles an unrequested process exit, which is only allowed after a disk error. */
   #endedByItself(process: Process, why: unknown): void {
     if (process !== this.#process || this.#state !== 'up') return;
-    this.#note(() => 'ends');
+    this.#note(() => 'exits');
     if (!this.#mayFail) {
-      const message = `${this.id} stopped itself, and its disk had not failed: ${messageOf(why)}`;
+      const message = `${this.id} shut down without a disk failure: ${messageOf(why)}`;
       this.#world.violated(new Violation(message, { cause: why }));
     }
     this.#kill();
@@ -252,7 +252,7 @@ export class Member implements NodeVictim {
 
   #stopped(process: Process): void {
     if (process !== this.#process || this.#state !== 'stopping') return;
-    must(this.#calls.size === 0, () => `${this.id} stopped, and ${this.#calls.size} callers wait`);
+    must(this.#calls.size === 0, () => `${this.id} stopped with ${this.#calls.size} calls still pending`);
     this.#note(() => 'has stopped');
     this.#kill();
   }
@@ -345,7 +345,7 @@ export class Member implements NodeVictim {
         invariants.appended(this.id, batch, false);
         // A node cannot start if its disk is too full to store its first entry.
         if (this.#node?.status().state !== 'running') this.#mayFail = true;
-        this.#note(() => 'its disk is full and rejects that');
+        this.#note(() => 'rejects the write: the disk is full');
       },
       snapshotRefused: () => void coverage.counts.snapshotsRefusedByFullDisk++,
       failed: (operation) => {

@@ -52,7 +52,7 @@ export class Mirror {
       // A crash may undo a compaction that was not durable, so the log may begin earlier than expected.
       const isLonger = this.#hasCrashed && firstIndex < expected.firstIndex;
       this.#hasCrashed = false;
-      this.#compare('what it restores', isLonger ? from(expected.firstIndex, found) : found, expected);
+      this.#compare('the restored state', isLonger ? from(expected.firstIndex, found) : found, expected);
       if (isLonger) await storage.compact(expected.firstIndex - 1);
     });
   }
@@ -83,7 +83,7 @@ export class Mirror {
       if (expected !== undefined) this.#compare(what, await storage.entries(from, to, maxBytes), expected);
       else
         await storage.entries(from, to, maxBytes).then(
-          () => this.#compare(what, 'an answer', 'RAFT_STORAGE_COMPACTED'),
+          () => this.#compare(what, 'a successful read', 'RAFT_STORAGE_COMPACTED'),
           (error: unknown) => this.#compare(what, codeOf(error), 'RAFT_STORAGE_COMPACTED'),
         );
     });
@@ -132,7 +132,7 @@ export class Mirror {
   #use(what: string, task: (storage: Storage) => Promise<void>): void {
     this.#then(what, async () => {
       const storage = this.#storage;
-      must(storage !== undefined, () => 'it is not open');
+      must(storage !== undefined, () => 'the storage is not open');
       await task(storage);
     });
   }

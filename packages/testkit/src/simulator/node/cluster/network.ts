@@ -126,10 +126,11 @@ export class Network extends Links<NetworkProfile> {
         const there = this.#endpoints.get(where);
         const backMs = this.dice.within(delayMs);
         if (there === undefined || !there.process.isAlive)
-          return respond(backMs, () => fail('RAFT_CHANNEL_LOST', 'no node listens'));
+          return respond(backMs, () => fail('RAFT_CHANNEL_LOST', 'connection refused'));
         const isCut = !this.isOpen(from.id, there.id);
-        if (isCut || there.process.isPaused) return respond(silenceMs, () => fail('RAFT_CHANNEL_LOST', 'no answer'));
-        if (there.id !== node) return respond(backMs, () => fail('RAFT_CHANNEL_REFUSED', `it is node ${there.id}`));
+        if (isCut || there.process.isPaused) return respond(silenceMs, () => fail('RAFT_CHANNEL_LOST', 'no response'));
+        if (there.id !== node)
+          return respond(backMs, () => fail('RAFT_CHANNEL_REFUSED', `the address belongs to node ${there.id}`));
         const identities = [...there.receivers].flatMap(([group, receiver]) => {
           const identity = receiver.identity?.();
           return identity === undefined ? [] : [[group, identity] as const];

@@ -54,7 +54,8 @@ export class SimulatedStorage implements Storage {
 
   async open(identity: StorageIdentity): Promise<Restored> {
     await this.#wait('open');
-    if (this.#disk.owner !== undefined) throw new StorageError('RAFT_STORAGE_IN_USE', 'another process has the disk');
+    if (this.#disk.owner !== undefined)
+      throw new StorageError('RAFT_STORAGE_IN_USE', 'the disk is locked by another process');
     this.#disk.owner = this;
     this.#state = 'open';
     const { written, storeId } = this.#disk;
@@ -125,7 +126,8 @@ export class SimulatedStorage implements Storage {
   }
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
-    if (this.#writer !== undefined) throw new StorageError('RAFT_STORAGE_IO', 'a snapshot is being written already');
+    if (this.#writer !== undefined)
+      throw new StorageError('RAFT_STORAGE_IO', 'another snapshot is already being written');
     const chunks: Uint8Array[] = [];
     const writer: SnapshotWriter = {
       write: async (chunk) => {
@@ -135,7 +137,7 @@ export class SimulatedStorage implements Storage {
         await this.#wait('write');
         if (!this.#disk.isFull) return;
         this.#watcher?.snapshotRefused();
-        throw new StorageError('RAFT_STORAGE_FULL', 'no room for a chunk of a snapshot');
+        throw new StorageError('RAFT_STORAGE_FULL', 'cannot write a snapshot chunk: the disk is full');
       },
       commit: async () => {
         this.#checkWriter(writer);
@@ -158,7 +160,7 @@ export class SimulatedStorage implements Storage {
     this.#disk.mirror?.compareSnapshot(snapshot.meta, snapshot.chunks);
     let isOpen = true;
     const wait = (): Promise<void> => {
-      if (!isOpen) throw new StorageError('RAFT_STORAGE_CLOSED', 'the reader of the snapshot is closed');
+      if (!isOpen) throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot reader is closed');
       return this.#wait('read');
     };
     const size = snapshot.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
@@ -186,7 +188,7 @@ export class SimulatedStorage implements Storage {
     const place = rot === undefined ? -1 : Math.floor(rot.at * size) - at;
     if (rot === undefined || place < 0 || place >= chunk.length) return chunk;
     this.#watcher?.readRot();
-    if (rot.isSeen) throw new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot is damaged at offset ${at + place}`);
+    if (rot.isSeen) throw new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot is corrupt at offset ${at + place}`);
     return chunk.map((byte, i) => (i === place ? byte ^ 1 : byte));
   }
 
@@ -261,7 +263,8 @@ export class SimulatedStorage implements Storage {
   #errorOf(operation: DiskOperation): StorageError | undefined {
     if (this.#state === 'closed' || (this.#state === 'new' && operation !== 'open'))
       return new StorageError('RAFT_STORAGE_CLOSED', 'the storage is not open');
-    if (this.#state === 'broken') return new StorageError('RAFT_STORAGE_IO', 'the storage is broken');
+    if (this.#state === 'broken')
+      return new StorageError('RAFT_STORAGE_IO', 'the storage is unusable after an I/O error');
     if (this.#disk.failing !== operation) return undefined;
     this.#disk.failing = undefined;
     this.#state = 'broken';

@@ -52,7 +52,7 @@ export const faultTable: FaultTable<NodeScene> = {
     const ms = dice.spread(scene.electionTimeoutMs.min / 10, scene.electionTimeoutMs.max * 10);
     scene.coverage.counts.clockJumps++;
     member.jump(ms);
-    return { description: `move the clock of ${member.id} on by ${ms.toFixed(1)} ms`, undo: () => {} };
+    return { description: `advance the clock of ${member.id} by ${ms.toFixed(1)} ms`, undo: () => {} };
   },
   ...stallFaults,
   slowDisk(scene, dice) {
@@ -61,7 +61,7 @@ export const faultTable: FaultTable<NodeScene> = {
     scene.coverage.counts.slowDisks++;
     disk.slowness = factor;
     return {
-      description: `slow the disk of ${id} ${factor.toFixed(1)} times`,
+      description: `slow down the disk of ${id} by a factor of ${factor.toFixed(1)}`,
       undo() {
         disk.slowness = 1;
       },
@@ -89,7 +89,7 @@ export const faultTable: FaultTable<NodeScene> = {
     if (end === undefined) return undefined;
     scene.coverage.counts.strangers++;
     return {
-      description: `a member of another cluster takes the place of ${member.id}`,
+      description: `replace ${member.id} with a member of another cluster`,
       undo() {
         end();
         member.restart();
@@ -109,7 +109,7 @@ export const faultTable: FaultTable<NodeScene> = {
     const rot = { at: dice.random(), isSeen: dice.chance(0.5) };
     if (snapshot === undefined || dice.chance(0.3)) disk.rotNext = rot;
     else snapshot.rot = rot;
-    return { description: `rot the snapshot of ${id}`, undo: () => {} };
+    return { description: `corrupt the snapshot of ${id}`, undo: () => {} };
   },
   fullDisk: (scene, dice) => fillDisk(scene, dice, dice.pick(scene.members)),
   fullLeaderDisk: (scene, dice) => scene.leader && fillDisk(scene, dice, scene.leader),
@@ -136,7 +136,7 @@ function fillDisk({ coverage }: NodeScene, dice: Dice, { id, disk }: NodeVictim)
   disk.isFull = true;
   disk.hasReserve = dice.chance(0.8);
   return {
-    description: `fill the disk of ${id}${disk.hasReserve ? '' : ', even its reserve'}`,
+    description: `fill the disk of ${id}${disk.hasReserve ? '' : ', including its reserve'}`,
     undo() {
       disk.isFull = false;
     },

@@ -74,11 +74,11 @@ export class Backup {
     for (const id of oldSessions) {
       const error: unknown = await node.keepSession(id, options).catch((error: unknown) => error);
       const isExpired = error instanceof RaftError && error.code === 'RAFT_SESSION_EXPIRED';
-      must(isExpired, () => `the restored cluster does not reject session ${id} of the lost one`);
+      must(isExpired, () => `the restored cluster does not reject session ${id} from the old cluster`);
     }
     const session = await node.registerSession(options);
     const lowest = Math.min(session, node.status().membership.index);
-    must(lowest > used, () => `the restored cluster hands out index ${lowest}, but the lost one reached ${used}`);
+    must(lowest > used, () => `the restored cluster assigns index ${lowest}, but the old cluster had reached ${used}`);
     kill();
     coverage.counts.backupsRestored++;
     return session;
@@ -128,6 +128,9 @@ export class Backup {
       if (index <= lastIndex) await reference.apply([{ index, term, command }]);
     }
     const [expected, found] = [await application.contents(reference), await application.contents(machine)];
-    must(found === expected, () => `the restored cluster holds ${found}, but its backup leads to ${expected}`);
+    must(
+      found === expected,
+      () => `the restored cluster has state ${found}, but replaying its backup gives ${expected}`,
+    );
   }
 }
