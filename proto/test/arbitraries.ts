@@ -2,7 +2,7 @@ import type { Entry, EntryType, Message } from '@raft/core';
 import * as fc from 'fast-check';
 import { DecodeError } from '../src/index.js';
 
-/** Integers as terms and indexes are; small ones, the edges of varints and large ones alike. */
+/** Integers for terms and indexes: small values, varint boundaries and large values. */
 export const integer = fc.oneof(
   fc.nat(300),
   fc.maxSafeNat(),
@@ -139,8 +139,8 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   }),
 );
 
-/** Good bytes cut off, with some of them changed, or with others behind them; and bytes that never were good. */
-export function damaged(good: fc.Arbitrary<Uint8Array>): fc.Arbitrary<Uint8Array> {
+/** Generates valid encodings that are truncated, mutated or extended, as well as random bytes. */
+export function corrupted(good: fc.Arbitrary<Uint8Array>): fc.Arbitrary<Uint8Array> {
   const cut = fc.tuple(good, fc.nat()).map(([all, at]) => all.subarray(0, at % (all.length + 1)));
   const changes = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { minLength: 1, maxLength: 4 });
   const garbled = fc.tuple(good, changes).map(([all, edits]) => {
@@ -152,7 +152,7 @@ export function damaged(good: fc.Arbitrary<Uint8Array>): fc.Arbitrary<Uint8Array
   return fc.oneof(cut, garbled, longer, bytes);
 }
 
-/** The error that decoding ends in, unless that is the one kind it may end in. */
+/** Returns the error that `decode` throws, unless it is a DecodeError with a one-line message. */
 export function unexpectedError(decode: () => unknown): unknown {
   try {
     decode();

@@ -11,7 +11,7 @@ import {
   raftV1,
   type EncodedReply,
 } from '../src/index.js';
-import { bytes, damaged, integer, text, unexpectedError } from './arbitraries.js';
+import { bytes, corrupted, integer, text, unexpectedError } from './arbitraries.js';
 
 const call = fc.oneof(
   fc.record({ id: integer, payload: bytes }),
@@ -28,7 +28,7 @@ const replies: fc.Arbitrary<EncodedReply[]> = fc.array(
 );
 
 describe('a batch of calls', () => {
-  test('comes back as it was sent', () => {
+  test('round-trips', () => {
     fc.assert(
       fc.property(calls, (sent) => {
         expect(decodeCalls(encodeCalls(sent))).toEqual(sent);
@@ -36,7 +36,7 @@ describe('a batch of calls', () => {
     );
   });
 
-  test('is byte for byte what the generated code writes', () => {
+  test('matches the generated encoder byte for byte', () => {
     fc.assert(
       fc.property(calls, (sent) => {
         expect(Buffer.from(encodeCalls(sent))).toEqual(raftV1.CallBatch.encode({ calls: sent }).finish());
@@ -44,7 +44,7 @@ describe('a batch of calls', () => {
     );
   });
 
-  test('is what the generated code reads', () => {
+  test('can be read by the generated decoder', () => {
     fc.assert(
       fc.property(calls, (sent) => {
         const read = raftV1.CallBatch.decode(encodeCalls(sent)).calls;
@@ -58,7 +58,7 @@ describe('a batch of calls', () => {
     );
   });
 
-  test('may take back an earlier call', () => {
+  test('can cancel an earlier call', () => {
     const [call, cancel] = decodeCalls(
       encodeCalls([
         { id: 1, payload: Uint8Array.of(1) },
@@ -69,19 +69,19 @@ describe('a batch of calls', () => {
     expect(cancel).toEqual({ id: 1, payload: new Uint8Array(0), cancel: true });
   });
 
-  test('gives payloads as views on its bytes', () => {
+  test('decodes payloads as views of the input', () => {
     const encoded = encodeCalls([{ id: 1, payload: Uint8Array.of(1, 2, 3) }]);
     expect(encoded.buffer.byteLength).toBe(encoded.length);
     expect(decodeCalls(encoded)[0]?.payload.buffer).toBe(encoded.buffer);
   });
 
-  test('has an empty payload and the id 0 where they are left out', () => {
+  test('defaults to an empty payload and id 0', () => {
     expect(decodeCalls(Buffer.from('0a00', 'hex'))).toEqual([{ id: 0, payload: new Uint8Array(0) }]);
   });
 });
 
 describe('a batch of replies', () => {
-  test('comes back as it was sent', () => {
+  test('round-trips', () => {
     fc.assert(
       fc.property(replies, (sent) => {
         expect(decodeReplies(encodeReplies(sent))).toEqual(sent);
@@ -89,7 +89,7 @@ describe('a batch of replies', () => {
     );
   });
 
-  test('is byte for byte what the generated code writes', () => {
+  test('matches the generated encoder byte for byte', () => {
     fc.assert(
       fc.property(replies, (sent) => {
         const properties = sent.map(({ id, payload, error }) =>
@@ -100,7 +100,7 @@ describe('a batch of replies', () => {
     );
   });
 
-  test('of one is its head and its payload', () => {
+  test('with one reply equals encodeReplyHead followed by the payload', () => {
     const length = fc.oneof(fc.nat(300), fc.integer({ min: 16_370, max: 16_390 }));
     fc.assert(
       fc.property(integer, length, (id, payloadBytes) => {
@@ -111,7 +111,7 @@ describe('a batch of replies', () => {
     );
   });
 
-  test('tells an empty answer from an empty error', () => {
+  test('distinguishes an empty payload from an empty error', () => {
     const sent = [
       { id: 1, payload: new Uint8Array(0), error: undefined },
       { id: 2, payload: undefined, error: '' },
@@ -119,7 +119,7 @@ describe('a batch of replies', () => {
     expect(decodeReplies(encodeReplies(sent))).toEqual(sent);
   });
 
-  test('with a reply that has no outcome, or two, is not encoded', () => {
+  test('cannot be encoded if a reply has no outcome or both', () => {
     const payload = Uint8Array.of(1);
     expect(() => encodeReplies([{ id: 1, payload: undefined, error: undefined }])).toThrow(TypeError);
     expect(() => encodeReplies([{ id: 1, payload, error: 'x' }])).toThrow(TypeError);
@@ -134,20 +134,20 @@ describe('a batch of replies', () => {
   });
 });
 
-test('ids that are no integers from 0 to 2^53 - 1 are refused when they are encoded', () => {
+test('encoding rejects ids that are not integers from 0 to 2^53 - 1', () => {
   for (const id of [-1, 1.5, 2 ** 53, Number.NaN]) {
     expect(() => encodeCalls([{ id, payload: Uint8Array.of(1) }])).toThrow(RangeError);
     expect(() => encodeReplies([{ id, payload: Uint8Array.of(1), error: undefined }])).toThrow(RangeError);
   }
 });
 
-test('ids beyond 2^53 - 1 are a decoding error', () => {
+test('decoding rejects ids above 2^53 - 1', () => {
   const batch = Buffer.from('0a0908808080808080801012', 'hex').subarray(0, 11);
   expect(() => decodeCalls(batch)).toThrow('2^53 - 1');
   expect(() => decodeReplies(batch)).toThrow('2^53 - 1');
 });
 
-test('fields that a later version adds are skipped, whatever their wire type', () => {
+test('unknown fields of any wire type are skipped', () => {
   // Field 9 as varint, 64 bits, bytes and 32 bits.
   const unknown = ['48ffffffffffffffffff01', '490102030405060708', '4a03010203', '4d01020304'].join('');
   const call = Buffer.from(`${unknown}0807120201ff${unknown}`, 'hex');
@@ -156,17 +156,17 @@ test('fields that a later version adds are skipped, whatever their wire type', (
   expect(decodeReplies(batch)).toEqual([{ id: 7, payload: Uint8Array.of(1, 255), error: undefined }]);
 });
 
-test('damaged batches give DecodeError and nothing else', () => {
+test('corrupt batches throw only DecodeError', () => {
   fc.assert(
-    fc.property(damaged(fc.oneof(calls.map(encodeCalls), replies.map(encodeReplies))), (damagedBytes) => {
-      expect(unexpectedError(() => decodeCalls(damagedBytes))).toBeUndefined();
-      expect(unexpectedError(() => decodeReplies(damagedBytes))).toBeUndefined();
+    fc.property(corrupted(fc.oneof(calls.map(encodeCalls), replies.map(encodeReplies))), (corruptBytes) => {
+      expect(unexpectedError(() => decodeCalls(corruptBytes))).toBeUndefined();
+      expect(unexpectedError(() => decodeReplies(corruptBytes))).toBeUndefined();
     }),
     { numRuns: 2000 },
   );
 });
 
-test('the pipelined stream of kv.v1 has the same bytes', () => {
+test('the kv.v1 Pipeline stream has the same encoding', () => {
   const request = { timeoutMs: 250, get: { key: Uint8Array.of(107) } };
   const response = { get: { found: true, value: Uint8Array.of(1), revision: 9 } };
   const callBytes = encodeCalls([{ id: 3, payload: kvV1.Request.encode(request).finish() }]);

@@ -4,13 +4,13 @@ import descriptor from 'protobufjs/ext/descriptor.js';
 import { expect, test } from 'vitest';
 import { fileDescriptors } from '../src/descriptors.js';
 
-/** The inverse of what the descriptors were made with. */
+/** Converts a serialized descriptor back to a protobufjs root. */
 function parse(bytes: Uint8Array): protobuf.Root {
   const file = descriptor.FileDescriptorProto.decode(bytes);
   return protobuf.Root.fromDescriptor(descriptor.FileDescriptorSet.encode({ file: [file] }).finish());
 }
 
-test.each([...fileDescriptors.keys()])('the descriptor of %s holds what the file says', (name) => {
+test.each([...fileDescriptors.keys()])('the descriptor of %s matches the source file', (name) => {
   const source = readFileSync(new URL(`../${name}`, import.meta.url), 'utf8');
   const root = new protobuf.Root();
   protobuf.parse(source, root, { keepCase: true });

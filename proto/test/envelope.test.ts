@@ -2,7 +2,7 @@ import type { AppendEntries, Entry, Message } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DecodeError, decodeEnvelope, encodeEnvelope, PROTOCOL_VERSION, raftV1 } from '../src/index.js';
-import { damaged, integer, message, text, unexpectedError } from './arbitraries.js';
+import { corrupted, integer, message, text, unexpectedError } from './arbitraries.js';
 
 const append = (fields: Partial<AppendEntries> = {}): AppendEntries => ({
   type: 'appendEntries',
@@ -31,7 +31,7 @@ function generated(groupId: string, messages: readonly raftV1.Message.$Propertie
 }
 
 describe('an envelope', () => {
-  test('comes back as it was sent', () => {
+  test('round-trips', () => {
     fc.assert(
       fc.property(text, fc.array(message, { maxLength: 5 }), (groupId, messages) => {
         expect(decodeEnvelope(encodeEnvelope(groupId, messages))).toEqual({ groupId, messages });
@@ -39,7 +39,7 @@ describe('an envelope', () => {
     );
   });
 
-  test('is the protobuf that the generated code reads and writes', () => {
+  test('is wire-compatible with the generated code', () => {
     fc.assert(
       fc.property(text, fc.array(message, { maxLength: 5 }), (groupId, messages) => {
         const bytes = encodeEnvelope(groupId, messages);
@@ -54,13 +54,13 @@ describe('an envelope', () => {
     );
   });
 
-  test('is allocated once and exactly', () => {
+  test('is encoded into one buffer of the exact size', () => {
     const bytes = encodeEnvelope('default', [append({ entries: [entry(11), entry(12)] })]);
     expect(bytes.byteOffset).toBe(0);
     expect(bytes.buffer.byteLength).toBe(bytes.length);
   });
 
-  test('packs entries as raft.proto says', () => {
+  test('packs entries as documented in raft.proto', () => {
     const bytes = encodeEnvelope('g', [
       append({ entries: [entry(11, { term: 2 ** 40 + 5, data: Uint8Array.of(9) })] }),
     ]);
@@ -68,13 +68,13 @@ describe('an envelope', () => {
     expect([...packed!]).toEqual([1, 0, 0, 0, 1, 5, 0, 0, 0, 0, 1, 0, 0, 9]);
   });
 
-  test('gives the data of entries as views on its bytes', () => {
+  test('decodes entry data as views of the input', () => {
     const bytes = encodeEnvelope('g', [append({ entries: [entry(11)] })]);
     const [decoded] = decodeEnvelope(bytes).messages as [AppendEntries];
     expect(decoded.entries[0]?.data.buffer).toBe(bytes.buffer);
   });
 
-  test('that was received at an offset of a larger buffer is read from there', () => {
+  test('is decoded correctly from an offset in a larger buffer', () => {
     const bytes = encodeEnvelope('g', [append({ entries: [entry(11), entry(12)] })]);
     const larger = new Uint8Array(bytes.length + 20).fill(0xff);
     larger.set(bytes, 13);
@@ -82,15 +82,15 @@ describe('an envelope', () => {
   });
 });
 
-describe('AppendEntries and their acknowledgements', () => {
+describe('AppendEntries and their acknowledgments', () => {
   const usual = message.filter(
     (each) => each.type === 'appendEntries' || (each.type === 'appendEntriesResponse' && each.rejection === undefined),
   );
   const envelopes = fc.tuple(text, fc.array(usual, { minLength: 1, maxLength: 3 }));
-  // Only the generated code reads an envelope that begins with an unknown field.
+  // A leading unknown field forces the fallback to the generated decoder.
   const byGeneratedCode = (bytes: Uint8Array) => decodeEnvelope(Buffer.concat([Buffer.from('980600', 'hex'), bytes]));
 
-  test('are decoded without the generated code, and as it would', () => {
+  test('are decoded on the fast path with the same result as the generated code', () => {
     const decode = vi.spyOn(raftV1.Envelope, 'decode');
     onTestFinished(() => decode.mockRestore());
     fc.assert(
@@ -105,7 +105,7 @@ describe('AppendEntries and their acknowledgements', () => {
     );
   });
 
-  test('that are garbled give what the generated code gives, or fail as there', () => {
+  test('give the same result or error as the generated code when corrupt', () => {
     const outcome = (decode: () => unknown) => {
       try {
         return decode();
@@ -114,14 +114,14 @@ describe('AppendEntries and their acknowledgements', () => {
       }
     };
     fc.assert(
-      fc.property(damaged(envelopes.map((each) => encodeEnvelope(...each))), (bytes) => {
+      fc.property(corrupted(envelopes.map((each) => encodeEnvelope(...each))), (bytes) => {
         expect(outcome(() => decodeEnvelope(bytes))).toEqual(outcome(() => byGeneratedCode(bytes)));
       }),
       { numRuns: 2000 },
     );
   });
 
-  test('with an unknown field between the known ones lose none of those', () => {
+  test('keep all known fields when an unknown field is between them', () => {
     const field = (tag: number, content: string) => Buffer.of(tag, content.length / 2).toString('hex') + content;
     const unknown = '980600';
     const term = '1803';
@@ -134,7 +134,7 @@ describe('AppendEntries and their acknowledgements', () => {
     }
   });
 
-  test('keep their ids apart, also from one whose characters are the bytes of another', () => {
+  test('do not confuse cached ids, even if one is the Latin-1 reading of another', () => {
     const wrong: string[] = [];
     for (let count = 0; count < 20_000; count++) {
       const id = count.toString(4).replaceAll('0', 'é').replaceAll('1', 'ß');
@@ -146,8 +146,8 @@ describe('AppendEntries and their acknowledgements', () => {
   });
 });
 
-describe('numbers', () => {
-  test('are numbers up to 2^53 - 1', () => {
+describe('integers', () => {
+  test('round-trip as numbers up to 2^53 - 1', () => {
     fc.assert(
       fc.property(integer, integer, integer, (term, index, round) => {
         const sent = append({ term, prevLogIndex: index, round, leaderCommit: index, prevLogTerm: term });
@@ -160,7 +160,7 @@ describe('numbers', () => {
     );
   });
 
-  test('are numbers in what the generated code reads, never objects', () => {
+  test('are decoded by the generated code as numbers, never as Long objects', () => {
     for (const value of [0, 1, 127, 128, 2 ** 31, 2 ** 32, 2 ** 35, 2 ** 49 - 1, 2 ** 49, Number.MAX_SAFE_INTEGER]) {
       const vote = { preVote: false, transfer: false, lastLogIndex: value, lastLogTerm: value, storeId: '' };
       const read = raftV1.RequestVote.decode(raftV1.RequestVote.encode(vote).finish());
@@ -170,7 +170,7 @@ describe('numbers', () => {
     expect(typeof new raftV1.RequestVote().lastLogIndex).toBe('number');
   });
 
-  test('beyond 2^53 - 1 are a decoding error', () => {
+  test('above 2^53 - 1 are a decoding error', () => {
     // An envelope whose only message has a `term` of 2^53, and one of 2^64 - 1.
     for (const term of ['8080808080808010', 'ffffffffffffffffff01']) {
       const message = Buffer.concat([Buffer.from('18', 'hex'), Buffer.from(term, 'hex'), Buffer.from('3200', 'hex')]);
@@ -180,7 +180,7 @@ describe('numbers', () => {
     }
   });
 
-  test('that are no integers from 0 to 2^53 - 1 are refused when they are encoded', () => {
+  test('are rejected by the encoder if they are negative, fractional or above 2^53 - 1', () => {
     for (const bad of [-1, 0.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY]) {
       expect(() => encodeEnvelope('g', [append({ term: bad })])).toThrow(RangeError);
       expect(() => encodeEnvelope('g', [append({ prevLogIndex: bad })])).toThrow(RangeError);
@@ -203,7 +203,7 @@ describe('numbers', () => {
     }
   });
 
-  test('entries that do not follow prevLogIndex are refused when they are encoded', () => {
+  test('the encoder rejects entries that do not follow prevLogIndex', () => {
     expect(() => encodeEnvelope('g', [append({ entries: [entry(12)] })])).toThrow(RangeError);
   });
 });
@@ -215,30 +215,34 @@ describe('decodeEnvelope throws DecodeError for', () => {
   test.each([
     ['another version', generated('g', [], 2), 'protocol version 2'],
     ['no version', generated('g', [], 0), 'protocol version 0'],
-    ['nothing at all', new Uint8Array(0), 'protocol version 0'],
-    ['a message without a body', generated('g', [{ from: '7', to: '2', term: 1 }]), 'from 7 has no body'],
+    ['empty input', new Uint8Array(0), 'protocol version 0'],
+    [
+      'a message without a body',
+      generated('g', [{ from: '7', to: '2', term: 1 }]),
+      'from 7 has a missing or unknown body',
+    ],
     ['an unknown entry type', withEntries(packed(0, 5, 1n)), 'unknown entry type 5'],
     ['an incomplete entry header', withEntries(packed(0, 1, 1n).subarray(0, 12)), 'truncated entries'],
     ['incomplete entry data', withEntries(packed(1, 1, 1n)), 'truncated entries'],
     ['an entry of 4 GiB', withEntries(packed(0xffff_ffff, 1, 1n)), 'truncated entries'],
-    ['an entry term of 2^53', withEntries(packed(0, 1, 2n ** 53n)), 'beyond 2^53'],
-    ['an entry index of 2^53', withEntries(packed(0, 1, 1n), Number.MAX_SAFE_INTEGER), 'beyond 2^53'],
+    ['an entry term of 2^53', withEntries(packed(0, 1, 2n ** 53n)), 'exceeds 2^53'],
+    ['an entry index of 2^53', withEntries(packed(0, 1, 1n), Number.MAX_SAFE_INTEGER), 'exceeds 2^53'],
     ['a group id that is not UTF-8', Buffer.from('08011201ff', 'hex'), 'malformed envelope'],
   ])('%s', (_, bytes, text) => {
     expect(() => decodeEnvelope(bytes)).toThrow(DecodeError);
     expect(() => decodeEnvelope(bytes)).toThrow(text);
   });
 
-  test('every truncation and whatever else is garbled, and nothing else is ever thrown', () => {
+  test('truncated or corrupt input, and never throws another error', () => {
     fc.assert(
-      fc.property(damaged(fc.array(message, { maxLength: 4 }).map((each) => encodeEnvelope('g', each))), (bytes) => {
+      fc.property(corrupted(fc.array(message, { maxLength: 4 }).map((each) => encodeEnvelope('g', each))), (bytes) => {
         expect(unexpectedError(() => decodeEnvelope(bytes))).toBeUndefined();
       }),
       { numRuns: 2000 },
     );
   });
 
-  test('nothing that a later version of this protocol adds as an unknown field', () => {
+  test('no envelope whose only difference is an unknown field', () => {
     const bytes = encodeEnvelope('g', [append()]);
     const later = Buffer.concat([bytes, Buffer.from('9a0603616263', 'hex')]);
     expect(decodeEnvelope(later)).toEqual(decodeEnvelope(bytes));

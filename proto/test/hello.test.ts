@@ -9,7 +9,7 @@ import {
   PROTOCOL_VERSION,
   raftV1,
 } from '../src/index.js';
-import { damaged, text, unexpectedError } from './arbitraries.js';
+import { corrupted, text, unexpectedError } from './arbitraries.js';
 
 const identities = fc.array(fc.record({ groupId: text, clusterUuid: text, storeId: text, hasLog: fc.boolean() }), {
   minLength: 1,
@@ -36,7 +36,7 @@ const reply = fc.record(
 );
 
 describe('a hello', () => {
-  test('comes back as it was sent, with the version that is spoken here', () => {
+  test('round-trips with the current protocol version', () => {
     fc.assert(
       fc.property(hello, (sent) => {
         expect(decodeHello(encodeHello(sent))).toEqual({ ...sent, version: PROTOCOL_VERSION });
@@ -44,7 +44,7 @@ describe('a hello', () => {
     );
   });
 
-  test('of another version can be read, so that the answer can say which one is spoken here', () => {
+  test('of another version can be decoded, so that the reply can name the supported version', () => {
     const bytes = raftV1.Hello.encode({ version: 7, kind: raftV1.Hello.Kind.KIND_PEER, nodeId: '3' }).finish();
     expect(decodeHello(bytes)).toEqual({
       version: 7,
@@ -56,13 +56,13 @@ describe('a hello', () => {
     });
   });
 
-  test.each([0, 3, 99])('of kind %i is refused', (kind) => {
+  test.each([0, 3, 99])('of kind %i is rejected', (kind) => {
     expect(() => decodeHello(Uint8Array.of(0x08, 1, 0x10, kind))).toThrow(DecodeError);
   });
 
-  test('that is damaged gives DecodeError and nothing else', () => {
+  test('that is corrupt throws only DecodeError', () => {
     fc.assert(
-      fc.property(damaged(hello.map(encodeHello)), (bytes) => {
+      fc.property(corrupted(hello.map(encodeHello)), (bytes) => {
         expect(unexpectedError(() => decodeHello(bytes))).toBeUndefined();
         expect(unexpectedError(() => decodeHelloReply(bytes))).toBeUndefined();
       }),
@@ -71,7 +71,7 @@ describe('a hello', () => {
   });
 });
 
-test('a hello reply comes back as it was sent', () => {
+test('a hello reply round-trips', () => {
   fc.assert(
     fc.property(reply, (sent) => {
       expect(decodeHelloReply(encodeHelloReply(sent))).toEqual(sent);

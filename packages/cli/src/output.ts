@@ -32,7 +32,7 @@ export function outputTo(stream: Writable & { readonly fd?: number }): Output {
     async write(text) {
       if (failure !== undefined) throw failure;
       try {
-        await (file === undefined ? writeTo(stream, text) : writeWhole(file, Buffer.from(text)));
+        await (file === undefined ? writeTo(stream, text) : writeAll(file, Buffer.from(text)));
       } catch (error) {
         throw (failure ??= new OutputError(error as NodeJS.ErrnoException));
       }
@@ -50,6 +50,6 @@ async function writeTo(stream: Writable, text: string | Uint8Array): Promise<voi
  * Writes in a loop: a full disk accepts a part of the bytes without an error and rejects only the next write, and a
  * stream does not check how much was written.
  */
-function writeWhole(file: number, bytes: Uint8Array): void {
+function writeAll(file: number, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
 }

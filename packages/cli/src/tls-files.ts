@@ -21,7 +21,7 @@ interface Loaded {
 }
 
 /** Polling interval for file changes. */
-const lookEveryMs = 1000;
+const pollIntervalMs = 1000;
 const dayMs = 86_400_000;
 /** Start logging warnings this many days before a certificate expires. */
 const warnDays = 14;
@@ -88,13 +88,13 @@ export class TlsFiles implements MutualTls {
    * error and keeps using the previous ones.
    */
   watch(logger: Logger): () => void {
-    const timer = setInterval(() => void this.#look(logger), lookEveryMs).unref();
-    this.#warnOfEnd(logger);
+    const timer = setInterval(() => void this.#poll(logger), pollIntervalMs).unref();
+    this.#warnOfExpiry(logger);
     return () => clearInterval(timer);
   }
 
-  async #look(logger: Logger): Promise<void> {
-    this.#warnOfEnd(logger);
+  async #poll(logger: Logger): Promise<void> {
+    this.#warnOfExpiry(logger);
     // `stat` follows symlinks, so retargeting a link, as Kubernetes does, counts as a change.
     const states = tlsParts.map(async (part) => versionOf(await stat(this.#names[part].path).catch(() => undefined)));
     const version = (await Promise.all(states)).join();
@@ -107,7 +107,7 @@ export class TlsFiles implements MutualTls {
       this.#loaded = load(this.#names, this.#nodeId);
       this.#version = version;
       this.#warned = false;
-      const until = new Date(endOf(this.#loaded.leaf)).toISOString();
+      const until = new Date(expiryOf(this.#loaded.leaf)).toISOString();
       logger('info', 'reloaded TLS certificates for new connections', { until });
     } catch (error) {
       // Retry on every poll, because the passage of time or a chmod can make the same files usable.
@@ -118,8 +118,8 @@ export class TlsFiles implements MutualTls {
     }
   }
 
-  #warnOfEnd(logger: Logger): void {
-    const end = endOf(this.#loaded.leaf);
+  #warnOfExpiry(logger: Logger): void {
+    const end = expiryOf(this.#loaded.leaf);
     if (this.#warned || end - Date.now() > warnDays * dayMs) return;
     this.#warned = true;
     const { name, path } = this.#names.cert;
@@ -149,9 +149,9 @@ function reading<T>({ name, path }: NamedFile, part: TlsPart, read: (path: strin
 }
 
 function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
-  const ca = reading(names.ca, 'ca', readWhole);
-  const cert = reading(names.cert, 'cert', readWhole);
-  const key = reading(names.key, 'key', readWhole);
+  const ca = reading(names.ca, 'ca', readAll);
+  const cert = reading(names.cert, 'cert', readAll);
+  const key = reading(names.key, 'key', readAll);
   const [leaf] = parseCertificates(cert, names.cert, 'cert');
   const { name, path } = names.cert;
   if (!leaf.checkPrivateKey(parseKey(key, names.key))) {
@@ -162,13 +162,13 @@ function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
   // During CA rotation, the file still contains the old CA.
   const authorities = parseCertificates(ca, names.ca, 'ca');
   checkTimes(
-    authorities.reduce((latest, one) => (endOf(one) > endOf(latest) ? one : latest)),
+    authorities.reduce((latest, one) => (expiryOf(one) > expiryOf(latest) ? one : latest)),
     names.ca,
   );
   checkTimes(leaf, names.cert);
   const reason = nodeId === undefined ? undefined : validateCertificate(namesOf(leaf), nodeId);
   if (reason !== undefined) {
-    throw new UsageError(`${name} ${path} is not valid for this node: ${reason.replace('its certificate', 'it')}`);
+    throw new UsageError(`${name} ${path} cannot be used by this node: ${reason.replace('its certificate', 'it')}`);
   }
   try {
     createSecureContext({ ca, cert, key });
@@ -180,9 +180,9 @@ function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
   return { ca, cert, key, leaf };
 }
 
-const readWhole = (path: string): Buffer => readFileSync(path);
+const readAll = (path: string): Buffer => readFileSync(path);
 
-const endOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
+const expiryOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
 
 function parseCertificates(
   pem: Buffer,

@@ -46,12 +46,12 @@ export function hasMisspelledVariable(env: Environment): boolean {
 function findUnknown(env: Environment): { name: string; meant: string | undefined }[] {
   return Object.keys(env).flatMap((name) => {
     const own = /^RAFT_(.+)$/.exec(name)?.[1];
-    if (own === undefined || variables.includes(own) || isOfKubernetes(name, env[name])) return [];
+    if (own === undefined || variables.includes(own) || isKubernetesVariable(name, env[name])) return [];
     return [{ name, meant: nearest(own, variables) }];
   });
 }
 
 /** Kubernetes sets these variables for every service, so a service named raft produces `RAFT_` variables. */
-function isOfKubernetes(name: string, value = ''): boolean {
+function isKubernetesVariable(name: string, value = ''): boolean {
   return /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_/.test(name) || /^(tcp|udp|sctp):/.test(value);
 }

@@ -34,19 +34,19 @@ async function parse(args: readonly string[], env: Environment = {}): Promise<un
 
 describe('keys and values are not interpreted', () => {
   const plain = ['007', '1e3', '0x10', '1.50', '-5', '-', '', '"q"', "'q'", ' a ', 'a=b\nc', 'true', 'help', 'a.b'];
-  it.each(plain)('%j in any position', async (given) => {
+  it.each(plain)('keeps %j unchanged in any position', async (given) => {
     for (const rest of [[given], ['--value', given], [`--value=${given}`], ['--', given]]) {
       expect(await parse(['set', 'k', ...rest])).toMatchObject({ value: given });
     }
   });
 
-  it.each(['-x', '--help', '--', '--no-session', '-5a'])('%j after -- or =', async (given) => {
+  it.each(['-x', '--help', '--', '--no-session', '-5a'])('accepts %j as a value after -- or =', async (given) => {
     expect(await parse(['set', 'k', '--', given])).toMatchObject({ value: given, noSession: false });
     expect(await parse(['set', 'k', `--value=${given}`])).toMatchObject({ value: given });
   });
 });
 
-describe('spellings', () => {
+describe('flag syntax', () => {
   it.each<[string, object]>([
     ['SET k --no-session v', { command: 'set', value: 'v', noSession: true }],
     ['set k --no-session yes', { value: 'yes', noSession: true }],
@@ -70,11 +70,11 @@ describe('spellings', () => {
     ['get k --token secret', 'use --token-file FILE, or the environment variable RAFT_TOKEN'],
     ['get --key --timeout 1', '--key needs a value'],
     ['get --key -- k', '--key needs a value'],
-    ['get k --timeout 1e1', '--timeout is "1e1": give a whole number from 1 to 100'],
+    ['get k --timeout 1e1', 'invalid --timeout "1e1": must be an integer from 1 to 100'],
     ['get k --timeout=', '--timeout is empty'],
-    ['set k v --no-session --no-session', '--no-session is given 2 times'],
-    ['--op get --op set k', '--op is given 2 times'],
-    ['get k --no-session', 'get has no flag --no-session'],
+    ['set k v --no-session --no-session', '--no-session was given 2 times'],
+    ['--op get --op set k', '--op was given 2 times'],
+    ['get k --no-session', 'get does not accept --no-session'],
   ])('rejects %s', async (typed, message) => {
     const result = parse(typed.split(' '));
     await expect(result).rejects.toBeInstanceOf(UsageError);
@@ -84,7 +84,7 @@ describe('spellings', () => {
   it('reads shared flags from the environment, unless they are on the command line', async () => {
     const env = { RAFT_TIMEOUT: 'invalid', RAFT_OUTPUT: '"json"\r', RAFT_KEY: 'k' };
     expect(await parse(['get', '--timeout', '9'], env)).toMatchObject({ timeout: 9, output: 'json', key: undefined });
-    await expect(parse(['get'], env)).rejects.toThrow('RAFT_TIMEOUT is "invalid"');
+    await expect(parse(['invalid RAFT_TIMEOUT "invalid"'], env)).rejects.toThrow('RAFT_TIMEOUT is "invalid"');
   });
 
   it.each(['version', 'version --anything', '-v', 'get k --version'])('prints the version for %s', async (typed) => {

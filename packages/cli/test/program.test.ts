@@ -49,7 +49,7 @@ describe('arguments', () => {
     ],
     [['--value=first\nsecond'], ['--value=first\nsecond']],
   ];
-  it.each(typed)('%j are %j', (args, meant) => {
+  it.each(typed)('normalizes %j to %j', (args, meant) => {
     expect(tidyArguments(args, flags)).toEqual(meant);
   });
 
@@ -60,7 +60,7 @@ describe('arguments', () => {
       { words: ['x'], values: { id: [''], value: ['a=b\nc'], join: ['false'] } },
     ],
     [['--id', '1', '--id=2', '--join'], { words: [], values: { id: ['1', '2'], join: ['true'] } }],
-    // A value may be a negative number or anything else that starts with a dash and a digit; a word only a number.
+    // A flag value may be anything that starts with a dash and a digit, but a positional argument must be a number.
     [['-5', '--value', '-5a'], { words: ['-5'], values: { value: ['-5a'] } }],
     [['--value', '--', '--id', '-x'], { words: ['--id', '-x'], values: {}, missing: 'value' }],
     [['--value', '--id=1'], { words: [], values: { id: ['1'] }, missing: 'value' }],
@@ -68,11 +68,11 @@ describe('arguments', () => {
     [['--constructor=1'], { words: [], values: {}, unknown: 'constructor' }],
     [['-é'], { words: [], values: {}, unknown: 'é' }],
   ];
-  it.each(read)('%j mean %j', (args, meaning) => {
+  it.each(read)('parses %j as %j', (args, meaning) => {
     expect(readArguments(args, flags)).toEqual(meaning);
   });
 
-  it('may separate a switch from its value where no other words follow', () => {
+  it('accepts a separate value after a switch if no positional arguments can follow', () => {
     expect(tidyArguments(['--join', 'yes'], flags)).toEqual(['--join=true', 'yes']);
     expect(tidyArguments(['--join', 'no', '--join'], flags, { noWords: true })).toEqual([
       '--join=false',
@@ -80,8 +80,8 @@ describe('arguments', () => {
     ]);
   });
 
-  it('reject a switch that is neither on nor off', () => {
-    expect(() => tidyArguments(['--join=maybe'], flags)).toThrow('--join is "maybe": say true or false');
+  it('rejects a switch value that is not a boolean', () => {
+    expect(() => tidyArguments(['--join=maybe'], flags)).toThrow('invalid --join "maybe": must be true or false');
   });
 });
 
@@ -92,18 +92,18 @@ describe('values', () => {
     ["'/data'\r\n", '/data'],
     ['"/data', '"/data'],
     [`"it's"`, "it's"],
-  ])('%j is %j', (text, plain) => {
+  ])('normalizes %j to %j', (text, plain) => {
     expect(plainValue(text)).toBe(plain);
   });
 
-  it('switch on and off in the usual words', () => {
+  it('accepts the common spellings of true and false', () => {
     expect(['true', 'YES', 'On', '1', '"true"', 'true\r'].map((text) => readSwitch(text, '--x'))).not.toContain(false);
     expect(['false', 'NO', 'Off', '0', "'0'"].map((text) => readSwitch(text, '--x'))).not.toContain(true);
-    expect(() => readSwitch('', 'RAFT_X')).toThrow('RAFT_X is "": say true or false');
+    expect(() => readSwitch('', 'RAFT_X')).toThrow('invalid RAFT_X "": must be true or false');
   });
 });
 
-describe('an unknown name', () => {
+describe('unknown names', () => {
   const names = ['id', 'data', 'peers', 'election-timeout', 'session-timeout', 'heartbeat-interval', 'lease-reads'];
   it.each([
     ['elction-timeout', 'election-timeout'],
@@ -115,26 +115,26 @@ describe('an unknown name', () => {
     ['node-id', 'id'],
     ['timeout', undefined],
     ['verbose', undefined],
-  ])('%s: %s', (typed, meant) => {
+  ])('for %s, suggests %s', (typed, meant) => {
     expect(nearest(typed, names)).toBe(meant);
   });
 
-  it('is reported for an environment variable, unless Kubernetes made it', () => {
+  it('reports unknown environment variables, except those set by Kubernetes', () => {
     const known = { RAFT_ID: '1', RAFT_CLUSTER_NODES: '5', RAFT_TIMEOUT: '1', PATH: '/bin' };
     const ofKubernetes = { RAFT_PORT: 'tcp://10.0.0.1:7001', RAFT_SERVICE_HOST: '10.0.0.1', RAFT_PORT_7001_TCP: 'x' };
     expect(describeUnknownVariables({ ...known, ...ofKubernetes })).toBeUndefined();
     expect(describeUnknownVariables({ ...known, RAFT_PEER: 'x' })).toBe(
-      'a variable that is unknown here: RAFT_PEER (did you mean RAFT_PEERS?)',
+      'unknown environment variable: RAFT_PEER (did you mean RAFT_PEERS?)',
     );
     expect(describeUnknownVariables({ RAFT_COLOUR: 'x', RAFT_DATA_DIR: 'x' })).toBe(
-      'variables that are unknown here: RAFT_DATA_DIR (did you mean RAFT_DATA?), RAFT_COLOUR',
+      'unknown environment variables: RAFT_DATA_DIR (did you mean RAFT_DATA?), RAFT_COLOUR',
     );
     const many = Object.fromEntries(Array.from({ length: 12 }, (_, at) => [`RAFT_Q${at}QQQQQ`, 'x']));
     expect(describeUnknownVariables(many)).toMatch(/RAFT_Q9QQQQQ and 2 more$/);
   });
 });
 
-describe('the suggested command for another program', () => {
+describe('commandFor', () => {
   const clone = { npm_package_name: 'raft-for-typescript' };
   const pnpm = { npm_config_user_agent: 'pnpm/10.34.9 npm/? node/v20.20.2 linux x64', npm_lifecycle_event: 'cluster' };
   const npm = { npm_config_user_agent: 'npm/11.19.1 node/v20.20.2 linux x64 workspaces/false' };
@@ -147,17 +147,17 @@ describe('the suggested command for another program', () => {
     ['npx raft-cluster', { ...npm, npm_package_name: 'mine' }, 'npx raft-client'],
     ['yarn raft-cluster', { npm_config_user_agent: 'yarn/1.22.22 npm/? node/v20 linux x64' }, 'yarn raft-client'],
     ['raft-cluster', {}, 'raft-client'],
-  ])('after %s', (_started, env, command) => {
+  ])('suggests the matching client command after %s', (_started, env, command) => {
     expect(commandFor('raft-client', { env, file: '/usr/bin/raft-cluster', directory: '/' })).toBe(command);
   });
 
-  it('to end a cluster', () => {
+  it('suggests the command that stops a cluster', () => {
     const start = { file: '/usr/bin/raft-cluster', directory: '/' };
     expect(commandFor('raft-cluster stop', { ...start, env: { ...clone, ...pnpm } })).toBe('pnpm cluster:stop');
     expect(commandFor('raft-cluster stop', { ...start, env: {} })).toBe('raft-cluster stop');
   });
 
-  it('after node and a file, where the other one is there', async () => {
+  it('suggests a node command if the other script exists in the clone', async () => {
     const root = await mkdtemp(join(tmpdir(), 'raft-clone-'));
     const start = { env: {}, file: join(root, 'apps/server/dist/cluster.js'), directory: join(root, 'apps') };
     try {
@@ -172,7 +172,7 @@ describe('the suggested command for another program', () => {
 });
 
 describe('output', () => {
-  it('resolves when a text is written', async () => {
+  it('resolves once the text is written', async () => {
     const stream = new PassThrough();
     await outputTo(stream).write('a');
     expect(String(stream.read())).toBe('a');
@@ -181,12 +181,12 @@ describe('output', () => {
   it.each([
     ['ENOSPC', false],
     ['EPIPE', true],
-  ])('fails from the first text on that cannot be written: %s', async (code, isReaderGone) => {
+  ])('rejects every write after the first failure: %s', async (code, isReaderGone) => {
     const cause = Object.assign(new Error('write'), { code });
     const output = outputTo(new Writable({ write: (_chunk, _encoding, done) => done(cause) }));
     for (const text of ['a', 'b']) {
       await expect(output.write(text)).rejects.toMatchObject({
-        message: `the output cannot be written (${code})`,
+        message: `cannot write output (${code})`,
         isReaderGone,
       });
     }

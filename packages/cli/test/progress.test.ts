@@ -4,7 +4,7 @@ import { progressOn, showWait } from '../src/index.js';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it('shows progress on one line of a terminal, which makes room for the result', () => {
+it('shows progress on one terminal line and clears it before the result', () => {
   const written: string[] = [];
   const progress = progressOn({ isTTY: true, columns: 30, write: (text) => written.push(text) });
   progress?.clear();
@@ -22,6 +22,6 @@ it('shows progress on one line of a terminal, which makes room for the result', 
   ]);
 });
 
-it('shows none to a file or another program', () => {
+it('shows no progress if the output is not a terminal', () => {
   expect(progressOn({ write: () => expect.unreachable() })).toBeUndefined();
 });

@@ -19,7 +19,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** Writes the files, and names them as the flags of a server do. */
+/** Writes the PEM files and returns their paths, labeled with the server's flag names. */
 function written({ ca, cert, key }: Certificate, folder = ''): TlsFileNames {
   const named = (part: string, text: string): TlsFileNames['ca'] => {
     const path = join(directory, folder, `${part}.pem`);
@@ -30,57 +30,77 @@ function written({ ca, cert, key }: Certificate, folder = ''): TlsFileNames {
 }
 
 describe('certificates from files', () => {
-  test('all three flags are given, or none', () => {
+  test('requires all three flags or none', () => {
     expect(readTlsFlags(() => undefined)).toBeUndefined();
     const only = (flag: string) => (asked: string) => (asked === flag ? { name: `--${flag}`, path: 'x' } : undefined);
     expect(() => readTlsFlags(only('tls-key'))).toThrow(
-      "--tls-key alone is no TLS: add --tls-ca with the certificate of your authority and --tls-cert with this side's certificate",
+      'incomplete TLS configuration: got only --tls-key; add --tls-ca with the CA certificate and --tls-cert with the certificate to present',
     );
   });
 
   test.each<[string, Partial<Certificate>, RegExp]>([
-    ['no certificate', { cert: 'nonsense' }, /^--tls-cert \S+cert.pem has no certificate in PEM: give a file with /],
-    ['the key in its place', { cert: node.key }, /^--tls-cert \S+cert.pem has no certificate in PEM: /],
-    ['no key', { key: node.cert }, /^--tls-key \S+key.pem has no key in PEM: give a file with the private key /],
-    ['the key of another', { key: authority.issue('1').key }, /^--tls-key \S+ does not belong to --tls-cert \S+: /],
-    ['one that has expired', authority.issue('1', ['1'], { days: -1 }), /^--tls-cert \S+ expired on 20\d\d-\d\d-\d\dT/],
     [
-      'that of another node',
-      authority.issue('2'),
-      /^--tls-cert \S+ is not this node's: it does not name node "1" but "2"$/,
+      'no certificate',
+      { cert: 'nonsense' },
+      /^--tls-cert \S+cert.pem does not contain a PEM certificate; specify a file with /,
     ],
-    ['that of a client', authority.issue('1', [], { kind: 'client' }), /is not this node's: it is for clients only/],
-  ])('an error names the file and what to do: %s', async (_, wrong, message) => {
+    [
+      'a key instead of a certificate',
+      { cert: node.key },
+      /^--tls-cert \S+cert.pem does not contain a PEM certificate; /,
+    ],
+    [
+      'no key',
+      { key: node.cert },
+      /^--tls-key \S+key.pem does not contain a PEM key; specify a file with the private key /,
+    ],
+    ['a mismatched key', { key: authority.issue('1').key }, /^--tls-key \S+ does not match --tls-cert \S+; /],
+    [
+      'an expired certificate',
+      authority.issue('1', ['1'], { days: -1 }),
+      /^--tls-cert \S+ expired on 20\d\d-\d\d-\d\dT/,
+    ],
+    [
+      "another node's certificate",
+      authority.issue('2'),
+      /^--tls-cert \S+ cannot be used by this node: it is not valid for node "1" \(names: "2"\)$/,
+    ],
+    [
+      'a client certificate',
+      authority.issue('1', [], { kind: 'client' }),
+      /cannot be used by this node: it is for clients only/,
+    ],
+  ])('names the file and the problem in the error for %s', async (_, wrong, message) => {
     await expect(openTlsFiles(written({ ...node, ...wrong }), { nodeId: '1' })).rejects.toThrow(message);
   });
 
-  test.each(['ca', 'cert', 'key'])('a secret in the place of a name is not shown: %s', async (part) => {
+  test.each(['ca', 'cert', 'key'])('does not print a secret that is passed instead of a path: %s', async (part) => {
     const file = { name: 'FLAG', path: Buffer.from(node.key).toString('base64').repeat(2) };
     await expect(openTlsFiles({ ...written(node), [part]: file })).rejects.toThrow(
-      /^FLAG is no name of a file that can be read \(E[A-Z]+\): give the name of a file with [a-z' ]+$/,
+      /^FLAG is not the path of a readable file \(E[A-Z]+\); specify a file with the (CA )?[a-z ]+$/,
     );
     expect(describeOpenFile(file)).toBeUndefined();
   });
 
-  test('an authority that has expired may stay beside its successor', async () => {
+  test('accepts an expired CA if the file also contains a valid one', async () => {
     const old = makeAuthority('old', -1).ca;
     const both = await openTlsFiles(written({ ...node, ca: old + node.ca }));
     expect(Buffer.from(both.ca).toString()).toBe(old + node.ca);
     await expect(openTlsFiles(written({ ...node, ca: old }))).rejects.toThrow(/^--tls-ca \S+ expired on /);
   });
 
-  test('warns of a key that everybody can read, and of a host that is not named', async () => {
+  test('warns about a world-readable key and a host that the certificate does not cover', async () => {
     const names = written(node);
     const files = await openTlsFiles(names, { nodeId: '1' });
     expect(files.describeRisks('host-1')).toEqual([]);
     chmodSync(names.key.path, 0o644);
     expect(files.describeRisks('10.0.0.1')).toEqual([
-      `--tls-key ${names.key.path} can be read by every user of this machine: chmod 600 ${names.key.path}`,
-      `--tls-cert ${names.cert.path} does not name 10.0.0.1: clients that connect there reject it`,
+      `--tls-key ${names.key.path} is readable by all users; run chmod 600 ${names.key.path}`,
+      `--tls-cert ${names.cert.path} is not valid for 10.0.0.1; clients that connect to that host will reject it`,
     ]);
   });
 
-  test('files that could not be used are tried again, and the reason is logged once', async () => {
+  test('retries files that failed to load and logs the reason once', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
     const files = await openTlsFiles(written(authority.issue('1', ['1'], { days: 100 })));
     const now = Date.now();
@@ -89,25 +109,25 @@ describe('certificates from files', () => {
     vi.setSystemTime(now + 12 * 3_600_000);
     written(authority.issue('1', ['1'], { days: 100 }));
     vi.setSystemTime(now);
-    const looksUntil = async (lines: number, count: number): Promise<void> =>
+    const pollUntil = async (lines: number, count: number): Promise<void> =>
       vi.waitFor(() => {
         vi.advanceTimersByTime(count * 1000);
         expect(log).toHaveLength(lines);
       }, 5000);
-    await looksUntil(1, 5);
+    await pollUntil(1, 5);
     vi.setSystemTime(now + 13 * 3_600_000);
-    await looksUntil(2, 1);
+    await pollUntil(2, 1);
     expect(log).toEqual([
       expect.stringMatching(/^error .* is not valid before /),
-      expect.stringMatching(/^info read new/),
+      expect.stringMatching(/^info reloaded/),
     ]);
     stop();
   });
 
-  test('new files are used when they have changed, also where a link leads, and bad ones are not', async () => {
+  test('reloads changed files, including through a symlink, and ignores invalid ones', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     const log: string[] = [];
-    const says = async (line: RegExp): Promise<void> =>
+    const expectLog = async (line: RegExp): Promise<void> =>
       vi.waitFor(() => {
         vi.advanceTimersByTime(1000);
         expect(log.at(-1)).toMatch(line);
@@ -130,16 +150,18 @@ describe('certificates from files', () => {
     const files = await openTlsFiles({ ca: at('ca'), cert: at('cert'), key: at('key') }, { nodeId: '1' });
     const stop = files.watch((level, message) => void log.push(`${level} ${message}`));
     expect(log).toEqual([
-      expect.stringMatching(/^warn --tls-cert \S+ expires on .*: replace the file, it is read anew$/),
+      expect.stringMatching(
+        /^warn --tls-cert \S+ expires on .*; replace the file and it will be reloaded automatically$/,
+      ),
     ]);
     const inUse = (): string => Buffer.from(files.cert).toString();
 
     link('two');
-    await says(/^error the earlier certificates stay in use: --tls-key \S+ does not belong to /);
+    await expectLog(/^error cannot reload TLS certificates, keeping the previous ones: --tls-key \S+ does not match /);
     expect(inUse()).toBe(node.cert);
 
     link('three');
-    await says(/^info read new certificates, for new connections$/);
+    await expectLog(/^info reloaded TLS certificates for new connections$/);
     expect(inUse()).toBe(renewed.cert);
     stop();
   });

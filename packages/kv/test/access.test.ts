@@ -32,7 +32,7 @@ function client(token: string | undefined, nodeId?: string): Client {
 const isRejection = (code: string | undefined): boolean =>
   code === 'RAFT_UNAUTHENTICATED' || code === 'RAFT_PERMISSION_DENIED';
 
-/** The codes of the rejections, by request: in a pipeline and as a call of its own. */
+/** Sends a request both pipelined and as a unary call, and returns the authorization error code of each, if any. */
 async function rejections(type: string, caller: Client): Promise<(string | undefined)[]> {
   const pipelined = ask(
     kvService(new FakeNode(), { tokens }),
@@ -52,14 +52,14 @@ async function rejections(type: string, caller: Client): Promise<(string | undef
 }
 
 describe('with tokens', () => {
-  it.each(types)('%s needs its role, and gets nothing with less', async (type) => {
+  it.each(types)('%s requires its role and is rejected with a lower one', async (type) => {
     const role = roles.findIndex((one) => needed[one]?.includes(type));
     expect(role).toBeGreaterThanOrEqual(0);
     for (const [at, given] of roles.entries()) {
       const caller = client(`secret-${given}`);
       const expected = at < role ? 'RAFT_PERMISSION_DENIED' : undefined;
       expect([given, await rejections(type, caller)]).toEqual([given, [expected, expected]]);
-      const reason = `the token "${given}" has the role ${given}, and ${purposes[role]} needs ${roles[role]}: use another token`;
+      const reason = `the token "${given}" has the ${given} role, but ${purposes[role]} requires the ${roles[role]} role; use another token`;
       expect(caller.log).toEqual(at < role ? [reason, reason] : []);
     }
     for (const token of [undefined, 'guessed']) {
@@ -69,7 +69,7 @@ describe('with tokens', () => {
     }
   });
 
-  it('a connected client loses and gains what its token does', () => {
+  it('role changes apply to clients that are already connected', () => {
     const service = kvService(new FakeNode(), { tokens });
     const caller = client('secret-read');
     const grant = grants.get('secret-read')!;
@@ -83,7 +83,7 @@ describe('with tokens', () => {
     grant.role = 'read';
   });
 
-  it('a watch that waits gets nothing any more when its token is revoked', async () => {
+  it('a pending watch fails if its token is revoked', async () => {
     const node = new FakeNode();
     const changes: (() => void)[] = [];
     const answer = { type: 'changes', changes: [], next: 1, more: false } as const;
@@ -103,14 +103,14 @@ describe('with tokens', () => {
     expect([changes.length, pipelined.response?.error?.code]).toEqual([2, 'RAFT_UNAUTHENTICATED']);
   });
 
-  it('another node of the cluster may read the status without one, and nothing else', async () => {
+  it('a peer without a token can read the status, but nothing else', async () => {
     for (const type of types) {
       const [code] = await rejections(type, client(undefined, '2'));
       expect([type, code]).toEqual([type, type === 'status' ? undefined : 'RAFT_UNAUTHENTICATED']);
     }
   });
 
-  it('a follower asks the leader with the token of the client', async () => {
+  it("a follower forwards the client's token to the leader", async () => {
     const asked: (ConnectOptions | undefined)[] = [];
     const channel: Channel = {
       closed: false,
@@ -119,7 +119,7 @@ describe('with tokens', () => {
     };
     const connector: Connector = { connect: (_, options) => (asked.push(options), channel) };
     const node = new FakeNode();
-    node.facts = { ...node.facts, role: 'follower', leaderId: '2' };
+    node.currentStatus = { ...node.currentStatus, role: 'follower', leaderId: '2' };
     const request = protoRequest({ members: {} })({ timeoutMs: 1000, forward: true });
     ask(kvService(node, { tokens, connector }), request, client('secret-read'));
     await kvUnaryService(node, { tokens, connector }).methods['Members']!(
@@ -131,10 +131,10 @@ describe('with tokens', () => {
   });
 });
 
-it('a client rejects a token that cannot be sent, without showing it', () => {
+it('the client rejects a malformed token without printing it', () => {
   const connector: Connector = { connect: () => expect.unreachable() };
   for (const token of ['', 'two words', 'sécret', 'line\n', 'x'.repeat(1025)]) {
     const make = (): KvClient => new KvClient({ peers: ['h:1'], connector, token });
-    expect(make).toThrow(/^token is malformed: give one word of 1 to 1024 letters, digits and signs$/);
+    expect(make).toThrow(/^invalid token: must be 1-1024 printable ASCII characters without spaces$/);
   }
 });

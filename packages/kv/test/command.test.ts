@@ -4,10 +4,10 @@ import { describe, expect, it, vi } from 'vitest';
 import { type CommandSpans, parseCommand, wrapCommand } from '../src/wire/command.js';
 import { encodeStep, hex, someStep, type Step } from './support/machine.js';
 
-// Other work on the machine may slow these down; none of them waits for time.
+// These tests do not sleep, but they can be slow on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
 
-/** What the generated code makes of a step. */
+/** Encodes a step with the generated code. */
 function generated(step: Step): Uint8Array {
   if (step.type === 'set') return kvV1.Command.encode({ set: { key: step.key, value: step.value } }).finish();
   if (step.type === 'delete') return kvV1.Command.encode({ delete: { key: step.key } }).finish();
@@ -21,7 +21,7 @@ function generated(step: Step): Uint8Array {
   return kvV1.Command.encode({ compareAndSet: { key, value, ...condition } }).finish();
 }
 
-/** The parts that the spans point to. */
+/** Extracts the fields that the spans point to. */
 function parts(bytes: Uint8Array, spans: CommandSpans): unknown {
   const { type, keyStart, keyEnd, valueStart, valueEnd, expected } = spans;
   const cut = (start: number, end: number): string => hex(bytes.subarray(start, end));
@@ -33,7 +33,7 @@ function parts(bytes: Uint8Array, spans: CommandSpans): unknown {
   };
 }
 
-/** The same, as the generated code reads it; undefined for what is no command. */
+/** Extracts the same fields with the generated decoder. Returns undefined for an invalid command. */
 function decoded(bytes: Uint8Array): unknown {
   let command: kvV1.Command;
   try {
@@ -67,7 +67,7 @@ function parsed(bytes: Uint8Array): unknown {
 }
 
 describe('a command', () => {
-  it('is encoded as the generated code encodes it', () => {
+  it('is encoded exactly as by the generated code', () => {
     fc.assert(
       fc.property(someStep(), (step) => {
         expect(hex(encodeStep(step))).toBe(hex(generated(step)));
@@ -76,7 +76,7 @@ describe('a command', () => {
     );
   });
 
-  it('is decoded as the generated code decodes it', () => {
+  it('is decoded exactly as by the generated code', () => {
     fc.assert(
       fc.property(someStep(), (step) => {
         const bytes = generated(step);
@@ -87,7 +87,7 @@ describe('a command', () => {
     );
   });
 
-  it('of any size is unchanged after encoding and decoding', () => {
+  it('round-trips at any size', () => {
     for (const length of [0, 1, 126, 127, 128, 129, 16_383, 16_384, 2_097_152]) {
       const step = { type: 'set', key: Uint8Array.of(1), value: new Uint8Array(length) } as const;
       expect(Buffer.from(encodeStep(step)).equals(Buffer.from(generated(step)))).toBe(true);
@@ -95,7 +95,7 @@ describe('a command', () => {
     }
   });
 
-  it('that is damaged but still decodes has the same meaning for both decoders', () => {
+  it('that is corrupt but still decodes has the same meaning for both decoders', () => {
     const garbled = fc.tuple(someStep(), fc.nat(), fc.nat(255), fc.boolean()).map(([step, at, byte, again]) => {
       const bytes = Uint8Array.from(encodeStep(step));
       bytes[at % bytes.length] = byte;
@@ -111,7 +111,7 @@ describe('a command', () => {
     );
   });
 
-  it('is the body of a request after its tag', () => {
+  it('is a request body prefixed with its tag', () => {
     const body = kvV1.SetRequest.encode({ key: Uint8Array.of(1), value: Uint8Array.of(2) }).finish();
     expect(hex(wrapCommand(0x1a, body))).toBe(
       hex(encodeStep({ type: 'set', key: Uint8Array.of(1), value: Uint8Array.of(2) })),

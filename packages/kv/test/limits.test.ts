@@ -7,15 +7,15 @@ import { ask, FakeNode, requestOf } from './support/node.js';
 const bytes = (length: number): Uint8Array => Buffer.alloc(length, 0x78);
 const { maxKeyBytes, maxValueBytes } = defaultLimits;
 
-/** What the service answers to a command, and what it proposed. */
+/** Sends a command to the service. Returns the error message, if any, and the number of proposals. */
 function served(command: Uint8Array, limits = {}): { error: string | undefined; proposed: number } {
   const node = new FakeNode();
   const { response } = ask(kvService(node, limits), requestOf(command));
   return { error: response?.error?.message ?? undefined, proposed: node.proposed.length };
 }
 
-describe('the limits of the service', () => {
-  it('are 4 KiB for a key and 1 MiB for a value unless others are given', () => {
+describe('size limits', () => {
+  it('default to 4 KiB for keys and 1 MiB for values', () => {
     expect(defaultLimits).toEqual({ maxKeyBytes: 4096, maxValueBytes: 1_048_576 });
   });
 
@@ -32,22 +32,26 @@ describe('the limits of the service', () => {
   it.each([
     ['an empty key', encodeSet('', 'v'), 'the key is empty'],
     ['an empty key to delete', encodeDelete(''), 'the key is empty'],
-    ['a key a byte too long', encodeSet(bytes(4097), 'v'), 'the key has 4097 bytes: at most 4096 are allowed'],
-    ['a key to delete a byte too long', encodeDelete(bytes(4097)), 'the key has 4097 bytes: at most 4096 are allowed'],
+    ['a key one byte too long', encodeSet(bytes(4097), 'v'), 'the key is too large: 4097 bytes (the limit is 4096)'],
     [
-      'a value a byte too large',
+      'a key to delete that is one byte too long',
+      encodeDelete(bytes(4097)),
+      'the key is too large: 4097 bytes (the limit is 4096)',
+    ],
+    [
+      'a value one byte too large',
       encodeSet('k', bytes(1_048_577)),
-      'the value has 1048577 bytes: at most 1048576 are allowed',
+      'the value is too large: 1048577 bytes (the limit is 1048576)',
     ],
     [
-      'a new value a byte too large',
+      'a new value one byte too large',
       encodeCompareAndSet('k', { absent: true }, bytes(1_048_577)),
-      'the value has 1048577 bytes: at most 1048576 are allowed',
+      'the value is too large: 1048577 bytes (the limit is 1048576)',
     ],
     [
-      'an expected value a byte too large',
+      'an expected value one byte too large',
       encodeCompareAndSet('k', { value: bytes(1_048_577) }, 'v'),
-      'the value has 1048577 bytes: at most 1048576 are allowed',
+      'the value is too large: 1048577 bytes (the limit is 1048576)',
     ],
   ])('reject %s before it enters the log, with a reason', (_, command, why) => {
     const { error, proposed } = served(command);
@@ -58,15 +62,15 @@ describe('the limits of the service', () => {
   it('can be configured', () => {
     const limits = { maxKeyBytes: 2, maxValueBytes: 3 };
     expect(served(encodeSet('kk', 'vvv'), limits).proposed).toBe(1);
-    expect(served(encodeSet('kkk', 'v'), limits).error).toContain('3 bytes: at most 2');
-    expect(served(encodeSet('k', 'vvvv'), limits).error).toContain('4 bytes: at most 3');
+    expect(served(encodeSet('kkk', 'v'), limits).error).toContain('3 bytes (the limit is 2)');
+    expect(served(encodeSet('k', 'vvvv'), limits).error).toContain('4 bytes (the limit is 3)');
   });
 
   it.each([
-    ['get', protoRequest({ get: { key: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
-    ['get of nothing', protoRequest({ get: {} })({ timeoutMs: 1 }), 'the key is empty'],
-    ['prefix', protoRequest({ list: { prefix: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
-    ['after', protoRequest({ list: { after: bytes(4097) } })({ timeoutMs: 1 }), 'the key has 4097 bytes'],
+    ['get', protoRequest({ get: { key: bytes(4097) } })({ timeoutMs: 1 }), 'the key is too large: 4097 bytes'],
+    ['get with an empty key', protoRequest({ get: {} })({ timeoutMs: 1 }), 'the key is empty'],
+    ['prefix', protoRequest({ list: { prefix: bytes(4097) } })({ timeoutMs: 1 }), 'the key is too large: 4097 bytes'],
+    ['after', protoRequest({ list: { after: bytes(4097) } })({ timeoutMs: 1 }), 'the key is too large: 4097 bytes'],
   ])('apply to the keys of reads: %s', (_, request, why) => {
     const node = new FakeNode();
     const { response } = ask(kvService(node), request);
@@ -82,7 +86,7 @@ describe('the limits of the service', () => {
     { maxValueBytes: Number.NaN },
     { defaultTimeoutMs: 0 },
     { defaultTimeoutMs: Number.NaN },
-  ])('with invalid values are rejected by name: %o', (limits) => {
+  ])('are validated, and the error names the option: %o', (limits) => {
     const [name] = Object.keys(limits) as [string];
     expect(() => kvService(new FakeNode(), limits)).toThrow(InvalidArgumentError);
     expect(() => kvService(new FakeNode(), limits)).toThrow(name);

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KvMap } from '../src/state-machine/map.js';
 
-it('the cache of keys shows what the tree holds, and a view what it held', () => {
-  // Keys that are used again and again, share slots, and begin or end alike.
+it('keeps the key cache consistent with the tree, and leaves views unchanged', () => {
+  // A small key space, so that keys are reused, collide in the cache, and share prefixes and suffixes.
   const someKey = fc.string({ unit: fc.constantFrom('\0', 'a', '\xff'), minLength: 1, maxLength: 3 });
   const someStep = fc.tuple(fc.constantFrom('set', 'set', 'set', 'get', 'delete', 'view'), someKey);
   const property = fc.property(fc.array(someStep, { minLength: 200, maxLength: 300 }), (steps) => {
@@ -29,7 +29,7 @@ it('the cache of keys shows what the tree holds, and a view what it held', () =>
   fc.assert(property, { numRuns: 30 });
 }, 30_000);
 
-it('tells keys of the same hash and length apart', () => {
+it('distinguishes keys with the same hash and length', () => {
   const keys = ['amtGzyu-', '2aEUrMA9'];
   const map = new KvMap();
   for (const key of keys) map.add(key, key, 1);

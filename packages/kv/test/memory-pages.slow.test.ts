@@ -1,7 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
-/** Runs `steps` in a process with a real heap of so many MiB. `fill` writes values of the given sizes in turn until one is rejected. */
+/**
+ * Runs `steps` in a process with the given heap limit. `fill` cycles through the given value sizes until a write is
+ * rejected.
+ */
 function run(mebibytes: number, steps: string): { status: number | null; events: string; stderr: string } {
   const script = `
     import { encodeDelete, encodeSet, KvMemory, KvStateMachine } from ${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)};
@@ -41,23 +44,23 @@ function run(mebibytes: number, steps: string): { status: number | null; events:
 const twice = { status: 0, events: 'warn RAFT_MEMORY_FULL warn RAFT_MEMORY_FULL', stderr: '' };
 
 it.each([
-  ['of which two fit in a page', '88_000'],
-  ['of which one fits in a page', '131_000'],
-  ['whose mix leaves pages half empty', '125_000, 10_000'],
+  ['that fit two to a page', '88_000'],
+  ['that fit one to a page', '131_000'],
+  ['of mixed sizes that leave pages half empty', '125_000, 10_000'],
   ['that Node keeps outside the heap', '2 ** 20'],
 ])(
-  'values %s end in a warning and a rejection, and deleting makes room',
+  'values %s cause a warning and then a rejection, and deleting them frees memory',
   (_, sizes) => {
     expect(run(128, `await fill(${sizes}); await deleteEvery(2); await fill(${sizes});`)).toEqual(twice);
   },
   60_000,
 );
 
-it('the holes that small values leave in pages make room for large ones', () => {
+it('reuses the gaps left by deleted small values for large ones', () => {
   expect(run(512, 'await fill(4000); await deleteEvery(2); await fill(88_000);')).toEqual(twice);
 }, 60_000);
 
-it('deleted values count until the snapshot that holds them has been read', () => {
+it('counts deleted values until the snapshot that retains them has been read', () => {
   const steps = `
     await fill(250_000);
     let snapshot = machine.snapshot()[Symbol.asyncIterator]();
@@ -70,7 +73,7 @@ it('deleted values count until the snapshot that holds them has been read', () =
   expect(run(128, steps)).toEqual({ ...twice, events: 'warn RAFT_MEMORY_FULL held warn RAFT_MEMORY_FULL' });
 }, 60_000);
 
-/** Applies values without asking for room, as a node does with its log, and overwrites them all. Prints why it stops. */
+/** Writes and then overwrites values without admission checks, as in a log replay. Prints the resulting error. */
 const replay = (size: number, share: number) => `
   try {
     for (const round of [1, 2]) {
@@ -82,13 +85,13 @@ const replay = (size: number, share: number) => `
   }`;
 
 it.each([
-  ['fill their pages well', 120_000, 0.7],
-  ['fill them badly', 88_000, 0.55],
-  ['lie outside the heap', 2 ** 20, 1.5],
+  ['fill pages efficiently', 120_000, 0.7],
+  ['fill pages poorly', 88_000, 0.55],
+  ['are stored outside the heap', 2 ** 20, 1.5],
 ])(
-  'a log that an earlier release accepted is applied whole if its values %s',
+  'replays a whole log that an earlier release accepted if its values %s',
   (_, size, share) => {
-    const events = 'warn the memory of the servers is full';
+    const events = 'warn memory is full on the servers';
     expect(run(128, replay(size, share))).toEqual({ status: 0, events, stderr: '' });
   },
   60_000,

@@ -9,7 +9,7 @@ import { ask, FakeNode, requestOf, settled } from './support/node.js';
 
 const MiB = 1024 * 1024;
 
-/** A process with a heap of 100 MiB, of which 10 are in use beside the map. */
+/** Simulates a 100 MiB heap, of which 10 MiB is used outside the store. */
 function heap(): { memory: KvMemory; logged: string[]; machine: KvStateMachine; fill: (mebibytes: number) => void } {
   const logged: string[] = [];
   let held = 0;
@@ -30,16 +30,16 @@ function heap(): { memory: KvMemory; logged: string[]; machine: KvStateMachine; 
   return { memory, logged, machine, fill };
 }
 
-describe('the memory limit of the map', () => {
-  it('causes one warning at three quarters', () => {
+describe('the memory limit', () => {
+  it('logs one warning at 75%', () => {
     const { logged, fill } = heap();
     fill(64);
     expect(logged).toEqual([]);
     fill(70);
-    expect(logged).toEqual([expect.stringMatching(/^warn three quarters .* of 100 MiB.*--more$/)]);
+    expect(logged).toEqual([expect.stringMatching(/^warn memory usage is above 75% .* of 100 MiB.*--more$/)]);
   });
 
-  it('is the point where the process ends, which V8 would do earlier in a heap whose garbage is little', () => {
+  it('keeps V8 from aborting early on a nearly full heap with little garbage', () => {
     const script = `
       import { getHeapStatistics } from 'node:v8';
       import { KvMemory } from ${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)};
@@ -59,7 +59,7 @@ describe('the memory limit of the map', () => {
     expect({ status, stdout }).toEqual({ status: 0, stdout: 'true\n' });
   });
 
-  it('does not take deleted values that a collection has missed for what the process needs besides', () => {
+  it('does not count deleted values that a GC missed as live memory', () => {
     const script = `
       import { KvMemory } from ${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)};
       let [heap, reads] = [10, 0];
@@ -74,18 +74,18 @@ describe('the memory limit of the map', () => {
     expect(spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 20_000 }).stdout).toBe('60\n');
   });
 
-  it('when nearly reached permits deletions and rejects additions, until memory is free again', async () => {
+  it('rejects sets but allows deletes near the limit, until memory is freed', async () => {
     const { memory, machine, fill } = heap();
     const node = new FakeNode();
     node.onRead = async () => ({ type: 'get', found: undefined });
     const handler = kvService(node, { memory });
     const set = requestOf(encodeSet('k', Buffer.alloc(MiB)));
     fill(70);
-    // Those on their way count.
+    // Pending writes count toward the limit.
     const calls = Array.from({ length: 8 }, () => ask(handler, set));
     expect(calls.filter(({ response }) => response?.error?.code === 'RAFT_MEMORY_FULL').length).toBe(4);
     expect(calls.at(-1)!.response?.error).toMatchObject({
-      message: expect.stringMatching(/^the memory of the servers is full .* delete keys, or .*--more$/) as string,
+      message: expect.stringMatching(/^memory is full on the servers .* delete keys, or .*--more$/) as string,
       maybeDone: false,
     });
     ask(handler, requestOf(encodeDelete('k')));
@@ -104,7 +104,7 @@ describe('the memory limit of the map', () => {
   it('does not count writes that a follower rejects', async () => {
     const { memory } = heap();
     const node = new FakeNode();
-    node.facts = { ...node.facts, role: 'follower', leaderId: '2' };
+    node.currentStatus = { ...node.currentStatus, role: 'follower', leaderId: '2' };
     const handler = kvService(node, { memory });
     const set = requestOf(encodeSet('k', Buffer.alloc(MiB)));
     const before = memory.usedBytes;
@@ -113,16 +113,16 @@ describe('the memory limit of the map', () => {
     expect(memory.usedBytes).toBe(before);
   });
 
-  it('stops a node whose own limit is too small for the replicated data, with the remedy: in the log and in a snapshot', async () => {
+  it('stops a node that cannot fit the data from the log or a snapshot, and suggests a fix', async () => {
     const { machine, fill } = heap();
-    expect(() => fill(95)).toThrow(/does not fit the memory of this node .* start it with more: --more/);
+    expect(() => fill(95)).toThrow(/does not fit in this node's memory .* restart it with more memory: --more/);
     const small = new KvMemory({ limitBytes: 50 * MiB, heapBytes: () => 50 * MiB });
     onTestFinished(() => small.close());
     const restoring = new KvStateMachine({ memory: small }).restore(chunksOf(await collect(machine.snapshot())));
     await expect(restoring).rejects.toMatchObject({ code: 'RAFT_MEMORY_FULL' });
   });
 
-  it('is that of the member with the least memory, as each holds all data', async () => {
+  it('is the lowest limit of any member, because every member stores all data', async () => {
     const { memory, fill } = heap();
     const node = new FakeNode();
     const answer = kvV1.Response.encode({ status: { id: '3', memoryLimitBytes: 60 * MiB } }).finish();
@@ -136,10 +136,10 @@ describe('the memory limit of the map', () => {
     const stop = learnMemory(node, connector, memory);
     onTestFinished(stop);
     fill(45);
-    await vi.waitFor(() => expect(() => memory.admit(1)).toThrow(/^the memory of node 3 is full \(55 of 60 MiB\)/));
+    await vi.waitFor(() => expect(() => memory.admit(1)).toThrow(/^memory is full on node 3 \(55 of 60 MiB\)/));
   });
 
-  it('of a member that starts later is learnt as soon as the map grows, and not asked for while it does not', async () => {
+  it('of a late-starting member is fetched as soon as the store grows, but not before', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const { memory, fill } = heap();
@@ -154,6 +154,6 @@ describe('the memory limit of the map', () => {
     fill(5);
     node.emit('applied', { index: 2 });
     await settled();
-    expect(() => memory.admit(1)).toThrow('is full (15 of 16 MiB)');
+    expect(() => memory.admit(1)).toThrow(/memory is full on node \d \(15 of 16 MiB\)/);
   });
 });

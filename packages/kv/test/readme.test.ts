@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it, vi } from 'vitest';
 
-it("the README's example is the one that runs here, and prints what it says", async () => {
+it('the README example matches example.ts and prints the documented output', async () => {
   const readme = await readFile(new URL('../README.md', import.meta.url), 'utf8');
   const example = await readFile(new URL('example.ts', import.meta.url), 'utf8');
   const [, shown] = /```ts\n(.*?)```/s.exec(readme) ?? [];

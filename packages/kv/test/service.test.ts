@@ -23,23 +23,23 @@ import { protoRequest } from '@raft/service/internal';
 import { parseRequest } from './support/wire.js';
 import { decodeResponse, encodeBody, encodedValueBody, encodeError } from '../src/wire/response.js';
 import type { KvAnswer, KvResult } from '../src/types.js';
-import { bare } from './support/machine.js';
+import { hexified } from './support/machine.js';
 import { ask, type Asked, FakeNode, requestOf, settled } from './support/node.js';
 
-// Other work on the machine may slow these down; none of them waits for time.
+// These tests do not sleep, but they can be slow on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const set = requestOf(encodeSet('key', 'value'));
 const get = protoRequest({ get: { key: bytes('key') } })({ timeoutMs: 700 });
 
-/** Everything that a node may end a call with, and whether a command may be done then. */
+/** Every error that a node can reject a call with, and whether the command may have been applied. */
 const outcomes: [RaftError, boolean][] = [
   [new NotLeaderError('2', 'host:2'), false],
   [new NotLeaderError(undefined, undefined), false],
-  [new OverloadedError('64 MiB wait'), false],
+  [new OverloadedError('64 MiB pending'), false],
   [new ProposalDroppedError(7), false],
-  [new UnknownOutcomeError('the deadline is over'), true],
+  [new UnknownOutcomeError('deadline exceeded'), true],
   [new NodeStoppedError('stopped'), false],
   [new NodeStoppedError('stopped', { maybeDone: true }), true],
   [new TimeoutError('no quorum'), false],
@@ -65,13 +65,13 @@ describe('the service', () => {
       { compareAndSet: { swapped: true, current: { found: true, revision: 5 } } },
     ],
     [
-      'a compare-and-set that met another value',
+      'a compare-and-set that found another value',
       encodeCompareAndSet('k', { absent: true }, 'v'),
       { type: 'compareAndSet', swapped: false, current: { value: bytes('old'), revision: 2 } },
       { compareAndSet: { current: { found: true, value: bytes('old'), revision: 2 } } },
     ],
     [
-      'a compare-and-set that met nothing',
+      'a compare-and-set that found no value',
       encodeCompareAndSet('k', { value: 'old' }, 'v'),
       { type: 'compareAndSet', swapped: false, current: undefined },
       { compareAndSet: { current: {} } },
@@ -98,7 +98,7 @@ describe('the service', () => {
     node.onRead = async () => ({ type: 'get', found: { value: bytes('v'), revision: 3 } });
     const call = ask(kvService(node), get);
     await settled();
-    expect(bare(node.reads[0]!.query)).toEqual(bare({ type: 'get', key: bytes('key'), maxBytes: 4096 }));
+    expect(hexified(node.reads[0]!.query)).toEqual(hexified({ type: 'get', key: bytes('key'), maxBytes: 4096 }));
     expect(call.response?.get).toMatchObject({ found: true, value: bytes('v'), revision: 3 });
 
     node.onRead = async () => ({ type: 'get', found: undefined });
@@ -124,18 +124,26 @@ describe('the service', () => {
     expect(call.response?.list).toMatchObject({ items, more: true });
   });
 
-  it('returns the status of its node at once, whether it leads or not', () => {
+  it("returns the node's status synchronously", () => {
     const node = new FakeNode();
     const { response } = ask(kvService(node, { version: '1.2.3' }), protoRequest({ status: {} })({ timeoutMs: 1 }));
-    const { groupId: _g, state: _s, healthy: _h, diskFull: _d, removed: _r, peers, ...facts } = node.facts;
+    const {
+      groupId: _g,
+      state: _s,
+      healthy: _h,
+      diskFull: _d,
+      removed: _r,
+      peers,
+      ...currentStatus
+    } = node.currentStatus;
     expect(response?.status).toMatchObject({
-      ...facts,
+      ...currentStatus,
       peers: peers.map(({ id, matchIndex, nextIndex, state }) => ({ id, matchIndex, nextIndex, state })),
       version: '1.2.3',
     });
   });
 
-  it('passes on the deadline of the client, or its own default, and at most ten minutes', () => {
+  it("passes on the client's timeout or the default, capped at ten minutes", () => {
     const node = new FakeNode();
     const handler = kvService(node, { defaultTimeoutMs: 1234 });
     const timeouts = (request: Uint8Array): void => void ask(handler, request);
@@ -151,7 +159,7 @@ describe('the service', () => {
     expect(usual.proposed[0]!.options?.timeoutMs).toBe(5000);
   });
 
-  it.each(outcomes)('answers a change with the error of the node: %s', async (error, maybeDone) => {
+  it.each(outcomes)("responds to a write with the node's error: %s", async (error, maybeDone) => {
     const node = new FakeNode();
     node.onPropose = async () => Promise.reject(error);
     const call = ask(kvService(node), set);
@@ -164,7 +172,7 @@ describe('the service', () => {
     }
   });
 
-  it.each(outcomes)('answers a read with the error of the node: %s', async (error) => {
+  it.each(outcomes)("responds to a read with the node's error: %s", async (error) => {
     const node = new FakeNode();
     node.onRead = async () => Promise.reject(error);
     const call = ask(kvService(node), get);
@@ -173,10 +181,10 @@ describe('the service', () => {
     expect(call.response?.error).toMatchObject({ code: error.code, message: error.message });
   });
 
-  it('reports an unknown outcome, and logs, when a proposal meets an internal error of the server', async () => {
+  it('logs an internal error in a proposal and reports an unknown outcome', async () => {
     const node = new FakeNode();
     const logged: LogLevel[] = [];
-    node.onPropose = async () => Promise.reject(new TypeError('a mistake'));
+    node.onPropose = async () => Promise.reject(new TypeError('a bug'));
     const call = ask(kvService(node, { logger: (level) => logged.push(level) }), set);
     await settled();
     expect(call.response?.error).toMatchObject({ code: 'RAFT_UNKNOWN_OUTCOME', maybeDone: true });
@@ -184,9 +192,9 @@ describe('the service', () => {
   });
 
   it.each<[string, (node: FakeNode) => void, Uint8Array]>([
-    ['that the read rejects with', (node) => (node.onRead = async () => Promise.reject(new TypeError('oops'))), get],
+    ['that rejects a read', (node) => (node.onRead = async () => Promise.reject(new TypeError('oops'))), get],
     [
-      'that the read throws',
+      'thrown by a read',
       (node) => {
         node.onRead = () => {
           throw new TypeError('oops');
@@ -194,12 +202,12 @@ describe('the service', () => {
       },
       get,
     ],
-    ['in an answer', (node) => (node.onRead = async () => ({ type: 'list' }) as unknown as KvAnswer), get],
-    ['in a result', (node) => (node.onPropose = async () => ({ type: 'set', revision: -1 })), set],
-  ])('ends a call once and logs after an internal error %s', async (_, mistake, request) => {
+    ['in a query result', (node) => (node.onRead = async () => ({ type: 'list' }) as unknown as KvAnswer), get],
+    ['in a command result', (node) => (node.onPropose = async () => ({ type: 'set', revision: -1 })), set],
+  ])('completes the call once and logs an internal error %s', async (_, bug, request) => {
     const node = new FakeNode();
     const logged: LogLevel[] = [];
-    mistake(node);
+    bug(node);
     const call = ask(kvService(node, { logger: (level) => logged.push(level) }), request);
     await settled();
     expect(call.ends).toBe(1);
@@ -207,7 +215,7 @@ describe('the service', () => {
     expect(logged).toEqual(['error']);
   });
 
-  it('answers a command that a replica found malformed with an error', async () => {
+  it('returns an error for a command that a replica found malformed', async () => {
     const node = new FakeNode();
     node.onPropose = async () => ({ type: 'malformed' });
     const call = ask(kvService(node), set);
@@ -215,9 +223,9 @@ describe('the service', () => {
     expect(call.response?.error).toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', maybeDone: false });
   });
 
-  it('names the leader on a follower, unless it has to forward requests', async () => {
+  it('redirects to the leader on a follower, unless forwarding is requested', async () => {
     const node = new FakeNode();
-    node.facts = { ...node.facts, role: 'follower', leaderId: '2' };
+    node.currentStatus = { ...node.currentStatus, role: 'follower', leaderId: '2' };
     node.onRead = async () => ({ type: 'changes', changes: [], next: 1, more: false });
     const handler = kvService(node);
     const requests = [
@@ -235,7 +243,7 @@ describe('the service', () => {
       });
       ask(handler, protoRequest(request)({ timeoutMs: 1, forward: true }));
     }
-    // Nothing is handed to a leader before it is known to live.
+    // Nothing is forwarded until the leader is known to be alive.
     expect(node.proposed.length).toBe(0);
     await settled();
     expect(node.proposed.length).toBe(1);
@@ -258,9 +266,9 @@ describe('the service', () => {
     expect(node.proposed.length).toBe(2);
   });
 
-  it('forwards requests that do not go through the log to the leader, and waits for one', async () => {
+  it('relays requests that bypass the log to the leader, waiting for one if needed', async () => {
     const node = new FakeNode();
-    node.facts = { ...node.facts, role: 'follower', leaderId: undefined };
+    node.currentStatus = { ...node.currentStatus, role: 'follower', leaderId: undefined };
     const asked: string[] = [];
     let delivered: 'no' | 'maybe' = 'no';
     let closed = 0;
@@ -280,21 +288,21 @@ describe('the service', () => {
     const transfer = (timeoutMs: number): Asked =>
       ask(handler, protoRequest({ transferLeadership: { target: '3' } })({ timeoutMs, forward: true }));
     const first = transfer(5000);
-    node.facts = { ...node.facts, leaderId: '2' };
+    node.currentStatus = { ...node.currentStatus, leaderId: '2' };
     await vi.waitFor(() => expect(first.response?.transferLeadership).toBeTruthy());
     expect(asked).toEqual(['transferLeadership', 'transferLeadership']);
 
     const undone = transfer(20);
     await vi.waitFor(() => expect(undone.response?.error?.code).toBe('RAFT_CHANNEL_LOST'));
     delivered = 'maybe';
-    const doubtful = transfer(5000);
-    await vi.waitFor(() => expect(doubtful.response?.error).toMatchObject({ maybeDone: true }));
+    const uncertain = transfer(5000);
+    await vi.waitFor(() => expect(uncertain.response?.error).toMatchObject({ maybeDone: true }));
     expect(closed).toBe(4);
   });
 
-  it('rejects reads while it knows no leader, unless it has to wait for one', async () => {
+  it('rejects reads while there is no known leader, unless forwarding is requested', async () => {
     const node = new FakeNode();
-    node.facts = { ...node.facts, role: 'follower', leaderId: undefined };
+    node.currentStatus = { ...node.currentStatus, role: 'follower', leaderId: undefined };
     const handler = kvService(node);
     const read = { get: { key: bytes('k') } };
     const codes = [read, { list: {} }].map(
@@ -308,9 +316,9 @@ describe('the service', () => {
     expect(node.reads.length).toBe(3);
   });
 
-  it('answers only local reads on a removed node, until it is added again', async () => {
+  it('serves only local reads on a removed node until it is added again', async () => {
     const node = new FakeNode();
-    node.facts = { ...node.facts, role: 'follower' };
+    node.currentStatus = { ...node.currentStatus, role: 'follower' };
     node.onRead = async () => ({ type: 'get', found: undefined });
     const handler = kvService(node);
     const read = async (level?: kvV1.ReadLevel.$Properties): Promise<string | undefined> => {
@@ -319,21 +327,21 @@ describe('the service', () => {
       return call.response?.error?.code ?? undefined;
     };
     expect(await read()).toBeUndefined();
-    node.facts = { ...node.facts, removed: true };
+    node.currentStatus = { ...node.currentStatus, removed: true };
     node.emit('removed', { index: 9 });
     expect([await read(), await read({ atLeast: 1 }), await read({ local: true })]).toEqual([
       'RAFT_NOT_LEADER',
       'RAFT_NOT_LEADER',
       undefined,
     ]);
-    node.facts = { ...node.facts, removed: false };
-    node.emit('membership', node.facts.membership);
+    node.currentStatus = { ...node.currentStatus, removed: false };
+    node.emit('membership', node.currentStatus.membership);
     expect(await read()).toBeUndefined();
   });
 
-  it('handles requests about sessions, members, leadership and snapshots', async () => {
+  it('handles session, membership, leadership and snapshot requests', async () => {
     const node = new FakeNode();
-    const { membership } = node.facts;
+    const { membership } = node.currentStatus;
     node.onOther = async (name) =>
       ({ registerSession: 77, changeMembership: membership, snapshot: { index: 8, term: 3 } })[name];
     node.onRead = async () => ({ type: 'changes', changes: [], next: 1, more: false });
@@ -368,7 +376,7 @@ describe('the service', () => {
     ]);
   });
 
-  it('changes the settings of its node, if that can', async () => {
+  it("changes the node's settings if the node supports it", async () => {
     const settings = { heartbeatIntervalMs: 12.5, maxPending: 3, electionTimeoutMs: { min: 50, max: 70 } };
     const asked: unknown[] = [];
     const configure = (changes: unknown): typeof settings => (asked.push(changes), settings);
@@ -384,7 +392,7 @@ describe('the service', () => {
     expect(await answer(new FakeNode())).toMatchObject({ type: 'error', error: { code: 'RAFT_INVALID_ARGUMENT' } });
   });
 
-  it('permits lease reads only where they are enabled', async () => {
+  it('serves lease reads only if they are enabled', async () => {
     for (const [leaseReads, level] of [
       [true, 'lease'],
       [false, 'linearizable'],
@@ -398,7 +406,7 @@ describe('the service', () => {
     }
   });
 
-  it('starts at most a thousand requests in a turn, and the others in order', async () => {
+  it('starts at most 1024 requests per event-loop iteration and queues the rest in order', async () => {
     const node = new FakeNode();
     const handler = kvService(node);
     for (let n = 0; n < 3000; n++) ask(handler, requestOf(encodeSet(`${n}`, 'v')));
@@ -460,7 +468,7 @@ describe('the service', () => {
     }
   });
 
-  it('builds few pages of listings in a turn, however many are requested', async () => {
+  it('builds only a few list pages per event-loop iteration', async () => {
     const node = new FakeNode();
     const made: number[] = [];
     let turn = 0;
@@ -490,7 +498,7 @@ describe('the service', () => {
     expect(call.ends).toBe(0);
   });
 
-  it('answers with a long value as it is when its turn comes, without a copy from the state machine', async () => {
+  it('reads a large value only when it can be sent, without an extra copy', async () => {
     const [node, machine] = [new FakeNode(), new KvStateMachine()];
     const value = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 256));
     machine.apply([{ index: 300, term: 1, command: encodeSet('key', value) }]);
@@ -511,7 +519,7 @@ describe('the service', () => {
   });
 
   it.each([1, 300, 2 ** 40])(
-    'gives the unary method the value within an encoded answer, at revision %i',
+    'exposes the value of a pre-encoded response to the unary method at revision %i',
     (revision) => {
       const value = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 251));
       const { get: found } = encodedValueBody(value.toString('latin1'), revision);
@@ -519,7 +527,7 @@ describe('the service', () => {
     },
   );
 
-  it('encodes a long value once for connections that ask in a row, and anew when it or its revision differs', async () => {
+  it('reuses the encoding of a large value until the value or its revision changes', async () => {
     const [node, machine] = [new FakeNode(), new KvStateMachine()];
     node.onRead = async () => machine.query(node.reads.at(-1)!.query);
     const handler = kvService(node);
@@ -545,7 +553,7 @@ describe('the service', () => {
     expect(await found()).toEqual([3, [0x62], 20_000]);
   });
 
-  it('drops a long response whose client disconnects before its turn', async () => {
+  it('drops a large queued response if its client disconnects', async () => {
     const node = new FakeNode();
     const item = { key: bytes('k'), value: new Uint8Array(2 * 1024 * 1024), revision: 1 };
     node.onRead = async () =>
@@ -555,7 +563,7 @@ describe('the service', () => {
     const handler = kvService(node);
     const list = protoRequest({ list: {} })({ timeoutMs: 1000 });
     const [first, second] = [ask(handler, list), ask(handler, list)];
-    // After all microtasks, before the next turn of the event loop.
+    // Wait until the microtasks have run, but not for the next event-loop iteration.
     await new Promise<void>((resolve) => process.nextTick(resolve));
     second.oncancel!();
     await settled();
@@ -572,19 +580,19 @@ describe('the service', () => {
   });
 
   it.each([
-    ['nothing', ''],
-    ['only a deadline', '0801'],
-    ['an operation that is not known here', '9a060161'],
-    ['a body that is cut off', '1a050a01'],
-    ['a length that has no end', '1affffffffffffffffffff01'],
-  ])('rejects a request of %s', (_, request) => {
+    ['no content', ''],
+    ['only a timeout', '0801'],
+    ['an unknown operation', '9a060161'],
+    ['a truncated body', '1a050a01'],
+    ['an overlong length', '1affffffffffffffffffff01'],
+  ])('rejects a request with %s', (_, request) => {
     const node = new FakeNode();
     const call = ask(kvService(node), Buffer.from(request, 'hex'));
-    expect(call.failure).toMatch(/truncated|malformed|beyond/);
+    expect(call.failure).toMatch(/truncated|malformed|exceeds/);
     expect([call.ends, node.proposed.length, node.reads.length]).toEqual([1, 0, 0]);
   });
 
-  it('answers any bytes, and proposes only valid commands', async () => {
+  it('responds to arbitrary bytes and proposes only valid commands', async () => {
     const valid = fc.constantFrom(set, get, requestOf(encodeCompareAndSet('k', { absent: true }, 'v'), 99));
     const garbled = fc.tuple(valid, fc.nat(), fc.nat(255)).map(([request, at, byte]) => {
       const out = Buffer.from(request);

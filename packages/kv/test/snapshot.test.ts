@@ -3,22 +3,22 @@ import { StorageError } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { encodeDelete, encodeSet, KvStateMachine } from '../src/index.js';
-import { Applier, chunksOf, collect, encodeStep, linesOf, someStep, Twin } from './support/machine.js';
+import { Applier, chunksOf, collect, encodeStep, linesOf, someStep, ReferenceModel } from './support/machine.js';
 
-/** So many that the tree has several levels and deletions merge its nodes. */
+/** Enough distinct keys that the tree has several levels and deletions merge its nodes. */
 const wideKey = fc.nat(2000).map((n) => Uint8Array.of(n >> 8, n & 0xff));
 
-// Other work on the machine may slow these down; none of them waits for time.
+// These tests do not sleep, but they can be slow on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
 
 describe('a snapshot', () => {
-  it('shows the state at the call while commands continue, and so does each of several', async () => {
+  it('captures the state at the time of the call, even with concurrent commands and snapshots', async () => {
     const batches = fc.array(fc.array(someStep(wideKey), { maxLength: 40 }), { minLength: 2, maxLength: 4 });
     const property = fc.asyncProperty(fc.nat(1500), batches, async (size, later) => {
-      const { machine, apply, twin } = filled(size);
-      const taken: { twin: Twin; chunks: AsyncIterator<Uint8Array>; parts: Uint8Array[] }[] = [];
+      const { machine, apply, model } = filled(size);
+      const taken: { model: ReferenceModel; chunks: AsyncIterator<Uint8Array>; parts: Uint8Array[] }[] = [];
       for (const batch of later) {
-        taken.push({ twin: twin.copy(), chunks: machine.snapshot()[Symbol.asyncIterator](), parts: [] });
+        taken.push({ model: model.copy(), chunks: machine.snapshot()[Symbol.asyncIterator](), parts: [] });
         for (const step of batch) apply(step);
         // Runs of deletions empty and merge whole nodes that the snapshots share.
         if (batch.length > 20) for (let n = 0; n < 300; n++) apply({ type: 'delete', key: numbered(n) });
@@ -27,13 +27,13 @@ describe('a snapshot', () => {
           if (next.done !== true) parts.push(next.value);
         }
       }
-      for (const { twin: then, chunks, parts } of taken) {
+      for (const { model: then, chunks, parts } of taken) {
         for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) parts.push(next.value);
         const restored = new KvStateMachine();
         await restored.restore(chunksOf(Buffer.concat(parts)));
         expect(linesOf(restored).join()).toBe(then.lines().join());
       }
-      expect(linesOf(machine).join()).toBe(twin.lines().join());
+      expect(linesOf(machine).join()).toBe(model.lines().join());
     });
     await fc.assert(property, { numRuns: 8 });
   });
@@ -47,7 +47,7 @@ describe('a snapshot', () => {
     expect((await collect(other.machine.snapshot())).equals(await collect(one.machine.snapshot()))).toBe(true);
   });
 
-  it('is restored from chunks of any size, and revisions beyond 2^32 come back', async () => {
+  it('is restored from chunks of any size and preserves revisions above 2^32', async () => {
     const applier = new Applier();
     applier.index = 2 ** 53 - 4;
     applier.apply(encodeSet('a', Buffer.alloc(100_000, 1)), encodeSet('b', ''), encodeSet('c', Buffer.alloc(70_000)));
@@ -77,13 +77,13 @@ describe('a snapshot', () => {
     expect(restored.size).toBe(20_000);
     expect(chunks.length).toBeGreaterThan(90);
     expect(Math.max(...chunks.map((chunk) => chunk.length))).toBeLessThanOrEqual(64 * 1024 + 9);
-    // Not after the header and the last two.
+    // There is no yield after the header or the last two chunks.
     expect(turnsOfSnapshot).toBeGreaterThanOrEqual(chunks.length - 3);
     expect(turns - turnsOfSnapshot).toBeGreaterThanOrEqual(chunks.length - 3);
   });
 });
 
-it('a restore releases the old map before it reads, so that memory for one is enough', async () => {
+it('a restore releases the old state first, so that only one copy has to fit in memory', async () => {
   const bytes = await collect(source().machine.snapshot());
   const { machine } = source();
   const sizes: number[] = [];
@@ -98,56 +98,56 @@ it('a restore releases the old map before it reads, so that memory for one is en
 });
 
 describe('an invalid snapshot', () => {
-  it('truncated at any byte is rejected, and leaves an empty map', async () => {
+  it('is rejected if truncated at any byte, and leaves the store empty', async () => {
     const bytes = await collect(source().machine.snapshot());
-    for (let end = 0; end < bytes.length; end++) await expectRefused(chunksOf(bytes.subarray(0, end), 64));
+    for (let end = 0; end < bytes.length; end++) await expectRejected(chunksOf(bytes.subarray(0, end), 64));
   });
 
-  it('damaged at any byte is rejected, and leaves an empty map', async () => {
+  it('is rejected if corrupt at any byte, and leaves the store empty', async () => {
     const bytes = await collect(source().machine.snapshot());
     for (let at = 0; at < bytes.length; at++) {
       for (const flip of [0x01, 0x80, 0xff]) {
         const garbled = Buffer.from(bytes);
         garbled.writeUInt8(garbled.readUInt8(at) ^ flip, at);
-        await expectRefused(chunksOf(garbled, 50));
+        await expectRejected(chunksOf(garbled, 50));
       }
     }
   });
 
-  it('with a missing block, a repeated one or two change indexes is rejected', async () => {
+  it('is rejected if a block is missing, duplicated or out of order', async () => {
     const blocks: Buffer[] = [];
     const applier = new Applier();
     for (let i = 0; i < 3; i++) applier.apply(encodeSet(`k${i}`, Buffer.alloc(60_000, i)));
     for await (const chunk of applier.machine.snapshot()) blocks.push(Buffer.from(chunk));
     expect(blocks.length).toBe(5);
     for (let i = 0; i < blocks.length; i++) {
-      await expectRefused(chunksOf(Buffer.concat(blocks.toSpliced(i, 1))));
-      await expectRefused(chunksOf(Buffer.concat(blocks.toSpliced(i, 0, blocks[i]!))));
+      await expectRejected(chunksOf(Buffer.concat(blocks.toSpliced(i, 1))));
+      await expectRejected(chunksOf(Buffer.concat(blocks.toSpliced(i, 0, blocks[i]!))));
       const swapped = blocks.with(i, blocks[(i + 1) % 5]!).with((i + 1) % 5, blocks[i]!);
-      await expectRefused(chunksOf(Buffer.concat(swapped)));
+      await expectRejected(chunksOf(Buffer.concat(swapped)));
     }
-    await expectRefused(chunksOf(Buffer.concat([...blocks, Buffer.alloc(1)])));
-    await expectRefused(chunksOf(Buffer.concat([...blocks, ...blocks])));
+    await expectRejected(chunksOf(Buffer.concat([...blocks, Buffer.alloc(1)])));
+    await expectRejected(chunksOf(Buffer.concat([...blocks, ...blocks])));
   });
 
-  // Whole and with right checksums, as a mistake of a writer would make them.
+  // These snapshots have valid framing and checksums, as a buggy writer would produce.
   it.each([
-    ['no header', [records(['a', '1']), end(1)], 'it does not begin as one'],
-    ['another format', [sealed(0, Buffer.from('raft.xx\x02')), end(0)], 'it does not begin as one'],
-    ['a later version', [sealed(0, Buffer.from('raft.kv\x03')), end(0)], 'its format has version 3'],
-    ['keys out of order', [header(), records(['b', '1'], ['a', '2']), end(2)], 'its keys are not in order'],
-    ['a key twice', [header(), records(['a', '1']), records(['a', '1']), end(2)], 'its keys are not in order'],
-    ['an empty key', [header(), records(['', '1']), end(1)], 'its keys are not in order'],
-    ['a record fewer than it says', [header(), records(['a', '1']), end(2)], '1 records are not all'],
-    ['a record that is longer than its block', [header(), sealed(1, cutRecord()), end(1)], 'a record is cut off'],
-    ['a block of an unknown kind', [header(), sealed(7, Buffer.alloc(3)), end(0)], 'the unknown kind 7'],
-    ['two ends', [header(), end(0), end(0)], 'it goes on after its end'],
-    ['no end', [header(), records(['a', '1'])], 'it is cut off'],
+    ['no header', [records(['a', '1']), end(1)], 'invalid header'],
+    ['another format', [sealed(0, Buffer.from('raft.xx\x02')), end(0)], 'invalid header'],
+    ['a later version', [sealed(0, Buffer.from('raft.kv\x03')), end(0)], 'unsupported format version 3'],
+    ['keys out of order', [header(), records(['b', '1'], ['a', '2']), end(2)], 'keys are out of order'],
+    ['a key twice', [header(), records(['a', '1']), records(['a', '1']), end(2)], 'keys are out of order'],
+    ['an empty key', [header(), records(['', '1']), end(1)], 'keys are out of order'],
+    ['fewer records than declared', [header(), records(['a', '1']), end(2)], 'does not match the 1 records read'],
+    ['a record that is longer than its block', [header(), sealed(1, cutRecord()), end(1)], 'truncated record'],
+    ['a block of an unknown kind', [header(), sealed(7, Buffer.alloc(3)), end(0)], 'unknown block kind 7'],
+    ['two end blocks', [header(), end(0), end(0)], 'unexpected data after the end block'],
+    ['no end block', [header(), records(['a', '1'])], 'truncated data'],
   ])('with %s is rejected with that reason', async (_, blocks, why) => {
-    await expectRefused(chunksOf(chained(blocks)), why);
+    await expectRejected(chunksOf(chained(blocks)), why);
   });
 
-  it('whose source fails leaves an empty map, and the error of the source', async () => {
+  it('rejects with the error of a failing stream and leaves the store empty', async () => {
     const bytes = await collect(source().machine.snapshot());
     const failing = async function* (): AsyncGenerator<Uint8Array> {
       yield bytes.subarray(0, 60);
@@ -158,7 +158,7 @@ describe('an invalid snapshot', () => {
     expect(linesOf(machine)).toEqual([]);
   });
 
-  it('with a length of a gigabyte is rejected at once, and its source is closed', async () => {
+  it('with a 1 GiB block length is rejected immediately, and its stream is closed', async () => {
     let released = false;
     const endless = async function* (): AsyncGenerator<Uint8Array> {
       try {
@@ -168,25 +168,25 @@ describe('an invalid snapshot', () => {
         released = true;
       }
     };
-    await expectRefused(endless(), 'a block of 1073741824 bytes');
+    await expectRejected(endless(), 'invalid block length 1073741824');
     expect(released).toBe(true);
   });
 });
 
-/** Numbered keys that make a tree of two and three levels, and values that make a snapshot of many chunks. */
+/** Fills a store with enough keys for a tree of two or three levels, and enough data for many snapshot chunks. */
 function filled(size: number): {
   machine: KvStateMachine;
-  twin: Twin;
-  apply: (step: Parameters<Twin['apply']>[0]) => void;
+  model: ReferenceModel;
+  apply: (step: Parameters<ReferenceModel['apply']>[0]) => void;
 } {
   const applier = new Applier();
-  const twin = new Twin();
-  const apply = (step: Parameters<Twin['apply']>[0]): void => {
+  const model = new ReferenceModel();
+  const apply = (step: Parameters<ReferenceModel['apply']>[0]): void => {
     applier.apply(encodeStep(step));
-    twin.apply(step, applier.index);
+    model.apply(step, applier.index);
   };
   for (let n = 0; n < size; n++) apply({ type: 'set', key: numbered((n * 7919) % 2001), value: Buffer.alloc(150, n) });
-  return { machine: applier.machine, twin, apply };
+  return { machine: applier.machine, model, apply };
 }
 
 function numbered(n: number): Uint8Array {
@@ -205,7 +205,7 @@ function source(): Applier {
   return applier;
 }
 
-async function expectRefused(chunks: AsyncIterable<Uint8Array>, why = ''): Promise<void> {
+async function expectRejected(chunks: AsyncIterable<Uint8Array>, why = ''): Promise<void> {
   const applier = new Applier();
   applier.apply(encodeSet('old', 'state'));
   const error: unknown = await applier.machine.restore(chunks).then(
@@ -253,7 +253,7 @@ function cutRecord(): Buffer {
   return record('a', '12345').subarray(0, -1);
 }
 
-/** The format from its description, a second time. */
+/** An independent implementation of the documented block format. */
 function chained(blocks: readonly Body[]): Buffer {
   let crc = 0;
   return Buffer.concat(

@@ -3,29 +3,39 @@ import { describe, expect, it, vi } from 'vitest';
 import { encodeCompareAndSet, encodeDelete, encodeSet } from '../src/index.js';
 import { parseCommand } from '../src/wire/command.js';
 import type { KvAnswer } from '../src/types.js';
-import { Applier, bare, encodeStep, hex, linesOf, pageOf, someKey, someStep, Twin } from './support/machine.js';
+import {
+  Applier,
+  hexified,
+  encodeStep,
+  hex,
+  linesOf,
+  pageOf,
+  someKey,
+  someStep,
+  ReferenceModel,
+} from './support/machine.js';
 
-// Other work on the machine may slow these down; none of them waits for time.
+// These tests do not sleep, but they can be slow on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
 
 describe('the state machine', () => {
-  it('has the results and the state of a simple map, whatever the batches', () => {
+  it('matches the results and state of a reference model for any batching', () => {
     const property = fc.property(
       fc.array(fc.array(someStep(), { maxLength: 12 }), { maxLength: 12 }),
       fc.array(someKey, { maxLength: 8 }),
       (batches, asked) => {
         const { machine, ...applier } = newApplier();
-        const twin = new Twin();
+        const model = new ReferenceModel();
         let index = 0;
         for (const batch of batches) {
           const results = applier.apply(batch.map(encodeStep));
-          expect(results.map(bare)).toEqual(batch.map((step) => bare(twin.apply(step, ++index))));
+          expect(results.map(hexified)).toEqual(batch.map((step) => hexified(model.apply(step, ++index))));
         }
-        expect(linesOf(machine)).toEqual(twin.lines());
-        expect(machine.size).toBe(twin.lines().length);
+        expect(linesOf(machine)).toEqual(model.lines());
+        expect(machine.size).toBe(model.lines().length);
         for (const key of asked) {
           const answer = machine.query({ type: 'get', key }) as KvAnswer & { type: 'get' };
-          expect(bare(answer.found)).toEqual(bare(twin.get(key)));
+          expect(hexified(answer.found)).toEqual(hexified(model.get(key)));
         }
       },
     );
@@ -39,10 +49,10 @@ describe('the state machine', () => {
       fc.integer({ min: 1, max: 9 }),
       (steps, prefix, limit) => {
         const { machine, apply } = newApplier();
-        const twin = new Twin();
+        const model = new ReferenceModel();
         apply(steps.map(encodeStep));
-        for (const [i, step] of steps.entries()) twin.apply(step, i + 1);
-        expect(linesOf(machine, prefix, limit)).toEqual(twin.lines(hex(prefix)));
+        for (const [i, step] of steps.entries()) model.apply(step, i + 1);
+        expect(linesOf(machine, prefix, limit)).toEqual(model.lines(hex(prefix)));
       },
     );
     fc.assert(property, { numRuns: 200 });
@@ -51,18 +61,18 @@ describe('the state machine', () => {
   it('continues a listing after a deleted key, or one before or after the prefix', () => {
     const property = fc.property(fc.array(someStep(), { maxLength: 60 }), someKey, someKey, (steps, prefix, after) => {
       const { machine, apply } = newApplier();
-      const twin = new Twin();
+      const model = new ReferenceModel();
       apply(steps.map(encodeStep));
-      for (const [i, step] of steps.entries()) twin.apply(step, i + 1);
+      for (const [i, step] of steps.entries()) model.apply(step, i + 1);
       const { items } = pageOf(machine, { type: 'list', prefix, after });
       expect(items.map(({ key, value, revision }) => `${hex(key)}@${revision}=${hex(value)}`)).toEqual(
-        twin.lines(hex(prefix), hex(after)),
+        model.lines(hex(prefix), hex(after)),
       );
     });
     fc.assert(property, { numRuns: 150 });
   });
 
-  it('limits a page to 1000 keys and a mebibyte, but returns at least one key', () => {
+  it('limits a page to 1000 keys and 1 MiB, but returns at least one key', () => {
     const { machine, apply } = newApplier();
     apply(Array.from({ length: 1500 }, (_, i) => encodeSet(`a${String(i).padStart(4, '0')}`, 'x')));
     const everything = pageOf(machine, { type: 'list', prefix: Buffer.from('a'), limit: 5000 });
@@ -102,16 +112,16 @@ describe('invalid commands in the log', () => {
     return out.subarray(0, cut % 3 === 0 ? cut % (out.length + 1) : out.length);
   });
 
-  it('have the same result on every replica, wherever they lie in memory, and never throw', () => {
+  it('give the same result on every replica regardless of buffer layout, and never throw', () => {
     const property = fc.property(
       fc.array(fc.oneof(garbled, fc.uint8Array({ maxLength: 40 }), wellFormed), { maxLength: 30 }),
       (commands) => {
         const one = newApplier();
         const other = newApplier();
         const results = one.apply(commands);
-        // Another replica finds them in other batches, as views on something larger.
+        // The other replica gets them in different batches, as views of a larger buffer.
         const others = commands.flatMap((command) => other.apply([within(command)]));
-        expect(others.map(bare)).toEqual(results.map(bare));
+        expect(others.map(hexified)).toEqual(results.map(hexified));
         expect(linesOf(other.machine)).toEqual(linesOf(one.machine));
         for (const [i, command] of commands.entries()) {
           expect(results[i]!.type === 'malformed').toBe(!isCommand(command));
@@ -122,15 +132,15 @@ describe('invalid commands in the log', () => {
   });
 
   it.each([
-    ['nothing', ''],
+    ['an empty command', ''],
     ['a get', '12030a0161'],
     ['an empty key', '1a020a00'],
     ['no key', '1a0312017a'],
-    ['a set that is cut off', '1a060a016112'],
-    ['a compare-and-set that expects nothing', '2a060a01612a0178'],
+    ['a truncated set', '1a060a016112'],
+    ['a compare-and-set without a condition', '2a060a01612a0178'],
     ['a compare-and-set that expects absent to be false', '2a080a016110002a0178'],
     ['a revision beyond 2^53 - 1', '2a0e0a016120ffffffffffffffff7f2a00'],
-    ['a group, which proto3 has not', '1b0a01611c'],
+    ['a protobuf group field', '1b0a01611c'],
   ])('%s is malformed, and changes nothing', (_, bytes) => {
     const { machine, apply } = newApplier();
     apply([encodeSet('a', '1')]);
@@ -145,7 +155,7 @@ describe('invalid commands in the log', () => {
     expect(linesOf(machine)).toEqual(['62@3=32']);
   });
 
-  it('do not include commands with fields of a later version', () => {
+  it('do not include commands with unknown fields from a newer version', () => {
     const { machine, apply } = newApplier();
     const unknown = Buffer.from('780182010261628d0101020304', 'hex');
     apply([Buffer.concat([unknown, encodeCompareAndSet('a', { absent: true }, '1'), unknown])]);

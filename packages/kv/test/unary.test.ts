@@ -26,7 +26,7 @@ function service(options = {}): {
 const setRequest = kvV1.SetRequest.encode({ key: text('k'), value: text('v') }).finish();
 
 describe('the unary service', () => {
-  it('has the methods of kv.proto but for the stream', () => {
+  it('implements every unary method of kv.proto', () => {
     const { name, methods } = kvUnaryService(new FakeNode());
     expect(name).toBe('kv.v1.KV');
     const proto = readFileSync(new URL('../../../proto/kv/v1/kv.proto', import.meta.url), 'utf8');
@@ -34,7 +34,7 @@ describe('the unary service', () => {
     expect(new Set(Object.keys(methods))).toEqual(new Set(unary));
   });
 
-  it('sets', async () => {
+  it('serves Set', async () => {
     const { node, call } = service();
     node.onPropose = async () => ({ type: 'set', revision: 300 });
     const answer = await call('Set', setRequest);
@@ -42,7 +42,7 @@ describe('the unary service', () => {
     expect(hex(node.proposed[0]!.command)).toBe(hex(encodeSet('k', 'v')));
   });
 
-  it('deletes', async () => {
+  it('serves Delete', async () => {
     const { node, call } = service();
     node.onPropose = async () => ({ type: 'delete', existed: true, revision: 4 });
     const answer = await call('Delete', kvV1.DeleteRequest.encode({ key: text('k') }).finish());
@@ -50,7 +50,7 @@ describe('the unary service', () => {
     expect(hex(node.proposed[0]!.command)).toBe(hex(encodeDelete('k')));
   });
 
-  it('compares and sets', async () => {
+  it('serves CompareAndSet', async () => {
     const { node, call } = service();
     node.onPropose = async () => ({
       type: 'compareAndSet',
@@ -66,7 +66,7 @@ describe('the unary service', () => {
     expect(hex(node.proposed[0]!.command)).toBe(hex(encodeCompareAndSet('k', { revision: 1 }, 'v')));
   });
 
-  it('gets and lists', async () => {
+  it('serves Get and List', async () => {
     const { node, call } = service();
     node.onRead = async () => ({ type: 'get', found: { value: text('v'), revision: 1 } });
     const found = kvV1.GetResponse.decode(await call('Get', kvV1.GetRequest.encode({ key: text('k') }).finish()));
@@ -85,7 +85,7 @@ describe('the unary service', () => {
     expect(status).toMatchObject({ id: '1', role: 'leader', lastIndex: 10, version: '1.2.3' });
   });
 
-  it("passes its deadline and the caller's signal on", async () => {
+  it("passes its timeout and the caller's signal to the node", async () => {
     const { node, call } = service({ defaultTimeoutMs: 321 });
     node.onPropose = async () => ({ type: 'set', revision: 1 });
     node.onRead = async () => ({ type: 'get', found: undefined });
@@ -99,9 +99,9 @@ describe('the unary service', () => {
   it.each([
     new NotLeaderError('2', 'host:2'),
     new OverloadedError('full'),
-    new UnknownOutcomeError('the deadline is over'),
+    new UnknownOutcomeError('deadline exceeded'),
     new NodeStoppedError('stopped', { maybeDone: true }),
-  ])('rejects with the error of the node: %s', async (error) => {
+  ])("rejects with the node's error: %s", async (error) => {
     const { node, call } = service();
     node.onPropose = async () => Promise.reject(error);
     node.onRead = async () => Promise.reject(error);
@@ -109,15 +109,15 @@ describe('the unary service', () => {
     await expect(call('List', new Uint8Array(0))).rejects.toBe(error);
   });
 
-  it('rejects a change with an unknown outcome after an internal error of the server, and logs it', async () => {
+  it('logs an internal error in a write and reports an unknown outcome', async () => {
     const logged: unknown[] = [];
     const { node, call } = service({
       logger: (_: unknown, __: unknown, { error }: { error: unknown }) => logged.push(error),
     });
-    const mistake = new TypeError('a mistake');
-    node.onPropose = async () => Promise.reject(mistake);
+    const bug = new TypeError('a bug');
+    node.onPropose = async () => Promise.reject(bug);
     await expect(call('Set', setRequest)).rejects.toBeInstanceOf(UnknownOutcomeError);
-    expect(logged).toEqual([mistake]);
+    expect(logged).toEqual([bug]);
   });
 
   it.each([

@@ -6,13 +6,13 @@ import { resultCodec } from '../src/state-machine/result-codec.js';
 import { protoRequest } from '@raft/service/internal';
 import type { KvAnswer, KvChange, KvChanges, KvQuery, KvSelection, StoredChange } from '../src/types.js';
 import { Watches } from '../src/server/watches.js';
-import { bare, chunksOf, collect, encodeStep, hex, someKey, someStep, Twin } from './support/machine.js';
+import { hexified, chunksOf, collect, encodeStep, hex, someKey, someStep, ReferenceModel } from './support/machine.js';
 import { ask, FakeNode, settled } from './support/node.js';
 import { watch } from './support/outcome.js';
 
 vi.setConfig({ testTimeout: 30_000 });
 
-/** A node that applies to a machine of its own what the test proposes, and answers from it. */
+/** A fake node backed by a real state machine, which applies the test's commands and serves reads. */
 class LiveNode extends FakeNode {
   readonly machine: KvStateMachine;
   index = 0;
@@ -47,7 +47,10 @@ function lines(changes: readonly KvChange[]): string[] {
   });
 }
 
-/** Runs `cause` after the first turn, and waits until all have ended. A turn as it is counted here may span two of the server's. */
+/**
+ * Waits for all outcomes and returns the most that settled in one event-loop iteration. Runs `cause` after the first
+ * iteration. An iteration as counted here may span two of the server's.
+ */
 async function mostEndsInTurn(outcomes: readonly { settled: boolean }[], cause?: () => unknown): Promise<number> {
   let most = 0;
   for (let turn = 0, ended = 0; ended < outcomes.length; turn++) {
@@ -60,19 +63,19 @@ async function mostEndsInTurn(outcomes: readonly { settled: boolean }[], cause?:
   return most;
 }
 
-describe('the history of the map', () => {
-  it('returns the changes since any retained revision, and reports the first one', () => {
+describe('the change history', () => {
+  it('returns the changes since any retained revision and reports the oldest one', () => {
     const property = fc.property(
       fc.array(someStep(), { maxLength: 60 }),
       fc.integer({ min: 1, max: 20 }),
       fc.option(someKey, { nil: undefined }),
       (steps, maxHistoryChanges, selected) => {
         const node = new LiveNode({ maxHistoryChanges });
-        const twin = new Twin();
+        const model = new ReferenceModel();
         const done: { revision: number; line: string; key: string }[] = [];
         for (const step of steps) {
           node.apply(encodeStep(step));
-          const result = twin.apply(step, node.index);
+          const result = model.apply(step, node.index);
           const isChange = result.type === 'delete' ? result.existed : !('swapped' in result) || result.swapped;
           const value = step.type === 'delete' ? '-' : hex(step.value);
           if (isChange)
@@ -114,7 +117,7 @@ describe('the history of the map', () => {
     expect(changesOf(node.machine, { from: 9000 })).toEqual({ type: 'forgotten', oldest: 9001 });
   });
 
-  it('is returned in parts of a thousand changes and about a mebibyte', () => {
+  it('is returned in batches of at most 1000 changes and about 1 MiB', () => {
     const node = new LiveNode();
     node.apply(...Array.from({ length: 1500 }, (_, n) => encodeSet(`k${n}`, 'v')));
     const first = changesOf(node.machine, { from: 1 }) as KvAnswer & { type: 'changes' };
@@ -126,7 +129,7 @@ describe('the history of the map', () => {
     expect([big.changes.length, big.more]).toEqual([2, true]);
   });
 
-  it('does not survive a snapshot, whose last change may have been a deletion', async () => {
+  it('starts after the last change of a restored snapshot, even if that was a deletion', async () => {
     const node = new LiveNode();
     node.apply(encodeSet('a', '1'), encodeSet('b', '2'), encodeDelete('b'));
     const restored = new KvStateMachine();
@@ -152,16 +155,17 @@ describe('a result retained for a session', () => {
       encodeStep({ type: 'compareAndSet', ...key('c'), expected: { revision: 1 }, value: Buffer.from('2') }),
     ];
     const results = machine.apply(commands.map((command, at) => ({ index: at + 1, term: 1, command })));
-    for (const result of results) expect(bare(resultCodec.decode(resultCodec.encode(result)))).toEqual(bare(result));
+    for (const result of results)
+      expect(hexified(resultCodec.decode(resultCodec.encode(result)))).toEqual(hexified(result));
     expect(new Set(results.map(({ type }) => type)).size).toBe(4);
   });
 });
 
-describe('a watch at a server', () => {
+describe('a server-side watch', () => {
   const wait = (node: LiveNode, select: { key: Uint8Array } | { prefix: Uint8Array }, from: number, waitMs = 20_000) =>
     watch(new Watches(node, 10).next({ select, from, waitMs }, { timeoutMs: 30_000 }));
 
-  it('from revision 0 gets its first revision at once, by a linearizable read', async () => {
+  it('from revision 0 returns its start revision immediately, using a linearizable read', async () => {
     const node = new LiveNode();
     node.apply(encodeSet('k', 'v'));
     const outcome = wait(node, key('k'), 0);
@@ -170,7 +174,7 @@ describe('a watch at a server', () => {
     expect(node.reads[0]!.options).toMatchObject({ level: 'linearizable' });
   });
 
-  it('is answered at once when there are changes, and by this node alone', async () => {
+  it('returns existing changes immediately, using only local reads', async () => {
     const node = new LiveNode();
     node.apply(encodeSet('k', 'v'), encodeSet('other', 'v'));
     const outcome = wait(node, key('k'), 1);
@@ -195,7 +199,7 @@ describe('a watch at a server', () => {
     expect([one.value!.next, all.value!.next, other.settled]).toEqual([5, 5, false]);
   });
 
-  it('that waits long continues after unrelated changes, even if they are no longer retained', async () => {
+  it('survives unrelated changes being evicted while it waits', async () => {
     const node = new LiveNode({ maxHistoryChanges: 5 });
     const watches = new Watches(node, 10);
     const outcome = watch(watches.next({ select: key('k'), from: 1, waitMs: 300 }, {}));
@@ -207,7 +211,7 @@ describe('a watch at a server', () => {
     expect(outcome.value).toMatchObject({ changes: [], next: 21 });
   });
 
-  it('gets an error when its revision is no longer retained: before, while it waits, and after a snapshot was installed', async () => {
+  it('fails if its revision is evicted before or while it waits, or by an installed snapshot', async () => {
     const node = new LiveNode({ maxHistoryChanges: 5 });
     for (let n = 0; n < 20; n++) node.apply(encodeSet('k', 'v'));
     const before = wait(node, key('k'), 3);
@@ -230,7 +234,7 @@ describe('a watch at a server', () => {
     expect(installed.error).toEqual(new HistoryGoneError(31, 41));
   });
 
-  it('ends without changes at its deadline, and at once when it is not to wait', async () => {
+  it('returns no changes at its deadline, or immediately if waitMs is 0', async () => {
     const node = new LiveNode();
     const outcome = wait(node, key('k'), 1, 30);
     await vi.waitFor(() => expect(outcome.settled).toBe(true));
@@ -238,22 +242,22 @@ describe('a watch at a server', () => {
     expect((await new Watches(node, 1).next({ select: undefined, from: 9, waitMs: 0 }, {})).next).toBe(9);
   });
 
-  it('is rejected when too many wait, and frees its place when its client disconnects', async () => {
+  it('is rejected when too many are waiting, and frees its slot when its client disconnects', async () => {
     const node = new LiveNode();
     const watches = new Watches(node, 1);
     const abort = new AbortController();
     const first = watch(watches.next({ select: key('k'), from: 1, waitMs: 20_000 }, { signal: abort.signal }));
     await settled();
-    const question = { select: key('k'), from: 1, waitMs: 10 };
-    const long = { ...question, waitMs: 20_000 };
+    const request = { select: key('k'), from: 1, waitMs: 10 };
+    const long = { ...request, waitMs: 20_000 };
     await expect(watches.next(long, {})).rejects.toMatchObject({ code: 'RAFT_OVERLOADED' });
     abort.abort();
     await settled();
     expect(first.settled).toBe(true);
-    expect((await watches.next(question, {})).changes).toEqual([]);
+    expect((await watches.next(request, {})).changes).toEqual([]);
   });
 
-  it('ends with the error of the node when that stops', async () => {
+  it("fails with the node's error when the node stops", async () => {
     const node = new LiveNode();
     const outcome = wait(node, key('k'), 1);
     await settled();
@@ -264,12 +268,12 @@ describe('a watch at a server', () => {
   });
 
   it.each([{ leaderId: undefined }, { removed: true }])(
-    'is rejected by a lagging node: before, and when it has waited: %o',
-    async (facts) => {
+    'is rejected on arrival and on expiry by a node that receives no changes: %o',
+    async (currentStatus) => {
       const node = new LiveNode();
       const early = wait(node, key('k'), 1, 30);
       await settled();
-      node.facts = { ...node.facts, ...facts };
+      node.currentStatus = { ...node.currentStatus, ...currentStatus };
       await vi.waitFor(() => expect(early.settled).toBe(true));
       const late = wait(node, key('k'), 1);
       await settled();
@@ -277,7 +281,7 @@ describe('a watch at a server', () => {
     },
   );
 
-  it('shares one scan of the history with all others that lag, a part in each turn', async () => {
+  it('shares one incremental scan of the history with all other lagging watches', async () => {
     const node = new LiveNode();
     const count = 20_000;
     node.apply(...Array.from({ length: count }, (_, n) => encodeSet(`${n % 500}/key`, 'v')));
@@ -312,7 +316,7 @@ describe('a watch at a server', () => {
     expect(longestTurn).toBeLessThanOrEqual(count / 2);
   });
 
-  it('sends a few responses in each turn, however many watches wait for the same change', async () => {
+  it('sends only a few responses per event-loop iteration when many watches match the same change', async () => {
     const node = new LiveNode();
     const watches = new Watches(node, 1000);
     let thisTurn = 0;
@@ -330,12 +334,12 @@ describe('a watch at a server', () => {
     node.apply(encodeSet('k', Buffer.alloc(100_000)));
     await Promise.all(waiting);
     clearImmediate(timer);
-    // A mebibyte.
+    // About 1 MiB of responses.
     expect(longestTurn).toBeLessThanOrEqual(11);
   });
 
   it.each<[string, number, string, (node: LiveNode, abort: AbortController) => unknown]>([
-    ['are not to wait', 0, 'done', () => {}],
+    ['have a waitMs of 0', 0, 'done', () => {}],
     ['reach their deadline', 20_000, 'done', () => vi.runAllTimers()],
     ['lose their client', 20_000, 'done', (_, abort) => abort.abort()],
     [
@@ -353,7 +357,7 @@ describe('a watch at a server', () => {
         node.apply();
       },
     ],
-  ])('ends with some hundred others in each turn, when thousands %s', async (_, waitMs, code, cause) => {
+  ])('completes in batches across event-loop iterations when thousands %s', async (_, waitMs, code, cause) => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     onTestFinished(() => void vi.useRealTimers());
     const node = new LiveNode({ maxHistoryChanges: 1 });
@@ -365,7 +369,7 @@ describe('a watch at a server', () => {
     expect(new Set(outcomes.map((outcome) => outcome.code))).toEqual(new Set([code]));
   });
 
-  it('is rejected with some hundred others in each turn, when thousands catch up and find no place', async () => {
+  it('is rejected in batches across event-loop iterations when thousands exceed the limit', async () => {
     const watches = new Watches(new LiveNode(), 1500);
     const abort = new AbortController();
     onTestFinished(() => abort.abort());
@@ -378,10 +382,10 @@ describe('a watch at a server', () => {
     expect(new Set(outcomes.map(({ code }) => code))).toEqual(new Set(['RAFT_OVERLOADED']));
   });
 
-  it('is cancelled with some hundred others in each turn, when a connection with thousands closes', async () => {
+  it('is canceled in batches across event-loop iterations when a connection with thousands closes', async () => {
     const aborts = vi.spyOn(AbortController.prototype, 'abort');
     onTestFinished(() => aborts.mockRestore());
-    // No call waits for so long that it is rejected, even on a machine that stalls.
+    // Freeze the clock, so that no call expires in the queue on a slow machine.
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const handler = kvService(new LiveNode());
@@ -395,7 +399,7 @@ describe('a watch at a server', () => {
     expect(calls.filter(({ ends }) => ends > 0)).toEqual([]);
   });
 
-  it('skips no change that is made while its empty answer waits for a turn', async () => {
+  it('does not skip a change made while its empty response is queued', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     onTestFinished(() => void vi.useRealTimers());
     const node = new LiveNode();
@@ -425,7 +429,7 @@ describe('a watch at a server', () => {
     expect(outcome.value!.next).toBe(2);
   });
 
-  it('gets its answer only when its connection has room, and counts as waiting until then', async () => {
+  it('responds only when its connection has capacity, and counts as waiting until then', async () => {
     const node = new LiveNode();
     node.apply(encodeSet('k', 'v'));
     const watches = new Watches(node, 1);
@@ -443,7 +447,7 @@ describe('a watch at a server', () => {
   it.each([
     ['k', 250],
     ['other', 1000],
-  ])('of k, beside thousands of %s, gets %i changes at a time', async (others, count) => {
+  ])('on k, alongside thousands of watches on %s, gets %i changes per response', async (others, count) => {
     const node = new LiveNode();
     node.apply(...Array.from({ length: 1000 }, () => encodeSet('k', 'v')));
     const watches = new Watches(node, 10_000);
@@ -486,7 +490,7 @@ describe('a watch at a server', () => {
     await fc.assert(property, { numRuns: 200 });
   });
 
-  it('is answered when its change arrives at any moment while the server ends its scan', async () => {
+  it('sees a change that arrives at any point while the server finishes a scan', async () => {
     for (let microtasks = 0; microtasks < 40; microtasks++) {
       const node = new LiveNode();
       const watches = new Watches(node, 10);

@@ -27,10 +27,10 @@ import {
   encodeResult,
 } from '../src/wire/response.js';
 import type { KvAnswer, KvChange, KvItem, KvResult, KvValue } from '../src/types.js';
-import { bare, hex } from './support/machine.js';
+import { hexified, hex } from './support/machine.js';
 import { parseRequest } from './support/wire.js';
 
-// Other work on the machine may slow these down; none of them waits for time.
+// These tests do not sleep, but they can be slow on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
 
 const someBytes = fc.uint8Array({ maxLength: 200 });
@@ -106,7 +106,7 @@ describe('a request', () => {
     { boundedStalenessMs: 1 },
   ])('contains the read level %o', (level) => {
     const bytes = kvV1.GetRequest.encode({ key: Buffer.from('k'), level: readLevelToProto(level) ?? null }).finish();
-    expect(bare(parseGet(bytes))).toEqual(bare({ key: Buffer.from('k'), level }));
+    expect(hexified(parseGet(bytes))).toEqual(hexified({ key: Buffer.from('k'), level }));
   });
 
   it.each([{ atLeast: -1 }, { atLeast: 0.5 }, { boundedStalenessMs: 0 }, { boundedStalenessMs: Number.NaN }])(
@@ -116,26 +116,26 @@ describe('a request', () => {
     },
   );
 
-  it('is decoded as the generated code encoded it, whatever the order of its fields', () => {
+  it('from the generated encoder is decoded in any field order', () => {
     const property = fc.property(bodies, timeoutMs, fc.boolean(), ({ type, body }, timeout, deadlineLast) => {
       const parts = [kvV1.Request.encode({ timeoutMs: timeout }).finish(), kvV1.Request.encode(body).finish()];
       const bytes = Buffer.concat(deadlineLast ? parts.toReversed() : parts);
       const parsed = parseRequest(bytes);
       expect([parsed.type, parsed.timeoutMs]).toEqual([type, timeout]);
-      // A command keeps its tag, and so is the whole of the other part.
+      // A command includes its tag, so it equals the whole encoded body part.
       if (type === 'get') expect(hex(parseGet(parsed.body).key)).toBe(hex(body.get!.key!));
       else if (type !== 'list') expect(hex(parsed.body)).toBe(hex(parts[1]!));
     });
     fc.assert(property, runs);
   });
 
-  it('never contains a deadline of 0, which would mean the default, nor one beyond the field', () => {
+  it('clamps its timeout to the field range and never sends 0, which means the default', () => {
     const sent = (timeout: number): number =>
       kvV1.Request.decode(protoRequest({ status: {} })({ timeoutMs: timeout })).timeoutMs;
     expect([sent(0.001), sent(-5), sent(99.2), sent(1e12)]).toEqual([1, 1, 100, 0xffff_ffff]);
   });
 
-  it('that is truncated is rejected, and no bytes cause any other error', () => {
+  it('that is truncated or corrupt throws only DecodeError', () => {
     const property = fc.property(bodies, fc.nat(), fc.nat(255), ({ encode }, at, byte) => {
       const bytes = Uint8Array.from(encode({ timeoutMs: 5 }));
       for (let end = 0; end < bytes.length; end += 1 + (bytes.length >> 4))
@@ -204,8 +204,8 @@ describe('a response', () => {
   it('with a result is decoded unchanged, also by the generated code', () => {
     const property = fc.property(results, (result) => {
       const bytes = encodeResult(result);
-      expect(bare(decodeResponse(bytes))).toEqual(bare(result));
-      // What the generated code reads, it writes to the same bytes.
+      expect(hexified(decodeResponse(bytes))).toEqual(hexified(result));
+      // Decoding and re-encoding with the generated code gives the same bytes.
       expect(hex(kvV1.Response.encode(kvV1.Response.decode(bytes)).finish())).toBe(hex(bytes));
       expect(kvV1.Response.decode(bytes)[result.type]).toBeTruthy();
     });
@@ -214,7 +214,7 @@ describe('a response', () => {
 
   it('with any other content is decoded unchanged', () => {
     const property = fc.property(answers, (answer) => {
-      expect(bare(decodeResponse(encodeBody(answerBody(answer))))).toEqual(bare(answer));
+      expect(hexified(decodeResponse(encodeBody(answerBody(answer))))).toEqual(hexified(answer));
     });
     fc.assert(property, runs);
   });
@@ -226,8 +226,8 @@ describe('a response', () => {
       fc.record({ type: fc.constant('delete' as const), key: someBytes, revision }),
     );
     const property = fc.property(fc.array(change, { maxLength: 5 }), index, (changes, next) => {
-      expect(bare(decodeResponse(encodeBody(changesBody({ changes, next }))))).toEqual(
-        bare({ type: 'watch', changes, next }),
+      expect(hexified(decodeResponse(encodeBody(changesBody({ changes, next }))))).toEqual(
+        hexified({ type: 'watch', changes, next }),
       );
     });
     fc.assert(property, runs);
@@ -235,8 +235,8 @@ describe('a response', () => {
 
   it('with a status is decoded unchanged', () => {
     const property = fc.property(statuses, (status) => {
-      expect(bare(decodeResponse(encodeBody({ status: statusToProto(status) })))).toEqual(
-        bare({ type: 'status', status }),
+      expect(hexified(decodeResponse(encodeBody({ status: statusToProto(status) })))).toEqual(
+        hexified({ type: 'status', status }),
       );
     });
     fc.assert(property, runs);
@@ -247,13 +247,13 @@ describe('a response', () => {
     [new NotLeaderError(undefined, undefined), false],
     [new OverloadedError('full'), false],
     [new InvalidArgumentError('the key is empty'), false],
-    [new UnknownOutcomeError('the deadline is over'), true],
+    [new UnknownOutcomeError('deadline exceeded'), true],
     [new NodeStoppedError('stopped'), false],
     [new NodeStoppedError('stopped', { maybeDone: true }), true],
     [new OverloadedError("the leader's disk is full", 'RAFT_STORAGE_FULL'), false],
     [new RaftError('RAFT_STORAGE_IO', 'cannot write'), false],
     [new SessionExpiredError(77), false],
-    [new TransferError('2 did not take it'), false],
+    [new TransferError('node 2 did not become leader'), false],
     [new MembershipError('RAFT_LEARNER_BEHIND', 'node 4 lacks 300 entries'), false],
     [new HistoryGoneError(8, 1000), false],
   ])('with an error is decoded to its class: %s', (error, maybeDone) => {
@@ -261,16 +261,16 @@ describe('a response', () => {
     expect(response).toEqual({ type: 'error', error, maybeDone });
     if (response.type !== 'error') throw new Error('no error');
     expect(response.error).toBeInstanceOf(error.constructor);
-    // Also when a second server passes it on.
+    // The error also survives being relayed by a second server.
     expect(decodeResponse(encodeError(response.error))).toEqual({ type: 'error', error, maybeDone });
   });
 
-  it('with an error without content is still an error', () => {
+  it('with an empty error is still an error', () => {
     const response = decodeResponse(kvV1.Response.encode({ error: {} }).finish());
     expect(response).toMatchObject({ type: 'error', maybeDone: false, error: { code: 'RAFT_CHANNEL_REFUSED' } });
   });
 
-  it('of a later version, with unknown fields, is decoded', () => {
+  it('with unknown fields from a newer version is decoded', () => {
     const unknown = Buffer.from('7a0161', 'hex');
     const set = Buffer.concat([Buffer.from('1a05', 'hex'), Buffer.from('0807', 'hex'), unknown]);
     expect(decodeResponse(set)).toEqual({ type: 'set', revision: 7 });
@@ -278,7 +278,7 @@ describe('a response', () => {
     expect(decodeResponse(get)).toEqual({ type: 'get', found: undefined });
   });
 
-  it('that is truncated or damaged throws only DecodeError', () => {
+  it('that is truncated or corrupt throws only DecodeError', () => {
     const encoded = fc.oneof(
       results.map(encodeResult),
       answers.map((answer) => encodeBody(answerBody(answer))),

@@ -10,15 +10,15 @@ import { listen, request } from './support.js';
 
 let address = '';
 
-/** Counts the stream's calls, and lets the token `secret` read until it is revoked. */
+/** Serves a stream and counts the calls to its source. The token `secret` is valid until it is revoked. */
 async function serve() {
-  const seen = { looks: 0, rests: 0, isRevoked: false, isBroken: false };
+  const seen = { reports: 0, releases: 0, isRevoked: false, isBroken: false };
   const source = {
     status: () => ({ state: 'running', membership: { addresses: {} } }) as NodeStatus,
     hasStopped: () => false,
     notReady: async () => undefined,
     metrics: async () => '',
-    live: { report: () => ({ clusterId: String(++seen.looks), nodes: [] }), release: () => void seen.rests++ },
+    live: { report: () => ({ clusterId: String(++seen.reports), nodes: [] }), release: () => void seen.releases++ },
   };
   const tokens = (token: string) => {
     if (seen.isBroken) throw new Error('the token store is down');
@@ -30,9 +30,9 @@ async function serve() {
 
 const authorization = 'Bearer secret';
 
-it('sends the same events to all who look, at most ten a second, and rests when nobody does', async () => {
+it('sends throttled events to all viewers and is idle without viewers', async () => {
   const { seen, follow } = await serve();
-  expect(seen.looks).toBe(0);
+  expect(seen.reports).toBe(0);
   const [one, other] = [await follow({ authorization }), await follow({ authorization })];
   const start = performance.now();
   const events = [];
@@ -42,12 +42,12 @@ it('sends the same events to all who look, at most ten a second, and rests when 
   }
   expect(events.join('')).toMatch(/^(data: \{"clusterId":"\d+","nodes":\[\]\}\n\n){4}$/);
   expect(performance.now() - start).toBeGreaterThan(200);
-  expect(seen.rests).toBe(0);
+  expect(seen.releases).toBe(0);
   other.destroy();
-  await expect.poll(() => seen.rests).toBe(1);
-  const { looks } = seen;
+  await expect.poll(() => seen.releases).toBe(1);
+  const { reports } = seen;
   await new Promise((resolve) => setTimeout(resolve, 600));
-  expect(seen.looks).toBe(looks);
+  expect(seen.reports).toBe(reports);
 });
 
 it('rejects unauthorized clients, and ends when the token is revoked', async () => {
@@ -55,13 +55,13 @@ it('rejects unauthorized clients, and ends when the token is revoked', async () 
   expect((await follow({})).statusCode).toBe(401);
   expect((await follow({ authorization, origin: 'http://evil.example' })).statusCode).toBe(403);
   expect((await follow({ authorization, host: 'evil.example' })).statusCode).toBe(403);
-  expect(seen.looks).toBe(0);
+  expect(seen.reports).toBe(0);
   const events = await follow({ authorization });
   seen.isRevoked = true;
   expect(await events.toArray()).toHaveLength(1);
 });
 
-/** Writes requests on one connection without waiting for their answers. */
+/** Pipelines requests on one connection without waiting for the responses. */
 function pipeline(count: number, path = '/events'): Socket {
   const socket = connect(Number(address.split(':')[1]), '127.0.0.1').on('error', () => {});
   socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: ${authorization}\r\n\r\n`.repeat(count));
@@ -73,12 +73,12 @@ it('releases all pipelined viewers of a connection that closes', async () => {
   const socket = pipeline(5);
   await once(socket, 'data');
   socket.destroy();
-  await expect.poll(() => seen.rests, { timeout: 5000 }).toBe(1);
+  await expect.poll(() => seen.releases, { timeout: 5000 }).toBe(1);
 });
 
-it('takes no viewer whose connection has closed in the meantime', async () => {
-  let looks = 0;
-  const stream = new LiveStream({ report: () => ({ clusterId: String(++looks), nodes: [] }), release: () => {} });
+it('ignores a viewer whose connection has already closed', async () => {
+  let reports = 0;
+  const stream = new LiveStream({ report: () => ({ clusterId: String(++reports), nodes: [] }), release: () => {} });
   let isAdded = false;
   address = await listen(({ socket }, response) => {
     socket.destroy().once('close', () => {
@@ -88,10 +88,10 @@ it('takes no viewer whose connection has closed in the meantime', async () => {
   });
   pipeline(1);
   await expect.poll(() => isAdded, { timeout: 5000 }).toBe(true);
-  expect(looks).toBe(0);
+  expect(reports).toBe(0);
 });
 
-it('answers 503 beyond 128 viewers, and still answers a probe', async () => {
+it('responds with 503 above 128 viewers and still serves health checks', async () => {
   const { follow } = await serve();
   const viewers: IncomingMessage[] = [];
   while (viewers.length < 130) viewers.push(await follow({ authorization }));

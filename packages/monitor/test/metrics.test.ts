@@ -39,7 +39,7 @@ afterAll(async () => {
   await transport.close();
 });
 
-test('tell what the node did, with one change in 16 timed', () => {
+test("reports the node's activity and times one in 16 proposals", () => {
   const { term, commitIndex } = node.status();
   const lines = text.split('\n');
   expect(lines).toEqual(
@@ -52,13 +52,13 @@ test('tell what the node did, with one change in 16 timed', () => {
   expect(Number(/^raft_apply_seconds_count (\d+)$/m.exec(text)?.[1])).toBeGreaterThan(0);
 });
 
-test('keep the conventions of Prometheus', (context) => {
+test('follows the Prometheus conventions', (context) => {
   const checked = spawnSync('promtool', ['check', 'metrics'], { input: text, encoding: 'utf8' });
   if (checked.error !== undefined) return context.skip('needs promtool (Debian package prometheus)');
   expect([checked.status, checked.stderr]).toEqual([0, '']);
 });
 
-test('forget the round trips of a member that has left', async () => {
+test('drops the round-trip series of a removed member', async () => {
   await using other = await startNode({
     id: '2',
     listen: '2',

@@ -76,7 +76,7 @@ describe.each<[string, MakeTransport]>([
     expect(other(report)).toEqual({
       id: follower.id,
       isSilent: false,
-      unavailable: expect.stringContaining('serves no clients'),
+      unavailable: expect.stringContaining('does not serve clients'),
     });
   });
 });
@@ -99,7 +99,7 @@ it('exports every metric that the shipped alerts and dashboard use', { timeout: 
   await expect.poll(missing, { timeout: 20_000 }).toEqual([]);
 });
 
-it('follows the life of a node, and ends its streams when it stops', async () => {
+it("tracks the node's lifecycle and ends its streams when the node stops", async () => {
   const transport = memoryNetwork().transport({ nodeId: '1' });
   const node = createNode({
     id: '1',

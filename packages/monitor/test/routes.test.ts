@@ -70,20 +70,20 @@ describe('the status server', () => {
     ]);
   });
 
-  it('says null while no leader is known, and that it is not ready', async () => {
+  it('reports a null leader and is not ready while no leader is known', async () => {
     const server = await serve({ ...leading, role: 'follower', leaderId: undefined }, undefined, 'no leader is known');
     expect((await get(server, '/status'))[1]).toMatchObject({ role: 'follower', leaderId: null });
     expect(await get(server, '/healthz')).toEqual([200, { ok: true }]);
     expect(await get(server, '/readyz')).toEqual([503, { ok: false, reason: 'no leader is known' }]);
   });
 
-  it('says that a stopped node is not healthy', async () => {
+  it('reports a stopped node as unhealthy', async () => {
     const server = await serve({ ...leading, state: 'stopped' });
     expect(await get(server, '/healthz')).toEqual([503, { ok: false, reason: 'the node is stopped' }]);
     expect((await get(server, '/readyz'))[0]).toBe(503);
   });
 
-  it('gives Prometheus its text', async () => {
+  it('serves metrics in the Prometheus text format', async () => {
     const response = await fetch(`http://${await serve(leading)}/metrics`);
     expect([response.headers.get('content-type'), await response.text()]).toEqual([
       'text/plain; version=0.0.4; charset=utf-8',
@@ -91,7 +91,7 @@ describe('the status server', () => {
     ]);
   });
 
-  it('knows nothing else', async () => {
+  it('rejects unknown paths and methods', async () => {
     const server = await serve(leading);
     expect((await get(server, '/readyz?x=1', 'HEAD'))[0]).toBe(200);
     expect((await get(server, '/other'))[0]).toBe(404);
@@ -105,41 +105,37 @@ describe('the status server', () => {
   }
 
   it.each<[string, Record<string, string>, RegExp]>([
-    ['by address', { host: '192.0.2.1:80' }, /^200/],
-    ['by IPv6 address', { host: '[::1]:80' }, /^200/],
-    ['by the host in its address', { host: 'a:80' }, /^200/],
-    ['by the host of another member', { host: 'b:80' }, /^403/],
-    ['on this machine', { host: 'localhost:80' }, /^200/],
-    ['by its own name', { host: 'HOST-1:80' }, /^200/],
+    ['an IPv4 host', { host: '192.0.2.1:80' }, /^200/],
+    ['an IPv6 host', { host: '[::1]:80' }, /^200/],
+    ["the node's own host", { host: 'a:80' }, /^200/],
+    ["another member's host", { host: 'b:80' }, /^403/],
+    ['localhost', { host: 'localhost:80' }, /^200/],
+    ['an allowed host name', { host: 'HOST-1:80' }, /^200/],
     [
-      'by a name that leads here',
+      'an unknown host name',
       { host: 'evil.example' },
       /^403 "evil.example" is not a known name of this server: .*--http-hosts$/,
     ],
-    ['by a same-origin page', { host: 'host-1', origin: 'http://host-1', 'sec-fetch-site': 'same-origin' }, /^200/],
-    ['by a page of another origin', { host: 'host-1', origin: 'http://evil.example' }, /^403 pages of other origins/],
-    ['by a page without an origin', { host: 'host-1', origin: 'null' }, /^403 pages of other origins/],
-    [
-      'for a script or a picture of another page',
-      { 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'no-cors' },
-      /^403/,
-    ],
-    ['by somebody who follows a link', { 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'navigate' }, /^200/],
-  ])('is asked %s', async (_, headers, answer) => {
+    ['a same-origin page', { host: 'host-1', origin: 'http://host-1', 'sec-fetch-site': 'same-origin' }, /^200/],
+    ['a cross-origin page', { host: 'host-1', origin: 'http://evil.example' }, /^403 cross-origin requests/],
+    ['a null origin', { host: 'host-1', origin: 'null' }, /^403 cross-origin requests/],
+    ['a cross-site script or image', { 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'no-cors' }, /^403/],
+    ['a cross-site link', { 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'navigate' }, /^200/],
+  ])('applies the host and origin checks to %s', async (_, headers, answer) => {
     expect(await ask({ hosts: ['host-1'] }, headers)).toMatch(answer);
     expect(await ask({ hosts: ['host-1'] }, headers, '/healthz')).toBe('200 fine');
   });
 
-  it('gives the reason of a failed probe to no page of another origin', async () => {
+  it('hides the reason for a failed probe from cross-origin pages', async () => {
     const address = await serve(leading, undefined, 'it has applied 8 of 9 entries');
     const response = await fetch(`http://${address}/readyz`, { headers: { origin: 'http://evil.example' } });
     expect([response.status, await response.json()]).toEqual([503, { ok: false }]);
   });
 
-  it('shows the status to those with a token, where there are some, and its health to everybody', async () => {
+  it('requires a configured token for the status, but not for health checks', async () => {
     const tokens = (token: string) => (token === 'secret' ? { name: 'probe', role: 'read' as const } : undefined);
-    expect(await ask({ tokens }, {})).toMatch(/^401 the status needs a token: send the header/);
-    expect(await ask({ tokens }, { authorization: 'Bearer other' })).toMatch(/^401 the token is unknown here/);
+    expect(await ask({ tokens }, {})).toMatch(/^401 a token is required; send the header/);
+    expect(await ask({ tokens }, { authorization: 'Bearer other' })).toMatch(/^401 unknown token/);
     expect(await ask({ tokens }, { authorization: 'bearer secret' })).toBe('200 fine');
     expect(await ask({ tokens }, {}, '/metrics')).toMatch(/^401/);
     expect(await ask({ tokens }, {}, '/healthz')).toBe('200 fine');

@@ -23,7 +23,7 @@ it('finds the replica of a custom state machine that has diverged', async () => 
   expect([result.ok, statuses(result)]).toEqual([false, ['1 agrees', '2 differs', '3 agrees']]);
 });
 
-/** Serves like a version without checks, which fails a request that it does not know. */
+/** Simulates a server version without checks, which fails the request as unknown. */
 function withoutCheck(node: ServedNode): (call: Call) => void {
   const serve = nodeService(node);
   return (call) => (kvV1.Request.decode(call.payload).check ? call.fail('unknown request type') : serve(call));
@@ -44,7 +44,7 @@ it('finds a server that can run the check, and fails quickly if there is none', 
   });
 });
 
-it('finds that key-value replicas which applied, restarted or installed a snapshot agree under load', async () => {
+it('reports agreement under load between key-value replicas that applied the log, restarted or installed a snapshot', async () => {
   const network = memoryNetwork();
   const storages = { 1: memoryStorage(), 2: memoryStorage(), 3: memoryStorage() };
   const start = async (id: '1' | '2' | '3', stateMachine = new KvStateMachine()) => {

@@ -71,8 +71,8 @@ function counter(codecs: object = {}): StateMachine<number, number, 'total', num
   };
 }
 
-describe('a state machine of functions', () => {
-  it('takes commands, and answers queries at every level', async () => {
+describe('a state machine from defineStateMachine', () => {
+  it('accepts commands and serves queries at every read level', async () => {
     const { reach, leader } = await startCluster(bank);
     const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
     expect(await client.propose(['deposit', 'ada', 5])).toBe(5);
@@ -89,7 +89,7 @@ describe('a state machine of functions', () => {
     expect(await client.read(['balance', 'bob'])).toBeUndefined();
   });
 
-  it('answers a local read without a quorum, but not a linearizable one', async () => {
+  it('serves a local read without a quorum, but not a linearizable one', async () => {
     const { reach, nodes } = await startCluster(bank);
     await nodes[0]!.propose(['deposit', 'ada', 1]);
     await Promise.all(nodes.slice(1).map((node) => node.stop()));
@@ -131,7 +131,7 @@ describe('a state machine of functions', () => {
     expect(await client.read(['balance', 'ada'])).toBe(200);
   });
 
-  it('uses its codec for queries and answers too', async () => {
+  it('uses its codec for queries and their results too', async () => {
     const echo = defineStateMachine({
       initial: {},
       commands: {},
@@ -292,7 +292,7 @@ describe('the service', () => {
     await expect(client.get('k')).rejects.toMatchObject(error);
   });
 
-  it('of the key-value store takes no generic requests, which would bypass its limits', async () => {
+  it('rejects generic requests to the key-value store, which would bypass its limits', async () => {
     const { reach } = await startCluster(() => new KvStateMachine(), { service: kvService });
     const client = closedAfterTest(connect({ ...reach, stateMachine: {} }));
     const error = { code: 'RAFT_INVALID_ARGUMENT', message: expect.stringContaining('use KvClient') };

@@ -10,7 +10,7 @@ import { bank } from './support.js';
 
 const reach = { peers: ['1'], connector: memoryNetwork().connector() };
 
-it('types each call by its function', () => {
+it('infers the type of each call from its function', () => {
   expectTypeOf(async () => {
     await using client = connect({ ...reach, stateMachine: bank });
     expectTypeOf(await client.propose(['deposit', 'ada', 1])).toEqualTypeOf<number>();
@@ -38,7 +38,7 @@ declare class Counter {
   restore(): Promise<void>;
 }
 
-it('takes the types of a handwritten state machine, or of its codecs', () => {
+it('infers the types from a handwritten state machine or its codecs', () => {
   type Expected = Client<number, bigint, 'total', string>;
   type Codecs = Pick<Counter, 'codec' | 'resultCodec' | 'queryCodec' | 'answerCodec'>;
   type Bytes = Uint8Array | undefined;

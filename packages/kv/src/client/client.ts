@@ -13,7 +13,7 @@ import { checkKeyBytes, checkValueBytes, type KvLimitOptions, type KvLimits, res
 import type { CompareAndSetResult, DeleteResult, KvChanges, KvItem, KvPage, KvValue, SetResult } from '../types.js';
 import { BodyTag, compareAndSetRequest, type Expected } from '../wire/command.js';
 import { keyValueRequest } from '../wire/request.js';
-import type { KeyValueAnswer } from '../wire/response.js';
+import type { KeyValueResponse } from '../wire/response.js';
 import { kvProtocol } from './protocol.js';
 import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './watch.js';
 
@@ -31,7 +31,7 @@ export interface ListOptions extends ReadOptions {
  * Strings are encoded as UTF-8. See {@link ClusterClient} for retries, sessions and errors.
  */
 export class KvClient extends ClusterClient {
-  readonly #dispatcher: Dispatcher<KeyValueAnswer>;
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #limits: KvLimits;
 
   /** Connects lazily on the first call. Throws `RAFT_INVALID_ARGUMENT` for invalid options. */

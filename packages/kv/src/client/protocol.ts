@@ -1,8 +1,8 @@
 import type { Protocol } from '@raft/service/internal';
-import { decodeResponse, type KeyValueAnswer } from '../wire/response.js';
+import { decodeResponse, type KeyValueResponse } from '../wire/response.js';
 
 /** Decodes the responses of a key-value server, and reports their revisions together with their keys. */
-export const kvProtocol: Protocol<KeyValueAnswer> = {
+export const kvProtocol: Protocol<KeyValueResponse> = {
   decode: decodeResponse,
   observe(answer, history, epoch, key) {
     switch (answer.type) {

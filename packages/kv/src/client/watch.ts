@@ -10,7 +10,7 @@ import {
 import type { Bytes } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
 import type { KvChange, KvChanges, KvSelection } from '../types.js';
-import type { KeyValueAnswer } from '../wire/response.js';
+import type { KeyValueResponse } from '../wire/response.js';
 
 /** Selects one key, or all keys with a prefix; an empty prefix selects every key. Strings are taken as UTF-8. */
 export type WatchSelection = { readonly key: Bytes } | { readonly prefix: Bytes };
@@ -35,7 +35,7 @@ export interface KvWatch extends AsyncIterable<KvChange> {
 const waitMs = 10_000;
 
 export class Watch implements KvWatch {
-  readonly #dispatcher: Dispatcher<KeyValueAnswer>;
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
   readonly #select: KvSelection;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
@@ -43,7 +43,7 @@ export class Watch implements KvWatch {
   /** The history that `#next` belongs to; undefined until the watch has a revision. */
   #epoch: number | undefined;
 
-  constructor(dispatcher: Dispatcher<KeyValueAnswer>, select: KvSelection, options: WatchOptions) {
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, select: KvSelection, options: WatchOptions) {
     const { from = 0, timeoutMs = 60_000, signal } = options;
     checkTimeout(timeoutMs);
     this.#dispatcher = dispatcher;

@@ -3,10 +3,10 @@ import { toBinary } from '../bytes.js';
 import type { KvSelection, StoredChange } from '../types.js';
 
 /** Soft limit on key and value bytes per response. A revision is never split, so a response may exceed it. */
-const maxAnswerBytes = 1024 * 1024;
+const maxResponseBytes = 1024 * 1024;
 
 /** Change-to-watch comparisons per event-loop iteration: about 1 ms of work. */
-const stepsPerTurn = 10_000;
+const stepsPerIteration = 10_000;
 
 /** A watch that waits for its changes. */
 export interface PendingWatch {
@@ -86,7 +86,7 @@ export class ChangeScan {
     for (const [length, byText] of this.#byPrefix) {
       if (length <= key.length) this.#match(byText.get(key.slice(0, length)), change);
     }
-    if (this.#steps < stepsPerTurn) return true;
+    if (this.#steps < stepsPerIteration) return true;
     this.#steps = 0;
     return false;
   };
@@ -99,7 +99,7 @@ export class ChangeScan {
     for (const watch of watches) {
       if (revision < watch.from) continue;
       const { found, bytes } = watch;
-      const isFull = found.length >= maxChanges || bytes > maxAnswerBytes;
+      const isFull = found.length >= maxChanges || bytes > maxResponseBytes;
       if (isFull && found.at(-1)?.revision !== revision) {
         this.delete(watch);
         this.#finish(watch, revision);

@@ -1,6 +1,6 @@
 import type { Call, CallOptions, LogIndex, ReadLevel } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { readLevelFrom, type RouteOptions, type ServiceContext, Turns, whenRoom } from '@raft/service/internal';
+import { readLevelFrom, type RouteOptions, type ServiceContext, TaskThrottle, whenRoom } from '@raft/service/internal';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
 import { maxPageBytes } from '../state-machine/state-machine.js';
 import type { KvAnswer, KvQuery } from '../types.js';
@@ -9,7 +9,7 @@ import { answerBody, type Body, encodedValueBody } from '../wire/response.js';
 import type { KvNode } from './node.js';
 
 /** Maximum list pages read per event-loop iteration. Each takes a few milliseconds. */
-const pagesPerTurn = 4;
+const pagesPerIteration = 4;
 
 /** Reading copies the value, so larger values are skipped at first and read once the response can be sent. */
 const longValueBytes = 4096;
@@ -19,7 +19,7 @@ export class KvReads {
   readonly #node: KvNode;
   readonly #context: ServiceContext;
   readonly #limits: KvLimits;
-  readonly #pages = new Turns(pagesPerTurn);
+  readonly #pages = new TaskThrottle(pagesPerIteration);
   #lastLong: { readonly value: string; readonly revision: LogIndex; readonly body: Body } | undefined;
 
   constructor(node: KvNode, context: ServiceContext, limits: KvLimits) {

@@ -1,5 +1,5 @@
 import { type Call, type CallOptions, type LogIndex, NotLeaderError, onAbort, OverloadedError } from '@raft/core';
-import { AnswerTurns, nextTurn } from '@raft/service/internal';
+import { ResponseThrottle, nextIteration } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
 import { changeOf } from '../state-machine/history.js';
 import type { KvAnswer, KvChanges, KvSelection } from '../types.js';
@@ -18,18 +18,18 @@ export interface WatchRequest {
 const maxWaitMs = 60_000;
 
 /** Response bytes built per event-loop iteration, and the overhead charged per response and per change. */
-const answerBytesPerTurn = 512 * 1024;
-const answerOverheadBytes = 4096;
+const responseBytesPerIteration = 512 * 1024;
+const responseOverheadBytes = 4096;
 const changeOverheadBytes = 256;
 
 /** Maximum watches ended without changes per event-loop iteration: roughly 10 ms of work, including responses. */
-const endsPerTurn = 512;
+const endsPerIteration = 512;
 
 /**
  * Maximum changes per response, and the approximate total across all watches. When many watches match, each gets a
  * smaller batch.
  */
-const maxAnswerChanges = 1000;
+const maxResponseChanges = 1000;
 const maxFoundChanges = 1_000_000;
 
 interface WatchOptions extends CallOptions {
@@ -62,12 +62,12 @@ export class Watches {
   /** Watches that arrived during the current catch-up scan. They form the next one. */
   #next: ChangeScan = this.#newScan();
   /** The node has applied something that `#caughtUp` may not have seen. */
-  #hasNews = false;
+  #hasNewChanges = false;
   #isReading = false;
   #isListening = false;
-  readonly #answers = new AnswerTurns(answerBytesPerTurn);
+  readonly #answers = new ResponseThrottle(responseBytesPerIteration);
   /** Each ending watch has weight 1. A separate queue keeps them from waiting behind large responses. */
-  readonly #ends = new AnswerTurns(endsPerTurn);
+  readonly #ends = new ResponseThrottle(endsPerIteration);
   /** Number of watches in all scans, plus those with a queued response. */
   #size = 0;
 
@@ -81,7 +81,7 @@ export class Watches {
       (watch, next) => this.#answer(watch as WaitingWatch, next),
       (matched) => {
         const unsent = this.#size - this.#caughtUp.size - this.#catchingUp.size - this.#next.size;
-        return Math.min(maxAnswerChanges, Math.ceil(maxFoundChanges / Math.max(1, matched + unsent)));
+        return Math.min(maxResponseChanges, Math.ceil(maxFoundChanges / Math.max(1, matched + unsent)));
       },
     );
   }
@@ -161,13 +161,13 @@ export class Watches {
   #listen(): void {
     if (this.#isListening) return;
     this.#isListening = true;
-    const onNews = (): void => {
-      this.#hasNews = true;
+    const onChange = (): void => {
+      this.#hasNewChanges = true;
       if (this.#caughtUp.size > 0) this.#read();
     };
-    this.#node.on('applied', onNews);
+    this.#node.on('applied', onChange);
     // An installed snapshot replaces the history.
-    this.#node.on('snapshot', onNews);
+    this.#node.on('snapshot', onChange);
   }
 
   #read(): void {
@@ -182,10 +182,10 @@ export class Watches {
     await Promise.resolve();
     for (;;) {
       let hasMore = false;
-      if (this.#hasNews && this.#caughtUp.size > 0) {
-        this.#hasNews = false;
+      if (this.#hasNewChanges && this.#caughtUp.size > 0) {
+        this.#hasNewChanges = false;
         hasMore = await this.#readPart(this.#caughtUp);
-        this.#hasNews ||= hasMore;
+        this.#hasNewChanges ||= hasMore;
       }
       if (this.#catchingUp.size === 0) {
         this.#catchingUp = this.#next;
@@ -195,13 +195,13 @@ export class Watches {
         if (await this.#readPart(this.#catchingUp)) hasMore = true;
         else this.#joinCaughtUp();
       }
-      const isDone = this.#catchingUp.size + this.#next.size === 0 && !(this.#hasNews && this.#caughtUp.size > 0);
+      const isDone = this.#catchingUp.size + this.#next.size === 0 && !(this.#hasNewChanges && this.#caughtUp.size > 0);
       if (isDone) {
         // Clear the flag synchronously with the check, so a change applied in the next microtask starts a new read.
         this.#isReading = false;
         return;
       }
-      if (hasMore) await nextTurn();
+      if (hasMore) await nextIteration();
     }
   }
 
@@ -274,7 +274,7 @@ export class Watches {
   /** Builds the response only once it can be sent, because it uses far more memory than the matched changes. */
   #answer({ call, found, bytes, timer, resolve }: WaitingWatch, next: LogIndex): void {
     clearTimeout(timer);
-    const weight = answerOverheadBytes + found.length * changeOverheadBytes + bytes;
+    const weight = responseOverheadBytes + found.length * changeOverheadBytes + bytes;
     this.#answers.schedule(call, weight, () => resolve({ changes: found.map(changeOf), next }));
   }
 }

@@ -1,6 +1,6 @@
 import { crc32, type LogIndex, StorageError } from '@raft/core';
 import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
-import { nextTurn } from '@raft/service/internal';
+import { nextIteration } from '@raft/service/internal';
 import type { Tree } from '../types.js';
 
 // A snapshot is a sequence of blocks, independent of how it is split into chunks. Integers are little-endian.
@@ -42,7 +42,7 @@ export async function* writeSnapshot(tree: Tree, latest: LogIndex): AsyncGenerat
     if (at + bytes > block.length) {
       if (at > blockHeaderBytes + 1) {
         yield seal(block, at);
-        await nextTurn();
+        await nextIteration();
       }
       block = newBlock(Kind.records, Math.max(blockBytes, bytes));
       at = blockHeaderBytes + 1;
@@ -97,10 +97,10 @@ export async function readSnapshot(chunks: AsyncIterable<Uint8Array>, take: Take
     reader.push(chunk);
     for (let body = reader.next(); body !== undefined; body = reader.next()) {
       records.read(body);
-      await nextTurn();
+      await nextIteration();
     }
   }
-  if (records.latest === undefined || reader.partialBytes > 0) throw damaged('truncated data');
+  if (records.latest === undefined || reader.partialBytes > 0) throw corrupt('truncated data');
   return records.latest;
 }
 
@@ -125,12 +125,12 @@ class BlockReader {
   next(): Uint8Array | undefined {
     if (this.#bytes < blockHeaderBytes) return undefined;
     const length = readUint32(this.#peek(blockHeaderBytes), 0);
-    if (length === 0 || length > maxBodyBytes) throw damaged(`invalid block length ${length}`);
+    if (length === 0 || length > maxBodyBytes) throw corrupt(`invalid block length ${length}`);
     if (this.#bytes < blockHeaderBytes + length) return undefined;
     const block = this.#peek(blockHeaderBytes + length);
     const body = block.subarray(blockHeaderBytes, blockHeaderBytes + length);
     this.#crc = crc32(body, crc32(block.subarray(0, 4), this.#crc));
-    if (readUint32(block, 4) !== this.#crc) throw damaged('checksum mismatch');
+    if (readUint32(block, 4) !== this.#crc) throw corrupt('checksum mismatch');
     this.#chunks[0] = block.subarray(blockHeaderBytes + length);
     this.#bytes -= blockHeaderBytes + length;
     return body;
@@ -167,32 +167,32 @@ class RecordReader {
   }
 
   read(body: Uint8Array): void {
-    if (this.#latest !== undefined) throw damaged('unexpected data after the end block');
+    if (this.#latest !== undefined) throw corrupt('unexpected data after the end block');
     if (!this.#started) this.#readHeader(body);
     else if (body[0] === Kind.records) this.#readRecords(body);
     else if (body[0] === Kind.end) this.#readEnd(body);
-    else throw damaged(`unknown block kind ${body[0]}`);
+    else throw corrupt(`unknown block kind ${body[0]}`);
   }
 
   #readHeader(body: Uint8Array): void {
     if (body[0] !== Kind.header || body.length !== magic.length + 2 || toBinary(body, 1, body.length - 1) !== magic) {
-      throw damaged('invalid header');
+      throw corrupt('invalid header');
     }
     const found = body.at(-1);
-    if (found !== version) throw damaged(`unsupported format version ${found} (expected ${version})`);
+    if (found !== version) throw corrupt(`unsupported format version ${found} (expected ${version})`);
     this.#started = true;
   }
 
   #readRecords(body: Uint8Array): void {
     let at = 1;
     while (at < body.length) {
-      if (body.length - at < recordHeaderBytes) throw damaged('truncated record');
+      if (body.length - at < recordHeaderBytes) throw corrupt('truncated record');
       const keyStart = at + recordHeaderBytes;
       const valueStart = keyStart + readUint32(body, at);
       const end = valueStart + readUint32(body, at + 4);
-      if (end > body.length) throw damaged('truncated record');
+      if (end > body.length) throw corrupt('truncated record');
       const key = toBinary(body, keyStart, valueStart);
-      if (key <= this.#lastKey) throw damaged('keys are out of order');
+      if (key <= this.#lastKey) throw corrupt('keys are out of order');
       this.#take(key, toBinary(body, valueStart, end), readUint64(body, at + 8));
       this.#lastKey = key;
       this.#count++;
@@ -202,12 +202,12 @@ class RecordReader {
 
   #readEnd(body: Uint8Array): void {
     if (body.length !== 17 || readUint64(body, 1) !== this.#count)
-      throw damaged(`the end block does not match the ${this.#count} records read`);
+      throw corrupt(`the end block does not match the ${this.#count} records read`);
     this.#latest = readUint64(body, 9);
   }
 }
 
-function damaged(what: string): StorageError {
+function corrupt(what: string): StorageError {
   return new StorageError('RAFT_STORAGE_CORRUPT', `cannot read the key-value snapshot: ${what}`);
 }
 

@@ -9,7 +9,7 @@ import {
   writeVarintField,
 } from '@raft/proto/wire';
 import {
-  type ClusterAnswer,
+  type ClusterResponse,
   clusterResponseFrom,
   encodeError as encodeClusterError,
   encodeResponse,
@@ -41,12 +41,12 @@ export type Body = ResponseBody & {
 export type AppliedResult = Exclude<KvResult, { type: 'malformed' }>;
 
 /** A decoded response to a key-value request. */
-export type KeyValueAnswer =
+export type KeyValueResponse =
   | AppliedResult
   | Extract<KvAnswer, { type: 'get' | 'list' }>
   | ({ readonly type: 'watch' } & KvChanges);
 
-export type KvResponse = KeyValueAnswer | ClusterAnswer | ErrorResponse;
+export type KvResponse = KeyValueResponse | ClusterResponse | ErrorResponse;
 
 /** Approximate overhead in bytes of a response or item, excluding keys and values. */
 const smallBytes = 16;

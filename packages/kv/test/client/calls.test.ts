@@ -2,7 +2,7 @@ import { ChannelError, InvalidArgumentError } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import type { KvItem } from '../../src/index.js';
-import { bare } from '../support/machine.js';
+import { hexified } from '../support/machine.js';
 import { leads, type Script } from '../support/servers.js';
 import { world, type World } from '../support/world.js';
 
@@ -14,19 +14,19 @@ function leader(script: Script): World {
   return made;
 }
 
-describe('the calls of the client', () => {
+describe('KvClient methods', () => {
   it('get returns the value, or undefined', async () => {
     const { client } = leader(({ key, answer }) =>
       answer(key === 'here' ? { get: { found: true, value: bytes('v'), revision: 7 } } : { get: {} }),
     );
-    expect(bare(await client.get('here'))).toEqual(bare({ value: bytes('v'), revision: 7 }));
+    expect(hexified(await client.get('here'))).toEqual(hexified({ value: bytes('v'), revision: 7 }));
     expect(await client.get('gone')).toBeUndefined();
-    expect(bare(await client.get(bytes('here')))).toBeDefined();
+    expect(hexified(await client.get(bytes('here')))).toBeDefined();
   });
 
   it('get distinguishes an empty value from a missing one', async () => {
     const { client } = leader(({ answer }) => answer({ get: { found: true, revision: 7 } }));
-    expect(bare(await client.get('k'))).toEqual({ value: '', revision: 7 });
+    expect(hexified(await client.get('k'))).toEqual({ value: '', revision: 7 });
   });
 
   it('set and delete return the revision', async () => {
@@ -35,7 +35,7 @@ describe('the calls of the client', () => {
     );
     expect(await client.set('kä', 'vä')).toEqual({ revision: 2 ** 53 - 1 });
     expect(await client.delete('k')).toEqual({ existed: false, revision: 3 });
-    expect(bare(servers.asked[0]!.request.set)).toMatchObject({ key: '6bc3a4', value: '76c3a4' });
+    expect(hexified(servers.asked[0]!.request.set)).toMatchObject({ key: '6bc3a4', value: '76c3a4' });
   });
 
   it.each<[Parameters<World['client']['compareAndSet']>[1], object]>([
@@ -43,22 +43,22 @@ describe('the calls of the client', () => {
     [{ value: 'old' }, { expectedValue: '6f6c64' }],
     [{ value: '' }, { expectedValue: '' }],
     [{ revision: 0 }, { expectedRevision: 0 }],
-  ])('compareAndSet expects %o', async (expected, fields) => {
+  ])('compareAndSet sends the condition %o', async (expected, fields) => {
     const { servers, client } = leader(leads);
     expect(await client.compareAndSet('k', expected, 'v')).toEqual({ swapped: true, revision: 1 });
-    expect(bare(servers.asked[0]!.request.compareAndSet)).toMatchObject({ key: '6b', value: '76', ...fields });
+    expect(hexified(servers.asked[0]!.request.compareAndSet)).toMatchObject({ key: '6b', value: '76', ...fields });
   });
 
-  it('compareAndSet returns the present value when it fails', async () => {
+  it('compareAndSet returns the current value when it fails', async () => {
     let current: kvV1.GetResponse.$Properties = { found: true, value: bytes('other'), revision: 4 };
     const { client } = leader(({ answer }) => answer({ compareAndSet: { swapped: false, current } }));
     const met = await client.compareAndSet('k', { absent: true }, 'v');
-    expect(bare(met)).toEqual(bare({ swapped: false, current: { value: bytes('other'), revision: 4 } }));
+    expect(hexified(met)).toEqual(hexified({ swapped: false, current: { value: bytes('other'), revision: 4 } }));
     current = {};
     expect(await client.compareAndSet('k', { value: 'x' }, 'v')).toEqual({ swapped: false, current: undefined });
   });
 
-  it('status asks the server of an id or an address, once', async () => {
+  it('status queries a server by id or address without retrying', async () => {
     const { servers, client } = world({ peers: { 1: 'a', 2: 'b' } });
     servers.on('b', leads);
     expect(await client.status('2')).toMatchObject({ id: '1', role: 'leader', leaderId: undefined, peers: [] });
@@ -70,22 +70,22 @@ describe('the calls of the client', () => {
   it.each<[string, (client: World['client']) => Promise<unknown>]>([
     ['an empty key', async (client) => client.get('')],
     ['a long key', async (client) => client.delete('k'.repeat(4097))],
-    ['a long key of few characters', async (client) => client.delete('ä'.repeat(2049))],
+    ['a key that is too long only in UTF-8', async (client) => client.delete('ä'.repeat(2049))],
     ['a large value', async (client) => client.set('k', new Uint8Array(1_048_577))],
     ['a large expected value', async (client) => client.compareAndSet('k', { value: new Uint8Array(1_048_577) }, '')],
     ['a negative revision', async (client) => client.compareAndSet('k', { revision: -1 }, '')],
-    ['half a revision', async (client) => client.compareAndSet('k', { revision: 1.5 }, '')],
+    ['a fractional revision', async (client) => client.compareAndSet('k', { revision: 1.5 }, '')],
     ['a prefix that is too long', async (client) => client.listPage('k'.repeat(4097))],
-    ['a negative number of keys', async (client) => client.listPage('', { limit: -1 })],
-    ['half a key', async (client) => client.list('', { limit: 0.5 }).next()],
-    ['a number of keys that is none', async (client) => client.list('', { limit: Number.NaN }).next()],
+    ['a negative limit', async (client) => client.listPage('', { limit: -1 })],
+    ['a fractional limit', async (client) => client.list('', { limit: 0.5 }).next()],
+    ['a limit of NaN', async (client) => client.list('', { limit: Number.NaN }).next()],
   ])('reject %s before anything is sent', async (_, call) => {
     const { servers, client } = leader(leads);
     await expect(call(client)).rejects.toBeInstanceOf(InvalidArgumentError);
     expect(servers.asked).toEqual([]);
   });
 
-  it('retain no more of a response in memory than they return', async () => {
+  it('do not retain the receive buffer in their results', async () => {
     const frame = new Uint8Array(100_000);
     frame.set([0x12, 5, 0x08, 1, 0x12, 1, 0x78]);
     const { client } = leader(({ raw }) => raw(frame.subarray(0, 7)));
@@ -93,7 +93,7 @@ describe('the calls of the client', () => {
   });
 });
 
-/** A leader that lists so many keys, in pages of ten. */
+/** A leader that lists `count` keys in pages of ten. */
 function listing(count: number): World {
   return leader(({ request, answer }) => {
     const { after, limit } = request.list as kvV1.ListRequest;
@@ -116,7 +116,7 @@ async function keysOf(items: AsyncIterable<KvItem>): Promise<number[]> {
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
 describe('a listing', () => {
-  it.each([0, 1, 9, 10, 11, 35])('of %i keys is returned whole, page by page', async (count) => {
+  it.each([0, 1, 9, 10, 11, 35])('returns all %i keys, page by page', async (count) => {
     const { servers, client } = listing(count);
     expect(await keysOf(client.list(''))).toEqual(numbers(count));
     expect(servers.asked.length).toBe(Math.max(1, Math.ceil(count / 10)));
@@ -128,7 +128,7 @@ describe('a listing', () => {
     [10, 1],
     [25, 3],
     [1000, 4],
-  ])('of %i keys at most requests no more than those', async (limit, requests) => {
+  ])('with a limit of %i requests only the pages it needs', async (limit, requests) => {
     const { servers, client } = listing(35);
     expect(await keysOf(client.list('', { limit }))).toEqual(numbers(Math.min(limit, 35)));
     expect(servers.asked.length).toBe(requests);
@@ -145,7 +145,7 @@ describe('a listing', () => {
     expect(servers.asked.length).toBe(2);
   });
 
-  it('passes prefix and deadline on for each page, and ends with the error of one', async () => {
+  it('sends the prefix and timeout with each page, and stops when a page fails', async () => {
     const { servers, client, clock } = listing(35);
     const abort = new AbortController();
     const items = client.list('p', { timeoutMs: 70, signal: abort.signal });
@@ -158,7 +158,7 @@ describe('a listing', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('ends with an error when a server announces more pages and returns nothing', async () => {
+  it('stops when a server reports more pages but returns no keys', async () => {
     const { servers, client } = leader(({ answer }) => answer({ list: { more: servers.asked.length < 5 } }));
     expect(await keysOf(client.list(''))).toEqual([]);
     expect(servers.asked.length).toBe(1);

@@ -15,21 +15,21 @@ import { type Asked, leads, type Script, silent } from '../support/servers.js';
 import { watch } from '../support/outcome.js';
 import { world } from '../support/world.js';
 
-const says =
+const respondsWith =
   (error: RaftError): Script =>
   (asked) =>
     asked.error(error);
 const follows = (leaderId?: string, leaderAddress?: string): Script =>
-  says(new NotLeaderError(leaderId, leaderAddress));
+  respondsWith(new NotLeaderError(leaderId, leaderAddress));
 
-/** The first answers as scripts say, then the last one for ever. */
-function inTurn(...scripts: [Script, ...Script[]]): Script {
+/** Uses one script per request, in order, and keeps using the last one. */
+function inSequence(...scripts: [Script, ...Script[]]): Script {
   let asked = 0;
   return (request) => scripts[Math.min(asked++, scripts.length - 1)]!(request);
 }
 
-describe('a client finds the leader', () => {
-  it('by the address that a follower returns, and stays with it', async () => {
+describe('leader discovery', () => {
+  it('follows the leader address that a follower returns and keeps using it', async () => {
     const { servers, client } = world();
     servers.on('a', follows('3', 'c'));
     servers.on('c', leads);
@@ -38,7 +38,7 @@ describe('a client finds the leader', () => {
     expect(servers.order).toBe('a c c');
   });
 
-  it('by the id that a follower returns, where only ids are known', async () => {
+  it('follows a leader hint that has only an id', async () => {
     const { servers, client } = world({ peers: { 1: 'a', 2: 'b', 3: 'c' } });
     servers.on('a', follows('3'));
     servers.on('c', leads);
@@ -46,21 +46,21 @@ describe('a client finds the leader', () => {
     expect(servers.order).toBe('a c');
   });
 
-  it('at an address that was not in its configuration', async () => {
+  it('follows a hint to an address that is not in peers', async () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     servers.on('a', follows('9', 'new'));
     servers.on('new', leads);
     const set = watch(client.set('k', 'v'));
     await clock.advance(1000);
     expect(set.code).toBe('done');
-    // It is asked first whether it can be reached at all.
+    // The client first probes the new server to check that it is reachable.
     expect(servers.order).toBe('a new new');
   });
 
-  it('among all servers when the reported leader is unreachable, or does not lead', async () => {
+  it('tries the other servers if the hinted leader is unreachable or is not the leader', async () => {
     for (const [other, order] of [
-      // What the first one has named and is not reached may be reached from there.
-      [silentlyGone, 'a c a b'],
+      // The client goes back to the follower, which may be able to forward to the leader.
+      [unreachable, 'a c a b'],
       [follows(), 'a c b'],
     ] as const) {
       const { servers, client, clock } = world();
@@ -74,7 +74,7 @@ describe('a client finds the leader', () => {
     }
   });
 
-  it('although one follower keeps naming a leader that the client cannot reach', async () => {
+  it('finds the leader even if one follower keeps naming an unreachable address', async () => {
     const { servers, client, clock } = world();
     servers.on('a', follows('2', 'inside:1'));
     servers.on('b', leads);
@@ -84,23 +84,23 @@ describe('a client finds the leader', () => {
     expect(servers.order).toBe('a inside:1 a b');
   });
 
-  it('although two followers name each other as the leader', async () => {
+  it('finds the leader even if two followers name each other', async () => {
     const { servers, client, clock } = world();
     servers.on('a', follows('2', 'b'));
-    servers.on('b', inTurn(follows('1', 'a'), follows('1', 'a'), leads));
+    servers.on('b', inSequence(follows('1', 'a'), follows('1', 'a'), leads));
     const set = watch(client.set('k', 'v'));
     await clock.advance(1000);
     expect(set.code).toBe('done');
     expect(servers.asked.length).toBeLessThanOrEqual(6);
   });
 
-  it('with growing, limited pauses while there is no leader', async () => {
+  it('uses capped exponential backoff while there is no leader', async () => {
     const { servers, client, clock } = world({ backoffMs: { min: 20, max: 200 } });
     for (const address of ['a', 'b', 'c']) servers.on(address, follows());
     const set = watch(client.set('k', 'v', { timeoutMs: 2000 }));
     await clock.advance(3000);
     const times = servers.asked.map(({ atMs }) => atMs);
-    // Each once without a pause; then halves (the least random part) of 20, 40, 80, 160, 200, 200 …
+    // Each server is tried once without delay. Then, with minimal jitter, the delays are half of 20, 40, 80, 160, 200, 200.
     expect(times.slice(0, 9)).toEqual([0, 0, 0, 10, 30, 70, 150, 250, 350]);
     expect(servers.order.slice(0, 11)).toBe('a b c a b c');
     expect(set.code).toBe('RAFT_TIMEOUT');
@@ -111,7 +111,7 @@ describe('a client finds the leader', () => {
   it.each([
     ['is known', follows('2', 'b')],
     ['is not known', follows()],
-  ])('once for many concurrent calls, when its address %s', async (_, script) => {
+  ])('fails over only once for many concurrent calls when the leader address %s', async (_, script) => {
     const { servers, client } = world();
     servers.on('a', script);
     servers.on('b', leads);
@@ -121,7 +121,7 @@ describe('a client finds the leader', () => {
     expect(servers.channels.length).toBe(2);
   });
 
-  it('and opens a new channel to a server whose channel was closed', async () => {
+  it('reconnects to a server after its channel closes', async () => {
     const { servers, client } = world({ peers: ['a'] });
     servers.on('a', leads);
     await client.get('k');
@@ -130,7 +130,7 @@ describe('a client finds the leader', () => {
     expect(servers.channels.length).toBe(2);
   });
 
-  it('and keeps few channels to servers known only from others', async () => {
+  it('limits the number of open channels to hinted servers', async () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     let hints = 0;
     servers.on('a', (asked) => asked.error(new NotLeaderError('9', `hint-${hints++}`)));
@@ -142,21 +142,21 @@ describe('a client finds the leader', () => {
   });
 });
 
-const silentlyGone: Script = ({ fail }) => fail('RAFT_CHANNEL_LOST', 'no');
+const unreachable: Script = ({ fail }) => fail('RAFT_CHANNEL_LOST', 'no');
 
-describe('a change that is certainly not committed', () => {
+describe('a write that was definitely not applied', () => {
   it.each<[string, Script, string]>([
-    ['overloaded', says(new OverloadedError('full')), 'a a'],
-    ['dropped', says(new ProposalDroppedError(3)), 'a a'],
-    ['a channel that is full', ({ fail }) => fail('RAFT_CHANNEL_BUSY', 'no'), 'a a'],
+    ['overloaded', respondsWith(new OverloadedError('full')), 'a a'],
+    ['dropped', respondsWith(new ProposalDroppedError(3)), 'a a'],
+    ['a full channel', ({ fail }) => fail('RAFT_CHANNEL_BUSY', 'no'), 'a a'],
     ['a channel lost before it was sent', ({ fail }) => fail('RAFT_CHANNEL_LOST', 'no'), 'a b'],
     ['refused', ({ fail }) => fail('RAFT_CHANNEL_REFUSED', 'maybe'), 'a b'],
-    ['too late before it was sent', ({ fail }) => fail('RAFT_TIMEOUT', 'no'), 'a b'],
-    ['a node that stopped before', says(new NodeStoppedError('stopped')), 'a b'],
-    ['too late before the log', says(new TimeoutError('no quorum')), 'a b'],
+    ['a timeout before it was sent', ({ fail }) => fail('RAFT_TIMEOUT', 'no'), 'a b'],
+    ['a node that had already stopped', respondsWith(new NodeStoppedError('stopped')), 'a b'],
+    ['a timeout before it was appended', respondsWith(new TimeoutError('no quorum')), 'a b'],
   ])('is retried: %s', async (_, script, order) => {
     const { servers, client, clock } = world();
-    servers.on('a', inTurn(script, leads));
+    servers.on('a', inSequence(script, leads));
     servers.on('b', leads);
     const set = watch(client.set('k', 'v'));
     await clock.advance(1000);
@@ -164,9 +164,9 @@ describe('a change that is certainly not committed', () => {
     expect(servers.order).toBe(order);
   });
 
-  it('because the server is busy is retried there, after a pause, until the deadline', async () => {
+  it('is retried on an overloaded server with backoff until the deadline', async () => {
     const { servers, client, clock } = world();
-    servers.on('a', says(new OverloadedError('full')));
+    servers.on('a', respondsWith(new OverloadedError('full')));
     const set = watch(client.set('k', 'v', { timeoutMs: 500 }));
     await clock.advance(600);
     expect(set.code).toBe('RAFT_TIMEOUT');
@@ -176,12 +176,12 @@ describe('a change that is certainly not committed', () => {
   });
 
   it.each([
-    new InvalidArgumentError('the key has 9 bytes: at most 8 are allowed'),
+    new InvalidArgumentError('the key is too large: 9 bytes (the limit is 8)'),
     new OverloadedError("the leader's disk is full", 'RAFT_STORAGE_FULL'),
     new StorageError('RAFT_STORAGE_IO', 'cannot write'),
-  ])('ends with the error of the server when a retry cannot help: %s', async (error) => {
+  ])("fails with the server's error if a retry cannot help: %s", async (error) => {
     const { servers, client } = world();
-    servers.on('a', says(error));
+    servers.on('a', respondsWith(error));
     const set = watch(client.set('k', 'v'));
     await new Promise(setImmediate);
     expect(set.code).toBe(error.code);
@@ -192,19 +192,19 @@ describe('a change that is certainly not committed', () => {
 
 const garbage: Script = ({ raw }) => raw(Uint8Array.of(0x0a, 0x50, 1));
 
-describe('a change with an unknown outcome', () => {
-  const doubtful: [string, Script][] = [
-    ['the node says so', says(new UnknownOutcomeError('the deadline is over'))],
-    ['a node that stopped meanwhile', says(new NodeStoppedError('stopped', { maybeDone: true }))],
+describe('a write with an unknown outcome', () => {
+  const uncertain: [string, Script][] = [
+    ['the node reports it', respondsWith(new UnknownOutcomeError('deadline exceeded'))],
+    ['the node stopped during the write', respondsWith(new NodeStoppedError('stopped', { maybeDone: true }))],
     ['a channel lost after it was sent', ({ fail }: Asked) => fail('RAFT_CHANNEL_LOST', 'maybe')],
-    ['too late after it was sent', ({ fail }: Asked) => fail('RAFT_TIMEOUT', 'maybe')],
+    ['a timeout after it was sent', ({ fail }: Asked) => fail('RAFT_TIMEOUT', 'maybe')],
     ['aborted after it was sent', ({ fail }: Asked) => fail('RAFT_ABORTED', 'maybe')],
-    ['an answer that cannot be read', garbage],
-    ['an empty answer', ({ raw }: Asked) => raw(new Uint8Array(0))],
-    ['an answer to another question', ({ answer }: Asked) => answer({ get: {} })],
+    ['a malformed response', garbage],
+    ['an empty response', ({ raw }: Asked) => raw(new Uint8Array(0))],
+    ['a response of the wrong type', ({ answer }: Asked) => answer({ get: {} })],
   ];
 
-  it.each(doubtful)('is never retried: %s', async (_, script) => {
+  it.each(uncertain)('is never retried: %s', async (_, script) => {
     for (const change of ['set', 'delete', 'compareAndSet'] as const) {
       const { servers, client, clock } = world();
       for (const address of ['a', 'b', 'c']) servers.on(address, script);
@@ -217,38 +217,38 @@ describe('a change with an unknown outcome', () => {
       await clock.advance(6000);
       expect(outcome.error).toBeInstanceOf(UnknownOutcomeError);
       expect(servers.order).toBe('a');
-      expect(outcome.message.match(/may or may not be done/g)).toHaveLength(1);
+      expect(outcome.message.match(/may or may not have been applied/g)).toHaveLength(1);
     }
   });
 
-  it.each(doubtful.filter(([why]) => !why.startsWith('aborted')))(
-    'is unlike a read, which is retried: %s',
+  it.each(uncertain.filter(([why]) => !why.startsWith('aborted')))(
+    'differs from a read, which is retried: %s',
     async (_, script) => {
       const { servers, client, clock } = world();
-      servers.on('a', inTurn(script));
+      servers.on('a', inSequence(script));
       servers.on('b', leads);
       const get = watch(client.get('k'));
-      if (script === doubtful.at(-1)![1]) servers.on('a', ({ answer }) => answer({ set: { revision: 1 } }));
+      if (script === uncertain.at(-1)![1]) servers.on('a', ({ answer }) => answer({ set: { revision: 1 } }));
       await clock.advance(1000);
       expect(get.value).toEqual({ value: Buffer.alloc(1), revision: 1 });
       expect(servers.order).toBe('a b');
     },
   );
 
-  it('may follow attempts that were certainly not committed', async () => {
+  it('is reported even if earlier attempts were definitely not applied', async () => {
     const { servers, client, clock } = world();
     servers.on('a', follows());
-    servers.on('b', says(new UnknownOutcomeError('the leader is lost')));
+    servers.on('b', respondsWith(new UnknownOutcomeError('the leader is lost')));
     const set = watch(client.set('k', 'v'));
     await clock.advance(1000);
     expect(set.code).toBe('RAFT_UNKNOWN_OUTCOME');
-    expect(set.message).toMatch(/^the leader is lost: the command may/);
+    expect(set.message).toMatch(/^the leader is lost; the command may/);
     expect(servers.order).toBe('a b');
   });
 });
 
 describe('a deadline', () => {
-  it('counts the time that it takes to reach a server which another has named', async () => {
+  it('includes the time to probe a hinted server', async () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     servers.on('a', follows('9', 'new'));
     servers.on('new', (asked) => {
@@ -263,14 +263,14 @@ describe('a deadline', () => {
 
   it('is sent to the server as the remaining time, rounded up', async () => {
     const { servers, client, clock } = world();
-    servers.on('a', inTurn(says(new OverloadedError('full')), leads));
+    servers.on('a', inSequence(respondsWith(new OverloadedError('full')), leads));
     const set = watch(client.set('k', 'v', { timeoutMs: 300.5 }));
     await clock.advance(1000);
     expect(set.code).toBe('done');
     expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([301, 291]);
   });
 
-  it('ends a change without a response with an unknown outcome', async () => {
+  it('fails an unanswered write with an unknown outcome', async () => {
     const { servers, client, clock } = world();
     servers.on('a', silent);
     const set = watch(client.set('k', 'v', { timeoutMs: 300 }));
@@ -280,7 +280,7 @@ describe('a deadline', () => {
     expect(set.code).toBe('RAFT_UNKNOWN_OUTCOME');
   });
 
-  it('leaves a read the time for an attempt at another server', async () => {
+  it('leaves time to retry a read on another server', async () => {
     const { servers, client, clock } = world();
     servers.on('a', silent);
     servers.on('b', leads);
@@ -290,7 +290,7 @@ describe('a deadline', () => {
     expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([1000, 500]);
   });
 
-  it('ends a read without a response, and reports the last error', async () => {
+  it('fails an unanswered read with the last error', async () => {
     const { servers, client, clock } = world();
     for (const address of ['a', 'b', 'c']) servers.on(address, silent);
     const get = watch(client.get('k', { timeoutMs: 1000 }));
@@ -298,11 +298,11 @@ describe('a deadline', () => {
     expect(get.code).toBe('pending');
     await clock.advance(1);
     expect(get.code).toBe('RAFT_TIMEOUT');
-    expect(get.message).toMatch(/not done within 1000 ms: RAFT_TIMEOUT at/);
+    expect(get.message).toMatch(/timed out after 1000 ms: RAFT_TIMEOUT at/);
     expect(clock.timers).toBe(0);
   });
 
-  it('is 5000 ms unless the client or the call has another', async () => {
+  it('defaults to 5000 ms unless the client or the call overrides it', async () => {
     for (const [options, timeoutMs] of [
       [{}, 5000],
       [{ timeoutMs: 77 }, 77],
@@ -333,7 +333,7 @@ describe('an abort', () => {
     expect(servers.channels).toEqual([]);
   });
 
-  it('after a change was sent leaves its outcome unknown, but not that of a read', async () => {
+  it("after sending leaves a write's outcome unknown, but simply aborts a read", async () => {
     const { servers, client, clock } = world();
     servers.on('a', silent);
     const abort = new AbortController();
@@ -346,7 +346,7 @@ describe('an abort', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('before a change was sent means that it is not committed', async () => {
+  it('before a write is sent guarantees that it is not applied', async () => {
     const { client, servers } = world();
     servers.on('a', silent);
     const abort = new AbortController();
@@ -357,9 +357,9 @@ describe('an abort', () => {
     expect(servers.asked).toEqual([]);
   });
 
-  it('ends a pause at once', async () => {
+  it('interrupts a backoff delay immediately', async () => {
     const { servers, client, clock } = world({ backoffMs: { min: 1000, max: 1000 } });
-    servers.on('a', says(new OverloadedError('full')));
+    servers.on('a', respondsWith(new OverloadedError('full')));
     const abort = new AbortController();
     const set = watch(client.set('k', 'v', abort));
     await clock.settle();
@@ -370,7 +370,7 @@ describe('an abort', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('at the same moment as a failure starts no pause', async () => {
+  it('that coincides with a failure starts no backoff delay', async () => {
     const { servers, client, clock } = world({ peers: ['a'], backoffMs: { min: 1000, max: 1000 } });
     const abort = new AbortController();
     servers.on('a', (asked) => {
@@ -385,7 +385,7 @@ describe('an abort', () => {
 });
 
 describe('a client that cannot reach the leader', () => {
-  const handsOn: Script = (asked) => {
+  const forwards: Script = (asked) => {
     if (asked.request.status) {
       asked.answer({
         status: { id: '1', role: 'follower', leaderId: '2', membership: { addresses: { 2: 'inside:2' } } },
@@ -394,12 +394,12 @@ describe('a client that cannot reach the leader', () => {
     else asked.error(new NotLeaderError('2', 'inside:2'));
   };
 
-  it('detects this within a second, and then has a follower forward all its requests', async () => {
+  it('detects this within a second and then sends all requests through a follower', async () => {
     const { servers, client, clock } = world({ peers: ['a'] });
-    servers.on('a', handsOn);
+    servers.on('a', forwards);
     servers.on('inside:2', silent);
     const set = watch(client.set('k', 'v'));
-    // With the pauses between the attempts.
+    // One second, plus the backoff between attempts.
     await clock.advance(1100);
     expect(set.code).toBe('done');
     for (let i = 0; i < 10; i++) await client.set('k', 'v');
@@ -409,7 +409,7 @@ describe('a client that cannot reach the leader', () => {
 
   it('connects to the leader once it is reachable, without delaying a call', async () => {
     const { servers, client, clock } = world({ peers: ['a'] });
-    servers.on('a', handsOn);
+    servers.on('a', forwards);
     const first = watch(client.set('k', 'v'));
     await clock.advance(100);
     expect(first.code).toBe('done');

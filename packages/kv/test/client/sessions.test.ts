@@ -15,7 +15,7 @@ import { world, type World } from '../support/world.js';
 
 const inSessions = (options: Parameters<typeof world>[0] = {}): World => world({ sessions: true, ...options });
 
-/** Opens sessions 100, 200, …, and does with everything else what `script` says. */
+/** Opens sessions with ids 100, 200 and so on, and passes non-session requests to `script`. */
 function opens(script: Script): Script {
   let opened = 0;
   return (asked) => {
@@ -26,34 +26,34 @@ function opens(script: Script): Script {
   };
 }
 
-function inTurn(...scripts: [Script, ...Script[]]): Script {
+function inSequence(...scripts: [Script, ...Script[]]): Script {
   let asked = 0;
   return (request) => scripts[Math.min(asked++, scripts.length - 1)]!(request);
 }
 
-const says =
+const respondsWith =
   (error: RaftError): Script =>
   ({ error: answer }) =>
     answer(error);
 
-/** Session, sequence and what is acknowledged of each change that was sent. */
-const places = ({ servers }: World): string[] =>
+/** Returns `session/sequence/firstUnacknowledged` for each write that was sent. */
+const positions = ({ servers }: World): string[] =>
   servers.asked.flatMap(({ request: { session } }) =>
     session ? [`${session.id}/${session.sequence}/${session.firstUnacknowledged}`] : [],
   );
 
-describe('changes in a session', () => {
-  it('share one session, opened with the first of them, and number their commands', async () => {
+describe('writes in a session', () => {
+  it('share one session, opened by the first write, and get consecutive sequence numbers', async () => {
     const made = inSessions();
     made.servers.on('a', opens(leads));
     await Promise.all([made.client.set('k', 'v'), made.client.delete('k')]);
     await made.client.compareAndSet('k', { absent: true }, 'v');
-    expect(places(made)).toEqual(['100/1/1', '100/2/1', '100/3/3']);
+    expect(positions(made)).toEqual(['100/1/1', '100/2/1', '100/3/3']);
     expect(made.servers.asked.filter(({ request }) => request.openSession).length).toBe(1);
     expect(made.client.sessionId).toBe(100);
   });
 
-  it('are the only calls that open one: reads need none', async () => {
+  it('are the only calls that open a session', async () => {
     const made = inSessions();
     made.servers.on('a', opens(leads));
     await made.client.get('k');
@@ -62,22 +62,22 @@ describe('changes in a session', () => {
   });
 
   it.each<[string, Script]>([
-    ['the node does not know', says(new UnknownOutcomeError('the leader is lost'))],
+    ['the node reports an unknown outcome', respondsWith(new UnknownOutcomeError('the leader is lost'))],
     ['the channel is lost', ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe')],
-    ['the answer is none', ({ raw }) => raw(Uint8Array.of(255))],
+    ['the response is malformed', ({ raw }) => raw(Uint8Array.of(255))],
     ['the server is silent', silent],
   ])('are retried with the same sequence number until the outcome is known: %s', async (_, script) => {
     const made = inSessions();
-    made.servers.on('a', opens(inTurn(script, script, leads)));
+    made.servers.on('a', opens(inSequence(script, script, leads)));
     made.servers.on('b', opens(leads));
     const set = watch(made.client.set('k', 'v', { timeoutMs: 1000 }));
     await made.clock.advance(1000);
     expect(set.value).toEqual({ revision: 1 });
-    expect(places(made)).toEqual(['100/1/1', '100/1/1']);
+    expect(positions(made)).toEqual(['100/1/1', '100/1/1']);
     expect(made.servers.order).toBe('a a b');
   });
 
-  it('end with the response to an attempt that had timed out if it arrives first', async () => {
+  it('accept a late response to a timed-out attempt if it arrives first', async () => {
     const made = inSessions();
     const late: Asked[] = [];
     const holds = opens((asked) => void late.push(asked));
@@ -92,7 +92,7 @@ describe('changes in a session', () => {
     expect(late.length).toBe(2);
   });
 
-  it('whose outcome is unknown and that cannot be retried in time end with UnknownOutcome', async () => {
+  it('fail with UnknownOutcomeError if retries do not resolve the outcome by the deadline', async () => {
     const made = inSessions();
     made.servers.on('a', opens(silent));
     const set = watch(made.client.set('k', 'v', { timeoutMs: 1000 }));
@@ -102,21 +102,21 @@ describe('changes in a session', () => {
     expect(set.error).toBeInstanceOf(UnknownOutcomeError);
   });
 
-  it('end with the reason why no server has opened a session', async () => {
+  it('report why no session could be opened', async () => {
     const made = inSessions();
     for (const address of ['a', 'b', 'c']) made.servers.on(address, ({ fail }) => fail('RAFT_CHANNEL_REFUSED', 'no'));
     const set = watch(made.client.set('k', 'v', { timeoutMs: 1000 }));
     await made.clock.advance(1000);
     expect(set.code).toBe('RAFT_TIMEOUT');
-    expect(set.message).toMatch(/no server has opened a session: RAFT_CHANNEL_REFUSED at [abc]$/);
+    expect(set.message).toMatch(/could not open a session: RAFT_CHANNEL_REFUSED at [abc]$/);
   });
 
   it.each([new StorageError('RAFT_STORAGE_FULL', 'no space is left'), new SessionExpiredError(100)])(
-    'whose outcome is unknown end with UnknownOutcome, whatever ends their retries: %s',
+    'fail with UnknownOutcomeError after an uncertain attempt, whatever the last error is: %s',
     async (error) => {
       const made = inSessions();
-      made.servers.on('a', opens(says(new UnknownOutcomeError('lost'))));
-      made.servers.on('b', opens(says(error)));
+      made.servers.on('a', opens(respondsWith(new UnknownOutcomeError('lost'))));
+      made.servers.on('b', opens(respondsWith(error)));
       const set = watch(made.client.set('k', 'v'));
       await made.clock.advance(1000);
       expect(set.error).toBeInstanceOf(UnknownOutcomeError);
@@ -124,23 +124,23 @@ describe('changes in a session', () => {
     },
   );
 
-  it('that are certainly not committed when their session has expired are made in another', async () => {
+  it('are retried in a new session if theirs expired and they were definitely not applied', async () => {
     const made = inSessions();
-    made.servers.on('a', opens(inTurn(leads, says(new SessionExpiredError(100)), leads)));
+    made.servers.on('a', opens(inSequence(leads, respondsWith(new SessionExpiredError(100)), leads)));
     await made.client.set('k', 'v');
     await made.client.set('k', 'v');
-    expect(places(made)).toEqual(['100/1/1', '100/2/2', '200/1/1']);
+    expect(positions(made)).toEqual(['100/1/1', '100/2/2', '200/1/1']);
     expect(made.client.sessionId).toBe(200);
   });
 
-  it('open a limited number of sessions when each expires', async () => {
+  it('give up if their sessions keep expiring', async () => {
     const made = inSessions();
-    made.servers.on('a', opens(says(new SessionExpiredError(1))));
+    made.servers.on('a', opens(respondsWith(new SessionExpiredError(1))));
     await expect(made.client.set('k', 'v')).rejects.toMatchObject({ code: 'RAFT_SESSION_EXPIRED' });
     expect(made.servers.asked.filter(({ request }) => request.openSession).length).toBe(3);
   });
 
-  it('acknowledge received results, in whatever order they end', async () => {
+  it('acknowledge results correctly when they complete out of order', async () => {
     const made = inSessions();
     const waiting: Asked[] = [];
     made.servers.on(
@@ -157,7 +157,7 @@ describe('changes in a session', () => {
     await made.clock.settle();
     const last = watch(made.client.set('k', 'v'));
     await made.clock.settle();
-    expect(places(made)).toEqual(['100/1/1', '100/2/1', '100/3/1', '100/4/1', '100/5/3']);
+    expect(positions(made)).toEqual(['100/1/1', '100/2/1', '100/3/1', '100/4/1', '100/5/3']);
     for (const asked of waiting) leads(asked);
     await made.clock.settle();
     expect([...calls, next, last].map(({ code }) => code)).toEqual(Array(5).fill('done'));
@@ -174,19 +174,19 @@ describe('changes in a session', () => {
     const rest = Array.from({ length: 3000 }, () => watch(made.client.set('k', 'v')));
     const short = watch(made.client.set('k', 'v', { timeoutMs: 100 }));
     await made.clock.advance(100);
-    expect(places(made).at(-1)).toBe('100/1024/1');
+    expect(positions(made).at(-1)).toBe('100/1024/1');
     expect(rest.filter(({ code }) => code === 'done').length).toBe(1023);
     expect([short.code, short.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('1024 commands')]);
     leads(waiting[0]!);
     await made.clock.settle();
     expect([first, ...rest].every(({ code }) => code === 'done')).toBe(true);
-    const numbers = places(made).map((place) => place.split('/').map(Number) as [number, number, number]);
+    const numbers = positions(made).map((position) => position.split('/').map(Number) as [number, number, number]);
     expect(numbers.every(([, sequence, acknowledged]) => sequence < acknowledged + 1024)).toBe(true);
     expect(made.servers.asked.filter(({ request }) => request.openSession).length).toBe(1);
     made.client.close();
   });
 
-  it('that wait for a place are woken once each and in order, however many they are', async () => {
+  it('that wait for a slot are each woken once, in order', async () => {
     const made = inSessions();
     made.servers.on('a', opens(leads));
     await made.client.set('k', 'v');
@@ -200,7 +200,7 @@ describe('changes in a session', () => {
     made.client.close();
   });
 
-  it('that wait for a place continue in another session when theirs is lost, and end when the client is closed', async () => {
+  it('that wait for a slot move to a new session if theirs expires, and fail when the client closes', async () => {
     const made = inSessions();
     const waiting: Asked[] = [];
     made.servers.on(
@@ -212,15 +212,16 @@ describe('changes in a session', () => {
     expect(waiting.length).toBe(1024);
     waiting[0]!.error(new SessionExpiredError(100));
     await made.clock.settle();
-    expect(places(made).filter((place) => place.startsWith('200/')).length).toBe(7);
+    expect(positions(made).filter((position) => position.startsWith('200/')).length).toBe(7);
     made.client.close();
     await made.clock.settle();
     expect(calls.every(({ settled }) => settled)).toBe(true);
   });
 
-  it('end by their own deadlines while no session can be opened', async () => {
+  it('time out at their own deadlines while no session can be opened', async () => {
     const made = inSessions();
-    for (const address of ['a', 'b', 'c']) made.servers.on(address, says(new NotLeaderError(undefined, undefined)));
+    for (const address of ['a', 'b', 'c'])
+      made.servers.on(address, respondsWith(new NotLeaderError(undefined, undefined)));
     const short = watch(made.client.set('k', 'v', { timeoutMs: 100 }));
     const long = watch(made.client.set('k', 'v', { timeoutMs: 12_000 }));
     const abort = new AbortController();
@@ -235,15 +236,15 @@ describe('changes in a session', () => {
     expect(long.code).toBe('done');
   });
 
-  it('fail with a final error of the server about sessions', async () => {
+  it('fail if opening a session fails with a non-retryable error', async () => {
     const made = inSessions();
-    made.servers.on('a', says(new StorageError('RAFT_STORAGE_FULL', 'no space is left')));
+    made.servers.on('a', respondsWith(new StorageError('RAFT_STORAGE_FULL', 'no space is left')));
     await expect(made.client.set('k', 'v')).rejects.toMatchObject({ code: 'RAFT_STORAGE_FULL' });
   });
 });
 
 describe('a session', () => {
-  it('is kept alive while there are no changes, with no more messages than needed', async () => {
+  it('sends keep-alives only while it is idle', async () => {
     const made = inSessions({ keepAliveMs: 1000 });
     made.servers.on('a', opens(leads));
     const kept = (): number => made.servers.asked.filter(({ request }) => request.keepSession).length;
@@ -260,7 +261,7 @@ describe('a session', () => {
     expect(made.clock.timers).toBe(0);
   });
 
-  it('that has expired is replaced by the next change', async () => {
+  it('is replaced on the next write after it expires', async () => {
     const made = inSessions({ keepAliveMs: 1000 });
     made.servers.on('a', opens(leads));
     await made.client.set('k', 'v');
@@ -272,12 +273,12 @@ describe('a session', () => {
     await made.clock.advance(1000);
     expect(made.client.sessionId).toBeUndefined();
     expect(await made.client.set('k', 'v')).toEqual({ revision: 2 });
-    expect(places(made).at(-1)).toBe('777/1/1');
+    expect(positions(made).at(-1)).toBe('777/1/1');
     made.client.close();
     expect(made.clock.timers).toBe(0);
   });
 
-  it('is closed by a client that is disposed of, within a second', async () => {
+  it('is closed within a second when the client is disposed', async () => {
     const made = inSessions();
     made.servers.on('a', opens(leads));
     await made.client.set('k', 'v');
@@ -296,7 +297,7 @@ describe('a session', () => {
   });
 });
 
-describe('a change for which every server names an unreachable leader', () => {
+describe('a write for which every server names an unreachable leader', () => {
   it('is forwarded by a follower, once each server has been tried', async () => {
     for (const sessions of [true, false]) {
       const made = world({ sessions });
@@ -311,22 +312,25 @@ describe('a change for which every server names an unreachable leader', () => {
   });
 });
 
-/** What a server may do with a change, and whether it does it. */
-const behaviours: Record<string, { readonly does: boolean; readonly script: Script }> = {
-  leads: { does: true, script: leads },
-  'does it and goes silent': { does: true, script: silent },
-  'goes silent': { does: false, script: silent },
-  'does it and is lost': { does: true, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
-  'is lost': { does: false, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
-  'is busy': { does: false, script: says(new OverloadedError('full')) },
-  'does it and does not know': { does: true, script: says(new UnknownOutcomeError('deadline')) },
-  'follows nobody': { does: false, script: says(new NotLeaderError(undefined, undefined)) },
-  'does it and answers rubbish': { does: true, script: ({ raw }) => raw(Uint8Array.of(255)) },
-  'says a new error': { does: false, script: says(new RaftError('RAFT_NEW' as never, 'news')) },
-  'forgets the session': { does: false, script: silent },
+/** The ways that a server can handle a write, and whether each one applies it. */
+const behaviors: Record<string, { readonly applies: boolean; readonly script: Script }> = {
+  leads: { applies: true, script: leads },
+  'applies and goes silent': { applies: true, script: silent },
+  'goes silent': { applies: false, script: silent },
+  'applies and disconnects': { applies: true, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
+  disconnects: { applies: false, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
+  'is busy': { applies: false, script: respondsWith(new OverloadedError('full')) },
+  'applies and reports an unknown outcome': {
+    applies: true,
+    script: respondsWith(new UnknownOutcomeError('deadline')),
+  },
+  'knows no leader': { applies: false, script: respondsWith(new NotLeaderError(undefined, undefined)) },
+  'applies and sends garbage': { applies: true, script: ({ raw }) => raw(Uint8Array.of(255)) },
+  'sends an unknown error': { applies: false, script: respondsWith(new RaftError('RAFT_NEW' as never, 'news')) },
+  'forgets the session': { applies: false, script: silent },
 };
 
-/** A cluster that keeps its word: in a session, a command is done once, and gets the first answer again. */
+/** Simulates a cluster that deduplicates correctly: it applies each command at most once per session. */
 function cluster(made: World, plans: Readonly<Record<string, readonly string[]>>): Map<string, number> {
   const sessions = new Map<number, Set<number> | undefined>();
   const done = new Map<string, number>();
@@ -341,22 +345,22 @@ function cluster(made: World, plans: Readonly<Record<string, readonly string[]>>
       }
       const name = plan[turn++ % plan.length]!;
       const { id, sequence } = request.session as { id: number; sequence: number };
-      // Its id is never given again.
+      // Keep the entry, so that the id is never reused.
       if (name === 'forgets the session') sessions.set(id, undefined);
       const session = sessions.get(id);
       if (session === undefined) return asked.error(new SessionExpiredError(id));
-      const { does, script } = behaviours[name]!;
-      if (does && !session.has(sequence)) done.set(asked.key, (done.get(asked.key) ?? 0) + 1);
-      if (does) session.add(sequence);
+      const { applies, script } = behaviors[name]!;
+      if (applies && !session.has(sequence)) done.set(asked.key, (done.get(asked.key) ?? 0) + 1);
+      if (applies) session.add(sequence);
       script(asked);
     });
   }
   return done;
 }
 
-describe('sessions with any behaviour of the servers', () => {
-  it('every change ends by its deadline with a correct outcome, and is applied at most once', async () => {
-    const names = fc.array(fc.constantFrom(...Object.keys(behaviours)), { minLength: 1, maxLength: 12 });
+describe('sessions with arbitrary server behavior', () => {
+  it('every write settles by its deadline with a correct outcome and is applied at most once', async () => {
+    const names = fc.array(fc.constantFrom(...Object.keys(behaviors)), { minLength: 1, maxLength: 12 });
     const call = fc.record({
       atMs: fc.nat(400),
       timeoutMs: fc.integer({ min: 1, max: 900 }),
@@ -383,11 +387,11 @@ describe('sessions with any behaviour of the servers', () => {
         }
         await clock.advance(2500);
         for (const { key, error, settled, lateMs } of outcomes) {
-          expect(settled, `${key} never ends`).toBe(true);
-          expect(lateMs, `${key} ends late`).toBeLessThan(0.001);
+          expect(settled, `${key} never settled`).toBe(true);
+          expect(lateMs, `${key} missed its deadline`).toBeLessThan(0.001);
           if (error !== undefined) expect(error).toBeInstanceOf(RaftError);
           const times = done.get(key) ?? 0;
-          expect(times, `${key} was done ${times} times`).toBeLessThanOrEqual(1);
+          expect(times, `${key} was applied ${times} times`).toBeLessThanOrEqual(1);
           if (error === undefined) expect(times).toBe(1);
           else if (!(error instanceof UnknownOutcomeError)) expect(times).toBe(0);
         }

@@ -8,8 +8,8 @@ import { world } from '../support/world.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-/** A server with these changes, at revisions from 1 on, all of one key. */
-function remembers(count: number, oldest = 1, pageSize = 3): Script {
+/** A server with `count` changes to one key, starting at revision 1. */
+function withChanges(count: number, oldest = 1, pageSize = 3): Script {
   return ({ request, answer, error }) => {
     const { fromRevision: from } = request.watch as kvV1.WatchRequest;
     if (from === 0) return answer({ watch: { nextRevision: count + 1 } });
@@ -19,7 +19,7 @@ function remembers(count: number, oldest = 1, pageSize = 3): Script {
       value: bytes(`v${from + i}`),
       revision: from + i,
     }));
-    // Where there is nothing it holds the question, for ever.
+    // If there are no changes, the server never responds.
     if (page.length > 0) answer({ watch: { changes: page, nextRevision: from + page.length } });
   };
 }
@@ -32,10 +32,10 @@ async function read(watch: KvWatch, count: number): Promise<number[]> {
 
 const upTo = (count: number, from = 1): number[] => Array.from({ length: count + 1 - from }, (_, i) => from + i);
 
-describe('a watch of the client', () => {
-  it('returns the changes since a revision, one request after another', async () => {
+describe('KvClient.watch', () => {
+  it('yields the changes since a revision across several requests', async () => {
     const { servers, client } = world();
-    servers.on('a', remembers(10));
+    servers.on('a', withChanges(10));
     const watch = client.watch({ prefix: 'p' }, { from: 2 });
     expect(await read(watch, 9)).toEqual(upTo(10, 2));
     expect(servers.asked.map(({ request }) => request.watch?.fromRevision)).toEqual([2, 5, 8]);
@@ -56,9 +56,9 @@ describe('a watch of the client', () => {
     expect(servers.asked.map(({ request }) => request.watch?.fromRevision)).toEqual([0, 42]);
   });
 
-  it('can be resumed where it ended, between any two changes', async () => {
+  it('can be resumed between any two changes', async () => {
     const { servers, client } = world();
-    servers.on('a', remembers(7));
+    servers.on('a', withChanges(7));
     let next = 1;
     const seen: number[] = [];
     while (next <= 7) {
@@ -69,7 +69,7 @@ describe('a watch of the client', () => {
     expect(seen).toEqual(upTo(7));
   });
 
-  it('keeps the changes of one command together', async () => {
+  it('advances next only after the last change of a revision', async () => {
     const { servers, client } = world();
     servers.on('a', ({ answer }) => {
       const changes = [5, 5, 6].map((revision) => ({ key: bytes('k'), value: bytes('v'), revision }));
@@ -81,10 +81,10 @@ describe('a watch of the client', () => {
     expect(nexts).toEqual([5, 6, 7]);
   });
 
-  it('continues at another server, also a follower, without a gap or a duplicate', async () => {
+  it('fails over to any other server without gaps or duplicates', async () => {
     const { servers, client, clock } = world();
     let answered = 0;
-    const whole = remembers(9, 1, 1);
+    const whole = withChanges(9, 1, 1);
     const shaky: Script = (asked) =>
       ++answered % 3 === 0
         ? asked.fail('RAFT_CHANNEL_LOST', 'maybe')
@@ -98,28 +98,28 @@ describe('a watch of the client', () => {
     expect(new Set(servers.order.split(' ')).size).toBe(3);
   });
 
-  it('tries other servers when one has too short a history, and continues', async () => {
+  it('tries other servers if one has discarded the changes', async () => {
     const { servers, client } = world();
-    servers.on('a', remembers(9, 6));
+    servers.on('a', withChanges(9, 6));
     servers.on('b', ({ error }) => error(new NotLeaderError(undefined, undefined)));
-    servers.on('c', remembers(9));
+    servers.on('c', withChanges(9));
     expect(await read(client.watch({ key: 'k' }, { from: 1 }), 9)).toEqual(upTo(9));
   });
 
-  it('ends with an error that names the first available revision, when no server has the history', async () => {
+  it('fails with the oldest available revision if no server has the changes', async () => {
     const { servers, client } = world();
-    servers.on('a', remembers(9, 8));
-    servers.on('b', remembers(9, 6));
-    servers.on('c', remembers(9, 7));
+    servers.on('a', withChanges(9, 8));
+    servers.on('b', withChanges(9, 6));
+    servers.on('c', withChanges(9, 7));
     const error: unknown = await read(client.watch({ key: 'k' }, { from: 2 }), 1).catch((e: unknown) => e);
     expect(error).toBeInstanceOf(HistoryGoneError);
     expect(error).toMatchObject({ code: 'RAFT_HISTORY_GONE', oldest: 6 });
     expect((error as Error).message).toContain('revision 2 ');
   });
 
-  it('ends at an abort, and when no server responds for too long', async () => {
+  it('fails when it is aborted or no server responds in time', async () => {
     const { servers, client, clock } = world();
-    servers.on('a', remembers(0));
+    servers.on('a', withChanges(0));
     const abort = new AbortController();
     const aborted = follow(read(client.watch({ key: 'k' }, { signal: abort.signal }), 1));
     const late = follow(read(client.watch({ key: 'k' }, { from: 1, timeoutMs: 3000 }), 1));
@@ -134,14 +134,14 @@ describe('a watch of the client', () => {
 
   it('returns changes that share no memory with the response', async () => {
     const { servers, client } = world();
-    servers.on('a', remembers(1));
+    servers.on('a', withChanges(1));
     const found: KvChange[] = [];
     for await (const change of client.watch({ key: 'k' }, { from: 1 })) if (found.push(change) > 0) break;
     expect(found[0]).toMatchObject({ type: 'put', key: bytes('k'), value: bytes('v1') });
   });
 });
 
-describe('the list of members of a client', () => {
+describe("the client's member list", () => {
   const membership = (index: number, addresses: Record<string, string>): kvV1.Membership.$Properties => ({
     index,
     addresses,
@@ -151,7 +151,7 @@ describe('the list of members of a client', () => {
     ({ request, answer }) =>
       answer(request.status ? { status: { id: '1', membership: members } } : { set: { revision: 1 } });
 
-  it('is updated with calls, so that the client finds the cluster when all its configured servers are gone', async () => {
+  it('is refreshed alongside calls, so the client finds the cluster after all seed servers are gone', async () => {
     const { servers, client, clock } = world({ refreshMs: 1000 });
     servers.on('a', leading(membership(5, { 4: 'd', 5: 'e' })));
     await client.set('k', 'v');
@@ -164,7 +164,7 @@ describe('the list of members of a client', () => {
     expect((await client.status('5')).id).toBe('1');
   });
 
-  it('is requested from time to time, and after another server has responded', async () => {
+  it('is refreshed periodically and after a failover', async () => {
     const { servers, client, clock } = world({ refreshMs: 1000 });
     const asked = (): number => servers.asked.filter(({ request }) => request.status).length;
     servers.on('a', leading(membership(1, { 1: 'a', 2: 'b' })));

@@ -1,12 +1,12 @@
 import type { Clock } from '@raft/core';
 
-/** A clock that stands still until the test moves it. */
+/** A clock that advances only when the test tells it to. */
 export interface VirtualClock extends Clock {
-  /** Lets everything settle that is ready; time stands still. */
+  /** Runs pending callbacks without advancing time. */
   settle(): Promise<void>;
-  /** Moves time on by `ms`, timer by timer, and settles after each. */
+  /** Advances time by `ms`, firing timers in order and settling after each. */
   advance(ms: number): Promise<void>;
-  /** Timers that are set; a client that is idle or closed has none. */
+  /** The number of pending timers. An idle or closed client has none. */
   readonly timers: number;
 }
 

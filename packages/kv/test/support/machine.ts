@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { encodeCompareAndSet, encodeDelete, encodeSet, type Expected, KvStateMachine } from '../../src/index.js';
 import type { KvAnswer, KvQuery, KvResult, KvValue } from '../../src/types.js';
 
-/** What a command says, before it is bytes. */
+/** A command before it is encoded. */
 export type Step =
   | { readonly type: 'set'; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly type: 'delete'; readonly key: Uint8Array }
@@ -20,16 +20,16 @@ export function encodeStep(step: Step): Uint8Array {
   return encodeCompareAndSet(step.key, step.expected, step.value);
 }
 
-/** The naive map: hexadecimal keys, whose order as text is that of the bytes; sorted anew for each question. */
-export class Twin {
+/** A naive reference model of the store. Keys are hex strings, which sort in byte order. */
+export class ReferenceModel {
   readonly #map: Map<string, KvValue>;
 
   constructor(map: ReadonlyMap<string, KvValue> = new Map()) {
     this.#map = new Map(map);
   }
 
-  copy(): Twin {
-    return new Twin(this.#map);
+  copy(): ReferenceModel {
+    return new ReferenceModel(this.#map);
   }
 
   apply(step: Step, index: number): KvResult {
@@ -48,7 +48,7 @@ export class Twin {
     return this.#map.get(hex(key));
   }
 
-  /** `key@revision=value`, in hexadecimal, in order. */
+  /** Returns sorted `key@revision=value` lines, with keys and values in hex. */
   lines(prefix = '', after = ''): string[] {
     return [...this.#map]
       .filter(([key]) => key.startsWith(prefix) && key > after)
@@ -68,15 +68,15 @@ export function hex(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('hex');
 }
 
-/** The same with bytes as text, so that it does not matter of which class they are. */
-export function bare(value: unknown): unknown {
+/** Recursively converts bytes to hex, so that a Buffer and a Uint8Array compare equal. */
+export function hexified(value: unknown): unknown {
   if (value instanceof Uint8Array) return hex(value);
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(bare);
-  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, bare(part)]));
+  if (Array.isArray(value)) return value.map(hexified);
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, hexified(part)]));
 }
 
-/** A state machine that counts the log's indexes. */
+/** Applies commands to a state machine at consecutive log indexes. */
 export class Applier {
   readonly machine = new KvStateMachine();
   index = 0;
@@ -87,7 +87,7 @@ export class Applier {
   }
 }
 
-/** Everything that a machine holds, as the twin's lines. */
+/** Lists a state machine's contents in the format of the reference model's `lines`. */
 export function linesOf(machine: KvStateMachine, prefix: Uint8Array = new Uint8Array(0), limit?: number): string[] {
   const lines: string[] = [];
   let after: Uint8Array | undefined;
@@ -96,8 +96,8 @@ export function linesOf(machine: KvStateMachine, prefix: Uint8Array = new Uint8A
     for (const { key, value, revision } of page.items) lines.push(`${hex(key)}@${revision}=${hex(value)}`);
     if (!page.more) return lines;
     const last = page.items.at(-1)?.key;
-    if (last === undefined) throw new Error('an empty page says that more follows');
-    if (after !== undefined && hex(last) <= hex(after)) throw new Error('a page does not go on');
+    if (last === undefined) throw new Error('an empty page has more set');
+    if (after !== undefined && hex(last) <= hex(after)) throw new Error('the listing did not advance');
     after = last;
   }
 }
@@ -116,14 +116,14 @@ export async function* chunksOf(bytes: Uint8Array, chunkBytes = bytes.length): A
   for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
 }
 
-/** Few keys that collide, share prefixes, and have bytes on both sides of where signed and unsigned, text and bytes differ. */
+/** A small key space with shared prefixes, and with bytes that sort differently if treated as signed or as text. */
 export const someKey: fc.Arbitrary<Uint8Array> = fc
   .array(fc.constantFrom(0x00, 0x01, 0x7f, 0x80, 0xc3, 0xff), { minLength: 1, maxLength: 3 })
   .map((bytes) => Uint8Array.from(bytes));
 
 export const someValue: fc.Arbitrary<Uint8Array> = fc.uint8Array({ maxLength: 4 });
 
-/** Commands whose expectations are met now and then. */
+/** Random commands whose compare-and-set conditions sometimes hold. */
 export function someStep(keys: fc.Arbitrary<Uint8Array> = someKey): fc.Arbitrary<Step> {
   const expected: fc.Arbitrary<Expected> = fc.oneof(
     fc.constant({ absent: true } as const),

@@ -15,17 +15,17 @@ import { kvV1 } from '@raft/proto';
 import type { KvNode } from '../../src/index.js';
 import type { KvAnswer, KvQuery, KvResult } from '../../src/types.js';
 
-/** A node that keeps what it is asked and ends it as the test says. */
+/** A fake node that records its calls and lets the test decide their results. */
 export class FakeNode implements KvNode {
   readonly proposed: { readonly command: Uint8Array; readonly options: ProposeOptions | undefined }[] = [];
   readonly asked: unknown[][] = [];
   readonly reads: { readonly query: KvQuery; readonly options: ReadOptions | undefined }[] = [];
   onPropose: () => Promise<KvResult> = () => new Promise(() => {});
   onRead: () => Promise<KvAnswer> = () => new Promise(() => {});
-  /** Gives what a call besides those two ends in. */
+  /** Provides the result of every call other than `propose` and `read`. */
   onOther: (name: string) => Promise<unknown> = () => new Promise(() => {});
   readonly listeners: { name: string; listener: unknown }[] = [];
-  facts: NodeStatus = {
+  currentStatus: NodeStatus = {
     id: '1',
     clusterId: 'cluster',
     groupId: 'default',
@@ -67,7 +67,7 @@ export class FakeNode implements KvNode {
   }
 
   status(): NodeStatus {
-    return this.facts;
+    return this.currentStatus;
   }
 
   on<Name extends keyof NodeEvents>(name: Name, listener: (event: NodeEvents[Name]) => void): () => void {
@@ -124,11 +124,11 @@ export class FakeNode implements KvNode {
   }
 }
 
-/** A call as a transport makes it, and how it ended. */
+/** A call as a transport would deliver it, with its recorded outcome. */
 export interface Asked extends Call {
   response: kvV1.Response | undefined;
   failure: string | undefined;
-  /** Times that it was ended: more than once is a mistake. */
+  /** How many times the call was completed. More than once is a bug. */
   ends: number;
 }
 
@@ -153,12 +153,12 @@ export function ask(handler: CallHandler, payload: Uint8Array, caller?: Caller):
   return call;
 }
 
-/** A request whose body is the command, as kv.proto promises that it can be. */
+/** Builds a request by appending the command to a header, which kv.proto guarantees is valid. */
 export function requestOf(command: Uint8Array, timeoutMs = 0): Uint8Array {
   return Buffer.concat([kvV1.Request.encode({ timeoutMs }).finish(), command]);
 }
 
-/** Lets everything settle that is ready. */
+/** Waits for one event-loop iteration, so that pending callbacks run. */
 export function settled(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve));
 }

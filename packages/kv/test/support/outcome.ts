@@ -1,11 +1,11 @@
 import { RaftError } from '@raft/core';
 
-/** How a promise stands: looked at without waiting. */
+/** The state of a promise, which can be inspected synchronously. */
 export interface Outcome<T> {
   settled: boolean;
   value: T | undefined;
   error: unknown;
-  /** The error's code; `done` for a value, `pending` before the end. */
+  /** The error code, or `done` if the promise resolved, or `pending` if it has not settled. */
   readonly code: string;
   readonly message: string;
 }

@@ -11,7 +11,7 @@ import { kvV1 } from '@raft/proto';
 import { encodeError } from '../../src/wire/response.js';
 import type { VirtualClock } from './clock.js';
 
-/** A request that has reached a server of the test, or is about to. */
+/** A request received by a fake server. */
 export interface Asked {
   readonly address: Address;
   readonly request: kvV1.Request;
@@ -19,18 +19,18 @@ export interface Asked {
   /** The key of a get, set, delete or compare-and-set. */
   readonly key: string;
   answer(response: kvV1.Response.$Properties): void;
-  /** Answers as the service does when its node ends the request so. */
+  /** Responds as the service does when its node rejects the request with this error. */
   error(error: RaftError): void;
   raw(bytes: Uint8Array): void;
-  /** Ends it as a channel does. */
+  /** Fails the request with a channel error. */
   fail(code: ChannelErrorCode, delivered: 'no' | 'maybe'): void;
 }
 
 export type Script = (asked: Asked) => void;
 
-/** Scripted servers, reached through channels that keep the contract. */
+/** Scripted servers behind channels that follow the `Channel` contract. */
 export class FakeServers implements Connector {
-  /** All requests, in the order of their arrival. */
+  /** All requests, in arrival order. */
   readonly asked: Asked[] = [];
   readonly channels: FakeChannel[] = [];
   readonly #clock: VirtualClock;
@@ -40,7 +40,7 @@ export class FakeServers implements Connector {
     this.#clock = clock;
   }
 
-  /** Where no script is, nobody listens. */
+  /** Sets the script for an address. Addresses without a script are unreachable. */
   on(address: Address, script: Script): void {
     this.#scripts.set(address, script);
   }
@@ -55,7 +55,7 @@ export class FakeServers implements Connector {
     return channel;
   }
 
-  /** The addresses that were asked, in order. */
+  /** The addresses that received requests, in order. */
   get order(): string {
     return this.asked.map(({ address }) => address).join(' ');
   }
@@ -66,7 +66,7 @@ class FakeChannel implements Channel {
   closed = false;
   readonly #clock: VirtualClock;
   readonly #arrive: Script;
-  readonly #underWay = new Set<() => void>();
+  readonly #inFlight = new Set<() => void>();
 
   constructor(address: Address, clock: VirtualClock, arrive: Script) {
     this.address = address;
@@ -74,15 +74,15 @@ class FakeChannel implements Channel {
     this.#arrive = arrive;
   }
 
-  get underWay(): number {
-    return this.#underWay.size;
+  get inFlight(): number {
+    return this.#inFlight.size;
   }
 
   request(payload: Uint8Array, { timeoutMs = 5000, signal, onLateAnswer }: RequestOptions = {}): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       let delivered: 'no' | 'maybe' = 'no';
       const end = (finish: () => void): void => {
-        if (!this.#underWay.delete(onClose)) return;
+        if (!this.#inFlight.delete(onClose)) return;
         timer.cancel();
         signal?.removeEventListener('abort', onAbort);
         finish();
@@ -92,18 +92,18 @@ class FakeChannel implements Channel {
       const onAbort = (): void => fail('RAFT_ABORTED');
       const onClose = (): void => fail('RAFT_CHANNEL_LOST');
       const timer = this.#clock.setTimer(this.#clock.now() + timeoutMs, () => fail('RAFT_TIMEOUT'));
-      this.#underWay.add(onClose);
+      this.#inFlight.add(onClose);
       if (this.closed) return onClose();
       if (signal?.aborted === true) return onAbort();
       signal?.addEventListener('abort', onAbort);
       const request = kvV1.Request.decode(payload);
       const body = request.get ?? request.set ?? request.delete ?? request.compareAndSet;
       const raw = (bytes: Uint8Array): void => {
-        if (this.#underWay.has(onClose)) end(() => resolve(bytes));
+        if (this.#inFlight.has(onClose)) end(() => resolve(bytes));
         else if (!this.closed) onLateAnswer?.(bytes);
       };
       queueMicrotask(() => {
-        if (!this.#underWay.has(onClose)) return;
+        if (!this.#inFlight.has(onClose)) return;
         delivered = 'maybe';
         this.#arrive({
           address: this.address,
@@ -121,11 +121,11 @@ class FakeChannel implements Channel {
 
   close(): void {
     this.closed = true;
-    for (const lose of this.#underWay) lose();
+    for (const lose of this.#inFlight) lose();
   }
 }
 
-/** Answers what a node that leads would, with revision 1. */
+/** Responds as a leader would, always with revision 1. */
 export const leads: Script = ({ request, answer }) => {
   if (request.get) answer({ get: { found: true, value: new Uint8Array(1), revision: 1 } });
   else if (request.set) answer({ set: { revision: 1 } });

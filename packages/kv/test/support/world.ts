@@ -8,7 +8,7 @@ export interface World {
   readonly client: KvClient;
 }
 
-/** A client of the servers a, b and c, whose pauses are as short as they may be, and which sends no request of its own. */
+/** Creates a client for the fake servers a, b and c, with minimal backoff and no background requests. */
 export function world(options: Partial<KvClientOptions> = {}): World {
   const clock = virtualClock();
   const servers = new FakeServers(clock);

@@ -42,7 +42,7 @@ export class ClientCall {
   }
 
   /** Whether the call is safe to retry even if an earlier attempt succeeded. */
-  get mayRepeat(): boolean {
+  get isRetrySafe(): boolean {
     return this.request.kind === 'read' || this.slot !== undefined;
   }
 

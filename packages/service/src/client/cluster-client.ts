@@ -14,7 +14,7 @@ import {
 import type { ServerStatus } from '../status.js';
 import { changeToProto } from '../wire/membership.js';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
-import type { ClusterAnswer } from '../wire/response.js';
+import type { ClusterResponse } from '../wire/response.js';
 import { settingsToProto } from '../wire/settings.js';
 import { runCheck } from './check.js';
 import type { Dispatcher } from './dispatcher.js';
@@ -171,7 +171,7 @@ export class ClusterClient {
     }
   }
 
-  #call<Type extends ClusterAnswer['type']>(
+  #call<Type extends ClusterResponse['type']>(
     kind: 'read' | 'change',
     type: Type,
     encode: EncodeRequest,

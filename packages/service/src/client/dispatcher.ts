@@ -10,7 +10,7 @@ import {
 import { HistoryChangedError } from '../errors.js';
 import { checkTimeout } from '../check-timeout.js';
 import { protoRequest } from '../wire/request.js';
-import type { ClusterAnswer, ErrorResponse } from '../wire/response.js';
+import type { ClusterResponse, ErrorResponse } from '../wire/response.js';
 import { ClientCall } from './call.js';
 import { Discovery, reachTimeoutMs } from './discovery.js';
 import { KnownHistory } from './known-history.js';
@@ -19,7 +19,7 @@ import { Pauses } from './pauses.js';
 import {
   type Answer,
   type AnswerOf,
-  decodeAnswer,
+  decodeServerResponse,
   isError,
   type PreparedRequest,
   type Protocol,
@@ -98,7 +98,7 @@ export class Dispatcher<Own extends Answer> {
    * A call that succeeds on its first attempt awaits only the channel's promise. Each additional promise would add
    * about 10% to the cost of a call.
    */
-  async call<Type extends Own['type'] | ClusterAnswer['type']>(
+  async call<Type extends Own['type'] | ClusterResponse['type']>(
     request: PreparedRequest<Type>,
     { timeoutMs: givenMs, signal }: CallOptions,
     origin: 'user' | 'own' = 'user',
@@ -126,7 +126,7 @@ export class Dispatcher<Own extends Answer> {
         try {
           const attempt = this.#attempt(address, call, leftMs, historyId);
           const answer = await (call.lateAnswer === undefined ? attempt : Promise.race([attempt, call.lateAnswer]));
-          response = 'type' in answer ? answer : decodeAnswer(this.#protocol, answer, address, request);
+          response = 'type' in answer ? answer : decodeServerResponse(this.#protocol, answer, address, request);
         } catch (error) {
           if (!(error instanceof RaftError)) throw error;
           response = { type: 'error', error, maybeDone: false };
@@ -151,7 +151,7 @@ export class Dispatcher<Own extends Answer> {
   }
 
   /** Sends a request to one server, without retries. */
-  async callServer<Type extends Own['type'] | ClusterAnswer['type']>(
+  async callServer<Type extends Own['type'] | ClusterResponse['type']>(
     address: string,
     request: PreparedRequest<Type>,
     options: CallOptions,
@@ -199,7 +199,7 @@ export class Dispatcher<Own extends Answer> {
 
   /** Records the log indexes in the response to a request that was sent in `epoch`. */
   #observe(answer: Answer, { scope }: PreparedRequest, epoch: number): void {
-    const known = answer as ClusterAnswer;
+    const known = answer as ClusterResponse;
     if (known.type === 'members' || known.type === 'changeMembers') this.history.note(epoch, known.membership.index);
     else if (known.type === 'status') this.history.note(epoch, known.status.membership.index);
     else this.#protocol.observe(answer, this.history, epoch, scope);
@@ -270,7 +270,7 @@ export class Dispatcher<Own extends Answer> {
 
   /** Makes one attempt. An idempotent request gets only part of the remaining time, to allow for failover. */
   #attempt(address: string, call: ClientCall, leftMs: number, historyId: number): Promise<Uint8Array> {
-    const timeoutMs = call.mayRepeat ? Math.min(leftMs, Math.max(minAttemptMs, leftMs / 2)) : leftMs;
+    const timeoutMs = call.isRetrySafe ? Math.min(leftMs, Math.max(minAttemptMs, leftMs / 2)) : leftMs;
     const { request, signal, slot } = call;
     if (this.servers.isUntried(address)) {
       return this.#reach(address, Math.min(reachTimeoutMs, timeoutMs), signal).then(() =>
@@ -287,7 +287,8 @@ export class Dispatcher<Own extends Answer> {
       receivingTimeoutMs: leftMs,
       movingTimeoutMs: leftMs + call.overtimeMs,
       signal,
-      onLateAnswer: slot && ((answer) => call.answeredLate(decodeAnswer(this.#protocol, answer, address, request))),
+      onLateAnswer:
+        slot && ((answer) => call.answeredLate(decodeServerResponse(this.#protocol, answer, address, request))),
     });
   }
 
@@ -313,7 +314,7 @@ export class Dispatcher<Own extends Answer> {
       call.failures = 0;
       return undefined;
     }
-    const decision = decideRetry(error, call.isUncertain, call.mayRepeat);
+    const decision = decideRetry(error, call.isUncertain, call.isRetrySafe);
     if (decision.type === 'fail') throw call.finalError(decision.error);
     call.lastError = error;
     if (request.type === 'openSession') this.#sessionError = error.message;
@@ -347,7 +348,7 @@ export class Dispatcher<Own extends Answer> {
     const answer = await this.servers
       .channel(address)
       .request(request.encode({ timeoutMs, historyId }), { timeoutMs, signal });
-    return decodeAnswer(this.#protocol, answer, address, request);
+    return decodeServerResponse(this.#protocol, answer, address, request);
   }
 
   /**

@@ -1,7 +1,7 @@
 import { RaftError } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
-import type { ClusterAnswer, ErrorResponse } from '../wire/response.js';
+import type { ClusterResponse, ErrorResponse } from '../wire/response.js';
 import type { KnownHistory } from './known-history.js';
 
 /** A request that can be sent any number of times. */
@@ -26,16 +26,16 @@ export interface Answer {
   readonly type: string;
 }
 
-export type AnswerOf<Own extends Answer, Type> = Type extends ClusterAnswer['type']
-  ? ClusterAnswer & { readonly type: Type }
+export type AnswerOf<Own extends Answer, Type> = Type extends ClusterResponse['type']
+  ? ClusterResponse & { readonly type: Type }
   : Own & { readonly type: Type };
 
 /** Handles the responses of one kind of service. `Own` are those that it has in addition to the common ones. */
 export interface Protocol<Own extends Answer> {
   /** Throws {@link DecodeError}. */
-  decode(bytes: Uint8Array): Own | ClusterAnswer | ErrorResponse;
+  decode(bytes: Uint8Array): Own | ClusterResponse | ErrorResponse;
   /** Reports the log indexes in a response to {@link KnownHistory.note}. */
-  observe(answer: Own | ClusterAnswer, history: KnownHistory, epoch: number, scope: Uint8Array | undefined): void;
+  observe(answer: Own | ClusterResponse, history: KnownHistory, epoch: number, scope: Uint8Array | undefined): void;
 }
 
 export const statusRequest: PreparedRequest<'status'> = {
@@ -49,7 +49,7 @@ export function isError(response: Answer): response is ErrorResponse {
 }
 
 /** Returns an {@link ErrorResponse} both for the server's own error and for a response that cannot be decoded. */
-export function decodeAnswer(
+export function decodeServerResponse(
   protocol: Protocol<Answer>,
   bytes: Uint8Array,
   address: string,

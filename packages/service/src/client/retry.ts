@@ -9,10 +9,10 @@ export type RetryDecision =
 
 /**
  * Decides whether and where to retry, based on the last error. `isUncertain` means that an earlier attempt may have
- * applied the write. Such a write is retried only if it is idempotent (`mayRepeat`), as it is in a session.
+ * applied the write. Such a write is retried only if it is idempotent (`isRetrySafe`), as it is in a session.
  */
-export function decideRetry(error: RaftError, isUncertain: boolean, mayRepeat: boolean): RetryDecision {
-  if (isUncertain && !mayRepeat) return { type: 'fail', error: unknownOutcome(error) };
+export function decideRetry(error: RaftError, isUncertain: boolean, isRetrySafe: boolean): RetryDecision {
+  if (isUncertain && !isRetrySafe) return { type: 'fail', error: unknownOutcome(error) };
   switch (error.code) {
     case 'RAFT_NOT_LEADER':
       return { type: 'retry', where: 'elsewhere', hint: error as NotLeaderError };

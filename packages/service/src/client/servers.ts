@@ -29,7 +29,7 @@ export class Servers {
   #learnedIndex = 0;
   #target: Address;
   /** The round-robin position. Leader hints do not change it, because a stale hint could trap the client in a loop. */
-  #turn = 0;
+  #position = 0;
   /** The latest leader hint, kept until the client knows whether that leader is reachable. */
   #hintedLeader: { readonly leader: Address; readonly follower: Address } | undefined;
   /** A follower whose leader cannot be reached from here. It forwards the requests that only the leader serves. */
@@ -80,12 +80,12 @@ export class Servers {
     this.#learnedIndex = index;
     const members = Object.values(addresses);
     for (const address of this.#reached) if (!members.includes(address)) this.#reached.delete(address);
-    const current = this.#addresses[this.#turn];
+    const current = this.#addresses[this.#position];
     this.#byId = new Map([...Object.entries(addresses), ...this.#configuredById]);
     this.#addresses = [
       ...new Set([...this.#configured.filter((address) => members.includes(address)), ...members, ...this.#configured]),
     ];
-    this.#turn = Math.max(0, this.#addresses.indexOf(current ?? ''));
+    this.#position = Math.max(0, this.#addresses.indexOf(current ?? ''));
   }
 
   /** The cluster has a new history, whose membership may have a lower index. */
@@ -114,7 +114,7 @@ export class Servers {
     const hinted = this.#relay === address ? undefined : this.#hinted(hint);
     this.#relay = hint === undefined && last?.leader === address ? last.follower : undefined;
     this.#hintedLeader = hinted === undefined || hinted === address ? undefined : { leader: hinted, follower: address };
-    this.#target = this.#relay ?? this.#hintedLeader?.leader ?? this.#nextInTurn(address);
+    this.#target = this.#relay ?? this.#hintedLeader?.leader ?? this.#nextRoundRobin(address);
   }
 
   /** Whether the server is a follower that forwards requests to a leader which cannot be reached from here. */
@@ -156,9 +156,9 @@ export class Servers {
   }
 
   /** Returns the next server in round-robin order, skipping the one that just failed. */
-  #nextInTurn(address: Address): Address {
-    do this.#turn = (this.#turn + 1) % this.#addresses.length;
-    while (this.#addresses[this.#turn] === address && this.#addresses.length > 1);
-    return this.#addresses[this.#turn]!;
+  #nextRoundRobin(address: Address): Address {
+    do this.#position = (this.#turn + 1) % this.#addresses.length;
+    while (this.#addresses[this.#position] === address && this.#addresses.length > 1);
+    return this.#addresses[this.#position]!;
   }
 }

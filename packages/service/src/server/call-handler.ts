@@ -2,7 +2,7 @@ import { type Call, type CallHandler, InvalidArgumentError, OverloadedError, Raf
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { type ParsedRequest, parseRequest } from '../wire/request.js';
 import { encodeError } from '../wire/response.js';
-import { inTurns } from './call-queue.js';
+import { queueCalls } from './call-queue.js';
 import type { ServiceContext } from './context.js';
 import type { Route, Routes } from './route.js';
 
@@ -60,10 +60,10 @@ export function callHandler(
       const mayHaveStarted = route.kind === 'command' || (route.kind === 'change' && !(error instanceof DecodeError));
       respondError(call, mayHaveStarted ? context.changeError(error) : error);
     };
-    const respond = (reply: unknown, hasRoom = false): void => {
+    const respond = (reply: unknown, hasCapacity = false): void => {
       if (isCanceled) return;
       try {
-        const bytes = hasRoom ? 0 : (route.bytesOf?.(reply) ?? 0);
+        const bytes = hasCapacity ? 0 : (route.bytesOf?.(reply) ?? 0);
         if (bytes <= shortResponseBytes) call.respond(route.encode(reply));
         else context.answers.schedule(call, bytes, () => respond(reply, true));
       } catch (error) {
@@ -84,7 +84,7 @@ export function callHandler(
     }
   }
 
-  return inTurns(start, reject);
+  return queueCalls(start, reject);
 }
 
 /**

@@ -1,18 +1,18 @@
 import type { Call, CallHandler } from '@raft/core';
-import { inNextTurn } from '../turn.js';
+import { inNextIteration } from '../event-loop.js';
 
 /** Calls that start in one event-loop iteration: about 10 ms of work, so that heartbeats are not delayed. */
-const callsPerTurn = 1024;
+const callsPerIteration = 1024;
 
 /**
  * The call limit for an iteration that follows rejections. Each iteration reads a limited number of bytes per
  * connection, so shorter iterations drain sockets faster. Excess requests are then rejected promptly instead of waiting
  * in socket buffers.
  */
-const callsPerOverloadedTurn = 256;
+const callsPerOverloadedIteration = 256;
 
 /** Limits on the queue's memory use, shared by all clients. */
-const maxQueuedCalls = 16 * callsPerTurn;
+const maxQueuedCalls = 16 * callsPerIteration;
 const maxQueuedBytes = 64 * 1024 * 1024;
 
 interface Waiting {
@@ -21,29 +21,29 @@ interface Waiting {
 }
 
 /**
- * Starts at most {@link callsPerTurn} calls per event-loop iteration, because one frame may contain thousands. The rest
+ * Starts at most {@link callsPerIteration} calls per event-loop iteration, because one frame may contain thousands. The rest
  * wait in FIFO order and are rejected only if the queue is full. `start` receives the time spent in the queue, so that
  * the node can decide whether to shed the command.
  */
-export function inTurns(start: (call: Call, waitedMs: number) => void, reject: (call: Call) => void): CallHandler {
+export function queueCalls(start: (call: Call, waitedMs: number) => void, reject: (call: Call) => void): CallHandler {
   let started = 0;
   let hasRejected = false;
   let queuedBytes = 0;
   const queue: Waiting[] = [];
-  const turn = (): void => {
+  const drain = (): void => {
     const now = performance.now();
-    const calls = queue.splice(0, hasRejected ? callsPerOverloadedTurn : callsPerTurn);
+    const calls = queue.splice(0, hasRejected ? callsPerOverloadedIteration : callsPerIteration);
     started = calls.length;
     hasRejected = false;
-    if (started > 0) inNextTurn(turn);
+    if (started > 0) inNextIteration(drain);
     for (const { call, since } of calls) {
       queuedBytes -= call.payload.length;
       start(call, now - since);
     }
   };
   return (call) => {
-    if (started === 0) inNextTurn(turn);
-    if (started < callsPerTurn && queue.length === 0) {
+    if (started === 0) inNextIteration(drain);
+    if (started < callsPerIteration && queue.length === 0) {
       started++;
       start(call, 0);
     } else if (queue.length >= maxQueuedCalls || queuedBytes >= maxQueuedBytes) {

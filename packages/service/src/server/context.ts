@@ -17,13 +17,13 @@ import type { ClusterNode } from './node.js';
 import { NodeRole } from './node-role.js';
 import type { ServiceOptions } from './options.js';
 import type { RouteOptions } from './route.js';
-import { AnswerTurns } from './turns.js';
+import { ResponseThrottle } from './throttle.js';
 
 /** The longest timeout that a client can ask for, in milliseconds. */
 const maxTimeoutMs = 600_000;
 
 /** Maximum response bytes encoded per event-loop iteration, across all clients. */
-const answerBytesPerTurn = 256 * 1024;
+const responseBytesPerIteration = 256 * 1024;
 
 /** Before a follower forwards a command, the leader must have responded within this many milliseconds. */
 const leaderContactMs = 100;
@@ -43,7 +43,7 @@ export class ServiceContext {
   readonly access: Access;
   readonly history: HistoryGuard;
   readonly role: NodeRole;
-  readonly answers: AnswerTurns = new AnswerTurns(answerBytesPerTurn);
+  readonly answers: ResponseThrottle = new ResponseThrottle(responseBytesPerIteration);
   readonly #application: Application;
   readonly #defaultTimeoutMs: number;
 

@@ -19,7 +19,7 @@ import { statusFrom } from './status.js';
 export type ResponseBody = kvV1.Response.$Properties;
 
 /** A decoded response to one of the requests that every service supports. */
-export type ClusterAnswer =
+export type ClusterResponse =
   | { readonly type: 'status'; readonly status: ServerStatus }
   | { readonly type: 'openSession'; readonly id: LogIndex }
   | { readonly type: 'keepSession' | 'closeSession' | 'transferLeadership' }
@@ -44,7 +44,7 @@ export function encodeError(error: RaftError): Uint8Array {
 }
 
 /** Throws {@link DecodeError} for a response of any other type. */
-export function clusterResponseFrom(response: ResponseBody): ClusterAnswer | ErrorResponse {
+export function clusterResponseFrom(response: ResponseBody): ClusterResponse | ErrorResponse {
   if (response.error) return { type: 'error', ...errorFrom(response.error) };
   if (response.status) return { type: 'status', status: statusFrom(response.status) };
   if (response.openSession) return { type: 'openSession', id: response.openSession.id ?? 0 };

@@ -1,38 +1,38 @@
 import type { Call } from '@raft/core';
-import { inNextTurn, nextTurn } from '../turn.js';
+import { inNextIteration, nextIteration } from '../event-loop.js';
 
-/** Starts at most `perTurn` tasks per event-loop iteration. The rest wait in FIFO order. */
-export class Turns {
-  readonly #perTurn: number;
+/** Starts at most `perIteration` tasks per event-loop iteration. The rest wait in FIFO order. */
+export class TaskThrottle {
+  readonly #perIteration: number;
   #started = 0;
-  #turn: Promise<void> | undefined;
+  #iteration: Promise<void> | undefined;
 
-  constructor(perTurn: number) {
-    this.#perTurn = perTurn;
+  constructor(perIteration: number) {
+    this.#perIteration = perIteration;
   }
 
   /** Resolves when the task may start. */
   async next(): Promise<void> {
-    while (this.#started >= this.#perTurn) await this.#turn;
+    while (this.#started >= this.#perIteration) await this.#iteration;
     this.#started++;
-    this.#turn ??= nextTurn().then(() => {
-      this.#turn = undefined;
+    this.#iteration ??= nextIteration().then(() => {
+      this.#iteration = undefined;
       this.#started = 0;
     });
   }
 }
 
 /**
- * Spreads response encoding across event-loop iterations. Each iteration encodes up to `bytesPerTurn` bytes, and always
+ * Spreads response encoding across event-loop iterations. Each iteration encodes up to `bytesPerIteration` bytes, and always
  * at least one response. The rest wait in FIFO order.
  */
-export class AnswerTurns {
-  readonly #bytesPerTurn: number;
+export class ResponseThrottle {
+  readonly #bytesPerIteration: number;
   #encodedBytes = 0;
   #waiting: { readonly bytes: number; readonly encode: () => void }[] = [];
 
-  constructor(bytesPerTurn: number) {
-    this.#bytesPerTurn = bytesPerTurn;
+  constructor(bytesPerIteration: number) {
+    this.#bytesPerIteration = bytesPerIteration;
   }
 
   /**
@@ -41,20 +41,21 @@ export class AnswerTurns {
    */
   schedule(call: Call | undefined, bytes: number, encode: () => void): void {
     whenRoom(call, bytes, () => {
-      if (this.#encodedBytes >= this.#bytesPerTurn || this.#waiting.length > 0) this.#waiting.push({ bytes, encode });
+      if (this.#encodedBytes >= this.#bytesPerIteration || this.#waiting.length > 0)
+        this.#waiting.push({ bytes, encode });
       else this.#run(bytes, encode);
     });
   }
 
   #run(bytes: number, encode: () => void): void {
-    if (this.#encodedBytes === 0) inNextTurn(() => this.#nextTurn());
+    if (this.#encodedBytes === 0) inNextIteration(() => this.#nextIteration());
     this.#encodedBytes += Math.max(1, bytes);
     encode();
   }
 
-  #nextTurn(): void {
+  #nextIteration(): void {
     this.#encodedBytes = 0;
-    while (this.#encodedBytes < this.#bytesPerTurn) {
+    while (this.#encodedBytes < this.#bytesPerIteration) {
       const next = this.#waiting.shift();
       if (next === undefined) return;
       this.#run(next.bytes, next.encode);

@@ -14,7 +14,7 @@ import { type Asked, leads, type Script, silent } from '../support/servers.js';
 import { world } from '../support/world.js';
 
 describe('close', () => {
-  it('ends all calls at once: changes that were sent, reads, pauses, and later calls', async () => {
+  it('immediately rejects in-flight writes, reads, calls in backoff and later calls', async () => {
     const { servers, client, clock } = world({ peers: ['a'], backoffMs: { min: 100, max: 100 } });
     servers.on('a', (asked) => (asked.key === 'busy' ? asked.error(new OverloadedError('full')) : undefined));
     const sent = [client.set('k', 'v'), client.delete('k'), client.compareAndSet('k', { absent: true }, 'v')].map(
@@ -36,7 +36,7 @@ describe('close', () => {
     expect(servers.channels[0]!.closed).toBe(true);
   });
 
-  it('has no effect when repeated, and is possible before any call', async () => {
+  it('is idempotent and can be called before any request', async () => {
     const { servers, client } = world();
     client.close();
     client.close();
@@ -45,7 +45,7 @@ describe('close', () => {
   });
 });
 
-describe('many calls at once', () => {
+describe('concurrent calls', () => {
   it('share one channel and each get their own response, in any order', async () => {
     const { servers, client, clock } = world();
     const waiting: Asked[] = [];
@@ -63,7 +63,7 @@ describe('many calls at once', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('are rejected beyond maxInFlight, and accepted again once some have ended', async () => {
+  it('are rejected above maxInFlight and accepted again once some complete', async () => {
     const { servers, client, clock } = world({ maxInFlight: 3 });
     const waiting: Asked[] = [];
     servers.on('a', (asked) => waiting.push(asked));
@@ -87,40 +87,49 @@ describe('options', () => {
   it.each([
     [{ peers: [] }, 'peers is empty'],
     [{ peers: {} }, 'peers is empty'],
-    [{ maxInFlight: 0 }, 'maxInFlight is 0'],
-    [{ backoffMs: { min: 0, max: 1 } }, 'backoffMs is 0 to 1'],
-    [{ backoffMs: { min: 2, max: 1 } }, 'backoffMs is 2 to 1'],
-    [{ maxKeyBytes: 0 }, 'maxKeyBytes is 0'],
+    [{ maxInFlight: 0 }, 'invalid maxInFlight 0'],
+    [{ backoffMs: { min: 0, max: 1 } }, 'invalid backoffMs (min 0, max 1)'],
+    [{ backoffMs: { min: 2, max: 1 } }, 'invalid backoffMs (min 2, max 1)'],
+    [{ maxKeyBytes: 0 }, 'invalid maxKeyBytes 0'],
   ])('with invalid values are rejected: %o', (options, why) => {
     expect(() => world(options)).toThrow(InvalidArgumentError);
     expect(() => world(options)).toThrow(why);
   });
 });
 
-/** What a server may do with a request, and whether it does what it is asked. */
-const behaviours: Record<string, { readonly does: boolean; readonly script: Script }> = {
-  leads: { does: true, script: leads },
-  'does it and goes silent': { does: true, script: silent },
-  'goes silent': { does: false, script: silent },
-  'does it and is lost': { does: true, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
-  'is lost': { does: false, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
-  'was lost before': { does: false, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'no') },
-  'is busy': { does: false, script: ({ fail }) => fail('RAFT_CHANNEL_BUSY', 'no') },
-  refuses: { does: false, script: ({ fail }) => fail('RAFT_CHANNEL_REFUSED', 'maybe') },
-  'does it and does not know': { does: true, script: ({ error }) => error(new UnknownOutcomeError('deadline')) },
-  'does it and stops': { does: true, script: ({ error }) => error(new NodeStoppedError('bye', { maybeDone: true })) },
-  'stopped before': { does: false, script: ({ error }) => error(new NodeStoppedError('bye')) },
-  'is overloaded': { does: false, script: ({ error }) => error(new OverloadedError('full')) },
-  'follows nobody': { does: false, script: ({ error }) => error(new NotLeaderError(undefined, undefined)) },
-  'follows b': { does: false, script: ({ error }) => error(new NotLeaderError('2', 'b')) },
-  'follows a stranger': { does: false, script: ({ error }) => error(new NotLeaderError('9', 'z')) },
-  'does it and answers rubbish': { does: true, script: ({ raw }) => raw(Uint8Array.of(255)) },
-  'says a new error': { does: false, script: ({ error }) => error(new RaftError('RAFT_NEW' as never, 'news')) },
+/** The ways that a server can handle a request, and whether each one applies the write. */
+const behaviors: Record<string, { readonly applies: boolean; readonly script: Script }> = {
+  leads: { applies: true, script: leads },
+  'applies and goes silent': { applies: true, script: silent },
+  'goes silent': { applies: false, script: silent },
+  'applies and disconnects': { applies: true, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
+  disconnects: { applies: false, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe') },
+  'is unreachable': { applies: false, script: ({ fail }) => fail('RAFT_CHANNEL_LOST', 'no') },
+  'is busy': { applies: false, script: ({ fail }) => fail('RAFT_CHANNEL_BUSY', 'no') },
+  refuses: { applies: false, script: ({ fail }) => fail('RAFT_CHANNEL_REFUSED', 'maybe') },
+  'applies and reports an unknown outcome': {
+    applies: true,
+    script: ({ error }) => error(new UnknownOutcomeError('deadline')),
+  },
+  'applies and stops': {
+    applies: true,
+    script: ({ error }) => error(new NodeStoppedError('bye', { maybeDone: true })),
+  },
+  'is stopped': { applies: false, script: ({ error }) => error(new NodeStoppedError('bye')) },
+  'is overloaded': { applies: false, script: ({ error }) => error(new OverloadedError('full')) },
+  'knows no leader': { applies: false, script: ({ error }) => error(new NotLeaderError(undefined, undefined)) },
+  'follows b': { applies: false, script: ({ error }) => error(new NotLeaderError('2', 'b')) },
+  'follows an unknown node': { applies: false, script: ({ error }) => error(new NotLeaderError('9', 'z')) },
+  'applies and sends garbage': { applies: true, script: ({ raw }) => raw(Uint8Array.of(255)) },
+  'sends an unknown error': {
+    applies: false,
+    script: ({ error }) => error(new RaftError('RAFT_NEW' as never, 'news')),
+  },
 };
 
-describe('with any behaviour of the servers', () => {
-  it('every call ends by its deadline with a correct outcome', async () => {
-    const names = fc.array(fc.constantFrom(...Object.keys(behaviours)), { minLength: 1, maxLength: 12 });
+describe('with arbitrary server behavior', () => {
+  it('every call settles by its deadline with a correct outcome', async () => {
+    const names = fc.array(fc.constantFrom(...Object.keys(behaviors)), { minLength: 1, maxLength: 12 });
     const call = fc.record({
       change: fc.boolean(),
       atMs: fc.nat(400),
@@ -137,8 +146,8 @@ describe('with any behaviour of the servers', () => {
         for (const [address, plan] of Object.entries(plans)) {
           let turn = 0;
           servers.on(address, (asked) => {
-            const { does, script } = behaviours[plan[turn++ % plan.length]!]!;
-            if (does && asked.request.set) done.set(asked.key, (done.get(asked.key) ?? 0) + 1);
+            const { applies, script } = behaviors[plan[turn++ % plan.length]!]!;
+            if (applies && asked.request.set) done.set(asked.key, (done.get(asked.key) ?? 0) + 1);
             script(asked);
           });
         }
@@ -157,24 +166,24 @@ describe('with any behaviour of the servers', () => {
           });
         }
         if (closeMs !== null) clock.setTimer(closeMs, () => client.close());
-        // The calls end within 1 s, and what the client asks by itself meanwhile (who leads, of a relay and of the leader) 6 s later.
+        // The calls settle within 1 s. The client's background leader discovery can take another 6 s.
         await clock.advance(10_000);
         expect(outcomes.length).toBe(calls.length);
         for (const { change, key, error, settled, lateMs } of outcomes) {
-          expect(settled, `${key} never ends`).toBe(true);
-          expect(lateMs, `${key} ends late`).toBeLessThan(0.001);
+          expect(settled, `${key} never settled`).toBe(true);
+          expect(lateMs, `${key} missed its deadline`).toBeLessThan(0.001);
           if (error !== undefined) expect(error).toBeInstanceOf(RaftError);
           if (!change) {
             expect(error).not.toBeInstanceOf(UnknownOutcomeError);
             continue;
           }
           const times = done.get(key) ?? 0;
-          expect(times, `${key} was done ${times} times`).toBeLessThanOrEqual(1);
+          expect(times, `${key} was applied ${times} times`).toBeLessThanOrEqual(1);
           if (error === undefined) expect(times).toBe(1);
           else if (!(error instanceof UnknownOutcomeError)) expect(times).toBe(0);
         }
         expect(clock.timers).toBe(0);
-        expect(servers.channels.reduce((sum, { underWay }) => sum + underWay, 0)).toBe(0);
+        expect(servers.channels.reduce((sum, { inFlight }) => sum + inFlight, 0)).toBe(0);
       },
     );
     await fc.assert(property, { numRuns: 100 });

@@ -10,7 +10,7 @@ import { world } from './support/world.js';
 const unknown = { code: 'RAFT_UNKNOWN_OUTCOME', maybeDone: true };
 const unreadable = Uint8Array.of(0x0a, 0x50, 1);
 
-describe('an error of a request that may have taken effect', () => {
+describe('an error for a request that may have taken effect', () => {
   it.each([
     new ResultForgottenError(5, 1, 'not kept'),
     new TransferError('not confirmed', { maybeDone: true }),
@@ -21,7 +21,7 @@ describe('an error of a request that may have taken effect', () => {
     expect(decodeResponse(encodeError(error))).toMatchObject(expected);
   });
 
-  it('of a leadership transfer reaches the caller with its code, and is not retried', async () => {
+  it('reaches the caller of a leadership transfer with its code, without a retry', async () => {
     const { servers, client } = world();
     servers.on('a', (asked) => asked.error(new TransferError('not confirmed', { maybeDone: true })));
     await expect(client.transferLeadership('2')).rejects.toMatchObject({
@@ -31,7 +31,7 @@ describe('an error of a request that may have taken effect', () => {
     expect(servers.order).toBe('a');
   });
 
-  it('says so when the response to a change of settings is unreadable', async () => {
+  it('has maybeDone set if the response to a settings change is malformed', async () => {
     const { servers, client } = world({ peers: ['a:1'] });
     servers.on('a:1', ({ raw }) => raw(unreadable));
     await expect(client.configure('a:1', { maxPending: 5 })).rejects.toMatchObject({ maybeDone: true });
@@ -49,7 +49,7 @@ describe('the service reports an unknown outcome', () => {
     expect(call.response?.error).toMatchObject(unknown);
   });
 
-  it('after an internal error in the long response to a compare-and-set', async () => {
+  it('after an internal error while sending a large compare-and-set response', async () => {
     const node = new FakeNode();
     const current = { value: new Uint8Array(5000), revision: 2 };
     node.onPropose = async () => ({ type: 'compareAndSet', swapped: false, current });
@@ -63,10 +63,10 @@ describe('the service reports an unknown outcome', () => {
     expect(call.response?.error).toMatchObject(unknown);
   });
 
-  it("when the leader's response to a relayed change is unreadable", async () => {
+  it("when the leader's response to a forwarded change is malformed", async () => {
     const node = new FakeNode();
-    const membership = { ...node.facts.membership, addresses: { '2': 'h:2' } };
-    node.facts = { ...node.facts, role: 'follower', leaderId: '2', membership };
+    const membership = { ...node.currentStatus.membership, addresses: { '2': 'h:2' } };
+    node.currentStatus = { ...node.currentStatus, role: 'follower', leaderId: '2', membership };
     const channel: Channel = { closed: false, request: async () => unreadable, close() {} };
     const { methods } = kvUnaryService(node, { connector: { connect: () => channel } });
     await expect(methods['ChangeMembers']?.(new Uint8Array())).rejects.toMatchObject(unknown);
