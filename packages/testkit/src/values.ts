@@ -1,4 +1,4 @@
-// Stands in for Node's `Buffer` and `node:util` in the parts that also run in browsers.
+// Replacements for Node's `Buffer` and `node:util` in the parts that also run in browsers.
 
 export function concat(chunks: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));

@@ -1,5 +1,5 @@
-import { seenBy, staysOf } from './stays.js';
-import type { Operations, Stay } from './stays.js';
+import { seenBy, zonesOf } from './zones.js';
+import type { Operations, Zone } from './zones.js';
 
 /**
  * Finds contradictory calls without searching. Calls conflict if the register would have to hold two values at the same
@@ -8,44 +8,44 @@ import type { Operations, Stay } from './stays.js';
  * value was written more than once.
  */
 export function findConflict(operations: Operations): readonly number[] | undefined {
-  const { byValue, bySets, conflict } = staysOf(operations);
+  const { byValue, bySets, conflict } = zonesOf(operations);
   if (conflict !== undefined) return conflict;
-  for (const [place, operation] of operations.entries()) {
+  for (const [index, operation] of operations.entries()) {
     const value = seenBy(operation);
-    if (value !== undefined && !byValue.has(value)) return [place];
+    if (value !== undefined && !byValue.has(value)) return [index];
   }
-  const stays = [...new Set(byValue.values())].filter((stay) => stay !== 'several');
+  const candidates = [...new Set(byValue.values())].filter((zone) => zone !== 'several');
   // The zones of plain sets give the shorter counterexample: a compare-and-set's value also involves the writes that it
   // derives from.
-  return findOverlap(bySets) ?? findOverlap(stays);
+  return findOverlap(bySets) ?? findOverlap(candidates);
 }
 
-function findOverlap(stays: readonly Stay[]): number[] | undefined {
+function findOverlap(candidates: readonly Zone[]): number[] | undefined {
   // Two forward zones must not overlap, and a backward zone must not lie inside a forward one.
-  const forward = stays.filter(({ from, to }) => from < to).toSorted((a, b) => a.from - b.from);
-  for (const [place, stay] of forward.entries()) {
-    const next = forward[place + 1];
-    if (next !== undefined && next.from < stay.to) return placesOf(stay, next);
+  const forward = candidates.filter(({ from, to }) => from < to).toSorted((a, b) => a.from - b.from);
+  for (const [index, zone] of forward.entries()) {
+    const next = forward[index + 1];
+    if (next !== undefined && next.from < zone.to) return indicesOf(zone, next);
   }
-  for (const backward of stays.filter(({ from, to }) => from >= to)) {
+  for (const backward of candidates.filter(({ from, to }) => from >= to)) {
     const enclosing = forward[firstBeyond(forward, backward.from)];
-    if (enclosing !== undefined && enclosing.from < backward.to) return placesOf(enclosing, backward);
+    if (enclosing !== undefined && enclosing.from < backward.to) return indicesOf(enclosing, backward);
   }
   return undefined;
 }
 
 /** Index of the first zone that ends after a time. The zones must be sorted and must not overlap. */
-function firstBeyond(zones: readonly Stay[], time: number): number {
+function firstBeyond(zones: readonly Zone[], time: number): number {
   let [low, high] = [0, zones.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((zones[middle] as Stay).to > time) high = middle;
+    if ((zones[middle] as Zone).to > time) high = middle;
     else low = middle + 1;
   }
   return low;
 }
 
-function placesOf(...stays: readonly Stay[]): number[] {
-  const places = stays.flatMap(({ writers, first, last }) => [...writers, first, last]);
-  return [...new Set(places.filter((place) => place !== undefined))];
+function indicesOf(...candidates: readonly Zone[]): number[] {
+  const indices = candidates.flatMap(({ writers, first, last }) => [...writers, first, last]);
+  return [...new Set(indices.filter((index) => index !== undefined))];
 }

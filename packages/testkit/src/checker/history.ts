@@ -36,16 +36,16 @@ export function writeHistory(history: readonly Operation[]): string {
  * Reads the format of {@link writeHistory} and skips empty lines. Throws an Error that names the first malformed line.
  */
 export function readHistory(text: string): Operation[] {
-  return text.split('\n').flatMap((line, place) => {
+  return text.split('\n').flatMap((line, index) => {
     if (line.trim() === '') return [];
     let value: unknown;
     try {
       value = JSON.parse(line);
     } catch {
-      throw new Error(`line ${place + 1} of the history is not valid JSON`);
+      throw new Error(`line ${index + 1} of the history is not valid JSON`);
     }
     const problem = validateOperation(value);
-    if (problem !== undefined) throw new Error(`line ${place + 1} of the history: ${problem}`);
+    if (problem !== undefined) throw new Error(`line ${index + 1} of the history: ${problem}`);
     return [value as Operation];
   });
 }

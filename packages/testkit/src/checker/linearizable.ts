@@ -3,7 +3,7 @@ import type { Operation } from './history.js';
 import { describeOperation, isUnknown } from './history.js';
 import { isReadOnly, isUnsure, simplify, step } from './register.js';
 import type { Value } from './register.js';
-import type { Operations } from './stays.js';
+import type { Operations } from './zones.js';
 import { hasWitness } from './witness.js';
 
 /**
@@ -53,19 +53,19 @@ export function firstUnexplained(operations: readonly Operation[], highestEffort
 }
 
 function explainReturns(operations: Operations, maxStates: number): number | undefined {
-  const events: { readonly at: number; readonly isReturn: boolean; readonly place: number }[] = [];
-  operations.forEach((operation, place) => {
+  const events: { readonly at: number; readonly isReturn: boolean; readonly index: number }[] = [];
+  operations.forEach((operation, index) => {
     if (operation === undefined) return;
-    events.push({ at: operation.call, isReturn: false, place });
-    if (!isUnknown(operation)) events.push({ at: operation.return as number, isReturn: true, place });
+    events.push({ at: operation.call, isReturn: false, index });
+    if (!isUnknown(operation)) events.push({ at: operation.return as number, isReturn: true, index });
   });
   // A call that returns at the instant another begins is concurrent with it.
-  events.sort((a, b) => a.at - b.at || Number(a.isReturn) - Number(b.isReturn) || a.place - b.place);
+  events.sort((a, b) => a.at - b.at || Number(a.isReturn) - Number(b.isReturn) || a.index - b.index);
 
   const search = new Search(operations, maxStates);
-  for (const { isReturn, place } of events) {
-    if (!isReturn) search.began(place);
-    else if (!search.returned(place)) return place;
+  for (const { isReturn, index } of events) {
+    if (!isReturn) search.began(index);
+    else if (!search.returned(index)) return index;
   }
   return undefined;
 }
@@ -73,7 +73,7 @@ function explainReturns(operations: Operations, maxStates: number): number | und
 class Search {
   readonly #operations: Operations;
   readonly #inFlight = new Set<number>();
-  readonly #unanswered = new Set<number>();
+  readonly #withoutResponse = new Set<number>();
   #configs = new Frontier();
   #statesLeft: number;
 
@@ -83,27 +83,27 @@ class Search {
     this.#configs.add({ value: null, early: [], used: [] });
   }
 
-  began(place: number): void {
-    (isUnknown(this.#operation(place)) ? this.#unanswered : this.#inFlight).add(place);
+  began(index: number): void {
+    (isUnknown(this.#operation(index)) ? this.#withoutResponse : this.#inFlight).add(index);
   }
 
   /** Returns false if no configuration explains the response of this call. */
-  returned(place: number): boolean {
+  returned(index: number): boolean {
     const after = new Frontier();
     const visited = new Frontier();
     const stack = [...this.#configs.all()];
     for (let config = stack.pop(); config !== undefined; config = stack.pop()) {
-      if (this.#statesLeft-- === 0) throw new UndecidedError(undecided(this.#operation(place)));
-      if (config.early.includes(place)) after.add({ ...config, early: without(config.early, place) });
-      else if (visited.add(config)) stack.push(...this.#next(this.#readAll(config, place), place, after));
+      if (this.#statesLeft-- === 0) throw new UndecidedError(undecided(this.#operation(index)));
+      if (config.early.includes(index)) after.add({ ...config, early: without(config.early, index) });
+      else if (visited.add(config)) stack.push(...this.#next(this.#readAll(config, index), index, after));
     }
-    this.#inFlight.delete(place);
+    this.#inFlight.delete(index);
     this.#configs = after;
     return after.size > 0;
   }
 
-  #operation(place: number): Operation {
-    return this.#operations[place] as Operation;
+  #operation(index: number): Operation {
+    return this.#operations[index] as Operation;
   }
 
   /**
@@ -112,10 +112,10 @@ class Search {
    */
   #readAll(config: Config, last: number): Config {
     let { early } = config;
-    for (const place of this.#inFlight) {
-      const operation = this.#operation(place);
-      if (place === last || !isReadOnly(operation) || early.includes(place)) continue;
-      if (step(operation, config.value) !== undefined) early = withOne(early, place);
+    for (const index of this.#inFlight) {
+      const operation = this.#operation(index);
+      if (index === last || !isReadOnly(operation) || early.includes(index)) continue;
+      if (step(operation, config.value) !== undefined) early = withOne(early, index);
     }
     return { ...config, early };
   }
@@ -131,14 +131,14 @@ class Search {
       if (isReadOnly(this.#operation(last))) return [];
     }
     const next: Config[] = [];
-    for (const place of this.#inFlight) {
-      const operation = this.#operation(place);
-      if (place === last || isReadOnly(operation) || config.early.includes(place)) continue;
+    for (const index of this.#inFlight) {
+      const operation = this.#operation(index);
+      if (index === last || isReadOnly(operation) || config.early.includes(index)) continue;
       const changed = step(operation, config.value);
-      if (changed !== undefined) next.push({ ...config, value: changed, early: withOne(config.early, place) });
+      if (changed !== undefined) next.push({ ...config, value: changed, early: withOne(config.early, index) });
     }
     if (value === undefined || isUnsure(this.#operation(last)) || this.#waitsForValue(config, last))
-      next.push(...this.#nextUnanswered(config));
+      next.push(...this.#nextWithoutResponse(config));
     return next;
   }
 
@@ -146,26 +146,26 @@ class Search {
    * Whether a call with a response may need another value. Only then does the search try the calls without a response.
    */
   #waitsForValue(config: Config, last: number): boolean {
-    for (const place of this.#inFlight) {
-      if (place === last || config.early.includes(place)) continue;
-      const operation = this.#operation(place);
+    for (const index of this.#inFlight) {
+      if (index === last || config.early.includes(index)) continue;
+      const operation = this.#operation(index);
       if (isUnsure(operation) || step(operation, config.value) === undefined) return true;
     }
     return false;
   }
 
   /** Tries the calls that have no response. If several have the same effect, only the first is tried. */
-  #nextUnanswered(config: Config): Config[] {
+  #nextWithoutResponse(config: Config): Config[] {
     const next: Config[] = [];
     const values = new Set<Value>();
-    for (const place of this.#unanswered) {
-      if (config.used.includes(place)) continue;
-      const { op, value = null } = this.#operation(place);
-      const changed = step(this.#operation(place), config.value);
+    for (const index of this.#withoutResponse) {
+      if (config.used.includes(index)) continue;
+      const { op, value = null } = this.#operation(index);
+      const changed = step(this.#operation(index), config.value);
       if (changed === undefined || changed === config.value) continue;
       if (op !== 'cas' && values.has(value)) continue;
       if (op !== 'cas') values.add(value);
-      next.push({ ...config, value: changed, used: withOne(config.used, place) });
+      next.push({ ...config, value: changed, used: withOne(config.used, index) });
     }
     return next;
   }
@@ -196,12 +196,12 @@ class Frontier {
   }
 }
 
-const without = (places: readonly number[], place: number): number[] => places.filter((other) => other !== place);
+const without = (indices: readonly number[], index: number): number[] => indices.filter((other) => other !== index);
 
-const withOne = (places: readonly number[], place: number): number[] => [...places, place].sort((a, b) => a - b);
+const withOne = (indices: readonly number[], index: number): number[] => [...indices, index].sort((a, b) => a - b);
 
 const includesAll = (all: readonly number[], some: readonly number[]): boolean =>
-  some.every((place) => all.includes(place));
+  some.every((index) => all.includes(index));
 
 /** A key whose calls are not linearizable. */
 export interface Anomaly {
@@ -242,7 +242,7 @@ function byKey(history: readonly Operation[]): Map<string, Operation[]> {
 function findUnexplained(operations: readonly Operation[], highestEffort = HIGHEST_EFFORT): Operation[] | undefined {
   const conflict = findConflict(simplify(operations));
   if (conflict !== undefined) {
-    const known = conflict.map((place) => operations[place] as Operation).filter((operation) => !isUnknown(operation));
+    const known = conflict.map((index) => operations[index] as Operation).filter((operation) => !isUnknown(operation));
     const early = until(operations, Math.max(...known.map(({ return: end }) => end as number)));
     const few = early.flatMap((operation) => (known.includes(operation) ? [operation] : forget(operation)));
     // The shortest set may lack the response that proves that another call took effect.
@@ -251,8 +251,8 @@ function findUnexplained(operations: readonly Operation[], highestEffort = HIGHE
       until(operations, Number.POSITIVE_INFINITY)
     );
   }
-  const place = firstUnexplained(operations, highestEffort);
-  return place === undefined ? undefined : until(operations, (operations[place] as Operation).return as number);
+  const index = firstUnexplained(operations, highestEffort);
+  return index === undefined ? undefined : until(operations, (operations[index] as Operation).return as number);
 }
 
 /** The history as observed at a time: later calls are missing, and calls in flight have no response. */
@@ -310,7 +310,7 @@ function shorten(operations: readonly Operation[]): Operation[] {
 function lastSets(operations: readonly Operation[]): Operation[] {
   const sets = operations.filter((operation) => operation.op === 'set' && !isUnknown(operation));
   sets.sort((a, b) => b.call - a.call);
-  return sets.filter((_, place) => ((place + 1) & place) === 0);
+  return sets.filter((_, index) => ((index + 1) & index) === 0);
 }
 
 /** The history from a set on. Calls that returned before the set began cannot influence what follows it. */
@@ -323,7 +323,7 @@ function since(set: Operation, operations: readonly Operation[]): Operation[] {
 
 /** Drops the calls that cannot influence the result. */
 function relevant(operations: readonly Operation[]): Operation[] {
-  return simplify(operations).flatMap((operation, place) => (operation && operations[place]) ?? []);
+  return simplify(operations).flatMap((operation, index) => (operation && operations[index]) ?? []);
 }
 
 const certain = (operations: readonly Operation[]): number =>

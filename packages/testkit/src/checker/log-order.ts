@@ -1,11 +1,11 @@
 import { describeOperation, isUnknown } from './history.js';
 import type { PlacedOperation, Write } from './sequential.js';
-import { firstPlace, writesByKey } from './sequential.js';
+import { firstMatchingIndex, writesByKey } from './sequential.js';
 
 interface Finished {
   readonly return: number;
   /** Log index of the state that the call observed or produced. */
-  readonly place: number;
+  readonly observedIndex: number;
 }
 
 /**
@@ -23,18 +23,20 @@ export function checkLogOrder(history: readonly PlacedOperation[], writes: reado
     .toSorted((a, b) => a.call - b.call);
   for (const operation of calls) {
     let before = 0;
-    for (const one of finished) if (one.return < operation.call) before = Math.max(before, one.place);
+    for (const one of finished) if (one.return < operation.call) before = Math.max(before, one.observedIndex);
     const { index } = operation;
-    const place = index ?? firstPlace(operation, keys.get(operation.key) ?? [], before);
+    const observedIndex = index ?? firstMatchingIndex(operation, keys.get(operation.key) ?? [], before);
     const what = describeOperation(operation);
     if (index !== undefined && index <= before)
       problems.push(`${what} took effect at index ${index}, but an earlier call had already observed index ${before}`);
-    if (place === undefined) problems.push(`${what} does not match the state at index ${before} or any later index`);
-    else if (index === undefined && place >= firstCalledAfter(calls, operation.return as number))
+    if (observedIndex === undefined)
+      problems.push(`${what} does not match the state at index ${before} or any later index`);
+    else if (index === undefined && observedIndex >= firstCalledAfter(calls, operation.return as number))
       problems.push(
-        `${what} observed the log up to index ${place}, which includes a write that began after it returned`,
+        `${what} observed the log up to index ${observedIndex}, which includes a write that began after it returned`,
       );
-    if (!isUnknown(operation)) finished.push({ return: operation.return as number, place: place ?? before });
+    if (!isUnknown(operation))
+      finished.push({ return: operation.return as number, observedIndex: observedIndex ?? before });
   }
   return problems;
 }

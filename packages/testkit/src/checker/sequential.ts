@@ -41,10 +41,10 @@ export function checkSequential(history: readonly PlacedOperation[], writes: rea
       seen.set(operation.client, Math.max(before, operation.index));
     } else if (operation.op === 'get') {
       const from = Math.max(before, operation.atLeast ?? 0);
-      const place = firstPlace(operation, keys.get(operation.key) ?? [], from);
-      if (place === undefined)
+      const observedIndex = firstMatchingIndex(operation, keys.get(operation.key) ?? [], from);
+      if (observedIndex === undefined)
         problems.push(`${describeOperation(operation)} does not match the state at index ${from} or any later index`);
-      seen.set(operation.client, place ?? from);
+      seen.set(operation.client, observedIndex ?? from);
     }
   }
   return problems;
@@ -62,7 +62,7 @@ export function writesByKey(writes: readonly Write[]): Map<string, Write[]> {
 }
 
 /** The lowest log index, not below `from`, at which the key had the value that was read. */
-export function firstPlace(read: Operation, writes: readonly Write[], from: number): number | undefined {
+export function firstMatchingIndex(read: Operation, writes: readonly Write[], from: number): number | undefined {
   const past = writes.findLast((write) => write.index <= from);
   if (step(read, past?.value ?? null) !== undefined) return from;
   return writes.find((write) => write.index > from && step(read, write.value) !== undefined)?.index;

@@ -3,13 +3,13 @@ import type { Operation } from './history.js';
 import { isUnknown } from './history.js';
 import { isReadOnly, madeBy, step } from './register.js';
 import type { Value } from './register.js';
-import { seenBy, staysOf } from './stays.js';
-import type { Operations, Stays } from './stays.js';
+import { seenBy, zonesOf } from './zones.js';
+import type { Operations, Zones } from './zones.js';
 
 /** One level of the depth-first search. */
-interface Frame {
+interface SearchFrame {
   /** Index of the call that led to this state; undefined for the initial one. */
-  readonly place: number | undefined;
+  readonly index: number | undefined;
   readonly before: Value;
   /** Indices of the reads that took effect directly after it. */
   readonly reads: readonly number[];
@@ -25,11 +25,11 @@ interface Frame {
  * choices as it has writes.
  */
 export function hasWitness(operations: Operations, budget: number): boolean {
-  // Neither heuristic suits all histories: the second one is better if many calls have no response.
-  return [true, false].some((consumersFirst) => new Search(operations, consumersFirst).find(budget));
+  // Neither heuristic suits all histories: the second one does better when many calls have no response.
+  return [true, false].some((consumersFirst) => new WitnessSearch(operations, consumersFirst).find(budget));
 }
 
-class Search {
+class WitnessSearch {
   readonly #operations: Operations;
   /**
    * Whether writes that need the current value come first. Many deletes make a key absent, but each for only one
@@ -58,17 +58,17 @@ class Search {
     this.#operations = operations;
     this.#consumersFirst = consumersFirst;
     this.#isDone = new Uint8Array(operations.length);
-    const places = [...operations.keys()].filter((place) => operations[place] !== undefined);
-    const isOpen = (place: number): boolean => isUnknown(this.#at(place));
-    const byCall = places.toSorted((a, b) => this.#at(a).call - this.#at(b).call);
-    const known = byCall.filter((place) => !isOpen(place));
+    const indices = [...operations.keys()].filter((index) => operations[index] !== undefined);
+    const isOpen = (index: number): boolean => isUnknown(this.#at(index));
+    const byCall = indices.toSorted((a, b) => this.#at(a).call - this.#at(b).call);
+    const known = byCall.filter((index) => !isOpen(index));
     this.#unknown = byCall.filter(isOpen);
-    const { byValue, swapped } = staysOf(operations);
-    this.#need = operations.map((operation, place) =>
-      operation && swapped.has(place) ? (operation.expected ?? null) : seenBy(operation),
+    const { byValue, swapped } = zonesOf(operations);
+    this.#need = operations.map((operation, index) =>
+      operation && swapped.has(index) ? (operation.expected ?? null) : seenBy(operation),
     );
-    this.#needs = new Tally(places, (place) => this.#need[place]);
-    this.#makes = new Tally(byCall, (place) => madeBy(this.#at(place)));
+    this.#needs = new Tally(indices, (index) => this.#need[index]);
+    this.#makes = new Tally(byCall, (index) => madeBy(this.#at(index)));
     this.#byCall = new Cursor(known, this.#isDone);
     this.#byReturn = new Cursor(
       known.toSorted((a, b) => this.#returnOf(a) - this.#returnOf(b)),
@@ -85,22 +85,22 @@ class Search {
       if (this.#byReturn.first === undefined) return true;
       const frame = frames.at(-1);
       if (frame === undefined) return false;
-      const place = this.#choose(frame);
-      if (place === undefined) this.#backtrack(frames.pop() as Frame);
+      const index = this.#choose(frame);
+      if (index === undefined) this.#backtrack(frames.pop() as SearchFrame);
       else {
         choices++;
-        frames.push(this.#advance(place, this.#value));
+        frames.push(this.#advance(index, this.#value));
       }
     }
     return false;
   }
 
-  #at(place: number): Operation {
-    return this.#operations[place] as Operation;
+  #at(index: number): Operation {
+    return this.#operations[index] as Operation;
   }
 
-  #returnOf(place: number): number {
-    return this.#at(place).return as number;
+  #returnOf(index: number): number {
+    return this.#at(index).return as number;
   }
 
   /** The time of the next return. A call that begins later cannot take effect before it. */
@@ -109,36 +109,36 @@ class Search {
     return first === undefined ? Number.POSITIVE_INFINITY : this.#returnOf(first);
   }
 
-  #advance(place: number | undefined, before: Value): Frame {
-    if (place !== undefined) {
-      this.#value = step(this.#at(place), before) as Value;
-      this.#mark(place, 1);
+  #advance(index: number | undefined, before: Value): SearchFrame {
+    if (index !== undefined) {
+      this.#value = step(this.#at(index), before) as Value;
+      this.#mark(index, 1);
     }
     const reads = this.#readAll();
-    return { place, before, reads, writes: this.#writes(), next: 0 };
+    return { index, before, reads, writes: this.#writes(), next: 0 };
   }
 
-  #backtrack({ place, before, reads }: Frame): void {
+  #backtrack({ index, before, reads }: SearchFrame): void {
     for (const read of reads) this.#mark(read, 0);
-    if (place !== undefined) this.#mark(place, 0);
+    if (index !== undefined) this.#mark(index, 0);
     this.#value = before;
   }
 
-  #mark(place: number, done: 0 | 1): void {
-    this.#isDone[place] = done;
-    this.#code += (done === 1 ? 1 : -1) * (this.#codes[place] as number);
+  #mark(index: number, done: 0 | 1): void {
+    this.#isDone[index] = done;
+    this.#code += (done === 1 ? 1 : -1) * (this.#codes[index] as number);
     const change = done === 1 ? -1 : 1;
-    this.#needs.add(this.#need[place], change);
-    this.#makes.add(madeBy(this.#at(place)), change);
-    if (done === 1 || isUnknown(this.#at(place))) return;
-    this.#byCall.backTo(place);
-    this.#byReturn.backTo(place);
+    this.#needs.add(this.#need[index], change);
+    this.#makes.add(madeBy(this.#at(index)), change);
+    if (done === 1 || isUnknown(this.#at(index))) return;
+    this.#byCall.backTo(index);
+    this.#byReturn.backTo(index);
   }
 
   /** Indices of the calls with a response that may take effect next. */
   #enabled(): number[] {
     const deadline = this.#deadline();
-    return this.#byCall.while((place) => this.#at(place).call <= deadline);
+    return this.#byCall.while((index) => this.#at(index).call <= deadline);
   }
 
   /**
@@ -148,22 +148,22 @@ class Search {
   #writes(): number[] {
     const { first } = this.#byReturn;
     if (first === undefined) return [];
-    const known = this.#enabled().filter((place) => !isReadOnly(this.#at(place)));
+    const known = this.#enabled().filter((index) => !isReadOnly(this.#at(index)));
     const writes = [...known, ...this.#seenUnknown()];
     writes.sort((a, b) => (this.#priorities[a] as number) - (this.#priorities[b] as number));
-    const consumers = this.#consumersFirst ? writes.filter((place) => this.#need[place] === this.#value) : [];
+    const consumers = this.#consumersFirst ? writes.filter((index) => this.#need[index] === this.#value) : [];
     const goal = this.#need[first];
     const isWaiting = goal !== undefined && goal !== this.#value;
-    const producers = isWaiting ? writes.filter((place) => madeBy(this.#at(place)) === goal) : [];
+    const producers = isWaiting ? writes.filter((index) => madeBy(this.#at(index)) === goal) : [];
     return [...new Set([...consumers, ...producers, ...writes])];
   }
 
   #seenUnknown(): number[] {
     const deadline = this.#deadline();
     const found: number[] = [];
-    for (const place of this.#unknown) {
-      if (this.#at(place).call > deadline) break;
-      if (this.#isDone[place] === 0 && this.#needs.of(madeBy(this.#at(place)) as Value) > 0) found.push(place);
+    for (const index of this.#unknown) {
+      if (this.#at(index).call > deadline) break;
+      if (this.#isDone[index] === 0 && this.#needs.of(madeBy(this.#at(index)) as Value) > 0) found.push(index);
     }
     return found;
   }
@@ -176,40 +176,40 @@ class Search {
     const done: number[] = [];
     for (let isMore = true; isMore;) {
       isMore = false;
-      for (const place of this.#enabled()) {
-        if (!isReadOnly(this.#at(place)) || step(this.#at(place), this.#value) === undefined) continue;
-        isMore ||= place === this.#byReturn.first;
-        this.#mark(place, 1);
-        done.push(place);
+      for (const index of this.#enabled()) {
+        if (!isReadOnly(this.#at(index)) || step(this.#at(index), this.#value) === undefined) continue;
+        isMore ||= index === this.#byReturn.first;
+        this.#mark(index, 1);
+        done.push(index);
       }
     }
     return done;
   }
 
   /** Returns the next write that is possible and leads to a state not visited before. */
-  #choose(frame: Frame): number | undefined {
+  #choose(frame: SearchFrame): number | undefined {
     while (frame.next < frame.writes.length) {
-      const place = frame.writes[frame.next++] as number;
-      if (this.#isNew(place)) return place;
+      const index = frame.writes[frame.next++] as number;
+      if (this.#isNew(index)) return index;
     }
     return undefined;
   }
 
   /** Whether the write would overwrite a value that other calls still need and no remaining call can write again. */
-  #overwritesNeeded(place: number, after: Value): boolean {
+  #overwritesNeeded(index: number, after: Value): boolean {
     const now = this.#value;
     if (after === now) return false;
-    const ownNeed = this.#need[place] === now ? 1 : 0;
-    const ownMake = madeBy(this.#at(place)) === now ? 1 : 0;
+    const ownNeed = this.#need[index] === now ? 1 : 0;
+    const ownMake = madeBy(this.#at(index)) === now ? 1 : 0;
     return this.#needs.of(now) > ownNeed && this.#makes.of(now) === ownMake;
   }
 
-  #isNew(place: number): boolean {
-    const need = this.#need[place];
+  #isNew(index: number): boolean {
+    const need = this.#need[index];
     if (need !== undefined && need !== this.#value) return false;
-    const value = step(this.#at(place), this.#value);
-    if (value === undefined || this.#overwritesNeeded(place, value)) return false;
-    const key = `${this.#code + (this.#codes[place] as number)} ${value}`;
+    const value = step(this.#at(index), this.#value);
+    if (value === undefined || this.#overwritesNeeded(index, value)) return false;
+    const key = `${this.#code + (this.#codes[index] as number)} ${value}`;
     if (this.#tried.has(key)) return false;
     this.#tried.add(key);
     return true;
@@ -217,16 +217,16 @@ class Search {
 }
 
 /**
- * Orders the writes by the later bound of their value's zone (see {@link staysOf}). If a set wrote each value, and only
+ * Orders the writes by the later bound of their value's zone (see {@link zonesOf}). If a set wrote each value, and only
  * once, the search then never backtracks (Gibbons and Korach 1997).
  */
-function prioritiesOf(operations: Operations, byValue: Stays['byValue']): Float64Array {
+function prioritiesOf(operations: Operations, byValue: Zones['byValue']): Float64Array {
   return Float64Array.from(operations, (operation) => {
     if (operation === undefined) return 0;
     const made = madeBy(operation);
-    const stay = made === undefined ? undefined : byValue.get(made);
-    if (stay === undefined || stay === 'several') return operation.return ?? Number.POSITIVE_INFINITY;
-    return Math.max(stay.from, stay.to);
+    const zone = made === undefined ? undefined : byValue.get(made);
+    if (zone === undefined || zone === 'several') return operation.return ?? Number.POSITIVE_INFINITY;
+    return Math.max(zone.from, zone.to);
   });
 }
 
@@ -234,8 +234,8 @@ function prioritiesOf(operations: Operations, byValue: Stays['byValue']): Float6
 class Tally {
   readonly #counts = new Map<Value, number>();
 
-  constructor(places: readonly number[], valueOf: (place: number) => Value | undefined) {
-    for (const place of places) this.add(valueOf(place), 1);
+  constructor(indices: readonly number[], valueOf: (index: number) => Value | undefined) {
+    for (const index of indices) this.add(valueOf(index), 1);
   }
 
   of(value: Value): number {
@@ -249,36 +249,36 @@ class Tally {
 
 /** Iterates over calls in a fixed order and skips those that are linearized. */
 class Cursor {
-  readonly #places: readonly number[];
+  readonly #indices: readonly number[];
   readonly #isDone: Uint8Array;
   readonly #positions: ReadonlyMap<number, number>;
   #start = 0;
 
-  constructor(places: readonly number[], isDone: Uint8Array) {
-    this.#places = places;
+  constructor(indices: readonly number[], isDone: Uint8Array) {
+    this.#indices = indices;
     this.#isDone = isDone;
-    this.#positions = new Map(places.map((place, position) => [place, position]));
+    this.#positions = new Map(indices.map((index, position) => [index, position]));
   }
 
   get first(): number | undefined {
-    while (this.#isDone[this.#places[this.#start] as number] === 1) this.#start++;
-    return this.#places[this.#start];
+    while (this.#isDone[this.#indices[this.#start] as number] === 1) this.#start++;
+    return this.#indices[this.#start];
   }
 
   /** Returns the remaining calls, from the first one on, while the condition holds. */
-  while(condition: (place: number) => boolean): number[] {
+  while(condition: (index: number) => boolean): number[] {
     if (this.first === undefined) return [];
     const found: number[] = [];
-    for (let position = this.#start; position < this.#places.length; position++) {
-      const place = this.#places[position] as number;
-      if (!condition(place)) break;
-      if (this.#isDone[place] === 0) found.push(place);
+    for (let position = this.#start; position < this.#indices.length; position++) {
+      const index = this.#indices[position] as number;
+      if (!condition(index)) break;
+      if (this.#isDone[index] === 0) found.push(index);
     }
     return found;
   }
 
   /** Moves back to a call that backtracking has made pending again. */
-  backTo(place: number): void {
-    this.#start = Math.min(this.#start, this.#positions.get(place) as number);
+  backTo(index: number): void {
+    this.#start = Math.min(this.#start, this.#positions.get(index) as number);
   }
 }

@@ -96,11 +96,11 @@ export class ScriptedCluster {
     const terms = logs.get(id) ?? [];
     const entries: Entry[] = [
       { index: 1, term: 1, type: EntryType.configuration, data: encodeConfiguration(configuration) },
-      ...terms.map((term, place) => ({
-        index: place + 2,
+      ...terms.map((term, position) => ({
+        index: position + 2,
         term,
         type: EntryType.command,
-        data: new TextEncoder().encode(`${place + 2}:${term}`),
+        data: new TextEncoder().encode(`${position + 2}:${term}`),
       })),
     ];
     const hardState = { term: terms.at(-1) ?? 1, votedFor: undefined, commitIndex: 0, ...hardStates.get(id) };

@@ -5,11 +5,11 @@ import { ScriptedCluster, defaultOptions } from './cluster.js';
 import type { ClusterEvent, ClusterEvents, ClusterSetup } from './cluster.js';
 import { expectation } from './expectations.js';
 import type { Route } from './network.js';
-import { checkWords, endsOf, numberIn } from './words.js';
-import type { Form } from './words.js';
+import { checkArguments, endsOf, numberIn } from './arguments.js';
+import type { Form } from './arguments.js';
 
 /** The state of a running script. */
-export class Stage {
+export class ScriptState {
   readonly setup: ClusterSetup = {
     voters: [],
     learners: [],
@@ -34,7 +34,7 @@ export class Stage {
     yield { type: 'start' };
   }
 
-  /** All nodes that the setup has named. */
+  /** All nodes declared by the setup commands. */
   get nodes(): NodeId[] {
     const { voters, learners, spares } = this.setup;
     return [...voters, ...learners, ...spares];
@@ -53,14 +53,14 @@ export type ScenarioEvent =
   | { readonly type: 'command'; readonly line: string };
 
 /** Runs a command. Returns the events it triggers, or nothing if the command is itself the event. */
-type Command = (stage: Stage, words: string[], line: string) => ClusterEvents | void;
+type Command = (state: ScriptState, words: string[], line: string) => ClusterEvents | void;
 
 /** Wraps a command so that its arguments are validated before it runs. */
 const takes =
   (form: readonly Form[], play: Command): Command =>
-  (stage, words, line) => {
-    checkWords(words, form, stage.nodes);
-    return play(stage, words, line);
+  (state, words, line) => {
+    checkArguments(words, form, state.nodes);
+    return play(state, words, line);
   };
 
 /**
@@ -80,7 +80,7 @@ function options([name = '', value = '']: readonly string[]): Partial<RaftOption
   if (!Object.hasOwn(defaultOptions, name))
     throw new Error(`unknown option ${name}; valid options: ${Object.keys(defaultOptions).join(', ')}`);
   const isSwitch = typeof defaultOptions[name as keyof typeof defaultOptions] === 'boolean';
-  checkWords([value], [isSwitch ? 'switch' : 'number'], []);
+  checkArguments([value], [isSwitch ? 'switch' : 'number'], []);
   return { [name]: isSwitch ? value === 'on' : numberIn(value) };
 }
 
@@ -147,16 +147,16 @@ const actions: Readonly<Record<string, Command>> = {
   /** `split 1,2 3,4,5` partitions the network into groups. Unlisted nodes form one additional group. */
   split: takes(['nodes+'], ({ cluster: { network }, nodes }, words) => {
     const groupOf = (id: NodeId): number => words.findIndex((word) => word.split(',').includes(id));
-    network.mend();
+    network.heal();
     for (const from of nodes) for (const to of nodes) if (groupOf(from) !== groupOf(to)) network.cut(from, to);
   }),
   mend: takes(['links*'], ({ cluster, nodes }, words) => {
-    if (words.length === 0) cluster.network.mend();
-    for (const word of words) for (const [from, to] of links(nodes, word)) cluster.network.mend(from, to);
+    if (words.length === 0) cluster.network.heal();
+    for (const word of words) for (const [from, to] of links(nodes, word)) cluster.network.heal(from, to);
   }),
   /** `crash 1 keeps 2`: the two oldest writes that were not synced survive. */
   crash: takes(['node', 'text*'], ({ cluster }, [id = '', ...rest]) => {
-    if (rest.length > 0) checkWords(rest, ['keeps', 'number'], []);
+    if (rest.length > 0) checkArguments(rest, ['keeps', 'number'], []);
     cluster.crash(id, numberIn(rest[1] ?? '0'));
   }),
   restart: takes(['node'], ({ cluster }, [id = '']) => cluster.restart(id)),
@@ -194,7 +194,7 @@ const actions: Readonly<Record<string, Command>> = {
     const lists: Record<string, NodeId[]> = {};
     for (let at = 0; at < words.length; at += 2) {
       const [list = '', ids = ''] = words.slice(at, at + 2);
-      checkWords(words.slice(at, at + 2), ['list', 'nodes'], nodes);
+      checkArguments(words.slice(at, at + 2), ['list', 'nodes'], nodes);
       lists[list] = [...(lists[list] ?? []), ...ids.split(',')];
     }
     const { add, remove, learners } = lists;
@@ -208,21 +208,21 @@ const actions: Readonly<Record<string, Command>> = {
 };
 
 /** Runs one script line, yielding each event. Throws an Error if the line is invalid or an expectation fails. */
-export function* play(stage: Stage, line: string): Generator<ScenarioEvent, void> {
+export function* play(state: ScriptState, line: string): Generator<ScenarioEvent, void> {
   const [name = '', ...words] = line
     .replaceAll(/[:]/g, ' ')
     .split(/\s+/)
     .filter((word) => word !== '');
-  const setup = stage.isSetUp ? undefined : setups[name];
-  if (setup !== undefined) return void setup(stage, words, line);
+  const setup = state.isSetUp ? undefined : setups[name];
+  if (setup !== undefined) return void setup(state, words, line);
   const action = actions[name];
   if (action === undefined) {
     const isLate = name in setups;
     throw new Error(isLate ? `${name} must come before the first action` : `unknown command ${name}`);
   }
-  yield* stage.start();
+  yield* state.start();
   let isEvent = true;
-  for (const event of action(stage, words, line) ?? []) {
+  for (const event of action(state, words, line) ?? []) {
     isEvent = false;
     yield event;
   }

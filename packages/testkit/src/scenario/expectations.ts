@@ -1,6 +1,6 @@
 import type { NodeId } from '@raft/core';
 import type { ScriptedCluster } from './cluster.js';
-import { checkWords, endsOf } from './words.js';
+import { checkArguments, endsOf } from './arguments.js';
 
 /** The properties of a node that a script can check, as in `expect 2 term 3`. */
 const properties: Readonly<Record<string, (cluster: ScriptedCluster, id: NodeId) => string>> = {
@@ -39,10 +39,10 @@ export function expectation(
   if (subject === 'read') return same(line, rest.join(' '), readState(cluster, name));
   if (subject === 'refused') return same(line, all || 'nothing', cluster.refusal ?? 'nothing');
   if (subject === 'way') {
-    for (const id of endsOf(name)) checkWords([id], ['node'], nodes);
+    for (const id of endsOf(name)) checkArguments([id], ['node'], nodes);
     return same(line, rest.join(' ') || 'nothing', inFlight(cluster, name));
   }
-  checkWords([subject], ['node'], nodes);
+  checkArguments([subject], ['node'], nodes);
   const property = properties[name];
   if (property === undefined) throw new Error(`unknown expectation ${name}`);
   const wanted = rest.join(' ');

@@ -63,7 +63,7 @@ export class ScriptedNetwork {
     this.#cuts.add(`${from}->${to}`);
   }
 
-  mend(from?: NodeId, to?: NodeId): void {
+  heal(from?: NodeId, to?: NodeId): void {
     if (from === undefined) this.#cuts.clear();
     else this.#cuts.delete(`${from}->${to}`);
   }

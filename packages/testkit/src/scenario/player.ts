@@ -1,4 +1,4 @@
-import { play, Stage } from './commands.js';
+import { play, ScriptState } from './commands.js';
 import type { ScenarioEvent } from './commands.js';
 import { describeStep } from './journal.js';
 import { steps } from './run.js';
@@ -20,13 +20,13 @@ export interface PlayedStep extends ScenarioStep {
  * fewer events.
  */
 export class ScenarioPlayer {
-  readonly #stage = new Stage();
+  readonly #state = new ScriptState();
   #script: Iterator<ScenarioStep, void> | undefined;
   #future: Iterator<ScenarioEvent, void> | undefined;
   #view: ClusterView | undefined;
 
   constructor(script: string) {
-    this.#script = steps(this.#stage, script);
+    this.#script = steps(this.#state, script);
   }
 
   /** Whether the script has ended, or an intervention has ended it. */
@@ -44,7 +44,7 @@ export class ScenarioPlayer {
     const step = this.#script?.next();
     if (step !== undefined && step.done !== true) return this.#played(step.value);
     this.#script = undefined;
-    this.#future ??= this.#stage.cluster.run();
+    this.#future ??= this.#state.cluster.run();
     const { value: event } = this.#future.next();
     if (event !== undefined) return this.#played({ line: undefined, event });
     this.#future = undefined;
@@ -56,16 +56,16 @@ export class ScenarioPlayer {
     this.#script = undefined;
     this.#future = undefined;
     this.#forgetLost();
-    for (const event of play(this.#stage, line)) void event;
+    for (const event of play(this.#state, line)) void event;
     return this.#played({ line: undefined, event: { type: 'command', line } });
   }
 
   #forgetLost(): void {
-    if (this.#stage.isSetUp) this.#stage.cluster.network.lost = [];
+    if (this.#state.isSetUp) this.#state.cluster.network.lost = [];
   }
 
   #played(step: ScenarioStep): PlayedStep {
-    const view = viewCluster(this.#stage.cluster);
+    const view = viewCluster(this.#state.cluster);
     const text = describeStep(this.#view, step, view);
     this.#view = view;
     return { ...step, view, text };

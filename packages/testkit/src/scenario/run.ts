@@ -1,4 +1,4 @@
-import { play, Stage } from './commands.js';
+import { play, ScriptState } from './commands.js';
 import type { ScenarioEvent } from './commands.js';
 
 /** Thrown when a script line is invalid or its expectation fails. */
@@ -26,7 +26,7 @@ export function scenarioPurpose(script: string): string {
 
 /** Runs a script on a cluster of Raft cores. Throws {@link ScenarioError} at the first line that fails. */
 export function runScenario(script: string): void {
-  for (const step of steps(new Stage(), script)) void step;
+  for (const step of steps(new ScriptState(), script)) void step;
 }
 
 export interface ScenarioStep {
@@ -35,17 +35,17 @@ export interface ScenarioStep {
   readonly event: ScenarioEvent;
 }
 
-/** Plays a script, an event at a time. Throws {@link ScenarioError} at the first line that fails. */
-export function* steps(stage: Stage, script: string): Generator<ScenarioStep, void> {
-  for (const [place, whole] of script.split('\n').entries()) {
+/** Plays a script one event at a time. Throws {@link ScenarioError} at the first line that fails. */
+export function* steps(state: ScriptState, script: string): Generator<ScenarioStep, void> {
+  for (const [position, whole] of script.split('\n').entries()) {
     const text = whole.replace(/#.*/, '').trim();
     if (text === '') continue;
-    const line = place + 1;
+    const line = position + 1;
     try {
-      for (const event of play(stage, text)) yield { line, event };
+      for (const event of play(state, text)) yield { line, event };
     } catch (error) {
       throw new ScenarioError(line, text, error);
     }
   }
-  for (const event of stage.start()) yield { line: undefined, event };
+  for (const event of state.start()) yield { line: undefined, event };
 }

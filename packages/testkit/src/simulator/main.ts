@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { simulateMany } from './batch/batch.js';
-import { checkWhole, MAX_SEED } from './shared/options.js';
+import { checkInteger, MAX_SEED } from './shared/options.js';
 
 const usage = `pnpm simulate [--level node|core] [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none]
               [--demand-coverage] [--hashes] [--log] [--brief] [--seed-timeout MS]
@@ -30,7 +30,7 @@ function parse() {
 
 function whole(name: string, text: string, min: number, max: number): number {
   const value = text === '' ? Number.NaN : Number(text);
-  checkWhole(`--${name}`, Number.isNaN(value) ? text : value, min, max);
+  checkInteger(`--${name}`, Number.isNaN(value) ? text : value, min, max);
   return value;
 }
 

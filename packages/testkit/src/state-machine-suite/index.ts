@@ -1,7 +1,7 @@
 import type { Applied, Codec, StateMachine } from '@raft/core';
 import type { Suite } from '../suite.js';
 import { cases } from './cases.js';
-import type { Workbench } from './cases.js';
+import type { Fixture } from './cases.js';
 
 export interface StateMachineSuiteOptions<Command, Result, Query, Answer> {
   /** Name of the state machine in test reports. */
@@ -25,13 +25,13 @@ export function stateMachineSuite<Command, Result, Query, Answer>(
   if (commands.length < 10)
     throw new RangeError(`the state machine suite needs at least 10 commands, got ${commands.length}`);
   if (queries.length === 0) throw new RangeError('the state machine suite needs at least one query');
-  const bench: Workbench = {
+  const fixture: Fixture = {
     create,
     get entries() {
-      return commands.map((command, place): Applied<unknown> => ({
-        index: 2 * place + 3,
-        term: 1 + (place >> 2),
-        command: travelled(command, create().codec),
+      return commands.map((command, position): Applied<unknown> => ({
+        index: 2 * position + 3,
+        term: 1 + (position >> 2),
+        command: roundTripped(command, create().codec),
       }));
     },
     commands,
@@ -39,12 +39,12 @@ export function stateMachineSuite<Command, Result, Query, Answer>(
   };
   return {
     name: `${name}: state machine suite`,
-    cases: cases.map(({ name: what, run }) => ({ name: what, timeoutMs: 20_000, run: () => run(bench) })),
+    cases: cases.map(({ name: what, run }) => ({ name: what, timeoutMs: 20_000, run: () => run(fixture) })),
   };
 }
 
 /** Returns a copy of the command that has been encoded and decoded, as if it had been read from the log. */
-function travelled<Command>(command: Command, codec: Codec<Command> | undefined): unknown {
+function roundTripped<Command>(command: Command, codec: Codec<Command> | undefined): unknown {
   if (codec !== undefined) return codec.decode(new Uint8Array(codec.encode(command)));
   return command instanceof Uint8Array ? new Uint8Array(command) : command;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { Content } from '../simulator/shared/content.js';
-import { applyStep, applyToTwin, assertHolds, assertHoldsOneOf, randomStep } from './model.js';
+import { applyStep, applyToModel, assertHolds, assertHoldsOneOf, randomStep } from './model.js';
 import { readAll } from './stored-snapshot.js';
 import { assertLog, batch, commands, opened, pattern, snapshotMeta, takeSnapshot } from './world.js';
 import type { StorageCase, StorageWorld } from './world.js';
@@ -23,18 +23,18 @@ async function snapshotIs(storage: Storage, index: number, data: Uint8Array): Pr
 /**
  * Crashes while random steps are in flight. The restored state must match the last acknowledged step or a later one.
  */
-async function walk(world: StorageWorld, seed: number): Promise<void> {
+async function randomWalk(world: StorageWorld, seed: number): Promise<void> {
   const random = seededRandom(seed);
-  let twin = new Content();
+  let model = new Content();
   let { storage } = await opened(world);
-  for (let life = 1; life <= 6; life++) {
-    const states = [twin.copy()];
+  for (let generation = 1; generation <= 6; generation++) {
+    const states = [model.copy()];
     let acknowledged = 0;
     const steps: Promise<void>[] = [];
     for (let i = 1 + Math.floor(random() * 12); i > 0; i--) {
-      const step = randomStep(random, twin);
-      applyToTwin(twin, step);
-      states.push(twin.copy());
+      const step = randomStep(random, model);
+      applyToModel(model, step);
+      states.push(model.copy());
       const number = states.length - 1;
       const done = applyStep(storage, step).then(() => {
         acknowledged = Math.max(acknowledged, number);
@@ -46,11 +46,11 @@ async function walk(world: StorageWorld, seed: number): Promise<void> {
     await steps[Math.floor(random() * (steps.length + 1))];
     const certain = acknowledged;
     const again = await crashed(world);
-    const what = `seed ${seed}, crash ${life}: ${certain} of ${states.length - 1} steps were acknowledged`;
+    const what = `seed ${seed}, crash ${generation}: ${certain} of ${states.length - 1} steps were acknowledged`;
     const found = await assertHoldsOneOf(again.storage, again.restored, states.slice(certain), what);
-    twin = states[certain + found]!.copy();
-    twin.base = { index: again.restored.firstIndex - 1, term: again.restored.terms[0]!.term };
-    twin.entries = await again.storage.entries(again.restored.firstIndex, twin.lastIndex, Number.MAX_SAFE_INTEGER);
+    model = states[certain + found]!.copy();
+    model.base = { index: again.restored.firstIndex - 1, term: again.restored.terms[0]!.term };
+    model.entries = await again.storage.entries(again.restored.firstIndex, model.lastIndex, Number.MAX_SAFE_INTEGER);
     ({ storage } = again);
   }
 }
@@ -61,16 +61,18 @@ export const crashCases: readonly StorageCase[] = [
     name: 'acknowledged entries, terms and votes survive a crash',
     needs: 'crash',
     async run(world) {
-      const twin = new Content();
+      const model = new Content();
       let { storage, restored } = await opened(world);
       const { storeId } = restored;
-      for (let life = 1; life <= 5; life++) {
-        const hardState = { term: life, votedFor: `n${life}`, commitIndex: life };
-        const step = { append: batch(commands(twin.lastIndex + 1, twin.lastIndex + 4, life, 300), { hardState }) };
-        applyToTwin(twin, step);
+      for (let generation = 1; generation <= 5; generation++) {
+        const hardState = { term: generation, votedFor: `n${generation}`, commitIndex: generation };
+        const step = {
+          append: batch(commands(model.lastIndex + 1, model.lastIndex + 4, generation, 300), { hardState }),
+        };
+        applyToModel(model, step);
         await applyStep(storage, step);
         ({ storage, restored } = await crashed(world));
-        await assertHolds(storage, restored, twin, `after crash ${life}`);
+        await assertHolds(storage, restored, model, `after crash ${generation}`);
         assert.equal(restored.storeId, storeId);
       }
     },
@@ -139,6 +141,6 @@ export const crashCases: readonly StorageCase[] = [
   ...[1, 2, 3, 4, 5, 6].map((seed) => ({
     name: `a crash loses no acknowledged batch and leaves no partial one (seed ${seed})`,
     needs: 'crash' as const,
-    run: (world: StorageWorld) => walk(world, seed),
+    run: (world: StorageWorld) => randomWalk(world, seed),
   })),
 ];

@@ -7,12 +7,12 @@ import { readAll } from './stored-snapshot.js';
 import { batch, command, commands, opened, pattern, snapshotMeta } from './world.js';
 import type { DiskFault, FaultyDisk, StorageCase, StorageWorld } from './world.js';
 
-type Step = { readonly append: LogBatch } | { readonly compact: number } | { readonly snapshot: number };
+type DiskStep = { readonly append: LogBatch } | { readonly compact: number } | { readonly snapshot: number };
 
 const snapshotBytes = 300_000;
 
 /** Covers every kind of write. The list is short because it is rerun for each disk operation that can fail. */
-const steps: readonly Step[] = [
+const steps: readonly DiskStep[] = [
   { append: batch([], { hardState: { term: 1, votedFor: 'n1', commitIndex: 0 } }) },
   { append: batch(commands(1, 2, 1, 4000)) },
   { append: batch([command(3, 1, 70_000)]) },
@@ -29,16 +29,16 @@ const steps: readonly Step[] = [
   { append: batch(commands(15, 16, 3, 100), { hardState: { term: 3, votedFor: undefined, commitIndex: 12 } }) },
 ];
 
-interface Outcome {
+interface RunOutcome {
   /** Number of acknowledged steps. */
   readonly acknowledged: number;
   readonly snapshot: number;
 }
 
-const diedAt: unique symbol = Symbol('the process was killed');
+const processKilled: unique symbol = Symbol('the process was killed');
 
 /** Runs the steps until one fails. Retries a few times if the disk is full, because that error can be temporary. */
-async function run(world: StorageWorld, disk: FaultyDisk, todo: readonly Step[]): Promise<Outcome> {
+async function run(world: StorageWorld, disk: FaultyDisk, todo: readonly DiskStep[]): Promise<RunOutcome> {
   let acknowledged = 0;
   let snapshot = 0;
   const storage = world.storage();
@@ -52,18 +52,18 @@ async function run(world: StorageWorld, disk: FaultyDisk, todo: readonly Step[])
     }
     await storage.close();
   };
-  const killed = disk.killed().then(() => Promise.reject(diedAt));
+  const killed = disk.killed().then(() => Promise.reject(processKilled));
   try {
     await Promise.race([work(), killed]);
   } catch (error) {
-    assert.ok(error instanceof RaftError || error === diedAt, `expected a storage error, got ${String(error)}`);
+    assert.ok(error instanceof RaftError || error === processKilled, `expected a storage error, got ${String(error)}`);
     if (error instanceof RaftError && error.code === 'RAFT_STORAGE_IO') await assertFailStop(storage, disk);
   }
   return { acknowledged, snapshot };
 }
 
 /** Returns false if the disk is full. */
-async function isDone(storage: Storage, step: Step): Promise<boolean> {
+async function isDone(storage: Storage, step: DiskStep): Promise<boolean> {
   try {
     await doStep(storage, step);
     return true;
@@ -73,7 +73,7 @@ async function isDone(storage: Storage, step: Step): Promise<boolean> {
   }
 }
 
-async function doStep(storage: Storage, step: Step): Promise<void> {
+async function doStep(storage: Storage, step: DiskStep): Promise<void> {
   if ('append' in step) return storage.append(step.append);
   if ('compact' in step) return storage.compact(step.compact);
   const writer = await storage.createSnapshot(snapshotMeta(step.snapshot));
@@ -106,13 +106,13 @@ async function assertFailStop(storage: Storage, disk: FaultyDisk): Promise<void>
 }
 
 /** Asserts that all acknowledged steps are restored, and that each later step is restored completely or not at all. */
-async function verify(world: StorageWorld, outcome: Outcome, what: string): Promise<void> {
-  const twin = new Content();
-  const states = [twin.copy()];
+async function verify(world: StorageWorld, outcome: RunOutcome, what: string): Promise<void> {
+  const model = new Content();
+  const states = [model.copy()];
   for (const step of steps) {
-    if ('append' in step) twin.append(step.append);
-    else if ('compact' in step) twin.compact(step.compact);
-    states.push(twin.copy());
+    if ('append' in step) model.append(step.append);
+    else if ('compact' in step) model.compact(step.compact);
+    states.push(model.copy());
   }
   const { storage, restored } = await opened(world);
   await assertHoldsOneOf(storage, restored, states.slice(outcome.acknowledged), what);

@@ -12,21 +12,21 @@ const entryBytes = 32 * 1024;
  * Limit on the batches to append. A backend may accept some into preallocated space, but more than this means that the
  * disk is not full.
  */
-const mostBatches = 8192;
+const maxBatches = 8192;
 
 /**
  * Fills the disk and appends three batches at a time until one is rejected. Applies the acknowledged batches to the
  * model.
  */
-async function appendUntilFull(world: StorageWorld, storage: Storage, twin: Content): Promise<void> {
+async function appendUntilFull(world: StorageWorld, storage: Storage, model: Content): Promise<void> {
   assert.ok(world.fill, 'supports.fullDisk is set, but the world has no fill method');
   await world.fill();
-  for (let count = 0; count < mostBatches; count += 3) {
-    const next = twin.lastIndex + 1;
+  for (let count = 0; count < maxBatches; count += 3) {
+    const next = model.lastIndex + 1;
     const batches = [0, 1, 2].map((i) => batch([command(next + i, 1, entryBytes)]));
     const outcomes = await Promise.allSettled(batches.map((each) => storage.append(each)));
     const refused = outcomes.findIndex(({ status }) => status === 'rejected');
-    for (const each of batches.slice(0, refused < 0 ? 3 : refused)) twin.append(each);
+    for (const each of batches.slice(0, refused < 0 ? 3 : refused)) model.append(each);
     if (refused < 0) continue;
     for (const outcome of outcomes.slice(refused)) {
       assert.equal(outcome.status, 'rejected', 'a batch was accepted after a rejected one');
@@ -34,7 +34,7 @@ async function appendUntilFull(world: StorageWorld, storage: Storage, twin: Cont
     }
     return;
   }
-  assert.fail(`${mostBatches} batches were accepted on a full disk`);
+  assert.fail(`${maxBatches} batches were accepted on a full disk`);
 }
 
 function assertFull(error: unknown): void {
@@ -50,69 +50,69 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a full disk rejects a batch and those after it; appends succeed once space is free',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new Content();
+      const model = new Content();
       const { storage } = await opened(world);
       const first = batch(commands(1, 3, 1), { hardState: { term: 1, votedFor: 'n1', commitIndex: 0 } });
       await storage.append(first);
-      twin.append(first);
-      await appendUntilFull(world, storage, twin);
+      model.append(first);
+      await appendUntilFull(world, storage, model);
       const read = await storage.entries(1, 3, 1_000_000);
       assert.equal(read.length, 3, 'entries cannot be read while the disk is full');
       await world.free?.();
-      const next = batch(commands(twin.lastIndex + 1, twin.lastIndex + 5, 2, 500));
+      const next = batch(commands(model.lastIndex + 1, model.lastIndex + 5, 2, 500));
       await storage.append(next);
-      twin.append(next);
+      model.append(next);
       const again = await reopened(world, storage);
-      await assertHolds(again.storage, again.restored, twin);
+      await assertHolds(again.storage, again.restored, model);
     },
   },
   {
     name: 'a rejected batch changes neither log nor vote',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new Content();
+      const model = new Content();
       const { storage } = await opened(world);
-      await appendUntilFull(world, storage, twin);
-      const { lastIndex } = twin;
+      await appendUntilFull(world, storage, model);
+      const { lastIndex } = model;
       const from = Math.max(1, lastIndex);
       const many = Array.from({ length: 40 }, (_, i) => command(from + i, 5, entryBytes));
       const refused = batch(many, { truncateFrom: from, hardState: { term: 5, votedFor: 'n2', commitIndex: 0 } });
       await assertRejects(storage.append(refused), 'RAFT_STORAGE_FULL', 'append on a full disk');
       const again = await reopened(world, storage);
-      await assertHolds(again.storage, again.restored, twin);
+      await assertHolds(again.storage, again.restored, model);
     },
   },
   {
     name: 'a vote on a full disk is durable or rejected',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new Content();
+      const model = new Content();
       const { storage } = await opened(world);
-      await appendUntilFull(world, storage, twin);
+      await appendUntilFull(world, storage, model);
       for (let term = 2; term <= 20; term++) {
         const vote = batch([], { hardState: { term, votedFor: `n${term}`, commitIndex: 0 } });
-        await storage.append(vote).then(() => twin.append(vote), assertFull);
+        await storage.append(vote).then(() => model.append(vote), assertFull);
       }
       const again = await reopened(world, storage);
-      await assertHolds(again.storage, again.restored, twin);
+      await assertHolds(again.storage, again.restored, model);
     },
   },
   {
     name: 'a storage closed on a full disk reopens and accepts appends once space is free',
     needs: 'fullDisk',
     async run(world) {
-      const twin = new Content();
+      const model = new Content();
       const { storage } = await opened(world);
-      await appendUntilFull(world, storage, twin);
+      await appendUntilFull(world, storage, model);
       await storage.close();
       await world.free?.();
       const again = await opened(world);
-      await assertHolds(again.storage, again.restored, twin);
-      const next = batch(commands(twin.lastIndex + 1, twin.lastIndex + 2, 3));
+      await assertHolds(again.storage, again.restored, model);
+      const next = batch(commands(model.lastIndex + 1, model.lastIndex + 2, 3));
       await again.storage.append(next);
-      twin.append(next);
+      model.append(next);
       const third = await reopened(world, again.storage);
-      await assertHoldsOneOf(third.storage, third.restored, [twin], 'after space was freed');
+      await assertHoldsOneOf(third.storage, third.restored, [model], 'after space was freed');
     },
   },
   {
@@ -120,9 +120,9 @@ export const fullDiskCases: readonly StorageCase[] = [
     needs: 'fullDisk',
     async run(world) {
       const { storage } = await opened(world);
-      const present = await storage.createSnapshot(snapshotMeta(3));
-      await present.write(pattern(1000, 3));
-      await present.commit();
+      const current = await storage.createSnapshot(snapshotMeta(3));
+      await current.write(pattern(1000, 3));
+      await current.commit();
       await appendUntilFull(world, storage, new Content());
       const write = async (): Promise<void> => {
         const writer = await storage.createSnapshot(snapshotMeta(4));

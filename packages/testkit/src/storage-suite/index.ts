@@ -1,6 +1,6 @@
 import type { Suite, SuiteCase } from '../suite.js';
 import { crashCases } from './crash.js';
-import { damageCases } from './damage.js';
+import { damageCases } from './corruption.js';
 import { errorCases } from './errors.js';
 import { faultyDiskCases } from './faulty-disk.js';
 import { fullDiskCases } from './full-disk.js';

@@ -8,12 +8,12 @@ import {
   codeOf,
   command,
   commands,
-  moments,
+  delays,
   opened,
   pattern,
   plain,
   reopened,
-  turns,
+  waitIterations,
 } from './world.js';
 import type { StorageCase } from './world.js';
 
@@ -234,13 +234,13 @@ export const logCases: readonly StorageCase[] = [
       const { storage } = await opened(world);
       const entries = commands(1, 60, 1, 10_000);
       for (const entry of entries) await storage.append(batch([entry]));
-      for (const [round, moment] of moments.entries()) {
+      for (const [round, delay] of delays.entries()) {
         const gone = 10 * round;
         const read = storage.entries(gone + 1, 60, 1_000_000).then(
           (found) => assertEntries(found, entries.slice(gone)),
           (error: unknown) => assert.equal(codeOf(error), 'RAFT_STORAGE_COMPACTED', String(error)),
         );
-        await Promise.all([read, turns(moment).then(() => storage.compact(gone + 10))]);
+        await Promise.all([read, waitIterations(delay).then(() => storage.compact(gone + 10))]);
       }
     },
   },

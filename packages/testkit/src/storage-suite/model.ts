@@ -6,18 +6,18 @@ import { batch, command } from './world.js';
 export type Step = { readonly append: LogBatch } | { readonly compact: number };
 
 /** Returns a random step that is valid in the model's current state. */
-export function randomStep(random: () => number, twin: Content): Step {
+export function randomStep(random: () => number, model: Content): Step {
   const below = (n: number): number => Math.floor(random() * n);
-  const term = twin.hardState.term + below(2);
+  const term = model.hardState.term + below(2);
   const hardState =
     random() < 0.4
       ? { term, votedFor: random() < 0.5 ? `n${below(3)}` : undefined, commitIndex: below(50) }
       : undefined;
   const kind = random();
-  if (kind < 0.08 && twin.entries.length > 0) return { compact: twin.base.index + 1 + below(twin.entries.length) };
+  if (kind < 0.08 && model.entries.length > 0) return { compact: model.base.index + 1 + below(model.entries.length) };
   const resetTo = kind < 0.1 ? { index: below(100), term } : undefined;
-  const truncateFrom = !resetTo && kind < 0.25 ? twin.base.index + 1 + below(twin.entries.length + 1) : undefined;
-  const first = (resetTo?.index ?? (truncateFrom === undefined ? twin.lastIndex : truncateFrom - 1)) + 1;
+  const truncateFrom = !resetTo && kind < 0.25 ? model.base.index + 1 + below(model.entries.length + 1) : undefined;
+  const first = (resetTo?.index ?? (truncateFrom === undefined ? model.lastIndex : truncateFrom - 1)) + 1;
   const size = below(5) === 0 ? 3000 : 60;
   const entries = Array.from({ length: below(6) }, (_, i): Entry => {
     const entry = command(first + i, term, below(size));
@@ -26,9 +26,9 @@ export function randomStep(random: () => number, twin: Content): Step {
   return { append: batch(entries, { hardState, resetTo, truncateFrom }) };
 }
 
-export function applyToTwin(twin: Content, step: Step): void {
-  if ('append' in step) twin.append(step.append);
-  else twin.compact(step.compact);
+export function applyToModel(model: Content, step: Step): void {
+  if ('append' in step) model.append(step.append);
+  else model.compact(step.compact);
 }
 
 export function applyStep(storage: Storage, step: Step): Promise<void> {
@@ -36,8 +36,8 @@ export function applyStep(storage: Storage, step: Step): Promise<void> {
 }
 
 /** Asserts that a newly opened storage backend has restored the model's state. */
-export async function assertHolds(storage: Storage, restored: Restored, twin: Content, what = ''): Promise<void> {
-  await assertHoldsOneOf(storage, restored, [twin], what);
+export async function assertHolds(storage: Storage, restored: Restored, model: Content, what = ''): Promise<void> {
+  await assertHoldsOneOf(storage, restored, [model], what);
 }
 
 /**
@@ -47,7 +47,7 @@ export async function assertHolds(storage: Storage, restored: Restored, twin: Co
 export async function assertHoldsOneOf(
   storage: Storage,
   restored: Restored,
-  twins: readonly Content[],
+  models: readonly Content[],
   what: string,
 ): Promise<number> {
   const entries: Entry[] = [];
@@ -57,21 +57,23 @@ export async function assertHoldsOneOf(
     entries.push(...some);
     next += some.length;
   }
-  const found = twins.findIndex((twin) => isSame(twin, restored, entries));
-  assert.ok(found >= 0, `${what}: found ${summary(restored)}, expected ${twins.map(summaryOf).join(' or ')}`);
+  const found = models.findIndex((model) => isSame(model, restored, entries));
+  assert.ok(found >= 0, `${what}: found ${summary(restored)}, expected ${models.map(summaryOf).join(' or ')}`);
   return found;
 }
 
-function isSame(twin: Content, restored: Restored, found: readonly Entry[]): boolean {
+function isSame(model: Content, restored: Restored, found: readonly Entry[]): boolean {
   const { hardState, firstIndex, lastIndex } = restored;
-  const first = twin.base.index + 1;
-  if (lastIndex !== twin.lastIndex || firstIndex > first) return false;
+  const first = model.base.index + 1;
+  if (lastIndex !== model.lastIndex || firstIndex > first) return false;
   const same =
-    hardState.term === twin.hardState.term &&
-    hardState.votedFor === twin.hardState.votedFor &&
-    hardState.commitIndex === twin.hardState.commitIndex;
+    hardState.term === model.hardState.term &&
+    hardState.votedFor === model.hardState.votedFor &&
+    hardState.commitIndex === model.hardState.commitIndex;
   const kept = found.slice(first - firstIndex);
-  return same && kept.length === twin.entries.length && kept.every((entry, i) => isSameEntry(entry, twin.entries[i]!));
+  return (
+    same && kept.length === model.entries.length && kept.every((entry, i) => isSameEntry(entry, model.entries[i]!))
+  );
 }
 
 function isSameEntry(a: Entry, b: Entry): boolean {

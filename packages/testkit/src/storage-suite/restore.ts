@@ -128,10 +128,10 @@ export const restoreCases: readonly StorageCase[] = [
       await storage.append(batch(commands(1, 3, 1)));
       await storage.close();
       for (const other of [{ clusterId: 'x' }, { nodeId: 'n2' }, { groupId: 'x' }]) {
-        const stranger = world.storage();
-        const opening = stranger.open({ clusterId: 'c', nodeId: 'n1', groupId: 'g', ...other });
+        const mismatched = world.storage();
+        const opening = mismatched.open({ clusterId: 'c', nodeId: 'n1', groupId: 'g', ...other });
         await assertRejects(opening, 'RAFT_STORAGE_IDENTITY', `open for another ${Object.keys(other)[0]}`);
-        await stranger.close();
+        await mismatched.close();
       }
       const again = await opened(world);
       await assertLog(again.storage, commands(1, 3, 1));

@@ -1,27 +1,27 @@
 import assert from 'node:assert/strict';
 import { RaftError } from '@raft/core';
 import type { Restored, SnapshotMeta, SnapshotWriter, Storage } from '@raft/core';
-import { presentSnapshot, readAll } from './stored-snapshot.js';
+import { currentSnapshot, readAll } from './stored-snapshot.js';
 import {
   assertLog,
   assertRejects,
   batch,
   commands,
-  moments,
+  delays,
   opened,
   pattern,
   reopened,
   snapshotMeta,
   takeSnapshot,
-  turns,
+  waitIterations,
 } from './world.js';
 import type { StorageCase } from './world.js';
 
 /** Asserts that the current snapshot is complete and has one of these indices. */
-async function assertPresent(storage: Storage, restored: Restored, allowed: readonly number[]): Promise<void> {
+async function assertCurrentSnapshot(storage: Storage, restored: Restored, allowed: readonly number[]): Promise<void> {
   const index = restored.snapshot?.index ?? 0;
   assert.ok(allowed.includes(index), `snapshot ${index} was restored, expected ${allowed.join(' or ')}`);
-  const found = await presentSnapshot(storage);
+  const found = await currentSnapshot(storage);
   assert.ok(found?.equals(pattern(dataBytes, index)), `snapshot ${index} has the wrong data`);
 }
 
@@ -69,12 +69,12 @@ export const snapshotCases: readonly StorageCase[] = [
       for (const chunk of chunks) await writer.write(chunk);
       assert.equal(await storage.openSnapshot(), undefined);
       await writer.commit();
-      assert.deepEqual(await presentSnapshot(storage), bytes(...chunks));
+      assert.deepEqual(await currentSnapshot(storage), bytes(...chunks));
       await assertMeta(storage, snapshotMeta(7));
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, snapshotMeta(7));
       assert.deepEqual(again.restored.repairs, []);
-      assert.deepEqual(await presentSnapshot(again.storage), bytes(...chunks));
+      assert.deepEqual(await currentSnapshot(again.storage), bytes(...chunks));
     },
   },
   {
@@ -96,7 +96,7 @@ export const snapshotCases: readonly StorageCase[] = [
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, meta);
       await assertMeta(again.storage, meta);
-      assert.deepEqual(await presentSnapshot(again.storage), Buffer.alloc(0));
+      assert.deepEqual(await currentSnapshot(again.storage), Buffer.alloc(0));
     },
   },
   {
@@ -127,7 +127,7 @@ export const snapshotCases: readonly StorageCase[] = [
       buffer.fill(99);
       await writer.commit();
       const expected = Buffer.concat([0, 1, 2, 3, 4].map((i) => Buffer.alloc(1000, i)));
-      assert.deepEqual(await presentSnapshot(storage), expected);
+      assert.deepEqual(await currentSnapshot(storage), expected);
     },
   },
   {
@@ -141,12 +141,12 @@ export const snapshotCases: readonly StorageCase[] = [
       await aborted.abort();
       await assertRejects(aborted.write(pattern(1, 1)), 'RAFT_STORAGE_CLOSED', 'write to an aborted snapshot');
       await assertRejects(aborted.commit(), 'RAFT_STORAGE_CLOSED', 'commit of an aborted snapshot');
-      assert.deepEqual(await presentSnapshot(storage), Buffer.from(pattern(50, 1)));
+      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(50, 1)));
       const unfinished = await storage.createSnapshot(snapshotMeta(5));
       await unfinished.write(pattern(300_000, 3));
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, snapshotMeta(3));
-      assert.deepEqual(await presentSnapshot(again.storage), Buffer.from(pattern(50, 1)));
+      assert.deepEqual(await currentSnapshot(again.storage), Buffer.from(pattern(50, 1)));
       await assertRejects(
         unfinished.write(pattern(1, 1)),
         'RAFT_STORAGE_CLOSED',
@@ -167,7 +167,7 @@ export const snapshotCases: readonly StorageCase[] = [
         await takeSnapshot(storage, 4, [pattern(10, 2)]);
         await takeSnapshot(storage, 5, [pattern(10, 3)]);
       });
-      assert.deepEqual(await presentSnapshot(storage), Buffer.from(pattern(10, 3)));
+      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(10, 3)));
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, snapshotMeta(5));
     },
@@ -177,7 +177,7 @@ export const snapshotCases: readonly StorageCase[] = [
     async run(world) {
       const { storage } = await opened(world);
       await assertStaysReadable(storage, () => takeSnapshot(storage, 3, [pattern(10, 9)]));
-      assert.deepEqual(await presentSnapshot(storage), Buffer.from(pattern(10, 9)));
+      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(10, 9)));
     },
   },
   {
@@ -205,7 +205,7 @@ export const snapshotCases: readonly StorageCase[] = [
         'createSnapshot at index 4 when the current snapshot is at 5',
       );
       await takeSnapshot(storage, 5, [pattern(3, 3)]);
-      assert.deepEqual(await presentSnapshot(storage), Buffer.from(pattern(3, 3)));
+      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(3, 3)));
       await assertRejects(writer.write(pattern(1, 1)), 'RAFT_STORAGE_CLOSED', 'write to a snapshot that was committed');
       await assertRejects(writer.commit(), 'RAFT_STORAGE_CLOSED', 'second commit of a snapshot');
     },
@@ -225,7 +225,7 @@ export const snapshotCases: readonly StorageCase[] = [
       assert.deepEqual(again.restored.snapshot, snapshotMeta(8));
       assert.equal(again.restored.firstIndex, 9);
       await assertLog(again.storage, commands(9, 20, 3));
-      assert.equal((await presentSnapshot(again.storage))?.length, 500_000);
+      assert.equal((await currentSnapshot(again.storage))?.length, 500_000);
     },
   },
   {
@@ -278,7 +278,7 @@ export const snapshotCases: readonly StorageCase[] = [
         await aborted.write(pattern(600_000, 99));
         await aborted.abort();
         await takeSnapshot(storage, round, [pattern(100_000 * round, round)]);
-        assert.deepEqual(await presentSnapshot(storage), Buffer.from(pattern(100_000 * round, round)));
+        assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(100_000 * round, round)));
       }
     },
   },
@@ -287,8 +287,8 @@ export const snapshotCases: readonly StorageCase[] = [
     async run(world) {
       let { storage, restored } = await opened(world);
       await takeSnapshot(storage, 1, [pattern(dataBytes, 1)]);
-      let present = 1;
-      for (const [round, moment] of moments.entries()) {
+      let current = 1;
+      for (const [round, delay] of delays.entries()) {
         const index = round + 2;
         const writer = await storage.createSnapshot(snapshotMeta(index));
         await writer.write(pattern(dataBytes, index));
@@ -299,17 +299,17 @@ export const snapshotCases: readonly StorageCase[] = [
             return false;
           },
         );
-        await turns(moment);
+        await waitIterations(delay);
         await storage.close();
         ({ storage, restored } = await opened(world));
         // If the previous commit kept writing after close, it would corrupt this write.
         await storage.append(batch([], { hardState: { term: index, votedFor: 'n1', commitIndex: 0 } }));
-        const allowed = (await committed) ? [index] : [present];
-        await assertPresent(storage, restored, allowed);
+        const allowed = (await committed) ? [index] : [current];
+        await assertCurrentSnapshot(storage, restored, allowed);
         ({ storage, restored } = await reopened(world, storage));
         assert.equal(restored.hardState.term, index);
-        await assertPresent(storage, restored, allowed);
-        present = allowed[0]!;
+        await assertCurrentSnapshot(storage, restored, allowed);
+        current = allowed[0]!;
       }
     },
   },
@@ -318,8 +318,8 @@ export const snapshotCases: readonly StorageCase[] = [
     async run(world) {
       let { storage, restored } = await opened(world);
       await takeSnapshot(storage, 1, [pattern(dataBytes, 1)]);
-      let present = 1;
-      for (const [round, moment] of moments.entries()) {
+      let current = 1;
+      for (const [round, delay] of delays.entries()) {
         const index = round + 2;
         const write = async (): Promise<void> => {
           const writer = await storage.createSnapshot(snapshotMeta(index));
@@ -333,11 +333,11 @@ export const snapshotCases: readonly StorageCase[] = [
             return false;
           },
         );
-        await turns(moment);
+        await waitIterations(delay);
         await storage.close();
         ({ storage, restored } = await opened(world));
-        if (await committed) present = index;
-        await assertPresent(storage, restored, [present]);
+        if (await committed) current = index;
+        await assertCurrentSnapshot(storage, restored, [current]);
       }
     },
   },
@@ -345,12 +345,12 @@ export const snapshotCases: readonly StorageCase[] = [
     name: 'a snapshot created during the commit of another is rejected or replaces it',
     async run(world) {
       let { storage, restored } = await opened(world);
-      for (const [round, moment] of moments.entries()) {
+      for (const [round, delay] of delays.entries()) {
         const index = 2 * round + 1;
         const first = await storage.createSnapshot(snapshotMeta(index));
         await first.write(pattern(dataBytes, index));
         const committed = first.commit();
-        await turns(moment);
+        await waitIterations(delay);
         let second: SnapshotWriter | undefined;
         try {
           second = await storage.createSnapshot(snapshotMeta(index + 1));
@@ -361,7 +361,7 @@ export const snapshotCases: readonly StorageCase[] = [
         await committed;
         await second?.commit();
         ({ storage, restored } = await reopened(world, storage));
-        await assertPresent(storage, restored, [second ? index + 1 : index]);
+        await assertCurrentSnapshot(storage, restored, [second ? index + 1 : index]);
       }
     },
   },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Storage } from '@raft/core';
 
-export async function presentSnapshot(storage: Storage): Promise<Buffer | undefined> {
+export async function currentSnapshot(storage: Storage): Promise<Buffer | undefined> {
   const reader = await storage.openSnapshot();
   if (!reader) return undefined;
   const bytes = await readAll(reader.chunks());

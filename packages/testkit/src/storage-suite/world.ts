@@ -160,9 +160,9 @@ export function assertEntries(found: readonly Entry[], expected: readonly Entry[
 }
 
 /** Delays in event-loop iterations, used to start a concurrent call at different points of an operation. */
-export const moments: readonly number[] = [0, 1, 3, 10, 30];
+export const delays: readonly number[] = [0, 1, 3, 10, 30];
 
-export async function turns(count: number): Promise<void> {
+export async function waitIterations(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await new Promise((resolve) => setImmediate(resolve));
 }
 

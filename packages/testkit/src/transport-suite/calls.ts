@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { ChannelError } from '@raft/core';
 import type { Call, Channel, ChannelErrorCode } from '@raft/core';
 import { allArrive, observed, pattern, turn } from './world.js';
-import type { Stage, TransportCase } from './world.js';
+import type { TransportStage, TransportCase } from './world.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (data: Uint8Array): string => new TextDecoder().decode(data);
@@ -10,7 +10,7 @@ const text = (data: Uint8Array): string => new TextDecoder().decode(data);
 /** Returns the error of a request that must fail. */
 async function failure(request: Promise<Uint8Array>): Promise<ChannelError> {
   const error = await request.then(
-    (answer) => assert.fail(`expected the request to fail, got a response of ${answer.length} bytes`),
+    (response) => assert.fail(`expected the request to fail, got a response of ${response.length} bytes`),
     (cause: unknown) => cause,
   );
   assert.ok(error instanceof ChannelError, `expected a ChannelError, got ${String(error)}`);
@@ -30,13 +30,15 @@ function expectFailure(
 }
 
 /** Starts a node that records its calls without responding, and opens a channel to it. */
-async function heldCalls(stage: Stage): Promise<{ calls: Call[]; channel: Channel; stop: () => Promise<void> }> {
+async function heldCalls(
+  stage: TransportStage,
+): Promise<{ calls: Call[]; channel: Channel; stop: () => Promise<void> }> {
   const calls: Call[] = [];
   const node = await stage.start({ nodeId: '1', onCall: (call) => void calls.push(call) });
   return { calls, channel: stage.connector().connect(node.address), stop: () => node.transport.close() };
 }
 
-async function echo(stage: Stage): Promise<Channel> {
+async function echo(stage: TransportStage): Promise<Channel> {
   const node = await stage.start({ nodeId: '1', onCall: (call) => call.respond(call.payload) });
   return stage.connector().connect(node.address);
 }
@@ -55,9 +57,9 @@ export const callCases: readonly TransportCase[] = [
     async run(stage) {
       const channel = await echo(stage);
       for (const size of [0, 1, 65_536, 1_100_000]) {
-        const answer = await channel.request(pattern(size, size));
+        const response = await channel.request(pattern(size, size));
         assert.ok(
-          Buffer.from(pattern(size, size)).equals(answer),
+          Buffer.from(pattern(size, size)).equals(response),
           `the payload of ${size} bytes was not echoed intact`,
         );
       }
@@ -70,8 +72,8 @@ export const callCases: readonly TransportCase[] = [
       const requests = Array.from({ length: 300 }, (_, i) => channel.request(bytes(`n${i}`)));
       await allArrive(stage, calls, 300);
       for (const call of calls.toReversed()) call.respond(bytes(`re ${text(call.payload)}`));
-      const answers = await Promise.all(requests);
-      for (const [i, answer] of answers.entries()) assert.equal(text(answer), `re n${i}`);
+      const responses = await Promise.all(requests);
+      for (const [i, response] of responses.entries()) assert.equal(text(response), `re n${i}`);
     },
   },
   {
@@ -210,12 +212,12 @@ export const callCases: readonly TransportCase[] = [
       await expectFailure(channel.request(bytes('x')), 'RAFT_CHANNEL_LOST', 'no');
       for (let restart = 0; restart < 2; restart += 1) {
         const node = await stage.start({ nodeId: '1', address, onCall: (call) => call.respond(call.payload) });
-        let answer: string | undefined;
-        for (let attempt = 0; attempt < 500 && answer === undefined; attempt += 1) {
-          answer = await channel.request(bytes('x'), { timeoutMs: 1000 }).then(text, () => undefined);
-          if (answer === undefined) await turn();
+        let response: string | undefined;
+        for (let attempt = 0; attempt < 500 && response === undefined; attempt += 1) {
+          response = await channel.request(bytes('x'), { timeoutMs: 1000 }).then(text, () => undefined);
+          if (response === undefined) await turn();
         }
-        assert.equal(answer, 'x');
+        assert.equal(response, 'x');
         await node.transport.close();
       }
       channel.close();

@@ -5,9 +5,15 @@ import { callCases } from './calls.js';
 import { memoryCases } from './memory.js';
 import { messageCases } from './messages.js';
 import { peerCases } from './peers.js';
-import { pressureCases } from './pressure.js';
+import { pressureCases } from './backpressure.js';
 import { observed, until } from './world.js';
-import type { Stage, TransportAbilities, TransportCase, TransportWorld, TransportWorldFactory } from './world.js';
+import type {
+  TransportStage,
+  TransportAbilities,
+  TransportCase,
+  TransportWorld,
+  TransportWorldFactory,
+} from './world.js';
 
 export interface TransportSuiteOptions {
   /** Name of the transport in test reports. */
@@ -71,7 +77,7 @@ function connectorOf(world: TransportWorld): Connector {
   };
 }
 
-function stageOf(world: TransportWorld, patienceMs: number): Stage {
+function stageOf(world: TransportWorld, patienceMs: number): TransportStage {
   return {
     start: (options) => world.start(options),
     unusedAddress: () => world.unusedAddress(),

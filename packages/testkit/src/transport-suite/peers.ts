@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { NodeId } from '@raft/core';
 import { connect, inbox, numbered, startMember, startNodes, startPair, turn } from './world.js';
-import type { Member, Stage, TransportCase } from './world.js';
+import type { Member, TransportStage, TransportCase } from './world.js';
 
 /** Sends to the peers for 50 event-loop iterations, which is long enough to connect. */
 async function sendForAWhile({ transport, nodeId }: Member, ...to: readonly NodeId[]): Promise<void> {
@@ -14,7 +14,7 @@ async function sendForAWhile({ transport, nodeId }: Member, ...to: readonly Node
   }
 }
 
-async function connectBoth(stage: Stage, a: Member, b: Member): Promise<void> {
+async function connectBoth(stage: TransportStage, a: Member, b: Member): Promise<void> {
   await connect(stage, a, b);
   await connect(stage, b, a);
 }
@@ -174,22 +174,22 @@ export const peerCases: readonly TransportCase[] = [
     needs: 'clusters',
     async run(stage) {
       const [a, b] = await startPair(stage);
-      const stranger = await startMember(stage, { nodeId: '3', clusterId: 'another cluster' });
-      stranger.transport.setPeers('g', new Map([['1', a.address]]));
+      const foreignNode = await startMember(stage, { nodeId: '3', clusterId: 'another cluster' });
+      foreignNode.transport.setPeers('g', new Map([['1', a.address]]));
       a.transport.setPeers(
         'g',
         new Map([
           ['2', b.address],
-          ['3', stranger.address],
+          ['3', foreignNode.address],
         ]),
       );
       for (let i = 1; i <= 50; i += 1) {
-        stranger.transport.send('g', [numbered('3', '1', i)]);
+        foreignNode.transport.send('g', [numbered('3', '1', i)]);
         a.transport.send('g', [numbered('1', '3', i)]);
         await turn();
       }
       await connect(stage, a, b);
-      assert.deepEqual([a.inbox.messages, stranger.inbox.messages], [[], []]);
+      assert.deepEqual([a.inbox.messages, foreignNode.inbox.messages], [[], []]);
     },
   },
 ];

@@ -57,7 +57,7 @@ export interface TransportAbilities {
 }
 
 /** The world as a case sees it. All optional methods are present, because cases that need a missing one are skipped. */
-export interface Stage extends Required<TransportWorld> {
+export interface TransportStage extends Required<TransportWorld> {
   /** Resolves once `condition` holds. Fails with `what` after the suite's `patienceMs`. */
   until(condition: () => boolean, what: string | (() => string)): Promise<void>;
 }
@@ -66,7 +66,7 @@ export interface TransportCase {
   readonly name: string;
   readonly needs?: keyof TransportAbilities;
   /** Throws an `AssertionError` if the transport violates its contract. */
-  run(stage: Stage): Promise<void>;
+  run(stage: TransportStage): Promise<void>;
 }
 
 /** Resolves once `condition` holds. Fails with `what` after `withinMs`. */
@@ -80,22 +80,22 @@ export async function until(condition: () => boolean, what: string | (() => stri
 }
 
 /** Number of event-loop iterations to wait for duplicates after the last expected message. */
-const TURNS_AFTER = 10;
+const DUPLICATE_WAIT_ITERATIONS = 10;
 
 /** Waits until all sent messages have arrived. Fails with the count if any are missing or duplicated. */
-export async function allArrive(stage: Stage, arrived: readonly unknown[], sent: number): Promise<void> {
+export async function allArrive(stage: TransportStage, arrived: readonly unknown[], sent: number): Promise<void> {
   await stage.until(
     () => arrived.length >= sent,
     () => `all messages arrive (received ${arrived.length} of ${sent})`,
   );
-  for (let i = 0; i < TURNS_AFTER && arrived.length === sent; i += 1) await turn();
+  for (let i = 0; i < DUPLICATE_WAIT_ITERATIONS && arrived.length === sent; i += 1) await turn();
   assert.ok(
     arrived.length === sent,
     `received ${arrived.length} messages, expected ${sent}; check for duplicate delivery`,
   );
 }
 
-/** Prevents an unhandled rejection if the case fails before it awaits the promise. */
+/** Prevents an unhandled rejection if the test fails before it awaits the promise. */
 export function observed<T>(promise: Promise<T>): Promise<T> {
   promise.catch(() => {});
   return promise;
@@ -233,7 +233,7 @@ export async function sendUntilReceived(
   from: Transport,
   message: (number: number) => Message,
   box: Inbox,
-  wait: Stage['until'] = until,
+  wait: TransportStage['until'] = until,
 ): Promise<number> {
   const before = box.messages.length;
   let number = 1;
@@ -247,7 +247,7 @@ export async function sendUntilReceived(
 }
 
 /** Sends from one member to another until a message arrives, and then empties the inbox. */
-export async function connect(stage: Stage, from: Member, to: Member): Promise<void> {
+export async function connect(stage: TransportStage, from: Member, to: Member): Promise<void> {
   const message = (number: number): Message => numbered(from.nodeId, to.nodeId, number);
   await sendUntilReceived(from.transport, message, to.inbox, stage.until);
   to.inbox.messages.length = 0;
@@ -256,7 +256,7 @@ export async function connect(stage: Stage, from: Member, to: Member): Promise<v
 
 /** Starts nodes and waits until every pair is connected, because messages may be lost until then. */
 export async function connectedNodes(
-  stage: Stage,
+  stage: TransportStage,
   count: number,
   options: Omit<NodeOptions, 'nodeId'> = {},
 ): Promise<Member[]> {
@@ -267,7 +267,7 @@ export async function connectedNodes(
 
 /** Like {@link connectedNodes}, for two nodes. */
 export async function connectedPair(
-  stage: Stage,
+  stage: TransportStage,
   options: Omit<NodeOptions, 'nodeId'> = {},
 ): Promise<[Member, Member]> {
   const [a, b] = await connectedNodes(stage, 2, options);

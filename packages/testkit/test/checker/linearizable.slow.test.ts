@@ -208,24 +208,24 @@ describe('linearizability', () => {
     const history = busyHistory(4, 50, 40);
     expect(isLinearizable(history)).toBe(true);
     const old = history.find(({ op, return: end }) => op === 'set' && end !== null);
-    const spoilt = history.map((operation) =>
+    const altered = history.map((operation) =>
       operation.op === 'get' && operation.output !== undefined && operation.call > 900
         ? { ...operation, output: old?.value ?? null }
         : operation,
     );
-    const [anomaly] = checkLinearizable(spoilt);
+    const [anomaly] = checkLinearizable(altered);
     expect(anomaly?.counterexample.length).toBeLessThanOrEqual(4);
   });
 
   it('throws if it cannot decide', () => {
-    expect(() => firstUnexplained(alike(busyHistory(3, 40, 40)), 1)).toThrow(
+    expect(() => firstUnexplained(withRepeatedValues(busyHistory(3, 40, 40)), 1)).toThrow(
       /^too many concurrent calls on k to decide .* write each value only once/,
     );
   });
 });
 
 /** Maps all values onto a few that repeat often, so that a read no longer identifies the write that it observed. */
-function alike(history: readonly Operation[]): Operation[] {
+function withRepeatedValues(history: readonly Operation[]): Operation[] {
   const last = (value: string | null | undefined): string | null => value?.at(-1) ?? null;
   return history.map((operation): Operation => {
     const { value, output, expected } = operation;
@@ -302,15 +302,15 @@ function randomHistory(random: () => number): Operation[] {
   const count = 2 + Math.floor(random() * 5);
   const isHonest = random() < 0.6;
   let now: string | null = null;
-  return Array.from({ length: count }, (_, place) => {
-    const at = isHonest ? place * 2 + 1 : random() * 10;
+  return Array.from({ length: count }, (_, position) => {
+    const at = isHonest ? position * 2 + 1 : random() * 10;
     const call = at - random() * 4;
     const end = random() < 0.2 ? null : at + random() * 4;
     const op = pick(['get', 'set', 'delete', 'cas'] as const);
     const value = pick(values);
     const expected = random() < 0.5 ? now : any();
     const before = isHonest && random() < 0.9 ? now : any();
-    const common = { client: `c${place}`, key: 'k', call, return: end };
+    const common = { client: `c${position}`, key: 'k', call, return: end };
     if (end === null && random() < 0.5) {
       if (op === 'cas') return { ...common, op, value, expected };
       return op === 'set' ? { ...common, op, value } : { ...common, op };

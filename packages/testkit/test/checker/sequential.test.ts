@@ -72,8 +72,8 @@ test('agrees with a brute-force search on thousands of small random histories', 
   const whole = (max: number): number => Math.floor(random() * (max + 1));
   const verdicts = { true: 0, false: 0 };
   for (let run = 0; run < 4000; run++) {
-    const log: Write[] = Array.from({ length: 6 }, (_, place) => ({
-      index: place + 1,
+    const log: Write[] = Array.from({ length: 6 }, (_, position) => ({
+      index: position + 1,
       key: `k${whole(1)}`,
       value: [null, 'a', 'b'][whole(2)] as string | null,
     }));

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { entry, Stage } from './stage.js';
+import { entry, ScriptedNodes } from './scripted-nodes.js';
 
 /** Entries 1:1 and 2:2 are committed. Returns the step in which node 2 reports an entry as not applied. */
 function deny(index: number, term: number): () => void {
-  const stage = new Stage();
-  stage.elect('1', 1);
-  stage.replicate([entry(1, 1)]);
-  stage.elect('2', 2, ['2', '3']);
-  stage.replicate([entry(2, 2)], ['2', '3']);
-  stage.step('2', { commitIndex: 2 });
-  stage.invariants.denials.record('2', { index, term });
-  return () => stage.step('2', {});
+  const nodes = new ScriptedNodes();
+  nodes.elect('1', 1);
+  nodes.replicate([entry(1, 1)]);
+  nodes.elect('2', 2, ['2', '3']);
+  nodes.replicate([entry(2, 2)], ['2', '3']);
+  nodes.step('2', { commitIndex: 2 });
+  nodes.invariants.denials.record('2', { index, term });
+  return () => nodes.step('2', {});
 }
 
 describe('a report that an entry was not applied', () => {

@@ -131,6 +131,6 @@ describe('a batch', () => {
     expect(await simulateMany({ ...options, demandCoverage: false }, () => {})).toBe(0);
     // Only the key-value store has compare-and-set.
     expect(new Coverage([]).missing).toContain('swaps');
-    expect(new Coverage([], { isMap: false }).missing).not.toContain('swaps');
+    expect(new Coverage([], { isKvStore: false }).missing).not.toContain('swaps');
   }, 300_000);
 });

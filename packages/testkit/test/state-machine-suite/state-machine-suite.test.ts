@@ -15,7 +15,7 @@ testSuite(
     name: 'the key-value store',
     create: () => new KvStateMachine(),
     commands: [
-      ...Array.from({ length: 8 }, (_, place) => encodeSet(`k${place}`, `v${place}`.repeat(50))),
+      ...Array.from({ length: 8 }, (_, position) => encodeSet(`k${position}`, `v${position}`.repeat(50))),
       encodeDelete('k3'),
       encodeDelete('nothing'),
       encodeCompareAndSet('k4', { value: 'v4'.repeat(50) }, 'swapped'),
@@ -33,7 +33,7 @@ testSuite(
 type Sum = StateMachine<string, number, 'sum' | 'all', unknown>;
 
 /** A correct machine that sums numbers and retains them in order. */
-function sound(): Sum & { numbers: number[] } {
+function correctMachine(): Sum & { numbers: number[] } {
   const machine: Sum & { numbers: number[] } = {
     numbers: [],
     codec: {
@@ -58,11 +58,11 @@ function sound(): Sum & { numbers: number[] } {
 const options = (create: () => Sum): StateMachineSuiteOptions<string, number, 'sum' | 'all', unknown> => ({
   name: 'a sum',
   create,
-  commands: Array.from({ length: 12 }, (_, place) => String(place * place)),
+  commands: Array.from({ length: 12 }, (_, position) => String(position * position)),
   queries: ['sum', 'all'],
 });
 
-testSuite(stateMachineSuite(options(sound)));
+testSuite(stateMachineSuite(options(correctMachine)));
 
 testSuite(
   stateMachineSuite({
@@ -89,11 +89,11 @@ testSuite(
 );
 
 /** Ignores a command if `isLeftOut` returns true. */
-function leavingOut(isLeftOut: () => boolean): Sum {
-  const machine = sound();
+function skipping(shouldSkip: () => boolean): Sum {
+  const machine = correctMachine();
   return {
     ...machine,
-    apply: (entries) => entries.map((entry) => (isLeftOut() ? 0 : (machine.apply([entry]) as number[])[0]!)),
+    apply: (entries) => entries.map((entry) => (shouldSkip() ? 0 : (machine.apply([entry]) as number[])[0]!)),
   };
 }
 
@@ -103,22 +103,26 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'returns from apply before the commands take effect',
     /as soon as apply completes/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return {
         ...machine,
         apply(entries) {
           setImmediate(() => void machine.apply(entries));
-          return entries.map((_, place) => machine.numbers.length + place + 1);
+          return entries.map((_, position) => machine.numbers.length + position + 1);
         },
       };
     },
   ],
-  ['returns a constant from every query', /commands change query results/, () => ({ ...sound(), query: () => 0 })],
+  [
+    'returns a constant from every query',
+    /commands change query results/,
+    () => ({ ...correctMachine(), query: () => 0 }),
+  ],
   [
     'stores random numbers',
     /the same commands give/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return { ...machine, apply: (entries) => entries.map(() => machine.numbers.push(Math.random())) };
     },
   ],
@@ -126,7 +130,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'generates random ids',
     /the same commands give/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       const names: string[] = [];
       return {
         ...machine,
@@ -135,13 +139,13 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
       };
     },
   ],
-  ['occasionally skips a command at random', /depend on Math.random/, () => leavingOut(() => Math.random() < 0.01)],
+  ['occasionally skips a command at random', /depend on Math.random/, () => skipping(() => Math.random() < 0.01)],
   ...[() => Date.now(), () => new Date().getTime(), () => performance.now()].map((now): (typeof broken)[number] => [
     `expires leases using its local clock (${String(now)})`,
     /depend on the clock/,
     () => {
       let leaseEnds = 0;
-      return leavingOut(() => {
+      return skipping(() => {
         const isHeld = now() < leaseEnds;
         if (!isHeld) leaseEnds = now() + 30_000;
         return isHeld;
@@ -153,7 +157,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     /depend on the clock/,
     () => {
       let used = Number.POSITIVE_INFINITY;
-      return leavingOut(() => {
+      return skipping(() => {
         const isOld = Date.now() - used > 30 * 24 * 60 * 60 * 1000;
         used = Date.now();
         return isOld;
@@ -164,7 +168,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'depends on the batch size',
     /how commands are batched/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return {
         ...machine,
         apply: (entries) => entries.map(({ command }) => machine.numbers.push(Number(command) + entries.length)),
@@ -174,13 +178,13 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
   [
     'returns too few results',
     /how commands are batched/,
-    () => ({ ...sound(), apply: (entries: readonly Applied<string>[]) => entries.slice(1).map(() => 1) }),
+    () => ({ ...correctMachine(), apply: (entries: readonly Applied<string>[]) => entries.slice(1).map(() => 1) }),
   ],
   [
     'changes its state in a query',
     /queries do not change/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return { ...machine, query: (query) => (machine.numbers.push(1), machine.query(query)) };
     },
   ],
@@ -188,7 +192,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'returns a reference to its internal state',
     /do not change after they are returned/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return { ...machine, query: () => machine.numbers };
     },
   ],
@@ -196,7 +200,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'parses each chunk as a whole snapshot',
     /regardless of chunk size/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       const restore = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
         for await (const chunk of chunks) machine.numbers = JSON.parse(Buffer.from(chunk).toString()) as number[];
       };
@@ -207,7 +211,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'writes no snapshot when it is empty',
     /empty machine/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return {
         ...machine,
         async *snapshot() {
@@ -220,7 +224,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'omits some of its state from snapshots',
     /same results as the original/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       let count = 0;
       return {
         ...machine,
@@ -232,7 +236,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'includes later commands in a snapshot',
     /state at the time of the call/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return {
         ...machine,
         async *snapshot() {
@@ -248,7 +252,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'merges a snapshot into its existing state',
     /replaces the whole state/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return {
         ...machine,
         async restore(chunks) {
@@ -263,7 +267,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'ignores errors from a corrupt snapshot',
     /error of a corrupt snapshot/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return { ...machine, restore: (chunks) => machine.restore(chunks).catch(() => undefined) };
     },
   ],
@@ -271,7 +275,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'stops reading a snapshot before the stream ends',
     /error of a corrupt snapshot/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       return {
         ...machine,
         async restore(chunks) {
@@ -289,7 +293,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'keeps the chunks from a failed restore',
     /error of a corrupt snapshot/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       let parts: Uint8Array[] = [];
       return {
         ...machine,
@@ -305,7 +309,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'stops applying commands after an abandoned snapshot',
     /an abandoned snapshot/,
     () => {
-      const machine = sound();
+      const machine = correctMachine();
       let reading = 0;
       return {
         ...machine,
@@ -324,14 +328,14 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     'has a lossy resultCodec',
     /resultCodec round-trips/,
     () => ({
-      ...sound(),
+      ...correctMachine(),
       resultCodec: { encode: (value) => new Uint8Array([value % 2]), decode: (bytes) => bytes[0] ?? 0 },
     }),
   ],
   [
     'has a codec that decodes the wrong command',
     /^codec round-trips/,
-    () => ({ ...sound(), codec: { encode: (text) => new TextEncoder().encode(text), decode: () => '7' } }),
+    () => ({ ...correctMachine(), codec: { encode: (text) => new TextEncoder().encode(text), decode: () => '7' } }),
   ],
 ];
 
@@ -346,14 +350,14 @@ describe('the state machine suite', () => {
   it('restores the clock and Math.random, even when a case fails', async () => {
     const globals = (): unknown[] => [Date, performance.now, Math.random];
     const before = globals();
-    const throwing = (): Sum => ({ ...sound(), apply: () => assert.fail('never') });
+    const throwing = (): Sum => ({ ...correctMachine(), apply: () => assert.fail('never') });
     for (const { run } of stateMachineSuite(options(throwing)).cases) await run().catch(() => undefined);
     expect(globals()).toEqual(before);
   });
 
   it('rejects too few commands or queries', () => {
-    expect(() => stateMachineSuite({ ...options(sound), commands: ['1'] })).toThrow('at least 10 commands');
-    expect(() => stateMachineSuite({ ...options(sound), queries: [] })).toThrow('at least one query');
+    expect(() => stateMachineSuite({ ...options(correctMachine), commands: ['1'] })).toThrow('at least 10 commands');
+    expect(() => stateMachineSuite({ ...options(correctMachine), queries: [] })).toThrow('at least one query');
   });
 
   it('detects a machine that modifies its commands, without affecting other cases', async () => {
@@ -364,7 +368,7 @@ describe('the state machine suite', () => {
         return results;
       }
     }
-    const commands = Array.from({ length: 12 }, (_, place) => encodeSet(`k${place}`, 'v'));
+    const commands = Array.from({ length: 12 }, (_, position) => encodeSet(`k${position}`, 'v'));
     const before = structuredClone(commands);
     const suite = stateMachineSuite<Uint8Array, KvResult, KvQuery, KvAnswer>({
       name: 'a store that modifies its commands',
@@ -381,7 +385,7 @@ describe('the state machine suite', () => {
   it('accepts a codec that returns Buffers, omits undefined fields and adds random bytes', async () => {
     type Command = { readonly bytes: Uint8Array; readonly note?: string | undefined };
     const create = (): StateMachine<Command, number, 'all', unknown> => {
-      const machine = sound();
+      const machine = correctMachine();
       return {
         ...machine,
         codec: {
@@ -391,13 +395,16 @@ describe('the state machine suite', () => {
         apply: (entries) => entries.map(({ command }) => machine.numbers.push(command.bytes[0]!)),
       };
     };
-    const commands = Array.from({ length: 12 }, (_, place) => ({ bytes: new Uint8Array([place]), note: undefined }));
+    const commands = Array.from({ length: 12 }, (_, position) => ({
+      bytes: new Uint8Array([position]),
+      note: undefined,
+    }));
     const suite = stateMachineSuite({ name: 'a list', create, commands, queries: ['all'] });
     for (const { run } of suite.cases) await run();
   });
 
   it('has a faulty machine for every case', () => {
-    const names = stateMachineSuite(options(sound)).cases.map(({ name }) => name);
+    const names = stateMachineSuite(options(correctMachine)).cases.map(({ name }) => name);
     const others = [/^apply does not modify/];
     expect(
       names.filter((name) => ![...broken.map(([, caught]) => caught), ...others].some((caught) => caught.test(name))),

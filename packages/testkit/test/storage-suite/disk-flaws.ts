@@ -8,13 +8,13 @@ export interface DiskFlaw {
   readonly name: string;
   /** Prefixes of the names of the cases that must fail. */
   readonly breaks: readonly string[];
-  fileSystem?(right: FileSystem): FileSystem;
+  fileSystem?(real: FileSystem): FileSystem;
   /** `isFull` returns whether the world's disk is full. */
   wrap?(storage: Storage, isFull: () => boolean): Storage;
 }
 
-function withFiles(right: FileSystem, change: (file: File) => File): FileSystem {
-  return { ...right, open: async (path, mode) => change(await right.open(path, mode)) };
+function withFiles(real: FileSystem, change: (file: File) => File): FileSystem {
+  return { ...real, open: async (path, mode) => change(await real.open(path, mode)) };
 }
 
 function isFullError(error: unknown): boolean {
@@ -35,10 +35,10 @@ export const diskFlaws: readonly DiskFlaw[] = [
       'no acknowledged write is lost, whichever disk operation fails: torn write',
       'survives a second crash',
     ],
-    fileSystem: (right) => ({
-      ...right,
+    fileSystem: (real) => ({
+      ...real,
       open: async (path, mode) => ({
-        ...(await right.open(path, mode === 'durable' ? 'write' : mode)),
+        ...(await real.open(path, mode === 'durable' ? 'write' : mode)),
         sync: async () => {},
       }),
       syncDirectory: async () => {},
@@ -52,8 +52,8 @@ export const diskFlaws: readonly DiskFlaw[] = [
       'no acknowledged write is lost, whichever disk operation fails: ENOSPC once',
       'no acknowledged write is lost, whichever disk operation fails: ENOSPC for ever',
     ],
-    fileSystem: (right) =>
-      withFiles(right, (file) => ({
+    fileSystem: (real) =>
+      withFiles(real, (file) => ({
         ...file,
         write: (source, position) => file.write(source, position).catch(() => source.length),
       })),
@@ -79,8 +79,8 @@ export const diskFlaws: readonly DiskFlaw[] = [
   {
     name: 'ignores short writes',
     breaks: ['no acknowledged write is lost, whichever disk operation fails: short write'],
-    fileSystem: (right) =>
-      withFiles(right, (file) => ({
+    fileSystem: (real) =>
+      withFiles(real, (file) => ({
         ...file,
         write: (source, position) => file.write(source, position).then(() => source.length),
       })),

@@ -182,9 +182,9 @@ export const flaws: readonly Flaw[] = [
       let closed = 0;
       return over(storage, {
         async append(batch) {
-          const life = closed;
+          const generation = closed;
           await sleep(1);
-          if (closed !== life) throw new StorageError('RAFT_STORAGE_CLOSED', 'closed');
+          if (closed !== generation) throw new StorageError('RAFT_STORAGE_CLOSED', 'closed');
           return storage.append(batch);
         },
         close() {
@@ -357,11 +357,11 @@ export const flaws: readonly Flaw[] = [
     close: () => reader.close(),
   })),
   writing('accepts chunks after a snapshot was aborted', ['an aborted or unfinished'], (writer) => {
-    let isGivenUp = false;
+    let isAborted = false;
     return {
-      write: async (chunk) => (isGivenUp ? undefined : writer.write(chunk)),
+      write: async (chunk) => (isAborted ? undefined : writer.write(chunk)),
       commit: () => writer.commit(),
-      abort: async () => ((isGivenUp = true), writer.abort()),
+      abort: async () => ((isAborted = true), writer.abort()),
     };
   }),
   writing('commits a snapshot twice', ['rejects a second snapshot'], (writer) => {

@@ -12,10 +12,12 @@ import {
   starts,
   transports,
 } from './wrap.js';
-import type { Break } from './wrap.js';
+import type { TransportFault } from './wrap.js';
 
 /** Changes the addresses passed to `setPeers`. `first` has the first address of each peer. */
-function setPeersAs(change: (id: NodeId, address: Address, first: ReadonlyMap<NodeId, Address>) => Address): Break {
+function setPeersAs(
+  change: (id: NodeId, address: Address, first: ReadonlyMap<NodeId, Address>) => Address,
+): TransportFault {
   return transports((inner) => {
     const first = new Map<NodeId, Address>();
     return {
@@ -27,7 +29,7 @@ function setPeersAs(change: (id: NodeId, address: Address, first: ReadonlyMap<No
   });
 }
 
-function synchronous(): Break {
+function synchronous(): TransportFault {
   return (world) => {
     const everyone = new Map<string, Receiver>();
     return transports((inner, nodeId) => ({
@@ -43,7 +45,7 @@ function synchronous(): Break {
 }
 
 /** Sends to the node at an address without checking its id. */
-function anyId(): Break {
+function anyId(): TransportFault {
   return (world) => {
     const whoIsAt = new Map<Address, NodeId>();
     return transports((inner, nodeId, { address }) => {
@@ -64,7 +66,7 @@ function anyId(): Break {
   };
 }
 
-function trustsPeersMore(): Break {
+function prefersAnnouncedAddresses(): TransportFault {
   return (world) => {
     const real = new Map<NodeId, Address>();
     return transports((inner, nodeId, { address }) => {
@@ -77,7 +79,7 @@ function trustsPeersMore(): Break {
   };
 }
 
-function givesUp(): Break {
+function neverReconnects(): TransportFault {
   return transports((inner) => {
     const dead = new Set<NodeId>();
     return {
@@ -103,7 +105,7 @@ function givesUp(): Break {
  * Queues messages without limit for peers that disconnected (`false`) or never connected (`undefined`), until they
  * connect.
  */
-function hoards(whenThere: false | undefined): Break {
+function queuesWithoutLimit(whenThere: false | undefined): TransportFault {
   return transports((inner) => {
     const isThere = new Map<NodeId, boolean>();
     let held: [GroupId, Message][] = [];
@@ -133,7 +135,7 @@ function hoards(whenThere: false | undefined): Break {
 }
 
 /** Sends messages one at a time, so that none can overtake a snapshot chunk. */
-function inStep(): Break {
+function sendsSerially(): TransportFault {
   return transports((inner) => {
     const queue: [GroupId, Message][] = [];
     const next = (): void => {
@@ -154,19 +156,19 @@ function inStep(): Break {
 }
 
 /** Drops the oldest messages instead of the newest if the queue is full. */
-function dropsTheOldest(): Break {
+function dropsTheOldest(): TransportFault {
   return transports((inner) => {
-    const turn: Message[] = [];
+    const queued: Message[] = [];
     return {
       send(group, messages) {
-        if (turn.length === 0) process.nextTick(() => inner.send(group, turn.splice(0).slice(-90)));
-        turn.push(...messages);
+        if (queued.length === 0) process.nextTick(() => inner.send(group, queued.splice(0).slice(-90)));
+        queued.push(...messages);
       },
     };
   });
 }
 
-function piecesTakeTheRoom(): Break {
+function chunksFillQueue(): TransportFault {
   return transports((inner) => {
     let pieces = 0;
     return {
@@ -179,20 +181,20 @@ function piecesTakeTheRoom(): Break {
 }
 
 /** Resolves requests in the order in which they were sent, with whichever response arrives next. */
-function mixesAnswers(): Break {
+function mixesResponses(): TransportFault {
   return channels((inner) => {
-    const waiting: ((answer: Uint8Array) => void)[] = [];
+    const waiting: ((response: Uint8Array) => void)[] = [];
     return {
       request: (payload, options) =>
         new Promise((resolve, reject) => {
           waiting.push(resolve);
-          inner.request(payload, options).then((answer) => waiting.shift()?.(answer), reject);
+          inner.request(payload, options).then((response) => waiting.shift()?.(response), reject);
         }),
     };
   });
 }
 
-function oneAtATime(): Break {
+function oneAtATime(): TransportFault {
   return (world) => {
     let last: Promise<unknown> = Promise.resolve();
     return channels((inner) => ({
@@ -206,7 +208,7 @@ function oneAtATime(): Break {
 }
 
 /** Loses all messages to a peer for 20 ms after the first one, also after a reconnect. The contract allows this. */
-export function losesWhatItIsSentFirst(): Break {
+export function dropsWhileConnecting(): TransportFault {
   return transports((inner) => {
     const began = new Map<NodeId, number>();
     const isConnected = (peer: NodeId): boolean => {
@@ -236,7 +238,7 @@ export function losesWhatItIsSentFirst(): Break {
 const shared = new Uint8Array(300_000);
 
 /** Faulty transports by the name of their fault. */
-export const broken: Readonly<Record<string, Break>> = {
+export const broken: Readonly<Record<string, TransportFault>> = {
   'modifies messages': receives((messages) =>
     messages.map((message) => ('storeId' in message ? { ...message, storeId: `${message.storeId}?` } : message)),
   ),
@@ -280,14 +282,14 @@ export const broken: Readonly<Record<string, Break>> = {
     return large.subarray(0, data.length);
   }),
   'ignores maxQueuedBytes': starts(({ nodeId, silenceable = false }) => ({ nodeId, silenceable })),
-  'queues without limit for disconnected peers': hoards(false),
-  'queues without limit for peers that never connected': hoards(undefined),
+  'queues without limit for disconnected peers': queuesWithoutLimit(false),
+  'queues without limit for peers that never connected': queuesWithoutLimit(undefined),
   'drops the oldest messages': dropsTheOldest(),
-  'lets snapshot chunks fill the queue': piecesTakeTheRoom(),
-  'sends messages strictly one at a time': inStep(),
+  'lets snapshot chunks fill the queue': chunksFillQueue(),
+  'sends messages strictly one at a time': sendsSerially(),
   'blocks on the first peer in a send call': sends((messages) => messages.filter(({ to }) => to === messages[0]?.to)),
   'starves one group': sends((messages, _, group) => (group === 'small' ? [] : [...messages])),
-  'never reconnects': givesUp(),
+  'never reconnects': neverReconnects(),
   'never reports peerDown': receivers((inner) => ({ receive: (messages) => inner.receive(messages) })),
   'never reports peerUp': receivers((inner) => ({
     receive: (messages) => inner.receive(messages),
@@ -320,7 +322,7 @@ export const broken: Readonly<Record<string, Break>> = {
         ),
     };
   }),
-  'prefers announced addresses to those from setPeers': trustsPeersMore(),
+  'prefers announced addresses to those from setPeers': prefersAnnouncedAddresses(),
   'never forgets a removed peer': transports((inner) => {
     const all = new Map<NodeId, Address>();
     return {
@@ -337,7 +339,7 @@ export const broken: Readonly<Record<string, Break>> = {
   'truncates large responses': calls((handler) => (call) => {
     handler(otherCall(call, { respond: (payload) => call.respond(payload.subarray(0, 100_000)) }));
   }),
-  'mixes up responses': mixesAnswers(),
+  'mixes up responses': mixesResponses(),
   'reorders requests': calls((handler) => {
     let held: Parameters<typeof handler>[0][] = [];
     return (call) => {

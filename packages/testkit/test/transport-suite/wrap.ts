@@ -2,7 +2,7 @@ import type { Call, CallHandler, Channel, GroupId, Message, NodeId, Receiver, Tr
 import type { NodeOptions, StartedNode, TransportWorld } from '@raft/testkit';
 
 /** Adds a fault to a world with a correct transport. */
-export type Break = (world: TransportWorld) => TransportWorld;
+export type TransportFault = (world: TransportWorld) => TransportWorld;
 
 function plain(inner: Transport): Transport {
   return {
@@ -16,7 +16,9 @@ function plain(inner: Transport): Transport {
 }
 
 /** Replaces methods of each transport. */
-export function transports(change: (inner: Transport, nodeId: NodeId, node: StartedNode) => Partial<Transport>): Break {
+export function transports(
+  change: (inner: Transport, nodeId: NodeId, node: StartedNode) => Partial<Transport>,
+): TransportFault {
   return (world) => ({
     ...world,
     async start(options) {
@@ -27,19 +29,21 @@ export function transports(change: (inner: Transport, nodeId: NodeId, node: Star
 }
 
 /** Changes the messages that are sent. */
-export function sends(change: (messages: readonly Message[], nodeId: NodeId, group: GroupId) => Message[]): Break {
+export function sends(
+  change: (messages: readonly Message[], nodeId: NodeId, group: GroupId) => Message[],
+): TransportFault {
   return transports((inner, nodeId) => ({
     send: (group, messages) => inner.send(group, change(messages, nodeId, group)),
   }));
 }
 
 /** Wraps the receivers of each transport. */
-export function receivers(change: (inner: Receiver, group: GroupId) => Receiver): Break {
+export function receivers(change: (inner: Receiver, group: GroupId) => Receiver): TransportFault {
   return transports((inner) => ({ attach: (group, receiver) => inner.attach(group, change(receiver, group)) }));
 }
 
 /** Changes the messages that are received. */
-export function receives(change: (messages: readonly Message[]) => readonly Message[]): Break {
+export function receives(change: (messages: readonly Message[]) => readonly Message[]): TransportFault {
   return receivers((inner) => ({
     receive: (messages) => inner.receive(change(messages)),
     peerDown: (peer) => inner.peerDown?.(peer),
@@ -48,7 +52,7 @@ export function receives(change: (messages: readonly Message[]) => readonly Mess
 }
 
 /** Collects received messages for 10 ms, and changes them together. */
-export function receivesLate(change: (messages: readonly Message[]) => readonly Message[]): Break {
+export function receivesLate(change: (messages: readonly Message[]) => readonly Message[]): TransportFault {
   return receivers((inner) => {
     let held: Message[] = [];
     return {
@@ -67,7 +71,7 @@ export function receivesLate(change: (messages: readonly Message[]) => readonly 
 }
 
 /** Changes the bytes that messages carry. */
-export function bytes(change: (data: Uint8Array) => Uint8Array): Break {
+export function bytes(change: (data: Uint8Array) => Uint8Array): TransportFault {
   return receives((messages) =>
     messages.map((message): Message => {
       if (message.type === 'installSnapshot') return { ...message, data: change(message.data) };
@@ -78,12 +82,12 @@ export function bytes(change: (data: Uint8Array) => Uint8Array): Break {
 }
 
 /** Changes the options with which a node starts. */
-export function starts(change: (options: NodeOptions) => NodeOptions): Break {
+export function starts(change: (options: NodeOptions) => NodeOptions): TransportFault {
   return (world) => ({ ...world, start: (options) => world.start(change(options)) });
 }
 
 /** Wraps the handler of client calls. */
-export function calls(change: (handler: CallHandler) => CallHandler): Break {
+export function calls(change: (handler: CallHandler) => CallHandler): TransportFault {
   return starts((options) => (options.onCall === undefined ? options : { ...options, onCall: change(options.onCall) }));
 }
 
@@ -101,7 +105,7 @@ export function otherCall(call: Call, change: Partial<Call>): Call {
 }
 
 /** Replaces methods of each channel. */
-export function channels(change: (inner: Channel) => Partial<Channel>): Break {
+export function channels(change: (inner: Channel) => Partial<Channel>): TransportFault {
   return (world) => ({
     ...world,
     connector() {

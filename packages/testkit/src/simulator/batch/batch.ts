@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { SimulationOptions } from '../node/options.js';
-import { checkOptions, checkWhole, MAX_SEED } from '../shared/options.js';
+import { checkOptions, checkInteger, MAX_SEED } from '../shared/options.js';
 import type { RunResult } from '../shared/options.js';
 import { messageOf } from '../shared/violation.js';
 import { execute, levels } from './levels.js';
@@ -24,7 +24,7 @@ export interface BatchOptions {
    */
   readonly workers?: number | undefined;
   readonly onlyFaults?: readonly number[] | undefined;
-  /** As in {@link SimulationOptions}. With a state machine or storage under test, all runs share the calling thread. */
+  /** See {@link SimulationOptions}. With a state machine or storage backend under test, all runs share the calling thread. */
   readonly stateMachine?: SimulationOptions['stateMachine'];
   readonly storage?: SimulationOptions['storage'];
   /** Whether the batch fails if it does not cover every situation. Default: false. */
@@ -63,10 +63,10 @@ export async function simulateMany(options: BatchOptions, print: (line: string) 
   if (!Object.hasOwn(levels, level)) throw new RangeError(`invalid level "${level}": must be node or core`);
   if (level === 'core' && (stateMachine ?? storage) !== undefined)
     throw new RangeError('the stateMachine and storage options are not supported at the core level');
-  checkWhole('from', options.from, 0, MAX_SEED);
-  checkWhole('seeds', options.seeds, 1, MAX_SEED + 1 - options.from);
-  if (options.nodes !== undefined) checkWhole('nodes', options.nodes, 1, 9);
-  if (options.workers !== undefined) checkWhole('workers', options.workers, 1, 64);
+  checkInteger('from', options.from, 0, MAX_SEED);
+  checkInteger('seeds', options.seeds, 1, MAX_SEED + 1 - options.from);
+  if (options.nodes !== undefined) checkInteger('nodes', options.nodes, 1, 9);
+  if (options.workers !== undefined) checkInteger('workers', options.workers, 1, 64);
   if (options.onlyFaults !== undefined) {
     if (options.seeds > 1)
       throw new RangeError('seeds must be 1 when faults are selected, because each seed plans different faults');

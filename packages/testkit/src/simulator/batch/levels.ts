@@ -17,12 +17,12 @@ export interface Run extends SimulationOptions {
 interface Level {
   readonly simulate: (options: SimulationOptions) => RunResult | Promise<RunResult>;
   readonly drawProfile: DrawProfile;
-  /** `isMap`: whether the cluster replicates the key-value store. */
-  readonly coverage: (isMap: boolean) => SituationCounter;
+  /** `isKvStore`: whether the cluster replicates the key-value store. */
+  readonly coverage: (isKvStore: boolean) => SituationCounter;
 }
 
 export const levels: Readonly<Record<Run['level'], Level>> = {
-  node: { simulate, drawProfile, coverage: (isMap) => new Coverage(faultNames, { isMap }) },
+  node: { simulate, drawProfile, coverage: (isKvStore) => new Coverage(faultNames, { isKvStore }) },
   core: { simulate: simulateCore, drawProfile: drawCoreProfile, coverage: () => new CoreCoverage() },
 };
 

@@ -209,12 +209,12 @@ export class Checker {
     const news = entries.slice(Math.max(0, seen.commitIndex - base.index), raft.commitIndex - base.index);
     const own = raft.role === 'leader' ? news.at(-1) : news.findLast((entry) => entry.term === ledIn);
     if (ledIn !== undefined && own !== undefined && own.index > this.ledger.committedIndex) {
-      // Only the disk that a voter was admitted with counts.
+      // A voter's copy counts only if it is on the disk that the voter joined with.
       const holds = (disk: Disk | undefined, store: string): boolean =>
         disk !== undefined &&
         ((disk.termAt(own.index) === own.term && (store === '' || store === disk.storeId)) ||
           holds(disk.before, store));
-      // If a configuration was entered after the commit, the older one may have counted.
+      // If the configuration changed after the commit, a quorum of the previous one may have committed the entry.
       const durable = [raft.configuration, raft.configurationAt(own.index).configuration].some((configuration) =>
         isQuorum(configuration, (voter) => holds(this.#disks.get(voter), configuration.stores[voter] ?? '')),
       );

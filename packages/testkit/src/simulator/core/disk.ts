@@ -5,7 +5,7 @@ import { Content } from '../shared/content.js';
 import { checkTermAndVote } from '../shared/ledger.js';
 import { must } from '../shared/violation.js';
 
-interface Write {
+interface PendingWrite {
   readonly sequence: number;
   readonly batch: LogBatch;
 }
@@ -21,7 +21,7 @@ export class Disk extends Content {
   /** Whether the disk is full and rejects new entries. */
   isFull = false;
   /** Writes that are not durable yet, oldest first. */
-  readonly unsynced: Write[] = [];
+  readonly unsynced: PendingWrite[] = [];
 
   constructor(storeId: string = '', before?: Disk) {
     super();
@@ -29,7 +29,7 @@ export class Disk extends Content {
     this.before = before;
   }
 
-  write(write: Write): void {
+  write(write: PendingWrite): void {
     must(write.sequence > (this.unsynced.at(-1)?.sequence ?? 0), () => `write ${write.sequence} is out of order`);
     this.unsynced.push(write);
   }

@@ -4,20 +4,20 @@ import type { Dice } from '../shared/dice.js';
 import { membersOf } from '../shared/ledger.js';
 import type { CoreCoverage } from './coverage.js';
 import type { Member } from './member.js';
-import type { Profile } from './profile.js';
+import type { CoreProfile } from './profile.js';
 
-/** The parts of a simulation that its load needs. */
-export interface LoadScene {
+/** The parts of the simulation that the load generator uses. */
+export interface CoreLoadScene {
   readonly agenda: Agenda;
   readonly coverage: CoreCoverage;
   readonly dice: Dice;
-  readonly profile: Profile;
+  readonly profile: CoreProfile;
   readonly members: readonly Member[];
   readonly leader: Member | undefined;
-  readonly isStorm: boolean;
+  readonly isFaultPhase: boolean;
   /** Whether a fault has suspended proposals. */
   readonly isSilent: boolean;
-  /** A member has a new storage that the configuration does not name yet. */
+  /** Whether a wiped member has a new storage id that the configuration does not record yet. */
   readonly hasUnrecordedWipe: boolean;
   forgetRecordedWipes(): void;
   /** Returns a new id for a command or read. */
@@ -25,11 +25,11 @@ export interface LoadScene {
 }
 
 /** Schedules commands, reads, snapshots, membership changes and leadership transfers for the fault injection phase. */
-export function planLoad(scene: LoadScene): void {
+export function planLoad(scene: CoreLoadScene): void {
   const { proposalGapMs, readGapMs, proposalBurst, maxDataBytes } = scene.profile;
   const again = (gapMs: number, task: () => void): void => {
     scene.agenda.after(scene.dice.between(0, 2 * gapMs), () => {
-      if (!scene.isStorm) return;
+      if (!scene.isFaultPhase) return;
       task();
       again(gapMs, task);
     });
@@ -56,7 +56,7 @@ export function planLoad(scene: LoadScene): void {
 }
 
 /** Adds, removes and demotes members at random. */
-function change(scene: LoadScene): void {
+function change(scene: CoreLoadScene): void {
   scene.forgetRecordedWipes();
   const { counts } = scene.coverage;
   const [add, remove, learners] = [[] as NodeId[], [] as NodeId[], [] as NodeId[]];
@@ -67,7 +67,7 @@ function change(scene: LoadScene): void {
     // Skip the change while a member is wiped, because removing others could leave no quorum that has the log. Also
     // skip it after the fault injection phase, which a paused leader may reach before running this callback. By then
     // some members are permanently down, and they were chosen based on the configurations at the end of that phase.
-    if (scene.hasUnrecordedWipe || !scene.isStorm) return;
+    if (scene.hasUnrecordedWipe || !scene.isFaultPhase) return;
     const members = membersOf(raft.configuration);
     const change = { add, remove: remove.filter((id) => members.has(id)), learners };
     counts[raft.changeMembership(change, now).refusal === undefined ? 'changesBegun' : 'changesRefused']++;
@@ -75,7 +75,7 @@ function change(scene: LoadScene): void {
 }
 
 /** Usually picks the leader, but sometimes a stale leader that has not stepped down yet. */
-function someMember(scene: LoadScene): Member {
+function someMember(scene: CoreLoadScene): Member {
   const leaders = scene.members.filter((member) => member.isUp && member.host.raft.role === 'leader');
   if (leaders.length > 0 && scene.dice.chance(0.7))
     return scene.dice.chance(0.6) ? (scene.leader ?? scene.dice.pick(leaders)) : scene.dice.pick(leaders);

@@ -12,24 +12,24 @@ import { Disk } from './disk.js';
 import { Host } from './host.js';
 import type { Turn } from './host.js';
 import { observeTurn } from './observer.js';
-import type { Profile } from './profile.js';
+import type { CoreProfile } from './profile.js';
 import { Streams } from './streams.js';
 
 /** Observes each step of a run, for visualization. */
 export interface Spectator {
   /** Called before the first event. */
-  started(cluster: Pick<World, 'agenda' | 'profile'> & { network: Links; members: readonly Member[] }): void;
+  started(cluster: Pick<CoreWorld, 'agenda' | 'profile'> & { network: Links; members: readonly Member[] }): void;
   /** Called after a step's messages are sent and before the step is checked. */
   turned(member: Member, turn: Turn): void;
 }
 
 /** The environment of a member. */
-export interface World {
+export interface CoreWorld {
   readonly spectator: Spectator | undefined;
   readonly agenda: Agenda;
   readonly checker: Checker;
   readonly coverage: CoreCoverage;
-  readonly profile: Profile;
+  readonly profile: CoreProfile;
   send(message: Message): void;
   note(text: () => string): void;
   takeId(): number;
@@ -43,7 +43,7 @@ export interface World {
 export class Member {
   readonly id: NodeId;
   disk: Disk;
-  readonly #world: World;
+  readonly #world: CoreWorld;
   readonly #options: RaftOptions;
   readonly #dice: Dice;
   readonly #clockRate: number;
@@ -63,7 +63,7 @@ export class Member {
   #streams!: Streams;
   #resending = false;
 
-  constructor(id: NodeId, disk: Disk, dice: Dice, world: World) {
+  constructor(id: NodeId, disk: Disk, dice: Dice, world: CoreWorld) {
     const { raft, clockDrift } = world.profile;
     this.id = id;
     this.disk = disk;
@@ -316,7 +316,7 @@ export class Member {
       }
       this.#syncing = false;
       if (refused !== undefined) {
-        // No write follows between the rejection and its report.
+        // Report the rejection before the node can issue another write.
         this.#world.coverage.counts.writesRefused++;
         this.host.refused = refused;
         this.host.persisted = Math.max(this.host.persisted, sequence);

@@ -9,7 +9,7 @@ import { drawLimits, drawLinks, drawTiming, nodeIds } from '../shared/profile.js
 import { faultTable } from './faults.js';
 
 /** The cluster, network, disks, load and faults of one seed. */
-export interface Profile {
+export interface CoreProfile {
   readonly ids: readonly NodeId[];
   /** The initial configuration. Other nodes start with an empty disk. */
   readonly configuration: Configuration;
@@ -39,7 +39,7 @@ export interface Profile {
 }
 
 /** Draws the parameters of a run. Without `nodes`, it has from 1 to 7 nodes. */
-export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
+export function drawProfile(dice: Dice, nodes: number | undefined): CoreProfile {
   const ids = nodeIds(nodes ?? dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7]));
   const timing = drawTiming(dice);
   const { heartbeatIntervalMs, electionTimeoutMs, stormMs } = timing;

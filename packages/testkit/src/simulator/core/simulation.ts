@@ -20,11 +20,11 @@ import { faultTable } from './faults.js';
 import type { CoreScene } from './faults.js';
 import type { Turn } from './host.js';
 import { planLoad } from './load.js';
-import type { LoadScene } from './load.js';
+import type { CoreLoadScene } from './load.js';
 import { Member } from './member.js';
-import type { Spectator, World } from './member.js';
+import type { Spectator, CoreWorld } from './member.js';
 import { drawProfile } from './profile.js';
-import type { Profile } from './profile.js';
+import type { CoreProfile } from './profile.js';
 
 interface CoreOptions extends RunOptions {
   readonly spectator?: Spectator | undefined;
@@ -36,17 +36,17 @@ interface CoreOptions extends RunOptions {
  */
 export function simulateCore(options: CoreOptions): RunResult {
   checkOptions(options, drawProfile);
-  return new Simulation(options).run();
+  return new CoreSimulation(options).run();
 }
 
-class Simulation implements World, CoreScene, LoadScene {
+class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
   readonly agenda = new Agenda();
   readonly coverage = new CoreCoverage();
   readonly #options: CoreOptions;
   readonly #trace: Trace;
   readonly electionTimeoutMs: Range;
   readonly spectator: Spectator | undefined;
-  readonly profile: Profile;
+  readonly profile: CoreProfile;
   readonly dice: Dice;
   readonly checker: Checker;
   readonly network: Links;
@@ -56,12 +56,12 @@ class Simulation implements World, CoreScene, LoadScene {
   /** Members whose new storage is not recorded yet. */
   readonly #wiped = new Set<NodeId>();
   readonly #faults = new FaultSchedule<CoreScene>(this, faultTable);
-  isStorm = true;
+  isFaultPhase = true;
   #nextId = 1;
   #silences = 0;
-  /** Why the last rejected command was rejected. */
+  /** The reason for the most recent rejection of a command. */
   #lastRefusal: string | undefined;
-  /** Pairs of members in which the first was told that the second is disconnected. */
+  /** Pairs of members, `a:b`, where `a` has been told that `b` is disconnected. */
   readonly #lost = new Set<string>();
 
   constructor(options: CoreOptions) {
@@ -110,7 +110,7 @@ class Simulation implements World, CoreScene, LoadScene {
     this.#faults.plan(this.profile.faults, this.#options.onlyFaults);
     if (this.profile.raft.quiesce) this.#reportConnections();
     this.agenda.runUntil(stormMs);
-    this.#calm();
+    this.#endFaults();
     this.#converge('after the faults ended');
     this.#isolateForAWhile();
     this.#restartUnseen();
@@ -245,8 +245,8 @@ class Simulation implements World, CoreScene, LoadScene {
   // Faults
 
   /** Ends all faults. In some runs a minority stays down, which must not prevent the other nodes from converging. */
-  #calm(): void {
-    this.isStorm = false;
+  #endFaults(): void {
+    this.isFaultPhase = false;
     this.#faults.endAll();
     this.network.heal();
     this.note(() => '** all faults have ended');
@@ -358,7 +358,7 @@ class Simulation implements World, CoreScene, LoadScene {
 /**
  * The founding members begin with the configuration, in a snapshot or as their first entry. Other nodes begin empty.
  */
-function initialDisks({ ids, base, configuration, hasStores }: Profile): Map<NodeId, Disk> {
+function initialDisks({ ids, base, configuration, hasStores }: CoreProfile): Map<NodeId, Disk> {
   const disks = new Map(ids.map((id) => [id, new Disk(hasStores ? `${id}.1` : '')]));
   const hardState = { term: Math.max(1, base.term), votedFor: undefined, commitIndex: base.index };
   const first = { index: 1, term: 1, type: EntryType.configuration, data: encodeConfiguration(configuration) };

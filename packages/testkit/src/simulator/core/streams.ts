@@ -13,7 +13,7 @@ interface Stream {
   tries: number;
 }
 
-/** Sends snapshots as a host does, in three chunks of a byte each. */
+/** Sends snapshots the way a real node does, in three one-byte chunks. */
 export class Streams {
   readonly #host: Host;
   readonly #send: (message: Message) => void;

@@ -1,11 +1,11 @@
 import { SituationCounter } from '../shared/coverage.js';
 import type { SharedSituation } from '../shared/coverage.js';
-import { featureNames, mayMeet } from './features.js';
+import { featureNames, areCompatible } from './features.js';
 import type { Features } from './features.js';
 
 /** Coverage counters specific to the node-level simulator. */
 const situations = [
-  // Consensus.
+  // Raft core.
   'leaderChanges',
   'leadersDoubted',
   'leadersLostAtRest',
@@ -73,7 +73,7 @@ const situations = [
 export type Situation = SharedSituation | (typeof situations)[number];
 
 /** Situations that only the key-value store can produce. */
-const mapOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions']);
+const kvStoreOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions']);
 
 export type Counts = Record<Situation, number>;
 
@@ -83,12 +83,12 @@ export type Strikes = Record<string, Record<string, number>>;
 export class Coverage extends SituationCounter<Situation> {
   readonly strikes: Strikes;
 
-  readonly #isMap: boolean;
+  readonly #isKvStore: boolean;
 
-  /** `isMap` is true if the cluster replicates the key-value store. */
-  constructor(faults: readonly string[], { isMap = true }: { readonly isMap?: boolean } = {}) {
+  /** `isKvStore` is true if the cluster replicates the key-value store. */
+  constructor(faults: readonly string[], { isKvStore = true }: { readonly isKvStore?: boolean } = {}) {
     super(situations);
-    this.#isMap = isMap;
+    this.#isKvStore = isKvStore;
     this.strikes = Object.fromEntries(
       faults.map((fault) => [fault, Object.fromEntries(featureNames.map((feature) => [feature, 0]))]),
     );
@@ -108,18 +108,18 @@ export class Coverage extends SituationCounter<Situation> {
   override get missing(): string[] {
     const pairs = Object.entries(this.strikes).flatMap(([fault, row]) =>
       Object.entries(row)
-        .filter(([feature, count]) => count === 0 && mayMeet(fault, feature))
+        .filter(([feature, count]) => count === 0 && areCompatible(fault, feature))
         .map(([feature]) => `${fault} with ${feature}`),
     );
-    return [...super.missing.filter((name) => this.#isMap || !mapOnly.has(name)), ...pairs];
+    return [...super.missing.filter((name) => this.#isKvStore || !kvStoreOnly.has(name)), ...pairs];
   }
 
-  /** Begins with how often each fault was injected (rows) while each feature was in use (columns). */
+  /** Prepends a table of how often each fault (rows) was injected while each feature (columns) was in use. */
   override table(): string[] {
     const row = (name: string, cells: readonly (string | number)[]): string =>
       name.padEnd(24) + cells.map((cell) => String(cell).padStart(11)).join('');
     const rows = Object.entries(this.strikes).map(([fault, counts]) => {
-      const cells = featureNames.map((feature) => (mayMeet(fault, feature) ? (counts[feature] ?? 0) : '-'));
+      const cells = featureNames.map((feature) => (areCompatible(fault, feature) ? (counts[feature] ?? 0) : '-'));
       return row(fault, cells);
     });
     return [row('faults while in use:', featureNames), ...rows, ...super.table()];

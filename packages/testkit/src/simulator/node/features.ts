@@ -48,4 +48,4 @@ const exclusions: Readonly<Record<string, Feature>> = {
   moveAll: 'membership',
 };
 
-export const mayMeet = (fault: string, feature: string): boolean => exclusions[fault] !== feature;
+export const areCompatible = (fault: string, feature: string): boolean => exclusions[fault] !== feature;

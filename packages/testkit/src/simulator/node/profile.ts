@@ -6,8 +6,8 @@ import { drawLimits, drawLinks, drawTiming, nodeIds } from '../shared/profile.js
 import type { Limits, Timing } from '../shared/profile.js';
 import type { DiskProfile } from './cluster/disk.js';
 import { faultNames } from './faults/faults.js';
-import { quietTimeouts } from './faults/sick-member.js';
-import { drawFeatures, featuresIn, mayMeet } from './features.js';
+import { quietTimeouts } from './faults/unhealthy-member.js';
+import { drawFeatures, featuresIn, areCompatible } from './features.js';
 import type { Features } from './features.js';
 import type { NetworkProfile } from './cluster/network.js';
 
@@ -121,7 +121,7 @@ export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
 }
 
 function drawNodeFaults(dice: Dice, timing: Timing, features: Features): PlannedFault[] {
-  const possible = faultNames.filter((name) => featuresIn(features).every((feature) => mayMeet(name, feature)));
+  const possible = faultNames.filter((name) => featuresIn(features).every((feature) => areCompatible(name, feature)));
   const { max } = timing.electionTimeoutMs;
   return drawFaults(dice, possible, timing, (name) => {
     const quietMs = features.snapshots ? max * (quietTimeouts[name] ?? 0) : 0;

@@ -7,10 +7,10 @@ import { Agenda } from '../shared/agenda.js';
 import { checkContents, disagreement } from './checks/agreement.js';
 import type { Application } from './clients/application.js';
 import { MAX_TRIES } from './clients/caller.js';
-import type { Caller, LoadScene, Outcome } from './clients/caller.js';
+import type { SimulatedClient, LoadScene, Outcome } from './clients/caller.js';
 import { Coverage } from './coverage.js';
 import { Dice } from '../shared/dice.js';
-import { Disk } from './cluster/disk.js';
+import { NodeDisk } from './cluster/disk.js';
 import { DiskLosses } from './faults/disk-losses.js';
 import { FaultSchedule } from '../shared/fault-schedule.js';
 import { faultNames, faultTable } from './faults/faults.js';
@@ -18,7 +18,7 @@ import type { NodeScene, NodeVictim } from './faults/scene.js';
 import { Backup } from './faults/restore.js';
 import { Invariants } from './checks/invariants.js';
 import { kvApplication } from './clients/kv.js';
-import { Member } from './cluster/member.js';
+import { NodeMember } from './cluster/member.js';
 import type { World } from './cluster/member.js';
 import { Network } from './cluster/network.js';
 import { Mirror } from './cluster/mirror.js';
@@ -27,7 +27,7 @@ import { checkOptions } from '../shared/options.js';
 import type { SimulationOptions, SimulationResult } from './options.js';
 import { drawProfile } from './profile.js';
 import type { Profile } from './profile.js';
-import { Strangers } from './cluster/stranger.js';
+import { ForeignNodes } from './cluster/foreign-node.js';
 import { digest, Trace } from '../shared/trace.js';
 import { Views } from './views.js';
 import { Traffic } from './checks/traffic.js';
@@ -57,7 +57,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly profile: Profile;
   readonly invariants: Invariants;
   readonly network: Network;
-  readonly members: readonly Member[];
+  readonly members: readonly NodeMember[];
   readonly history: Operation[] = [];
   readonly placed: PlacedOperation[] = [];
   readonly #acknowledgements: { readonly tick: number; readonly index: LogIndex }[] = [];
@@ -66,10 +66,10 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly #options: SimulationOptions;
   readonly #dice: Dice;
   readonly #views: Views | undefined;
-  readonly #ran = new Set<Member>();
+  readonly #ran = new Set<NodeMember>();
   votersAsked: number | undefined;
   #violation: unknown;
-  #isStorm = true;
+  #isFaultPhase = true;
   #backup: Backup | undefined;
   /** Number of calls and clients that have not finished. */
   #pending = 0;
@@ -79,9 +79,9 @@ class Simulation implements World, NodeScene, LoadScene {
   /** The highest term in which a leader was observed. */
   #lastLeaderTerm: Term = 0;
   #lastJoint: LogIndex = 0;
-  readonly #strangers: Strangers = new Strangers(this);
-  readonly #traffic: Traffic = new Traffic(this, (id) => this.#strangers.has(id));
-  readonly #diskLosses: DiskLosses = new DiskLosses(this, () => this.#strangers.size > 0);
+  readonly #foreignNodes: ForeignNodes = new ForeignNodes(this);
+  readonly #traffic: Traffic = new Traffic(this, (id) => this.#foreignNodes.has(id));
+  readonly #diskLosses: DiskLosses = new DiskLosses(this, () => this.#foreignNodes.size > 0);
   readonly #faults = new FaultSchedule<NodeScene>(this, faultTable, (name) =>
     this.coverage.struck(name, this.profile.features),
   );
@@ -100,12 +100,12 @@ class Simulation implements World, NodeScene, LoadScene {
     this.note(() => `profile ${JSON.stringify({ ...this.profile, faults: this.profile.faults.length })}`);
     this.network = new Network(this.profile.network, this.agenda, dice.fork(), this.coverage.counts, this.#traffic);
     const disks = new Map(
-      this.profile.ids.map((id) => [id, new Disk(this.profile.disk, this.agenda, dice.fork())] as const),
+      this.profile.ids.map((id) => [id, new NodeDisk(this.profile.disk, this.agenda, dice.fork())] as const),
     );
     if (options.storage !== undefined)
       for (const [id, disk] of disks) disk.mirror = new Mirror(id, options.storage, (error) => this.violated(error));
     this.invariants = new Invariants(disks, (result) => this.application.describe(result));
-    this.members = [...disks].map(([id, disk]) => new Member(id, disk, dice.fork(), this));
+    this.members = [...disks].map(([id, disk]) => new NodeMember(id, disk, dice.fork(), this));
     this.#views = options.onView && new Views(this.members, this.network, options.onView);
   }
 
@@ -146,14 +146,14 @@ class Simulation implements World, NodeScene, LoadScene {
     for (const member of this.members) member.start();
     const callers = [
       new Admin(this.#dice.fork(), this),
-      ...Array.from({ length: this.profile.load.clients }, (_, place) =>
-        this.application.createClient(`c${place + 1}`, this.#dice.fork(), this),
+      ...Array.from({ length: this.profile.load.clients }, (_, position) =>
+        this.application.createClient(`c${position + 1}`, this.#dice.fork(), this),
       ),
     ];
-    for (const caller of callers) this.#track(caller.run(() => !this.#isStorm));
+    for (const caller of callers) this.#track(caller.run(() => !this.#isFaultPhase));
     this.#faults.plan(this.profile.faults, this.#options.onlyFaults);
     await this.#runUntil(this.profile.stormMs);
-    this.#calm();
+    this.#endFaults();
     await this.#converge('after the faults ended');
     await this.#runUntil(this.agenda.now + 12 * this.electionTimeoutMs.max + this.profile.load.gapMs * 2);
     // Each call ends by its deadline, but a client with a session retries, possibly on nodes that were removed.
@@ -172,7 +172,7 @@ class Simulation implements World, NodeScene, LoadScene {
     counts.convergences++;
     this.#diskLosses.countReadmitted(this.leader?.status?.membership.voters ?? []);
     counts.splitVotes += this.invariants.ledger.termsWithoutLeader;
-    counts.repetitionsApplied += this.invariants.repetitions;
+    counts.repetitionsApplied += this.invariants.duplicates;
     counts.oldTermsCommitted += this.invariants.ledger.oldTermsCommitted;
   }
 
@@ -195,14 +195,14 @@ class Simulation implements World, NodeScene, LoadScene {
   }
 
   /** Writes through the new leader, then checks that leaders unaware of being deposed do not serve stale reads. */
-  async #readFromDeposedLeaders(leader: Member, others: readonly Member[]): Promise<void> {
+  async #readFromDeposedLeaders(leader: NodeMember, others: readonly NodeMember[]): Promise<void> {
     const name = `doubter ${++this.coverage.counts.leadersDoubted}`;
-    const doubter = this.application.createClient(name, this.#dice.fork(), this);
-    await doubter.lastWrite(leader);
+    const prober = this.application.createClient(name, this.#dice.fork(), this);
+    await prober.lastWrite(leader);
     const levels = this.profile.features.lease ? (['linearizable', 'lease'] as const) : (['linearizable'] as const);
     await Promise.all(
       others.flatMap((other) =>
-        levels.map((level) => doubter.lastRead(other, `${name}, ${level} at ${other.id}`, level)),
+        levels.map((level) => prober.lastRead(other, `${name}, ${level} at ${other.id}`, level)),
       ),
     );
   }
@@ -217,7 +217,7 @@ class Simulation implements World, NodeScene, LoadScene {
       if (!this.agenda.isDue(time))
         for (let turns = 0; turns < IDLE_TURNS && !this.agenda.isDue(time); turns++) await turn();
       if (!this.agenda.isDue(time)) break;
-      this.agenda.keepNext();
+      this.agenda.runNext();
       await turn();
       await this.#settleMirrors();
       this.#views?.look(this.agenda.now);
@@ -233,7 +233,7 @@ class Simulation implements World, NodeScene, LoadScene {
     for (const { disk } of this.members) await disk.mirror?.idle();
   }
 
-  /** Closes the storages under test and deletes their data. */
+  /** Closes the storage backends under test and deletes their data. */
   async #disposeMirrors(): Promise<void> {
     for (const { disk } of this.members) disk.mirror?.wipe();
     await this.#settleMirrors();
@@ -243,7 +243,7 @@ class Simulation implements World, NodeScene, LoadScene {
     if (this.#violation !== undefined) throw this.#violation as Error;
   }
 
-  ran(member: Member): void {
+  ran(member: NodeMember): void {
     this.#ran.add(member);
   }
 
@@ -286,7 +286,7 @@ class Simulation implements World, NodeScene, LoadScene {
     this.trace.note(this.agenda.now, text);
   }
 
-  #check(member: Member): void {
+  #check(member: NodeMember): void {
     const { status } = member;
     if (status === undefined) return;
     member.checkHealth(status);
@@ -315,18 +315,18 @@ class Simulation implements World, NodeScene, LoadScene {
     const others = this.members.filter(
       (other) => other !== member && other.isRunning && other.status?.role === 'leader',
     );
-    if (this.#isStorm && others.length > 0) this.#track(this.#readFromDeposedLeaders(member, others));
+    if (this.#isFaultPhase && others.length > 0) this.#track(this.#readFromDeposedLeaders(member, others));
   }
 
-  leadsQuiescentGroup({ id, status }: Member): boolean {
+  leadsQuiescentGroup({ id, status }: NodeMember): boolean {
     return status?.role === 'leader' && this.#traffic.isQuiescent(id, status.term);
   }
 
   // Faults
 
   /** The leader with the highest term. Deposed leaders may still consider themselves leaders. */
-  get leader(): Member | undefined {
-    let best: Member | undefined;
+  get leader(): NodeMember | undefined {
+    let best: NodeMember | undefined;
     let bestTerm = -1;
     for (const member of this.members) {
       const status = member.isRunning ? member.status : undefined;
@@ -347,8 +347,8 @@ class Simulation implements World, NodeScene, LoadScene {
 
   writeThrough({ id }: NodeVictim, dice: Dice): void {
     const client = this.application.createClient(`writer ${++this.#writers}`, dice.fork(), this);
-    client.patient = true;
-    this.#track(client.lastWrite(this.members.find((member) => member.id === id) as Member));
+    client.usesMaxTimeout = true;
+    this.#track(client.lastWrite(this.members.find((member) => member.id === id) as NodeMember));
   }
 
   canLoseSnapshot(victim: NodeVictim): boolean {
@@ -359,13 +359,13 @@ class Simulation implements World, NodeScene, LoadScene {
     return this.#diskLosses.awaitsReadmission(id);
   }
 
-  replaceByStranger(victim: NodeVictim, dice: Dice): (() => void) | undefined {
-    return this.#strangers.replace(this.members, victim, dice);
+  replaceWithForeignNode(victim: NodeVictim, dice: Dice): (() => void) | undefined {
+    return this.#foreignNodes.replace(this.members, victim, dice);
   }
 
   /** Ends all faults. */
-  #calm(): void {
-    this.#isStorm = false;
+  #endFaults(): void {
+    this.#isFaultPhase = false;
     this.#faults.endAll();
     this.network.heal();
     this.note(() => '** all faults have ended');
@@ -400,18 +400,18 @@ class Simulation implements World, NodeScene, LoadScene {
    * Retries once, because session expiry entries may put the node at capacity and make it reject the write as
    * overloaded.
    */
-  async #lastWrite(client: Caller, leader: Member): Promise<Outcome<unknown>> {
+  async #lastWrite(client: SimulatedClient, leader: NodeMember): Promise<Outcome<unknown>> {
     const outcome = await client.lastWrite(leader);
     if (outcome.end === 'done' || !(outcome.error instanceof OverloadedError)) return outcome;
     await this.sleep(this.electionTimeoutMs.min);
     return client.lastWrite(leader);
   }
 
-  /** A cluster that has converged must accept a write and answer a read. */
+  /** A cluster that has converged must accept a write and serve a read. */
   async #serve(): Promise<void> {
-    const create = (name: string): Caller => {
+    const create = (name: string): SimulatedClient => {
       const client = this.application.createClient(name, this.#dice.fork(), this);
-      client.patient = true;
+      client.usesMaxTimeout = true;
       return client;
     };
     const { leader } = this;

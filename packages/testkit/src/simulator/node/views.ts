@@ -2,7 +2,7 @@ import type { Entry } from '@raft/core';
 import { kindOf } from '../../scenario/node.js';
 import { viewEntry } from '../../scenario/view.js';
 import type { ClusterView, EntryView, NodeView } from '../../scenario/view.js';
-import type { Member } from './cluster/member.js';
+import type { NodeMember } from './cluster/member.js';
 import type { Flight } from '../shared/links.js';
 import type { Network } from './cluster/network.js';
 
@@ -11,7 +11,7 @@ import type { Network } from './cluster/network.js';
  * data.
  */
 export class Views {
-  readonly #members: readonly Member[];
+  readonly #members: readonly NodeMember[];
   readonly #network: Network;
   readonly #report: (view: ClusterView) => void;
   readonly #flights = new Set<Flight>();
@@ -21,7 +21,7 @@ export class Views {
   #last: ClusterView | undefined;
   #sent = 0;
 
-  constructor(members: readonly Member[], network: Network, report: (view: ClusterView) => void) {
+  constructor(members: readonly NodeMember[], network: Network, report: (view: ClusterView) => void) {
     this.#members = members;
     this.#network = network;
     this.#report = report;
@@ -32,7 +32,7 @@ export class Views {
     const last = this.#last;
     const nodes = reuse(
       last?.nodes,
-      this.#members.map((member, place) => this.#node(member, last?.nodes[place])),
+      this.#members.map((member, position) => this.#node(member, last?.nodes[position])),
     );
     const messages = reuse(
       last?.messages,
@@ -44,7 +44,7 @@ export class Views {
     this.#report(this.#last);
   }
 
-  #node(member: Member, before: NodeView | undefined): NodeView {
+  #node(member: NodeMember, before: NodeView | undefined): NodeView {
     const { id, disk, status: reported } = member;
     const status = reported?.state === 'running' ? reported : undefined;
     const content = status === undefined ? disk.durable : disk.written;
@@ -95,5 +95,5 @@ export class Views {
 }
 
 function reuse<T>(before: readonly T[] | undefined, now: readonly T[]): readonly T[] {
-  return before?.length === now.length && now.every((item, place) => item === before[place]) ? before : now;
+  return before?.length === now.length && now.every((item, position) => item === before[position]) ? before : now;
 }

@@ -6,12 +6,12 @@ import { must } from './violation.js';
 const MAX_SIMULTANEOUS = 10_000;
 
 /** A scheduled event. */
-export interface Appointment {
+export interface ScheduledEvent {
   readonly at: number;
   cancel(): void;
 }
 
-interface Planned extends Appointment {
+interface Planned extends ScheduledEvent {
   /** Events at the same time run in the order in which they were scheduled. */
   readonly order: number;
   task: (() => void) | undefined;
@@ -29,20 +29,20 @@ export class Agenda {
   /** Number of events that have run. */
   steps = 0;
 
-  after(delay: number, task: () => void): Appointment {
+  after(delay: number, task: () => void): ScheduledEvent {
     return this.at(this.now + delay, task);
   }
 
-  at(time: number, task: () => void): Appointment {
+  at(time: number, task: () => void): ScheduledEvent {
     const planned: Planned = { at: Math.max(time, this.now), order: this.#order++, task, cancel };
-    let place = this.#heap.push(planned) - 1;
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    let position = this.#heap.push(planned) - 1;
+    while (position > 0) {
+      const parent = (position - 1) >> 1;
       if (!isBefore(planned, this.#heap[parent] as Planned)) break;
-      this.#heap[place] = this.#heap[parent] as Planned;
-      place = parent;
+      this.#heap[position] = this.#heap[parent] as Planned;
+      position = parent;
     }
-    this.#heap[place] = planned;
+    this.#heap[position] = planned;
     return planned;
   }
 
@@ -53,7 +53,7 @@ export class Agenda {
   }
 
   /** Advances the clock to the next event and runs it. The queue must not be empty. */
-  keepNext(): void {
+  runNext(): void {
     const first = this.#heap[0] as Planned;
     this.#removeFirst();
     this.now = first.at;
@@ -65,7 +65,7 @@ export class Agenda {
   runUntil(time: number): void {
     for (let simultaneous = 0; this.isDue(time);) {
       const before = this.now;
-      this.keepNext();
+      this.runNext();
       simultaneous = this.now > before ? 0 : simultaneous + 1;
       must(simultaneous < MAX_SIMULTANEOUS, () => `the clock is stuck at ${this.now} ms: a node wakes up endlessly`);
     }
@@ -76,16 +76,16 @@ export class Agenda {
     const heap = this.#heap;
     const last = heap.pop() as Planned;
     if (heap.length === 0) return;
-    let place = 0;
+    let position = 0;
     for (;;) {
-      let child = 2 * place + 1;
+      let child = 2 * position + 1;
       if (child >= heap.length) break;
       if (child + 1 < heap.length && isBefore(heap[child + 1] as Planned, heap[child] as Planned)) child++;
       if (!isBefore(heap[child] as Planned, last)) break;
-      heap[place] = heap[child] as Planned;
-      place = child;
+      heap[position] = heap[child] as Planned;
+      position = child;
     }
-    heap[place] = last;
+    heap[position] = last;
   }
 }
 

@@ -6,10 +6,10 @@ export interface StoredSnapshot {
   readonly meta: SnapshotMeta;
   readonly chunks: readonly Uint8Array[];
   /** A flipped bit in the snapshot, which every copy of it shares. */
-  rot?: Rot | undefined;
+  corruption?: Corruption | undefined;
 }
 
-export interface Rot {
+export interface Corruption {
   /** Position of the corruption, as a fraction of the snapshot's size. */
   readonly at: number;
   /** Whether the storage backend detects the corruption on read. If not, it returns corrupt data. */

@@ -2,7 +2,7 @@ import type { Message } from '@raft/core';
 
 /** The situations that both levels count. */
 const sharedSituations = [
-  // Consensus.
+  // Raft core.
   'leaders',
   'splitVotes',
   'votesRefused',

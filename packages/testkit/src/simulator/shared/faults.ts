@@ -16,7 +16,7 @@ export interface Victim {
 
 /** The cluster interface used by faults at both simulation levels. */
 export interface FaultScene<Member extends Victim = Victim> {
-  readonly network: Pick<Links, 'cut' | 'mend'>;
+  readonly network: Pick<Links, 'cut' | 'restoreLink'>;
   readonly coverage: { readonly counts: SharedCounts };
   readonly members: readonly Member[];
   /** The leader with the highest term. Stale leaders may not have stepped down yet. */
@@ -156,7 +156,7 @@ export function cutLinks(scene: FaultScene, links: readonly Link[]): Fault | und
   for (const [from, to] of links) scene.network.cut(from, to);
   return {
     description: `cut ${links.map((link) => link.join('->')).join(' ')}`,
-    undo: () => links.forEach(([from, to]) => scene.network.mend(from, to)),
+    undo: () => links.forEach(([from, to]) => scene.network.restoreLink(from, to)),
   };
 }
 
@@ -189,7 +189,7 @@ function flap(scene: FaultScene, dice: Dice): Fault | undefined {
   let over = false;
   let cut = false;
   const turn = (): void => {
-    if (cut) scene.network.mend(from, to);
+    if (cut) scene.network.restoreLink(from, to);
     else if (!over) scene.network.cut(from, to);
     cut = !cut && !over;
     if (!over) scene.after(dice.spread(1, scene.electionTimeoutMs.min), turn);

@@ -240,6 +240,6 @@ export function checkCommitIndex(id: NodeId, before: LogIndex, commitIndex: LogI
 export function isSame(a: Uint8Array, b: Uint8Array): boolean {
   if (a === b) return true;
   if (a.length !== b.length) return false;
-  for (let place = 0; place < a.length; place++) if (a[place] !== b[place]) return false;
+  for (let position = 0; position < a.length; position++) if (a[position] !== b[position]) return false;
   return true;
 }

@@ -81,13 +81,13 @@ export class Links<Profile extends LinkProfile = LinkProfile> {
     return this.link(a, b).cuts === 0 && this.link(b, a).cuts === 0;
   }
 
-  /** Cuts the link in one direction. Cuts are counted, so each needs a matching call to `mend`. */
+  /** Cuts the link in one direction. Cuts are counted, so each needs a matching call to `restoreLink`. */
   cut(from: NodeId, to: NodeId): void {
     const link = this.link(from, to);
     if (link.cuts++ === 0) link.outage++;
   }
 
-  mend(from: NodeId, to: NodeId): void {
+  restoreLink(from: NodeId, to: NodeId): void {
     const link = this.link(from, to);
     link.cuts = Math.max(0, link.cuts - 1);
   }

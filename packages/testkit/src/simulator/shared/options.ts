@@ -38,8 +38,8 @@ export type DrawProfile = (dice: Dice, nodes: number | undefined) => { readonly 
 
 /** Throws a RangeError for invalid options. */
 export function checkOptions({ seed, nodes, onlyFaults = [] }: RunOptions, drawProfile: DrawProfile): void {
-  checkWhole('seed', seed, 0, MAX_SEED);
-  if (nodes !== undefined) checkWhole('nodes', nodes, 1, 9);
+  checkInteger('seed', seed, 0, MAX_SEED);
+  if (nodes !== undefined) checkInteger('nodes', nodes, 1, 9);
   if (onlyFaults.length === 0) return;
   const { faults } = drawProfile(new Dice(seed), nodes);
   const unknown = onlyFaults.find((number) => !(number in faults));
@@ -49,11 +49,11 @@ export function checkOptions({ seed, nodes, onlyFaults = [] }: RunOptions, drawP
     );
 }
 
-/** The random generator has a seed of 32 bits. */
+/** The random number generator takes a 32-bit seed. */
 export const MAX_SEED: number = 2 ** 32 - 1;
 
 /** Throws a RangeError unless the value is an integer from `min` to `max`. */
-export function checkWhole(name: string, value: unknown, min: number, max: number): void {
+export function checkInteger(name: string, value: unknown, min: number, max: number): void {
   if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return;
   throw new RangeError(`${name} must be an integer from ${min} to ${max}, not ${String(value)}`);
 }

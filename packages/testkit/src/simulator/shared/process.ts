@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@raft/core';
-import type { Agenda, Appointment } from './agenda.js';
+import type { Agenda, ScheduledEvent } from './agenda.js';
 import type { Dice, Range } from './dice.js';
 
 export interface ProcessProfile {
@@ -18,7 +18,7 @@ export type Kind = keyof typeof order;
 interface Alarm {
   readonly at: number;
   readonly ring: () => void;
-  appointment: Appointment | undefined;
+  scheduled: ScheduledEvent | undefined;
 }
 
 /** One process of a node, with its monotonic clock and its event loop. It can be paused, suspended and killed. */
@@ -31,7 +31,7 @@ export class Process implements Clock {
   /** The clock's value at virtual time 0. */
   #offset: number;
   readonly #wallStart: number;
-  /** Lower bound that keeps the clock monotonic, and not earlier than any timer that has fired. */
+  /** Lower bound that keeps the clock from going backward or reading earlier than a timer that has fired. */
   #floor = 0;
   #held: { readonly kind: Kind; readonly task: () => void }[] = [];
   isAlive = true;
@@ -84,13 +84,13 @@ export class Process implements Clock {
       });
     };
     let cancelled = false;
-    const alarm: Alarm = { at, ring, appointment: undefined };
+    const alarm: Alarm = { at, ring, scheduled: undefined };
     this.#alarms.add(alarm);
     this.#arm(alarm);
     return {
       cancel: () => {
         cancelled = true;
-        alarm.appointment?.cancel();
+        alarm.scheduled?.cancel();
         this.#alarms.delete(alarm);
       },
     };
@@ -120,7 +120,7 @@ export class Process implements Clock {
   suspend(): void {
     this.pause();
     this.#suspendedAt = this.#agenda.now;
-    for (const alarm of this.#alarms) alarm.appointment?.cancel();
+    for (const alarm of this.#alarms) alarm.scheduled?.cancel();
   }
 
   resume(): void {
@@ -139,7 +139,7 @@ export class Process implements Clock {
   jump(ms: number): void {
     this.#offset += ms;
     for (const alarm of this.#alarms) {
-      alarm.appointment?.cancel();
+      alarm.scheduled?.cancel();
       this.#arm(alarm);
     }
   }
@@ -147,12 +147,12 @@ export class Process implements Clock {
   kill(): void {
     this.isAlive = false;
     this.#held = [];
-    for (const alarm of this.#alarms) alarm.appointment?.cancel();
+    for (const alarm of this.#alarms) alarm.scheduled?.cancel();
     this.#alarms.clear();
   }
 
   #arm(alarm: Alarm): void {
     if (this.#suspendedAt !== undefined) return;
-    alarm.appointment = this.#agenda.at((alarm.at - this.#offset) / this.#profile.clockRate, alarm.ring);
+    alarm.scheduled = this.#agenda.at((alarm.at - this.#offset) / this.#profile.clockRate, alarm.ring);
   }
 }

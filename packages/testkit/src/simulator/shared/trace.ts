@@ -38,8 +38,8 @@ export class Trace {
 /** Hashes text or bytes to a number (FNV-1a), for use with {@link Trace.fact}. */
 export function digest(data: string | Uint8Array): number {
   let hash = 0x811c9dc5;
-  for (let place = 0; place < data.length; place++) {
-    const unit = typeof data === 'string' ? data.charCodeAt(place) : (data[place] as number);
+  for (let position = 0; position < data.length; position++) {
+    const unit = typeof data === 'string' ? data.charCodeAt(position) : (data[position] as number);
     hash = Math.imul(hash ^ unit, 0x01000193);
   }
   return hash >>> 0;

@@ -2,11 +2,11 @@ import type { NodeStatus } from '@raft/core';
 import { describe } from '../../../values.js';
 import type { Application } from '../clients/application.js';
 import type { Invariants } from './invariants.js';
-import type { Member } from '../cluster/member.js';
+import type { NodeMember } from '../cluster/member.js';
 import { must } from '../../shared/violation.js';
 
 /** The voters and learners in the leader's configuration. */
-function participants(members: readonly Member[], { membership }: NodeStatus): Member[] {
+function participants(members: readonly NodeMember[], { membership }: NodeStatus): NodeMember[] {
   return members.filter(({ id }) => membership.voters.includes(id) || membership.learners.includes(id));
 }
 
@@ -14,7 +14,7 @@ function participants(members: readonly Member[], { membership }: NodeStatus): M
  * Returns why the cluster has not converged, or undefined if it has: all members follow one leader and have applied the
  * same log, and no message or write is in flight.
  */
-export function disagreement(members: readonly Member[], leader: Member | undefined): string | undefined {
+export function disagreement(members: readonly NodeMember[], leader: NodeMember | undefined): string | undefined {
   const leading = leader?.status;
   if (leader === undefined || leading === undefined) return 'there is no leader';
   if (leading.membership.outgoing.length > 0) return 'a joint consensus phase is still in progress';
@@ -45,8 +45,8 @@ export function disagreement(members: readonly Member[], leader: Member | undefi
 export async function checkContents(
   application: Application,
   commands: Invariants['commands'],
-  members: readonly Member[],
-  leader: Member | undefined,
+  members: readonly NodeMember[],
+  leader: NodeMember | undefined,
 ): Promise<void> {
   const machine = application.createMachine();
   for (const { index, term, command } of commands) await machine.apply([{ index, term, command }]);

@@ -1,7 +1,7 @@
 import { EntryType } from '@raft/core';
 import type { Applied, Entry, LogBatch, LogIndex, Message, NodeId, NodeStatus, Term } from '@raft/core';
 import type { Content } from '../../shared/content.js';
-import type { Disk } from '../cluster/disk.js';
+import type { NodeDisk } from '../cluster/disk.js';
 import { Denials } from './denials.js';
 import { checkCommitIndex, checkTermAndVote, isQuorum, isSame, Ledger } from '../../shared/ledger.js';
 import type { Membership } from '../../shared/ledger.js';
@@ -53,7 +53,7 @@ interface ObservedNode {
 export class Invariants {
   readonly ledger: Ledger = new Ledger();
   readonly denials: Denials = new Denials(this.ledger);
-  readonly #disks: ReadonlyMap<NodeId, Disk>;
+  readonly #disks: ReadonlyMap<NodeId, NodeDisk>;
   readonly #seen = new Map<NodeId, ObservedNode>();
   /**
    * Hash of the command and its result at each index, which must match on every node. Undefined if the entry was not
@@ -68,7 +68,7 @@ export class Invariants {
   readonly #describe: (result: unknown) => string;
 
   /** `describe` must return equal strings for equal results. */
-  constructor(disks: ReadonlyMap<NodeId, Disk>, describe: (result: unknown) => string) {
+  constructor(disks: ReadonlyMap<NodeId, NodeDisk>, describe: (result: unknown) => string) {
     this.#disks = disks;
     this.#describe = describe;
   }
@@ -186,8 +186,8 @@ export class Invariants {
     seen.membership = status.membership;
   }
 
-  #disk(id: NodeId): Disk {
-    return this.#disks.get(id) as Disk;
+  #disk(id: NodeId): NodeDisk {
+    return this.#disks.get(id) as NodeDisk;
   }
 
   #node(id: NodeId): ObservedNode {
@@ -207,7 +207,7 @@ export class Invariants {
     id: NodeId,
     { term, membership, lastIndex }: NodeStatus,
     led: boolean,
-    { written, durable, storeId }: Disk,
+    { written, durable, storeId }: NodeDisk,
   ): void {
     if (!led) {
       this.ledger.voteForSelf(term, id, storeId, durable.hardState);
@@ -219,7 +219,13 @@ export class Invariants {
     this.ledger.leaderGrew(term, lastIndex);
   }
 
-  #checkCommit(id: NodeId, seen: ObservedNode, status: NodeStatus, ledIn: Term | undefined, { written }: Disk): void {
+  #checkCommit(
+    id: NodeId,
+    seen: ObservedNode,
+    status: NodeStatus,
+    ledIn: Term | undefined,
+    { written }: NodeDisk,
+  ): void {
     const { commitIndex } = status;
     checkCommitIndex(id, seen.commitIndex, commitIndex, status.lastIndex);
     seen.commitIndex = commitIndex;
@@ -245,7 +251,7 @@ export class Invariants {
   }
 
   /**
-   * Counts a replaced disk too: the voter acknowledged the entry before, and the simulation keeps enough other copies.
+   * A wiped disk still counts: the voter had acknowledged the entry, and the simulator keeps enough other copies.
    */
   #isDurable(id: NodeId, index: LogIndex, term: Term): boolean {
     const disk = this.#disks.get(id);
@@ -262,7 +268,7 @@ export class Invariants {
     return latest;
   }
 
-  #checkApplied(id: NodeId, seen: ObservedNode, status: NodeStatus, { durable }: Disk): void {
+  #checkApplied(id: NodeId, seen: ObservedNode, status: NodeStatus, { durable }: NodeDisk): void {
     const { appliedIndex } = status;
     for (const batch of seen.batches) {
       if ('restoredTo' in batch) seen.machineIndex = Math.max(seen.machineIndex, batch.restoredTo);
@@ -286,7 +292,7 @@ export class Invariants {
     entries: readonly Applied<Uint8Array>[],
     results: readonly unknown[],
   ): void {
-    entries.forEach(({ index, term, command }, place) => {
+    entries.forEach(({ index, term, command }, position) => {
       must(index > seen.machineIndex, () => `${id} applies ${index} again, after ${seen.machineIndex}`);
       const known = this.ledger.committed(index)?.entry;
       must(known !== undefined, () => `${id} applies ${index}, which no leader has committed`);
@@ -295,14 +301,14 @@ export class Invariants {
         () => `State Machine Safety: ${id} applies ${index}:${term}, but ${index}:${known.term} is committed`,
       );
       for (let skipped = seen.machineIndex + 1; skipped < index; skipped++) this.#recordOutcome(id, skipped, undefined);
-      if (index > this.#outcomeIndex) this.commands.push({ index, term, command, result: results[place] });
-      this.#recordOutcome(id, index, (digest(command) ^ digest(this.#describe(results[place]))) >>> 0);
+      if (index > this.#outcomeIndex) this.commands.push({ index, term, command, result: results[position] });
+      this.#recordOutcome(id, index, (digest(command) ^ digest(this.#describe(results[position]))) >>> 0);
       seen.machineIndex = index;
     });
   }
 
   /** Number of retried session commands in the log that the nodes recognized as duplicates and did not apply again. */
-  repetitions = 0;
+  duplicates = 0;
 
   /** Every node must reach the same outcome at an index as the first node that applied it. */
   #recordOutcome(id: NodeId, index: LogIndex, outcome: number | undefined): void {
@@ -315,7 +321,7 @@ export class Invariants {
       );
       this.#outcomes[index] = outcome;
       this.#outcomeIndex = index;
-      if (type === EntryType.sessionCommand && outcome === undefined) this.repetitions++;
+      if (type === EntryType.sessionCommand && outcome === undefined) this.duplicates++;
       return;
     }
     must(

@@ -10,16 +10,16 @@ const SILENT_HEARTBEATS = 3;
 /** Checks and counts the messages between nodes, and derives from them which leaders are quiescent. */
 export class Traffic implements NetworkWatcher {
   readonly #world: World;
-  readonly #isStranger: (id: NodeId) => boolean;
+  readonly #isForeign: (id: NodeId) => boolean;
   readonly #lastHeartbeats = new Map<NodeId, { readonly at: number; readonly term: Term; readonly quiesce: boolean }>();
 
-  constructor(world: World, isStranger: (id: NodeId) => boolean) {
+  constructor(world: World, isForeign: (id: NodeId) => boolean) {
     this.#world = world;
-    this.#isStranger = isStranger;
+    this.#isForeign = isForeign;
   }
 
   sending(from: NodeId, messages: readonly Message[]): void {
-    if (this.#isStranger(from)) return;
+    if (this.#isForeign(from)) return;
     const { invariants, coverage } = this.#world;
     invariants.sending(from, messages);
     const { counts } = coverage;

@@ -4,7 +4,7 @@ import type { EntryPosition } from '../checks/denials.js';
 import type { Dice } from '../../shared/dice.js';
 import type { LoadScene } from './caller.js';
 import { LostCallError } from '../cluster/member.js';
-import type { Member, SimulatedNode } from '../cluster/member.js';
+import type { NodeMember, SimulatedNode } from '../cluster/member.js';
 
 /** Maximum pause between operator requests, in election timeouts. */
 const GAP = 4;
@@ -38,14 +38,14 @@ export class Admin {
 
   async #snapshot(): Promise<void> {
     const member = this.#dice.pick(this.#scene.members);
-    await this.#ask(member, `${member.id} is asked for a snapshot`, (node) => node.snapshot(this.#patience()));
+    await this.#ask(member, `${member.id} is asked for a snapshot`, (node) => node.snapshot(this.#timeoutOptions()));
   }
 
   async #transfer(): Promise<void> {
     const member = this.#scene.leader ?? this.#dice.pick(this.#scene.members);
     const target = this.#dice.chance(0.7) ? this.#dice.pick(this.#scene.members).id : undefined;
     const isDone = await this.#ask(member, `${member.id} transfers leadership to ${target ?? 'any voter'}`, (node) =>
-      node.transferLeadership(target, this.#patience()),
+      node.transferLeadership(target, this.#timeoutOptions()),
     );
     this.#scene.coverage.counts[isDone ? 'transfersDone' : 'transfersFailed']++;
   }
@@ -64,7 +64,9 @@ export class Admin {
     counts.changesBegun++;
     this.#scene.votersAsked = next.length;
     const isDone = await this.#ask(member, `${member.id} is asked to change ${JSON.stringify(change)}`, (node) =>
-      this.#watchEntry(node, () => node.changeMembership(change, { ...this.#patience(), ...expected, failIfBehind })),
+      this.#watchEntry(node, () =>
+        node.changeMembership(change, { ...this.#timeoutOptions(), ...expected, failIfBehind }),
+      ),
     );
     this.#scene.votersAsked = undefined;
     if (!isDone) return;
@@ -116,12 +118,12 @@ export class Admin {
     };
   }
 
-  #patience(): { readonly timeoutMs: number } {
+  #timeoutOptions(): { readonly timeoutMs: number } {
     return { timeoutMs: this.#dice.between(1, 10) * this.#scene.profile.node.electionTimeoutMs.max };
   }
 
   /** Sends a request to a member. Returns whether it succeeded. */
-  async #ask(member: Member, what: string, make: (node: SimulatedNode) => Promise<unknown>): Promise<boolean> {
+  async #ask(member: NodeMember, what: string, make: (node: SimulatedNode) => Promise<unknown>): Promise<boolean> {
     this.#scene.note(() => `-- ${what}`);
     try {
       await member.call(make);

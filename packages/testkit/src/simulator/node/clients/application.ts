@@ -1,4 +1,4 @@
-import type { Caller, LoadScene } from './caller.js';
+import type { SimulatedClient, LoadScene } from './caller.js';
 import type { Dice } from '../../shared/dice.js';
 import type { AppliedCommand } from '../checks/invariants.js';
 import type { Machine } from '../cluster/machine.js';
@@ -9,7 +9,7 @@ export interface Application {
   createMachine(now?: () => number): Machine;
   /** Whether the machine's results can be stored, as sessions require. */
   readonly keepsResults: boolean;
-  createClient(name: string, dice: Dice, scene: LoadScene): Caller;
+  createClient(name: string, dice: Dice, scene: LoadScene): SimulatedClient;
   /** Returns equal strings for equal results. */
   describe(result: unknown): string;
   /** Returns equal strings for equal states. */

@@ -7,7 +7,7 @@ import type { EntryPosition } from '../checks/denials.js';
 import type { Invariants } from '../checks/invariants.js';
 import type { Dice } from '../../shared/dice.js';
 import { LostCallError } from '../cluster/member.js';
-import type { Member, SimulatedNode } from '../cluster/member.js';
+import type { NodeMember, SimulatedNode } from '../cluster/member.js';
 import type { Profile } from '../profile.js';
 import { messageOf } from '../../shared/violation.js';
 
@@ -15,8 +15,8 @@ import { messageOf } from '../../shared/violation.js';
 export interface LoadScene {
   readonly coverage: Coverage;
   readonly invariants: Pick<Invariants, 'denials'>;
-  readonly members: readonly Member[];
-  readonly leader: Member | undefined;
+  readonly members: readonly NodeMember[];
+  readonly leader: NodeMember | undefined;
   /** The current addresses of members. */
   addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
   readonly profile: Pick<Profile, 'load' | 'features' | 'node' | 'clockDrift' | 'voters'>;
@@ -45,7 +45,7 @@ export type Outcome<T> =
 
 /** A read from a single replica, which the checkers compare with the log order. */
 export interface PlacedRead {
-  /** Names a sequence of reads that must not go back in time. */
+  /** Identifies a sequence of reads that must be monotonic. */
   readonly client: string;
   readonly level: ReadLevel;
   readonly atLeast: LogIndex;
@@ -63,7 +63,7 @@ interface Session {
 export const MAX_TRIES = 8;
 
 /** A simulated client that makes random calls. Subclasses add the commands and queries of a state machine. */
-export abstract class Caller {
+export abstract class SimulatedClient {
   readonly name: string;
   protected readonly dice: Dice;
   protected readonly scene: LoadScene;
@@ -71,7 +71,7 @@ export abstract class Caller {
   #session: Session | undefined;
   #placed = 0;
   /** Whether all calls use the longest timeout of the profile. */
-  patient = false;
+  usesMaxTimeout = false;
   /** The highest log index that this client knows from its acknowledged writes. */
   protected index: LogIndex = 0;
 
@@ -83,10 +83,10 @@ export abstract class Caller {
   }
 
   /** Makes one random call. `client` identifies the sequence of non-overlapping calls that it belongs to. */
-  protected abstract once(member: Member, client: string): Promise<unknown>;
-  abstract lastWrite(member: Member): Promise<Outcome<unknown>>;
+  protected abstract once(member: NodeMember, client: string): Promise<unknown>;
+  abstract lastWrite(member: NodeMember): Promise<Outcome<unknown>>;
   /** `client` defaults to the name of this client, `level` to linearizable. */
-  abstract lastRead(member: Member, client?: string, level?: 'linearizable' | 'lease'): Promise<Outcome<unknown>>;
+  abstract lastRead(member: NodeMember, client?: string, level?: 'linearizable' | 'lease'): Promise<Outcome<unknown>>;
 
   async run(isOver: () => boolean): Promise<void> {
     const { gapMs } = this.scene.profile.load;
@@ -106,13 +106,13 @@ export abstract class Caller {
   /** All clients pause at the same time, so that the group can become quiescent. */
   async #pause(): Promise<void> {
     const { workMs, restMs } = this.scene.profile.load;
-    const place = this.scene.now % (workMs + restMs);
-    if (place >= workMs) await this.scene.sleep(workMs + restMs - place);
+    const phaseMs = this.scene.now % (workMs + restMs);
+    if (phaseMs >= workMs) await this.scene.sleep(workMs + restMs - phaseMs);
   }
 
   // Writes
 
-  protected async propose(member: Member, command: Uint8Array): Promise<Outcome<unknown>> {
+  protected async propose(member: NodeMember, command: Uint8Array): Promise<Outcome<unknown>> {
     const outcome =
       this.#session === undefined
         ? await this.#attempt(member, command)
@@ -126,7 +126,7 @@ export abstract class Caller {
   }
 
   /** Proposes the command once. */
-  async #attempt(member: Member, command: Uint8Array, session?: SessionPosition): Promise<Outcome<unknown>> {
+  async #attempt(member: NodeMember, command: Uint8Array, session?: SessionPosition): Promise<Outcome<unknown>> {
     let appended: EntryPosition | undefined;
     const outcome = await this.#call(member, (node) =>
       node.propose(command, {
@@ -170,18 +170,22 @@ export abstract class Caller {
   }
 
   /** Retries the command, on any member, until its outcome is known or the attempts are used up. */
-  async #proposeInSession(first: Member, command: Uint8Array, session: Session): Promise<Outcome<unknown>> {
+  async #proposeInSession(first: NodeMember, command: Uint8Array, session: Session): Promise<Outcome<unknown>> {
     const sequence = ++session.sequence;
     session.open.add(sequence);
     const position = { id: session.id, sequence, firstUnacknowledged: Math.min(...session.open) };
     try {
-      return await this.#repeat(first, command, position);
+      return await this.#proposeWithRetries(first, command, position);
     } finally {
       session.open.delete(sequence);
     }
   }
 
-  async #repeat(first: Member, command: Uint8Array, position: SessionPosition): Promise<Outcome<unknown>> {
+  async #proposeWithRetries(
+    first: NodeMember,
+    command: Uint8Array,
+    position: SessionPosition,
+  ): Promise<Outcome<unknown>> {
     const { counts } = this.scene.coverage;
     let member = first;
     let mayBeApplied = false;
@@ -208,7 +212,7 @@ export abstract class Caller {
 
   // Reads
 
-  async read(member: Member, query: unknown, level: ReadLevel = 'linearizable'): Promise<Outcome<unknown>> {
+  async read(member: NodeMember, query: unknown, level: ReadLevel = 'linearizable'): Promise<Outcome<unknown>> {
     const outcome = await this.#call(member, (node) => node.read(query, { timeoutMs: this.#timeoutMs(), level }));
     const { counts } = this.scene.coverage;
     counts[outcome.end === 'done' ? 'readsAnswered' : 'readsRefused']++;
@@ -218,14 +222,14 @@ export abstract class Caller {
   }
 
   /** Picks one of the read levels that the profile enables, together with the guarantee to check. */
-  protected chooseLevel(member: Member): 'linearizable' | 'lease' | PlacedRead {
+  protected chooseLevel(member: NodeMember): 'linearizable' | 'lease' | PlacedRead {
     const { features, node, clockDrift } = this.scene.profile;
     const kind = this.dice.pick(['lease', 'local', 'atLeast', 'stale'] as const);
     if (kind === 'lease') return features.lease ? 'lease' : 'linearizable';
     if (!features.levels) return 'linearizable';
     // Local reads from one process never go back in time. The other levels guarantee nothing across reads.
     if (kind === 'local') {
-      const client = `${this.name}@${member.id}/${member.life}`;
+      const client = `${this.name}@${member.id}/${member.generation}`;
       return { client, level: 'local', atLeast: 0, counter: 'localReads' };
     }
     const client = `${this.name}#${++this.#placed}`;
@@ -240,7 +244,7 @@ export abstract class Caller {
 
   /** Reads from a single replica and records the result. `show` turns it into the text that the checkers compare. */
   protected async readPlaced(
-    member: Member,
+    member: NodeMember,
     { key, query }: { readonly key: string; readonly query: unknown },
     { client, level, atLeast, counter }: PlacedRead,
     show: (answer: unknown) => string | null,
@@ -257,7 +261,7 @@ export abstract class Caller {
 
   // Calls
 
-  async #call<T>(member: Member, make: (node: SimulatedNode) => Promise<T>): Promise<Outcome<T>> {
+  async #call<T>(member: NodeMember, make: (node: SimulatedNode) => Promise<T>): Promise<Outcome<T>> {
     try {
       return { end: 'done', value: await member.call(make) };
     } catch (error) {
@@ -268,11 +272,11 @@ export abstract class Caller {
 
   #timeoutMs(): number {
     const { timeoutMs } = this.scene.profile.load;
-    return this.patient ? timeoutMs.max : this.dice.within(timeoutMs);
+    return this.usesMaxTimeout ? timeoutMs.max : this.dice.within(timeoutMs);
   }
 
   /** Usually picks the leader, and occasionally a leader that is unaware of being deposed. */
-  #chooseMember(): Member {
+  #chooseMember(): NodeMember {
     const { members, leader } = this.scene;
     const leaders = members.filter((member) => member.status?.role === 'leader');
     if (leaders.length > 0 && this.dice.chance(0.8))

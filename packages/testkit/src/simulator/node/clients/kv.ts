@@ -7,10 +7,10 @@ import { checkLinearizable } from '../../../checker/linearizable.js';
 import { checkSequential } from '../../../checker/sequential.js';
 import type { Write } from '../../../checker/sequential.js';
 import type { Application } from './application.js';
-import { Caller } from './caller.js';
+import { SimulatedClient } from './caller.js';
 import type { LoadScene, Outcome } from './caller.js';
 import type { AppliedCommand } from '../checks/invariants.js';
-import type { Member } from '../cluster/member.js';
+import type { NodeMember } from '../cluster/member.js';
 import { must } from '../../shared/violation.js';
 
 /** Replicates the key-value store. The checkers verify its clients' histories. */
@@ -18,7 +18,7 @@ export function kvApplication(): Application {
   return {
     createMachine: () => new KvStateMachine(),
     keepsResults: true,
-    createClient: (name, dice, scene) => new KvCaller(name, dice, scene),
+    createClient: (name, dice, scene) => new KvClient(name, dice, scene),
     describe: (value) => JSON.stringify(value) ?? '',
     contents: async (machine) =>
       JSON.stringify(await machine.query({ type: 'list', prefix: new Uint8Array() }), (_, value: unknown) =>
@@ -28,12 +28,12 @@ export function kvApplication(): Application {
   };
 }
 
-class KvCaller extends Caller {
+class KvClient extends SimulatedClient {
   #written = 0;
   /** The last value of each key that this client observed. */
   readonly #seen = new Map<string, string | null>();
 
-  protected once(member: Member, client: string): Promise<unknown> {
+  protected once(member: NodeMember, client: string): Promise<unknown> {
     const key = `k${this.dice.whole(1, this.scene.profile.load.keys)}`;
     const kind = this.dice.random();
     if (kind < 0.35) return this.#set(member, key, client);
@@ -43,15 +43,15 @@ class KvCaller extends Caller {
     return this.#delete(member, key, client);
   }
 
-  lastWrite(member: Member): Promise<Outcome<unknown>> {
+  lastWrite(member: NodeMember): Promise<Outcome<unknown>> {
     return this.#set(member, 'last', this.name);
   }
 
-  lastRead(member: Member, client = this.name, level?: 'linearizable' | 'lease'): Promise<Outcome<unknown>> {
+  lastRead(member: NodeMember, client = this.name, level?: 'linearizable' | 'lease'): Promise<Outcome<unknown>> {
     return this.#get(member, 'last', client, level);
   }
 
-  async #set(member: Member, key: string, client: string): Promise<Outcome<unknown>> {
+  async #set(member: NodeMember, key: string, client: string): Promise<Outcome<unknown>> {
     const value = this.#newValue();
     const call = this.scene.tick();
     const outcome = await this.#write(member, encodeSet(key, value));
@@ -60,7 +60,7 @@ class KvCaller extends Caller {
     return outcome;
   }
 
-  async #delete(member: Member, key: string, client: string): Promise<void> {
+  async #delete(member: NodeMember, key: string, client: string): Promise<void> {
     const call = this.scene.tick();
     const outcome = await this.#write(member, encodeDelete(key));
     const ok = outcome.end === 'done' && outcome.value.type === 'delete' ? { ok: outcome.value.existed } : {};
@@ -68,7 +68,7 @@ class KvCaller extends Caller {
     this.#record(outcome, { client, op: 'delete', key, call, ...ok });
   }
 
-  async #compareAndSet(member: Member, key: string, client: string): Promise<void> {
+  async #compareAndSet(member: NodeMember, key: string, client: string): Promise<void> {
     const expected = this.#seen.get(key) ?? null;
     const value = this.#newValue();
     const call = this.scene.tick();
@@ -87,14 +87,14 @@ class KvCaller extends Caller {
     this.#record(outcome, { ...base, ok: false, output });
   }
 
-  async #write(member: Member, command: Uint8Array): Promise<Outcome<KvResult>> {
+  async #write(member: NodeMember, command: Uint8Array): Promise<Outcome<KvResult>> {
     const outcome = (await this.propose(member, command)) as Outcome<KvResult>;
     if (outcome.end === 'done' && 'revision' in outcome.value) this.learned(outcome.value.revision);
     return outcome;
   }
 
   async #get(
-    member: Member,
+    member: NodeMember,
     key: string,
     client: string,
     level: 'linearizable' | 'lease' = 'linearizable',

@@ -5,17 +5,17 @@ import type { PlacedOperation, Write } from '../../../checker/sequential.js';
 import type { StateMachineSuiteOptions } from '../../../state-machine-suite/index.js';
 import { describe } from '../../../values.js';
 import type { Application } from './application.js';
-import { Caller } from './caller.js';
+import { SimulatedClient } from './caller.js';
 import type { LoadScene, Outcome } from './caller.js';
 import type { AppliedCommand } from '../checks/invariants.js';
 import type { Machine } from '../cluster/machine.js';
-import type { Member } from '../cluster/member.js';
+import type { NodeMember } from '../cluster/member.js';
 import { encodeFor, tagged, TaggedMachine, tagOf } from './tagged.js';
 import type { PlacedResult } from './tagged.js';
 import { must } from '../../shared/violation.js';
 import { withWallClock } from './wall-clock.js';
 
-/** The state machine under test, with commands and queries for it. These are the options of the state machine suite. */
+/** The state machine under test, with commands and queries for it. These are the state machine suite's options. */
 export type OwnMachine = Pick<
   StateMachineSuiteOptions<unknown, unknown, unknown, unknown>,
   'create' | 'commands' | 'queries'
@@ -49,8 +49,8 @@ export class OwnApplication implements Application {
     return withWallClock(new TaggedMachine(this.own.create()), now);
   }
 
-  createClient(...[name, dice, scene]: Parameters<Application['createClient']>): Caller {
-    return new OwnCaller(this, name, dice, scene);
+  createClient(...[name, dice, scene]: Parameters<Application['createClient']>): SimulatedClient {
+    return new OwnMachineClient(this, name, dice, scene);
   }
 
   get keepsResults(): boolean {
@@ -118,26 +118,26 @@ export class OwnApplication implements Application {
   }
 }
 
-class OwnCaller extends Caller {
+class OwnMachineClient extends SimulatedClient {
   readonly #application: OwnApplication;
 
-  constructor(application: OwnApplication, ...rest: ConstructorParameters<typeof Caller>) {
+  constructor(application: OwnApplication, ...rest: ConstructorParameters<typeof SimulatedClient>) {
     super(...rest);
     this.#application = application;
   }
 
-  protected once(member: Member, client: string): Promise<unknown> {
+  protected once(member: NodeMember, client: string): Promise<unknown> {
     const kind = this.dice.random();
     if (kind < 0.6) return this.lastWrite(member, client);
     if (kind < 0.75) return this.lastRead(member, client);
     return this.#readAtSomeLevel(client);
   }
 
-  async lastWrite(member: Member, client = this.name): Promise<Outcome<unknown>> {
+  async lastWrite(member: NodeMember, client = this.name): Promise<Outcome<unknown>> {
     const { own, submitted } = this.#application;
-    const place = this.dice.whole(0, own.commands.length - 1);
+    const position = this.dice.whole(0, own.commands.length - 1);
     const tag = this.#application.nextTag();
-    const bytes = encodeFor(own.create(), own.commands[place]);
+    const bytes = encodeFor(own.create(), own.commands[position]);
     const call = this.scene.tick();
     const outcome = await this.propose(member, tagged(tag, bytes));
     const now = this.scene.tick();
@@ -145,7 +145,7 @@ class OwnCaller extends Caller {
       client,
       op: 'set',
       key: 'machine',
-      value: `command ${tag} (commands[${place}])`,
+      value: `command ${tag} (commands[${position}])`,
       call,
       return: outcome.end === 'unknown' ? null : now,
       outcome: outcome.end === 'done' ? 'ok' : outcome.end === 'no' ? 'fail' : 'unknown',
@@ -159,7 +159,7 @@ class OwnCaller extends Caller {
   }
 
   async lastRead(
-    member: Member,
+    member: NodeMember,
     client = this.name,
     level: 'linearizable' | 'lease' = 'linearizable',
   ): Promise<Outcome<unknown>> {
@@ -184,8 +184,8 @@ class OwnCaller extends Caller {
 
   #chooseQuery(): { readonly key: string; readonly query: unknown } {
     const { queries } = this.#application.own;
-    const place = this.dice.whole(0, queries.length - 1);
-    return { key: `query ${place}`, query: queries[place] };
+    const position = this.dice.whole(0, queries.length - 1);
+    return { key: `query ${position}`, query: queries[position] };
   }
 }
 

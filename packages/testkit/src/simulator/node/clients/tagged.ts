@@ -47,7 +47,7 @@ export class TaggedMachine implements Machine {
     const placed = (results: readonly unknown[]): PlacedResult[] => {
       if (results.length !== entries.length)
         throw new Error(`apply returned ${results.length} results for ${entries.length} commands`);
-      return entries.map(({ index }, place) => ({ index, result: results[place] }));
+      return entries.map(({ index }, position) => ({ index, result: results[position] }));
     };
     const results = this.#inner.apply(
       entries.map(({ index, term, command }) => ({ index, term, command: this.#decode(untagged(command)) })),

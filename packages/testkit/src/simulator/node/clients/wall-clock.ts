@@ -1,4 +1,4 @@
-import { replaceSurroundings } from '../../../surroundings.js';
+import { overrideGlobals } from '../../../globals.js';
 import type { Machine } from '../cluster/machine.js';
 
 /**
@@ -7,7 +7,7 @@ import type { Machine } from '../cluster/machine.js';
  */
 export function withWallClock(machine: Machine, now: () => number): Machine {
   const withClock = <T>(work: () => T): T => {
-    const restoreClock = replaceSurroundings({ now });
+    const restoreClock = overrideGlobals({ now });
     try {
       return work();
     } finally {

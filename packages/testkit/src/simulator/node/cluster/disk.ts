@@ -1,6 +1,6 @@
 import type { Agenda } from '../../shared/agenda.js';
 import { Content } from '../../shared/content.js';
-import type { Rot } from '../../shared/content.js';
+import type { Corruption } from '../../shared/content.js';
 import type { Dice, Range } from '../../shared/dice.js';
 import type { Mirror } from './mirror.js';
 
@@ -27,7 +27,7 @@ export const diskOperations = [
 
 export type DiskOperation = (typeof diskOperations)[number];
 
-interface Write {
+interface DiskWrite {
   /** Whether a crash can tear the write, which the next start must then repair. */
   readonly canTear: boolean;
   readonly apply: (content: Content) => void;
@@ -46,7 +46,7 @@ export interface CrashReport {
  * A simulated disk, which survives the processes that use it. A crash may lose writes that were not synced, the latest
  * first.
  */
-export class Disk {
+export class NodeDisk {
   readonly profile: DiskProfile;
   readonly #agenda: Agenda;
   readonly #dice: Dice;
@@ -58,7 +58,7 @@ export class Disk {
   written: Content = new Content();
   /** The data on the disk that this one replaced. A leader may have counted it towards a commit before it was lost. */
   lost: Content | undefined;
-  #unsynced: Write[] = [];
+  #unsynced: DiskWrite[] = [];
   #isSyncing = false;
   #stalls = 0;
   /** Number of crashes so far. A sync that began before a crash never completes. */
@@ -71,7 +71,7 @@ export class Disk {
   /** The kind of operation that will fail on its next call. */
   failing: DiskOperation | undefined;
   /** Corruption to inject into the next committed snapshot. */
-  rotNext: Rot | undefined;
+  nextCorruption: Corruption | undefined;
   /** Repairs that the storage reports at its next start. */
   repairs: string[] = [];
   /** A storage under test, which must hold the same data. */
@@ -99,7 +99,7 @@ export class Disk {
   }
 
   /** Queues a write after the earlier ones. It calls `done` once the write is durable. */
-  write(write: Write): void {
+  write(write: DiskWrite): void {
     write.apply(this.written);
     this.#unsynced.push(write);
     this.#sync();
@@ -131,9 +131,10 @@ export class Disk {
   }
 
   /** Whether a snapshot on the disk is corrupt, or the next one will be. */
-  get isRotten(): boolean {
+  get hasCorruptSnapshot(): boolean {
     return (
-      [this.durable, this.written].some(({ snapshot }) => snapshot?.rot !== undefined) || this.rotNext !== undefined
+      [this.durable, this.written].some(({ snapshot }) => snapshot?.corruption !== undefined) ||
+      this.nextCorruption !== undefined
     );
   }
 
@@ -145,7 +146,7 @@ export class Disk {
     this.durable = new Content();
     this.written = new Content();
     this.repairs = [];
-    this.rotNext = undefined;
+    this.nextCorruption = undefined;
     this.mirror?.wipe();
     this.storeId = `store-${this.#dice.seed().toString(16)}`;
   }
@@ -171,7 +172,7 @@ export class Disk {
     });
   }
 
-  #settle({ apply, mirror }: Write): void {
+  #settle({ apply, mirror }: DiskWrite): void {
     apply(this.durable);
     if (this.mirror !== undefined) mirror?.(this.mirror);
   }

@@ -3,7 +3,7 @@ import type { Address, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@ra
 import type { Agenda } from '../../shared/agenda.js';
 import type { Coverage } from '../coverage.js';
 import type { Dice } from '../../shared/dice.js';
-import type { Disk, DiskOperation } from './disk.js';
+import type { NodeDisk, DiskOperation } from './disk.js';
 import type { NodeVictim } from '../faults/scene.js';
 import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
@@ -34,9 +34,9 @@ export interface World {
   readonly trace: Trace;
   addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
   /** Whether the member leads a quiescent group: it sends no heartbeats because there is nothing to do. */
-  leadsQuiescentGroup(member: Member): boolean;
+  leadsQuiescentGroup(member: NodeMember): boolean;
   /** Marks a member whose process ran in this step, so that its invariants are checked. */
-  ran(member: Member): void;
+  ran(member: NodeMember): void;
   /** Reports a violated invariant from a place that cannot throw. */
   violated(error: unknown): void;
 }
@@ -56,9 +56,9 @@ export class LostCallError extends Error {
 const addressOf = (id: NodeId, port: number): Address => `node-${id}:${port}`;
 
 /** One node of the simulated cluster: a sequence of processes, and the disk that survives them. */
-export class Member implements NodeVictim {
+export class NodeMember implements NodeVictim {
   readonly id: NodeId;
-  readonly disk: Disk;
+  readonly disk: NodeDisk;
   readonly #world: World;
   readonly #dice: Dice;
   readonly #clockRate: number;
@@ -67,7 +67,7 @@ export class Member implements NodeVictim {
   /** The addresses of the initial members in the node's flags. They date from its last move and may be outdated. */
   #peers: Readonly<Record<NodeId, Address>> | undefined;
   /** Number of processes started so far; identifies the current one. */
-  life = 0;
+  generation = 0;
   #state: 'up' | 'stopping' | 'down' = 'down';
   #process: Process;
   #node: SimulatedNode | undefined;
@@ -84,7 +84,7 @@ export class Member implements NodeVictim {
   /** A restart was requested after such an error, while the process was still running. */
   #mustRestart = false;
 
-  constructor(id: NodeId, disk: Disk, dice: Dice, world: World) {
+  constructor(id: NodeId, disk: NodeDisk, dice: Dice, world: World) {
     const { clockDrift } = world.profile;
     this.id = id;
     this.disk = disk;
@@ -132,7 +132,7 @@ export class Member implements NodeVictim {
     const machine = this.#world.application.createMachine(() => process.wallTime());
     this.#stateDisk?.restart(this.disk.storeId);
     this.#machine = this.#stateDisk?.attach(machine, (index) => invariants.continued(this.id, index)) ?? machine;
-    this.life++;
+    this.generation++;
     if (this.disk.durable.snapshot !== undefined) this.#world.coverage.counts.startsFromSnapshot++;
     invariants.started(this.id);
     this.#peers ??= this.#world.addressesOf(profile.voters);
@@ -166,18 +166,18 @@ export class Member implements NodeVictim {
       this.#note(() => `snapshot ${index} ${source}`);
       this.#guard(() => invariants.snapshotted(this.id));
     });
-    node.on('fatal', ({ error }) => agenda.after(0, () => this.#endedByItself(process, error)));
+    node.on('fatal', ({ error }) => agenda.after(0, () => this.#exitedUnexpectedly(process, error)));
     process.run('arrival', () => {
       void transport.start();
       node.start().catch((error: unknown) => {
         this.#note(() => `fails to start: ${String(error)}`);
-        agenda.after(0, () => this.#endedByItself(process, error));
+        agenda.after(0, () => this.#exitedUnexpectedly(process, error));
       });
     });
   }
 
   /** Handles an unrequested process exit, which is only allowed after a disk error. */
-  #endedByItself(process: Process, why: unknown): void {
+  #exitedUnexpectedly(process: Process, why: unknown): void {
     if (process !== this.#process || this.#state !== 'up') return;
     this.#note(() => 'exits');
     if (!this.#mayFail) {
@@ -186,9 +186,9 @@ export class Member implements NodeVictim {
     }
     this.#kill();
     if (this.#mustRestart) return this.restart();
-    const { life } = this;
+    const { generation } = this;
     this.#world.agenda.after(this.#dice.within(this.#world.profile.node.electionTimeoutMs), () => {
-      if (life === this.life) this.restart();
+      if (generation === this.generation) this.restart();
     });
   }
 
@@ -355,7 +355,7 @@ export class Member implements NodeVictim {
         this.#note(() => `its disk fails at ${operation}`);
       },
       compacting: () => void coverage.counts.compactions++,
-      readRot: () => void coverage.counts.rotRead++,
+      corruptionRead: () => void coverage.counts.rotRead++,
     };
   }
 

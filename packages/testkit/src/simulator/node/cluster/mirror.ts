@@ -5,10 +5,10 @@ import type { StorageWorld } from '../../../storage-suite/world.js';
 import { concat, describe } from '../../../values.js';
 import { messageOf, must, Violation } from '../../shared/violation.js';
 
-/** The storage under test. These are the options of the storage suite. */
+/** The storage backend under test, described with the storage suite's options. */
 export type OwnStorage = Pick<StorageSuiteOptions, 'open' | 'supports'>;
 
-/** The state that a storage restores when it is opened, without the parts that differ between storages. */
+/** The state that a storage restores when it is opened, without the parts that differ between backends. */
 type RestoredState = Omit<Restored, 'storeId' | 'repairs'>;
 
 /**

@@ -30,7 +30,7 @@ interface Endpoint {
   readonly address: Address;
   readonly process: Process;
   readonly receivers: Map<GroupId, Receiver>;
-  /** Return addresses of the nodes that have connected to this one. */
+  /** Reply addresses of the nodes that have connected to this one. */
   readonly callers: Map<NodeId, Address>;
   /** The addresses at which each group expects its members, the preferred one first. */
   readonly peers: Map<GroupId, ReadonlyMap<NodeId, readonly Address[]>>;

@@ -10,10 +10,10 @@ export class StateDisk {
   #storeId = '';
   #copy: { readonly index: LogIndex; readonly chunks: readonly Uint8Array[] } = { index: 0, chunks: [] };
   #commands: Applied<Uint8Array>[] = [];
-  /** The part that survives a crash. */
+  /** Commands up to this index survive a crash. */
   #syncedIndex: LogIndex = 0;
   /** Generation number of the current process. Operations by state machines of earlier processes are ignored. */
-  #life = 0;
+  #generation = 0;
 
   constructor(dice: Dice) {
     this.#dice = dice;
@@ -24,7 +24,7 @@ export class StateDisk {
    * its log, the state is cleared too.
    */
   restart(storeId: string): void {
-    this.#life++;
+    this.#generation++;
     if (storeId !== this.#storeId) {
       this.#copy = { index: 0, chunks: [] };
       this.#commands = [];
@@ -37,7 +37,7 @@ export class StateDisk {
 
   /** Returns the state machine backed by this disk. `continued` is called with the index from which it resumes. */
   attach(machine: Machine, continued: (index: LogIndex) => void): Machine {
-    const life = this.#life;
+    const generation = this.#generation;
     return {
       ...(machine.resultCodec === undefined ? {} : { resultCodec: machine.resultCodec }),
       appliedIndex: async () => {
@@ -50,16 +50,16 @@ export class StateDisk {
       },
       apply: async (entries) => {
         const results = await machine.apply(entries);
-        if (life === this.#life) this.#commands.push(...entries);
+        if (generation === this.#generation) this.#commands.push(...entries);
         return results;
       },
       query: (query) => machine.query(query),
-      snapshot: () => this.#syncing(machine.snapshot(), life),
+      snapshot: () => this.#syncing(machine.snapshot(), generation),
       restore: async (chunks, index = 0) => {
         const copied: Uint8Array[] = [];
         for await (const chunk of chunks) copied.push(chunk.slice());
         await machine.restore(streamOf(copied));
-        if (life !== this.#life) return;
+        if (generation !== this.#generation) return;
         this.#copy = { index, chunks: copied };
         this.#commands = [];
         this.#syncedIndex = index;
@@ -71,9 +71,9 @@ export class StateDisk {
    * Pulls the first source chunk as soon as the consumer requests one, so that the snapshot captures the state at that
    * moment.
    */
-  async *#syncing(chunks: AsyncIterable<Uint8Array>, life: number): AsyncGenerator<Uint8Array> {
+  async *#syncing(chunks: AsyncIterable<Uint8Array>, generation: number): AsyncGenerator<Uint8Array> {
     yield* chunks;
-    if (life === this.#life) this.#syncedIndex = this.#commands.at(-1)?.index ?? this.#copy.index;
+    if (generation === this.#generation) this.#syncedIndex = this.#commands.at(-1)?.index ?? this.#copy.index;
   }
 }
 

@@ -12,7 +12,7 @@ import type {
 } from '@raft/core';
 import type { Agenda } from '../../shared/agenda.js';
 import type { StoredSnapshot } from '../../shared/content.js';
-import type { Disk, DiskOperation } from './disk.js';
+import type { NodeDisk, DiskOperation } from './disk.js';
 import type { Mirror } from './mirror.js';
 import type { Process } from '../../shared/process.js';
 
@@ -28,12 +28,12 @@ export interface StorageWatcher {
   failed(operation: DiskOperation): void;
   compacting(): void;
   /** The corrupt part of a snapshot was read. */
-  readRot(): void;
+  corruptionRead(): void;
 }
 
 /** The storage through which one process uses the simulated disk. */
 export class SimulatedStorage implements Storage {
-  readonly #disk: Disk;
+  readonly #disk: NodeDisk;
   readonly #process: Process;
   readonly #agenda: Agenda;
   readonly #watcher: StorageWatcher | undefined;
@@ -45,7 +45,7 @@ export class SimulatedStorage implements Storage {
   #refusals = 0;
   #writer: object | undefined;
 
-  constructor(disk: Disk, process: Process, agenda: Agenda, watcher?: StorageWatcher) {
+  constructor(disk: NodeDisk, process: Process, agenda: Agenda, watcher?: StorageWatcher) {
     this.#disk = disk;
     this.#process = process;
     this.#agenda = agenda;
@@ -77,7 +77,7 @@ export class SimulatedStorage implements Storage {
     if (this.isOpen) this.#watcher?.appending(batch);
     const failure = this.#errorOf('append');
     if (failure !== undefined) return this.#later(() => Promise.reject(failure));
-    if (this.#lacksRoomFor(batch)) return this.#refuse(batch);
+    if (this.#lacksSpaceFor(batch)) return this.#refuse(batch);
     this.#watcher?.appended(batch);
     return new Promise((resolve) => {
       this.#disk.write({
@@ -142,7 +142,7 @@ export class SimulatedStorage implements Storage {
       commit: async () => {
         this.#checkWriter(writer);
         this.#writer = undefined;
-        await this.#commit({ meta, chunks, rot: this.#disk.rotNext });
+        await this.#commit({ meta, chunks, corruption: this.#disk.nextCorruption });
       },
       abort: async () => {
         if (this.#writer === writer) this.#writer = undefined;
@@ -184,12 +184,13 @@ export class SimulatedStorage implements Storage {
     };
   }
 
-  #asRead({ rot }: StoredSnapshot, size: number, chunk: Uint8Array, at: number): Uint8Array {
-    const place = rot === undefined ? -1 : Math.floor(rot.at * size) - at;
-    if (rot === undefined || place < 0 || place >= chunk.length) return chunk;
-    this.#watcher?.readRot();
-    if (rot.isSeen) throw new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot is corrupt at offset ${at + place}`);
-    return chunk.map((byte, i) => (i === place ? byte ^ 1 : byte));
+  #asRead({ corruption }: StoredSnapshot, size: number, chunk: Uint8Array, at: number): Uint8Array {
+    const position = corruption === undefined ? -1 : Math.floor(corruption.at * size) - at;
+    if (corruption === undefined || position < 0 || position >= chunk.length) return chunk;
+    this.#watcher?.corruptionRead();
+    if (corruption.isSeen)
+      throw new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot is corrupt at offset ${at + position}`);
+    return chunk.map((byte, i) => (i === position ? byte ^ 1 : byte));
   }
 
   /** Resolves when all earlier writes are durable. */
@@ -216,7 +217,7 @@ export class SimulatedStorage implements Storage {
     return this.#state === 'open';
   }
 
-  #lacksRoomFor({ entries, truncateFrom, resetTo }: LogBatch): boolean {
+  #lacksSpaceFor({ entries, truncateFrom, resetTo }: LogBatch): boolean {
     if (this.#refusals > 0) return true;
     if (!this.#disk.isFull) return false;
     const isSmall = entries.length === 0 && truncateFrom === undefined && resetTo === undefined;
@@ -244,7 +245,7 @@ export class SimulatedStorage implements Storage {
         canTear: true,
         apply: (content) => {
           content.snapshot = snapshot;
-          this.#disk.rotNext = undefined;
+          this.#disk.nextCorruption = undefined;
         },
         mirror: (mirror) => mirror.snapshot(snapshot.meta, snapshot.chunks),
         done: () => this.#process.run('arrival', resolve),

@@ -2,7 +2,7 @@ import { createNode } from '@raft/core';
 import type { Address, NodeId, Transport } from '@raft/core';
 import type { Dice } from '../../shared/dice.js';
 import { Process } from '../../shared/process.js';
-import type { Disk } from './disk.js';
+import type { NodeDisk } from './disk.js';
 import type { Machine } from './machine.js';
 import type { SimulatedNode, World } from './member.js';
 import { SimulatedStorage } from './storage.js';
@@ -17,7 +17,7 @@ export interface UncheckedNode {
 /**
  * Creates a node that is not a member of the simulated cluster, so no invariant checks its steps. The caller starts it.
  */
-export function uncheckedNode(world: World, id: NodeId, address: Address, disk: Disk, dice: Dice): UncheckedNode {
+export function uncheckedNode(world: World, id: NodeId, address: Address, disk: NodeDisk, dice: Dice): UncheckedNode {
   const { agenda, application, network, profile } = world;
   const process = new Process(agenda, dice.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });
   const transport = network.transport(id, address, process);

@@ -1,22 +1,22 @@
 import type { Configuration, NodeId } from '@raft/core';
 import type { LoadScene } from '../clients/caller.js';
 import type { NodeVictim } from './scene.js';
-import type { Member } from '../cluster/member.js';
+import type { NodeMember } from '../cluster/member.js';
 
 /** Decides which disks may fail without breaking the guarantees of Raft, and tracks those that were replaced. */
 export class DiskLosses {
   readonly #scene: LoadScene;
-  readonly #hasStranger: () => boolean;
+  readonly #hasForeignNode: () => boolean;
   /** Nodes whose disk was replaced, until the cluster has certainly readmitted them. */
   readonly #replaced = new Set<NodeId>();
 
-  constructor(scene: LoadScene, hasStranger: () => boolean) {
+  constructor(scene: LoadScene, hasForeignNode: () => boolean) {
     this.#scene = scene;
-    this.#hasStranger = hasStranger;
+    this.#hasForeignNode = hasForeignNode;
   }
 
   /**
-   * Permits the replacement of one disk at a time, and only if every voter has recorded the identities of all storages.
+   * Permits the replacement of one disk at a time, and only if every voter has recorded the storage ids of all members.
    * Before that, a voter with a new disk and one that was isolated from the start look like two nodes that bootstrap a
    * new cluster.
    */
@@ -30,7 +30,8 @@ export class DiskLosses {
       members.some((member) => member.id === id && this.#knowsStorages(member, voters));
     const isWhole = members.every(({ id }) => voters.includes(id) || !this.#replaced.has(id));
     if (!voters.includes(victim.id) || voters.length < 3 || !isWhole || !voters.every(isKnown)) return false;
-    if (members.some(({ disk }) => disk.isRotten) || this.#hasStranger() || this.#mayBecomeFew()) return false;
+    if (members.some(({ disk }) => disk.hasCorruptSnapshot) || this.#hasForeignNode() || this.#mayBecomeFew())
+      return false;
     this.countReadmitted(voters);
     this.#replaced.clear();
     this.#replaced.add(victim.id);
@@ -44,7 +45,7 @@ export class DiskLosses {
   canLoseSnapshot(victim: NodeVictim): boolean {
     const { members, profile } = this.#scene;
     if (profile.features.membership || this.#replaced.size > 0 || profile.voters.length < 3) return false;
-    return profile.voters.includes(victim.id) && !members.some(({ disk }) => disk.isRotten);
+    return profile.voters.includes(victim.id) && !members.some(({ disk }) => disk.hasCorruptSnapshot);
   }
 
   /** Whether the node's disk was replaced and some voter has not recorded the new storage yet. */
@@ -73,7 +74,7 @@ export class DiskLosses {
     );
   }
 
-  #knowsStorages({ disk }: Member, ids: readonly NodeId[]): boolean {
+  #knowsStorages({ disk }: NodeMember, ids: readonly NodeId[]): boolean {
     const stores = disk.durable.configuration()?.stores;
     return ids.every((id) =>
       this.#scene.members.some((other) => other.id === id && stores?.[id] === other.disk.storeId),

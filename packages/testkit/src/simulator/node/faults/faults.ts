@@ -12,7 +12,7 @@ import {
 import type { Fault, FaultTable } from '../../shared/faults.js';
 import type { NodeScene, NodeVictim } from './scene.js';
 import { shortTerms } from './short-terms.js';
-import { fullAfterSnapshot, hangMachine } from './sick-member.js';
+import { fullAfterSnapshot, hangMachine } from './unhealthy-member.js';
 
 /** The node-level faults. Their order affects which ones a seed selects. */
 export const faultTable: FaultTable<NodeScene> = {
@@ -39,7 +39,7 @@ export const faultTable: FaultTable<NodeScene> = {
     member.suspend();
     return {
       description: `suspend the machine of ${member.id}`,
-      /** The network of a resumed machine returns a little later than its processes. */
+      /** After a machine resumes, its network comes back a little later than its processes. */
       undo() {
         const cut = isolate(scene, member.id);
         member.resume();
@@ -85,7 +85,7 @@ export const faultTable: FaultTable<NodeScene> = {
   /** Starts a node with the data directory of another cluster, as an operator may do by mistake. */
   stranger(scene, dice) {
     const member = dice.pick(scene.members);
-    const end = scene.replaceByStranger(member, dice);
+    const end = scene.replaceWithForeignNode(member, dice);
     if (end === undefined) return undefined;
     scene.coverage.counts.strangers++;
     return {
@@ -106,9 +106,9 @@ export const faultTable: FaultTable<NodeScene> = {
     scene.coverage.counts.snapshotsRotted++;
     const { id, disk } = member;
     const { snapshot } = disk.durable;
-    const rot = { at: dice.random(), isSeen: dice.chance(0.5) };
-    if (snapshot === undefined || dice.chance(0.3)) disk.rotNext = rot;
-    else snapshot.rot = rot;
+    const corruption = { at: dice.random(), isSeen: dice.chance(0.5) };
+    if (snapshot === undefined || dice.chance(0.3)) disk.nextCorruption = corruption;
+    else snapshot.corruption = corruption;
     return { description: `corrupt the snapshot of ${id}`, undo: () => {} };
   },
   fullDisk: (scene, dice) => fillDisk(scene, dice, dice.pick(scene.members)),

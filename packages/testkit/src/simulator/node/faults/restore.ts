@@ -2,9 +2,9 @@ import { encodeRecoveryEntry, EntryType, RaftError } from '@raft/core';
 import type { LogIndex } from '@raft/core';
 import type { Application } from '../clients/application.js';
 import type { Content } from '../../shared/content.js';
-import { Disk } from '../cluster/disk.js';
+import { NodeDisk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
-import type { Member, SimulatedNode, World } from '../cluster/member.js';
+import type { NodeMember, SimulatedNode, World } from '../cluster/member.js';
 import { uncheckedNode } from '../cluster/unchecked-node.js';
 import type { Dice } from '../../shared/dice.js';
 import { must } from '../../shared/violation.js';
@@ -15,7 +15,7 @@ const WALL_START = Date.UTC(2030, 0);
 
 interface Scene extends World {
   readonly application: Application;
-  readonly members: readonly Member[];
+  readonly members: readonly NodeMember[];
   sleep(ms: number): Promise<void>;
 }
 
@@ -35,17 +35,17 @@ export class Backup {
   readonly #content: Content;
   readonly #dice: Dice;
 
-  constructor(scene: Scene, disk: Disk, dice: Dice) {
+  constructor(scene: Scene, disk: NodeDisk, dice: Dice) {
     this.#scene = scene;
     this.#content = disk.durable.copy();
     this.#dice = dice;
   }
 
-  /** Throws {@link Violation}. Virtual time must advance meanwhile. */
+  /** Throws {@link Violation} if a check fails. The caller must keep advancing virtual time until it settles. */
   async restore(): Promise<void> {
     const { snapshot, lastIndex, entries } = this.#content;
-    // The offline tool rejects these: an empty log, a corrupt snapshot, and one that is not fully installed.
-    if (lastIndex === 0 || snapshot?.rot !== undefined) return;
+    // Skip backups that the offline tool rejects: an empty log, or a corrupt or partly installed snapshot.
+    if (lastIndex === 0 || snapshot?.corruption !== undefined) return;
     if (snapshot !== undefined && this.#content.termAt(snapshot.meta.index) !== snapshot.meta.term) return;
     const sessions = entries.filter(({ type }) => type === EntryType.session).map(({ index }) => index);
     const used = Math.max(lastIndex, ...this.#scene.members.map(({ disk }) => disk.written.lastIndex));
@@ -85,9 +85,9 @@ export class Backup {
   }
 
   /** Applies the equivalent of `storage recover` to a copy of the backup. */
-  #recoveredDisk(): Disk {
+  #recoveredDisk(): NodeDisk {
     const { agenda, profile } = this.#scene;
-    const disk = new Disk(profile.disk, agenda, this.#dice.fork());
+    const disk = new NodeDisk(profile.disk, agenda, this.#dice.fork());
     const content = this.#content.copy();
     const index = content.lastIndex + 1;
     const term = Math.max(content.hardState.term, content.termAt(content.lastIndex)!) + 1;
@@ -103,7 +103,7 @@ export class Backup {
     return disk;
   }
 
-  #start(disk: Disk): Started {
+  #start(disk: NodeDisk): Started {
     const { node, machine, process } = uncheckedNode(this.#scene, ID, ID, disk, this.#dice);
     const kill = (): void => {
       process.kill();

@@ -1,12 +1,12 @@
 import type { Coverage } from '../coverage.js';
-import type { Disk } from '../cluster/disk.js';
+import type { NodeDisk } from '../cluster/disk.js';
 import type { Network } from '../cluster/network.js';
 import type { Dice } from '../../shared/dice.js';
 import type { FaultScene, Victim } from '../../shared/faults.js';
 
 /** The operations that faults can perform on a node. */
 export interface NodeVictim extends Victim {
-  readonly disk: Disk;
+  readonly disk: NodeDisk;
   readonly isUp: boolean;
   /** Shuts the node down gracefully. */
   stop(): void;
@@ -29,7 +29,7 @@ export interface NodeScene extends FaultScene<NodeVictim> {
    * Stops this node and runs one of another cluster at its address, until the returned function is called. Returns
    * undefined if that is not possible at the moment.
    */
-  replaceByStranger(victim: NodeVictim, dice: Dice): (() => void) | undefined;
+  replaceWithForeignNode(victim: NodeVictim, dice: Dice): (() => void) | undefined;
   /** Copies this node's disk, to be restored as a new cluster at the end of the run. */
   backUp(victim: NodeVictim, dice: Dice): void;
   /** Whether the cluster can tolerate corruption of this node's snapshot. */

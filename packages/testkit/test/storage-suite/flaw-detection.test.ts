@@ -7,8 +7,8 @@ import { storageSuite } from '@raft/testkit';
 import type { DamagedPart, StorageWorld, SuiteCase } from '@raft/testkit';
 import { describe, test } from 'vitest';
 import { SimulatedDisk } from '../../../storage-file/test/support/simulated-disk.js';
-import { damageFlaws } from './damage-flaws.js';
-import type { DamageFlaw } from './damage-flaws.js';
+import { damageFlaws } from './corruption-flaws.js';
+import type { DamageFlaw } from './corruption-flaws.js';
 import { diskFlaws } from './disk-flaws.js';
 import type { DiskFlaw } from './disk-flaws.js';
 import { flaws } from './flaws.js';
@@ -35,7 +35,7 @@ function damageCases({ wrap }: Pick<DamageFlaw, 'wrap'>): readonly SuiteCase[] {
 
 /** Returns the suite for a file storage with this flaw on a simulated disk. */
 function diskCases({
-  fileSystem = (right) => right,
+  fileSystem = (real) => real,
   wrap = (storage) => storage,
 }: Partial<DiskFlaw>): readonly SuiteCase[] {
   const open = (): StorageWorld => {

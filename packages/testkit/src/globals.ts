@@ -1,5 +1,5 @@
 /** Replacements for the globals that make code nondeterministic. */
-export interface Surroundings {
+export interface GlobalOverrides {
   /** Returns the time in milliseconds since the Unix epoch. Default: the real clock. */
   readonly now?: () => number;
   /** Returns a random number. Default: the real `Math.random`. */
@@ -7,7 +7,7 @@ export interface Surroundings {
 }
 
 /** Replaces the globals for the whole thread. The returned function restores them. */
-export function replaceSurroundings({ now, random }: Surroundings): () => void {
+export function overrideGlobals({ now, random }: GlobalOverrides): () => void {
   const undo: (() => void)[] = [];
   if (now) undo.push(replace(globalThis, 'Date', dateAt(now)), replace(performance, 'now', now));
   if (random) undo.push(replace(Math, 'random', random));

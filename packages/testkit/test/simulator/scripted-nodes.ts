@@ -2,7 +2,7 @@ import { EntryType } from '@raft/core';
 import type { Applied, Entry, LogBatch, Message, NodeId, NodeStatus } from '@raft/core';
 import { Agenda } from '../../src/simulator/shared/agenda.js';
 import { Dice } from '../../src/simulator/shared/dice.js';
-import { Disk } from '../../src/simulator/node/cluster/disk.js';
+import { NodeDisk } from '../../src/simulator/node/cluster/disk.js';
 import { Invariants } from '../../src/simulator/node/checks/invariants.js';
 
 export const ids = ['1', '2', '3'] as const;
@@ -17,15 +17,15 @@ export const entry = (index: number, term: number, text = `${index}:${term}`): E
 });
 
 /** Three fake nodes whose steps are scripted by a test, so that they can violate the invariants. */
-export class Stage {
-  readonly disks: ReadonlyMap<NodeId, Disk>;
+export class ScriptedNodes {
+  readonly disks: ReadonlyMap<NodeId, NodeDisk>;
   readonly invariants: Invariants;
   readonly #statuses = new Map<NodeId, NodeStatus>();
 
   constructor() {
     const profile = { syncMs: { min: 1, max: 1 }, readMs: { min: 1, max: 1 } };
     const agenda = new Agenda();
-    this.disks = new Map(ids.map((id, place) => [id, new Disk(profile, agenda, new Dice(place))]));
+    this.disks = new Map(ids.map((id, position) => [id, new NodeDisk(profile, agenda, new Dice(position))]));
     this.invariants = new Invariants(this.disks, (result) => JSON.stringify(result) ?? '');
     for (const id of ids) {
       this.invariants.started(id);
@@ -33,8 +33,8 @@ export class Stage {
     }
   }
 
-  disk(id: NodeId): Disk {
-    return this.disks.get(id) as Disk;
+  disk(id: NodeId): NodeDisk {
+    return this.disks.get(id) as NodeDisk;
   }
 
   /** Writes a batch, and syncs it unless `isSynced` is false. */

@@ -15,7 +15,7 @@ type Kind =
   | 'list'
   | 'keeps';
 
-/** Validates a word of each kind: throws an Error if it is invalid. `nodes` are those that the setup has named. */
+/** Validates a word of each kind: throws an Error if it is invalid. `nodes` are the nodes declared so far. */
 const kinds: Readonly<Record<Kind, (word: string, nodes: readonly NodeId[]) => void>> = {
   text() {},
   number: (word) => void numberIn(word),
@@ -49,10 +49,10 @@ const kinds: Readonly<Record<Kind, (word: string, nodes: readonly NodeId[]) => v
 export type Form = `${Kind}${'' | '?' | '+' | '*'}`;
 
 /** Throws an Error that names the first argument that is invalid, superfluous or missing. */
-export function checkWords(words: readonly string[], form: readonly Form[], nodes: readonly NodeId[]): void {
+export function checkArguments(words: readonly string[], form: readonly Form[], nodes: readonly NodeId[]): void {
   const repeated = form.findLast((part) => /[+*]$/.test(part));
-  for (const [place, word] of words.entries()) {
-    const part = form[place] ?? repeated;
+  for (const [position, word] of words.entries()) {
+    const part = form[position] ?? repeated;
     if (part === undefined) throw new Error(`unexpected argument ${word}`);
     kinds[part.replace(/\W$/, '') as Kind](word, nodes);
   }

@@ -4,9 +4,9 @@ import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
 import { noMembers } from '../../shared/content.js';
 import type { Content } from '../../shared/content.js';
 import type { Dice } from '../../shared/dice.js';
-import { Disk } from './disk.js';
+import { NodeDisk } from './disk.js';
 import type { NodeVictim } from '../faults/scene.js';
-import type { Member, World } from './member.js';
+import type { NodeMember, World } from './member.js';
 import { uncheckedNode } from './unchecked-node.js';
 
 const CLUSTER_UUID = '00000000-0000-4000-8000-000000000000';
@@ -16,8 +16,8 @@ const CLUSTER_UUID = '00000000-0000-4000-8000-000000000000';
  * with the wrong data directory. Its configuration names the simulated nodes. Its log and its term may be ahead of
  * theirs, or behind. Returns a function that ends it.
  */
-function startStranger({ id, address }: Member, ids: readonly NodeId[], dice: Dice, world: World): () => void {
-  const disk = new Disk(world.profile.disk, world.agenda, dice.fork());
+function startForeignNode({ id, address }: NodeMember, ids: readonly NodeId[], dice: Dice, world: World): () => void {
+  const disk = new NodeDisk(world.profile.disk, world.agenda, dice.fork());
   const term = dice.whole(2, 40);
   const members = { ...noMembers, voters: [...ids], addresses: world.addressesOf(ids) };
   const configuration = { ...members, stores: { [id]: disk.storeId }, clusterUuid: CLUSTER_UUID };
@@ -41,7 +41,7 @@ function startStranger({ id, address }: Member, ids: readonly NodeId[], dice: Di
  * Replaces one node at a time, and only while all others have stored the UUID of their cluster: a node without it
  * accepts any leader.
  */
-export class Strangers {
+export class ForeignNodes {
   readonly #world: World;
   /** The node that is currently replaced. */
   #present: NodeId | undefined;
@@ -61,7 +61,7 @@ export class Strangers {
   /**
    * Replaces a node and returns a function that undoes the replacement, or undefined if it is not currently possible.
    */
-  replace(members: readonly Member[], victim: NodeVictim, dice: Dice): (() => void) | undefined {
+  replace(members: readonly NodeMember[], victim: NodeVictim, dice: Dice): (() => void) | undefined {
     const member = members.find((one) => one === victim);
     const others = members.filter((one) => one !== victim);
     if (member === undefined || this.size > 0 || !others.every(({ disk }) => knowsItsCluster(disk.durable)))
@@ -69,7 +69,7 @@ export class Strangers {
     member.crash();
     member.isReplaced = true;
     const ids = members.map(({ id }) => id);
-    const end = startStranger(member, ids, dice, this.#world);
+    const end = startForeignNode(member, ids, dice, this.#world);
     this.#present = member.id;
     return () => {
       end();

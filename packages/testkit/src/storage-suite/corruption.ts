@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
-import { presentSnapshot } from './stored-snapshot.js';
+import { currentSnapshot } from './stored-snapshot.js';
 import { assertLog, assertRejects, batch, codeOf, commands, opened, plain, reopened, takeSnapshot } from './world.js';
 import type { DamagedPart, StorageCase, StorageWorld } from './world.js';
 
@@ -30,7 +30,9 @@ async function readLog(world: StorageWorld): Promise<void> {
 }
 
 /** Reads the snapshot until an error occurs. Returns the data read so far and the error code, if any. */
-async function readDamaged(storage: Storage): Promise<{ readonly data: Buffer; readonly code: string | undefined }> {
+async function readCorruptSnapshot(
+  storage: Storage,
+): Promise<{ readonly data: Buffer; readonly code: string | undefined }> {
   const reader = await storage.openSnapshot();
   assert.ok(reader, 'openSnapshot returned no reader for the corrupt snapshot');
   const read: Uint8Array[] = [];
@@ -69,14 +71,14 @@ export const damageCases: readonly StorageCase[] = [
       await (await reopened(world, storage)).storage.close();
       await damage(world, 'snapshot');
       const again = await opened(world);
-      const { data, code } = await readDamaged(again.storage);
+      const { data, code } = await readCorruptSnapshot(again.storage);
       assert.ok(data.equals(whole.subarray(0, data.length)), 'the reader returned corrupt data');
       assert.equal(code, 'RAFT_STORAGE_CORRUPT', `reading a corrupt snapshot ended with ${code ?? 'no error'}`);
       await again.storage.append(batch(commands(6, 6, 3)));
       await assertLog(again.storage, commands(1, 6, 3));
       await takeSnapshot(again.storage, 4, [whole]);
       assert.ok(
-        (await presentSnapshot(again.storage))?.equals(whole),
+        (await currentSnapshot(again.storage))?.equals(whole),
         'the replacement snapshot differs from the data written',
       );
     },

@@ -9,7 +9,7 @@ export type Operations = readonly (Operation | undefined)[];
  * The zone of a value that was written once (Gibbons and Korach, 1997): the register held it for one contiguous time. A
  * chain of such values, each of which a compare-and-set made from the previous one, also forms one zone.
  */
-export interface Stay {
+export interface Zone {
   /** Indices of the calls that wrote it; empty for the initial value. */
   readonly writers: number[];
   /** Index of the call that returned first, and the time of that return: the register held the value by then. */
@@ -20,11 +20,11 @@ export interface Stay {
   to: number;
 }
 
-export interface Stays {
+export interface Zones {
   /** `several`: the value was written more than once. */
-  readonly byValue: ReadonlyMap<Value, Stay | 'several'>;
+  readonly byValue: ReadonlyMap<Value, Zone | 'several'>;
   /** Zones of single values that a set wrote, without the compare-and-sets that follow. */
-  readonly bySets: readonly Stay[];
+  readonly bySets: readonly Zone[];
   /** Indices of the compare-and-sets that certainly swapped: a call observed the value that only they wrote. */
   readonly swapped: ReadonlySet<number>;
   /**
@@ -38,88 +38,88 @@ export function seenBy(operation: Operation | undefined): Value | undefined {
   return operation === undefined || isUnknown(operation) ? undefined : neededBy(operation);
 }
 
-export function staysOf(operations: Operations): Stays {
-  const stays = writtenOnce(operations);
+export function zonesOf(operations: Operations): Zones {
+  const zones = writtenOnce(operations);
   const seen: Value[] = [];
-  for (const [place, operation] of operations.entries()) {
+  for (const [index, operation] of operations.entries()) {
     const value = seenBy(operation);
     if (operation === undefined || value === undefined) continue;
     seen.push(value);
     const made = operation.op === 'cas' ? madeBy(operation) : undefined;
     if (made !== undefined) seen.push(made);
-    const stay = stays.get(value);
-    if (typeof stay !== 'object') continue;
-    const writer = stay.writers[0];
+    const zone = zones.get(value);
+    if (typeof zone !== 'object') continue;
+    const writer = zone.writers[0];
     if (writer !== undefined && (operation.return as number) < (operations[writer] as Operation).call)
-      return { byValue: stays, bySets: [], swapped: new Set(), conflict: [writer, place] };
-    extend(stay, place, operation.return as number, place, operation.call);
+      return { byValue: zones, bySets: [], swapped: new Set(), conflict: [writer, index] };
+    extend(zone, index, operation.return as number, index, operation.call);
   }
-  const single = [...stays.values()].filter((stay) => stay !== 'several');
+  const single = [...zones.values()].filter((zone) => zone !== 'several');
   const bySets = single
     .filter(({ writers: [writer] }) => writer !== undefined && operations[writer]?.op === 'set')
-    .map((stay) => ({ ...stay, writers: [...stay.writers] }));
-  return { bySets, ...join(operations, stays, seen) };
+    .map((zone) => ({ ...zone, writers: [...zone.writers] }));
+  return { bySets, ...join(operations, zones, seen) };
 }
 
-function extend(stay: Stay, first: number | undefined, from: number, last: number | undefined, to: number): void {
-  if (from < stay.from) [stay.first, stay.from] = [first, from];
-  if (to > stay.to) [stay.last, stay.to] = [last, to];
+function extend(zone: Zone, first: number | undefined, from: number, last: number | undefined, to: number): void {
+  if (from < zone.from) [zone.first, zone.from] = [first, from];
+  if (to > zone.to) [zone.last, zone.to] = [last, to];
 }
 
-function writtenOnce(operations: Operations): Map<Value, Stay | 'several'> {
+function writtenOnce(operations: Operations): Map<Value, Zone | 'several'> {
   const start = Number.NEGATIVE_INFINITY;
-  const stays = new Map<Value, Stay | 'several'>([
+  const zones = new Map<Value, Zone | 'several'>([
     [null, { writers: [], first: undefined, from: start, last: undefined, to: start }],
   ]);
-  for (const [place, operation] of operations.entries()) {
+  for (const [index, operation] of operations.entries()) {
     const value = operation && madeBy(operation);
     if (operation === undefined || value === undefined) continue;
     const from = isUnknown(operation) || isUnsure(operation) ? Number.POSITIVE_INFINITY : (operation.return as number);
-    const stay: Stay = { writers: [place], first: place, from, last: place, to: operation.call };
-    stays.set(value, stays.has(value) ? 'several' : stay);
+    const zone: Zone = { writers: [index], first: index, from, last: index, to: operation.call };
+    zones.set(value, zones.has(value) ? 'several' : zone);
   }
-  return stays;
+  return zones;
 }
 
 /**
  * Joins the zones of each chain of compare-and-sets. An observed value was certainly written, and so was the one that
  * it replaced.
  */
-function join(operations: Operations, stays: Map<Value, Stay | 'several'>, seen: Value[]): Omit<Stays, 'bySets'> {
+function join(operations: Operations, zones: Map<Value, Zone | 'several'>, seen: Value[]): Omit<Zones, 'bySets'> {
   const madeFrom = new Map<Value, number>();
-  const before = new Map<Stay, Stay>();
+  const before = new Map<Zone, Zone>();
   const done = new Set<Value>();
   const swapped = new Set<number>();
   for (let value = seen.pop(); value !== undefined; value = seen.pop()) {
-    const stay = stays.get(value);
-    if (done.has(value) || typeof stay !== 'object') continue;
+    const zone = zones.get(value);
+    if (done.has(value) || typeof zone !== 'object') continue;
     done.add(value);
-    const writer = stay.writers[0];
+    const writer = zone.writers[0];
     const operation = writer === undefined ? undefined : operations[writer];
     if (writer === undefined || operation?.op !== 'cas') continue;
     swapped.add(writer);
     const expected = operation.expected ?? null;
-    const source = stays.get(expected);
+    const source = zones.get(expected);
     seen.push(expected);
-    if (typeof source !== 'object' || source === stay) continue;
+    if (typeof source !== 'object' || source === zone) continue;
     const other = madeFrom.get(expected);
-    if (other !== undefined) return { byValue: stays, swapped, conflict: [other, writer] };
+    if (other !== undefined) return { byValue: zones, swapped, conflict: [other, writer] };
     madeFrom.set(expected, writer);
-    before.set(stay, source);
+    before.set(zone, source);
   }
-  const byValue = new Map(stays);
-  for (const [value, stay] of stays) {
-    if (typeof stay !== 'object') continue;
-    let root = stay;
+  const byValue = new Map(zones);
+  for (const [value, zone] of zones) {
+    if (typeof zone !== 'object') continue;
+    let root = zone;
     // Values that derive from each other in a cycle have no root: the limit on steps ends the walk.
     for (let steps = 0, next = before.get(root); next !== undefined && steps < before.size; steps++) {
       root = next;
       next = before.get(root);
     }
     byValue.set(value, root);
-    if (root === stay) continue;
-    extend(root, stay.first, stay.from, stay.last, stay.to);
-    root.writers.push(...stay.writers.slice(0, 1));
+    if (root === zone) continue;
+    extend(root, zone.first, zone.from, zone.last, zone.to);
+    root.writers.push(...zone.writers.slice(0, 1));
   }
   return { byValue, swapped, conflict: undefined };
 }

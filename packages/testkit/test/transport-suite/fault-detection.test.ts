@@ -4,7 +4,7 @@ import { testSuite } from '@raft/testkit/vitest';
 import { describe, expect, test } from 'vitest';
 import type { TestContext } from 'vitest';
 import { tcpWorld } from '../../../transport-tcp/test/support/world.js';
-import { broken, losesWhatItIsSentFirst } from './broken.js';
+import { broken, dropsWhileConnecting } from './broken.js';
 import { receives } from './wrap.js';
 
 const patienceMs = 400;
@@ -96,7 +96,7 @@ function good(peerTimeoutMs = 300): TransportWorld {
 }
 
 /** Runs one case with a fault. Resolves with its error, or undefined if the case passes. */
-async function complaint(
+async function failureOf(
   name: string,
   fault: (world: TransportWorld) => TransportWorld,
   onTestFinished: TestContext['onTestFinished'],
@@ -130,14 +130,14 @@ test('every case of the transport suite has a faulty transport, and every faulty
 // The cases run concurrently, because most of their time is spent waiting for messages that never arrive.
 describe.concurrent.each(Object.entries(breakers))('%s', (name, faults) => {
   test.for(faults)('fails for a transport that %s', async (fault, { onTestFinished }) => {
-    expect(await complaint(name, broken[fault]!, onTestFinished)).toBeDefined();
+    expect(await failureOf(name, broken[fault]!, onTestFinished)).toBeDefined();
   });
 });
 
 test('reports duplicate messages as duplicates, not as lost', async ({ onTestFinished }) => {
   const twice = receives((messages) => messages.flatMap((one) => (one.term === 9 ? [one, one] : [one])));
   const name = 'delivers all messages to a responsive peer, in send order';
-  expect(await complaint(name, twice, onTestFinished)).toMatchObject({
+  expect(await failureOf(name, twice, onTestFinished)).toMatchObject({
     message: 'received 2001 messages, expected 2000; check for duplicate delivery',
   });
 });
@@ -147,6 +147,6 @@ test('reports duplicate messages as duplicates, not as lost', async ({ onTestFin
 testSuite(
   transportSuite({
     name: 'a transport that drops messages while connecting',
-    open: () => losesWhatItIsSentFirst()(good(1500)),
+    open: () => dropsWhileConnecting()(good(1500)),
   }),
 );

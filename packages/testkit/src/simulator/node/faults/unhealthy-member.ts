@@ -2,7 +2,7 @@ import type { Dice } from '../../shared/dice.js';
 import type { Fault } from '../../shared/faults.js';
 import type { NodeScene, NodeVictim } from './scene.js';
 
-// Faults after which a member still answers heartbeats, but does no useful work.
+// Faults after which a member still responds to heartbeats, but does no useful work.
 
 /**
  * Number of election timeouts by which a fault is extended, with no other fault starting, in runs with snapshots. A
