@@ -37,6 +37,6 @@ export class EventEmitter {
   }
 
   #threw(name: string, error: unknown): void {
-    this.#logger('error', `a '${name}' listener threw an error`, { error });
+    this.#logger('error', `a listener for '${name}' threw an error`, { error });
   }
 }

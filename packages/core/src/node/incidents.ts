@@ -6,24 +6,24 @@ import type { Configuration, LogIndex, NodeId } from '../types.js';
 import type { EventEmitter } from './event-emitter.js';
 
 /** Maximum number of nodes from other clusters to remember, so that each is logged only once. */
-const MAX_STRANGERS = 100;
+const MAX_FOREIGN_NODES = 100;
 
 /** Write latency is a moving average that rises gradually. Log it again only after it grows by this factor. */
-const SLOWER = 1.25;
+const RELOG_FACTOR = 1.25;
 
 /** Reports rare conditions that may need operator action. Each is logged when it starts, and some also emit events. */
 export class Incidents {
   readonly #id: NodeId;
   readonly #logger: Logger;
   readonly #events: EventEmitter;
-  readonly #strangers = new Set<string>();
+  readonly #foreignNodes = new Set<string>();
   /** Whether a committed configuration has removed this node. */
   isRemoved = false;
   isDiskFull = false;
   /** The last logged write latency in milliseconds; undefined while the disk is fast enough. */
   #slowWriteMs: number | undefined;
   /** The last known reason why there is no leader. Cleared once a leader is known. */
-  #obstacle: string | undefined;
+  #noLeaderReason: string | undefined;
   #isMissingResultCodec = false;
   #isApplyStalled = false;
 
@@ -39,7 +39,7 @@ export class Incidents {
 
   /** Explains why no leader is known, for calls that are waiting for one. */
   get noLeader(): string {
-    return this.#obstacle ?? 'no leader is known';
+    return this.#noLeaderReason ?? 'no leader is known';
   }
 
   /** Reports the incidents of one step of the Raft core. */
@@ -47,11 +47,11 @@ export class Incidents {
     { wiped, removed, missingVotes, diskFull, founding, strangers, laggards }: Effects,
     raft: Pick<Raft, 'clusterUuid' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
   ): void {
-    if (raft.leaderId !== undefined) this.#obstacle = undefined;
+    if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
     this.#reportDiskSpeed(raft);
-    if (founding !== undefined) this.#logger('warn', (this.#obstacle = founding));
+    if (founding !== undefined) this.#logger('warn', (this.#noLeaderReason = founding));
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
-    for (const stranger of strangers) this.#reportStranger(stranger, raft.clusterUuid);
+    for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
     for (const laggard of laggards) this.#reportLaggard(laggard);
     for (const id of wiped) {
       this.#logger('warn', `node ${id} has lost its data, so its votes and acknowledgments are not counted`, {
@@ -122,7 +122,7 @@ export class Incidents {
       if (loggedMs !== undefined) this.#logger('info', 'disk write latency is back to normal', { event: 'disk_fast' });
       return;
     }
-    if (loggedMs !== undefined && writeMs < SLOWER * loggedMs) return;
+    if (loggedMs !== undefined && writeMs < RELOG_FACTOR * loggedMs) return;
     this.#slowWriteMs = writeMs;
     this.#logger(
       'warn',
@@ -141,15 +141,15 @@ export class Incidents {
     ];
     const advice =
       '; if the old storage is permanently lost, run "raft-server storage recover" to start a new cluster from the data on this node';
-    this.#obstacle = `cannot elect a leader: ${missing.join(', ')}`;
-    this.#logger('warn', `${this.#obstacle}${wiped.length > 0 ? advice : ''}`, { event: 'no_leader' });
+    this.#noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`;
+    this.#logger('warn', `${this.#noLeaderReason}${wiped.length > 0 ? advice : ''}`, { event: 'no_leader' });
   }
 
-  #reportStranger({ id, clusterUuid }: Stranger, ownUuid: string): void {
+  #reportForeignNode({ id, clusterUuid }: Stranger, ownUuid: string): void {
     const key = `${id} ${clusterUuid}`;
-    if (this.#strangers.has(key)) return;
-    if (this.#strangers.size >= MAX_STRANGERS) this.#strangers.clear();
-    this.#strangers.add(key);
+    if (this.#foreignNodes.has(key)) return;
+    if (this.#foreignNodes.size >= MAX_FOREIGN_NODES) this.#strangers.clear();
+    this.#foreignNodes.add(key);
     const message = `dropping messages from node ${id}: it belongs to another cluster (${clusterUuid})`;
     const remedy = ownUuid === '' ? 'join that cluster, start this node' : 'add it to this cluster, start it';
     this.#logger('error', `${message}; to ${remedy} with an empty data directory`);

@@ -26,7 +26,7 @@ import { PendingCalls } from './calls/pending-calls.js';
 import { checkCommandVersion } from './commands/command-versions.js';
 import type { CommandVersions } from './commands/command-versions.js';
 import { encodeCommand } from './commands/encode-command.js';
-import { Driver } from './turns/driver.js';
+import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
 import type { NodeSettings, RaftNodeOptions } from './options/options.js';
@@ -165,7 +165,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     );
     this.#driver.attach(startup.restored.storeId);
     this.#state = 'running';
-    this.#driver.turn();
+    this.#driver.step();
   }
 
   async stop(): Promise<void> {
@@ -242,7 +242,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       if (driver instanceof RaftError) return reject(driver);
       const { type, data } = make();
       driver.proposals.add(type, data, options, { resolve, reject });
-      driver.turns.plan();
+      driver.steps.schedule();
     });
   }
 
@@ -276,7 +276,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       const invalid = validateLevel(level);
       if (invalid !== undefined) return reject(invalid);
       driver.reads.add(query, level, options, { resolve, reject });
-      if (level !== 'local') driver.turns.plan();
+      if (level !== 'local') driver.steps.schedule();
     });
   }
 
@@ -289,7 +289,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       const driver = this.#accept(options);
       if (driver instanceof RaftError) return reject(driver);
       driver.admin.changeMembership(change, options, { resolve, reject });
-      driver.turns.plan();
+      driver.steps.schedule();
     });
   }
 
@@ -303,7 +303,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       const driver = this.#accept(options);
       if (driver instanceof RaftError) return reject(driver);
       driver.admin.transferLeadership(target, options, { resolve, reject });
-      driver.turns.plan();
+      driver.steps.schedule();
     });
   }
 

@@ -7,10 +7,10 @@ import { recorder } from './support/recorder.js';
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-const alone = (before: Parameters<typeof recorder>[0]): TestCluster =>
+const singleNode = (before: Parameters<typeof recorder>[0]): TestCluster =>
   testCluster({ ids: ['1'], options: { stateMachine: recorder(before) } });
 
-test('commits of one turn are applied as one batch, in order', async () => {
+test('entries committed in the same step are applied in order as one batch', async () => {
   cluster = testCluster();
   const { node, machine } = await cluster.elect();
   const results = Promise.all(['a', 'b', 'c'].map((text) => node.propose(text)));
@@ -27,7 +27,7 @@ test('commits of one turn are applied as one batch, in order', async () => {
 
 test('an asynchronous state machine gets one batch at a time; later commits are collected into the next', async () => {
   const gates: (() => void)[] = [];
-  cluster = alone(() => new Promise<void>((resolve) => gates.push(resolve)));
+  cluster = singleNode(() => new Promise<void>((resolve) => gates.push(resolve)));
   const { node, machine } = await cluster.elect();
 
   const first = watch(node.propose('a'));
@@ -48,8 +48,8 @@ test('an asynchronous state machine gets one batch at a time; later commits are 
   expect(machine.batches).toEqual([1, 3]);
 });
 
-test('a long batch is applied in parts, and the event loop runs between them', async () => {
-  cluster = alone(undefined);
+test('a large batch is split, and the event loop runs between the parts', async () => {
+  cluster = singleNode(undefined);
   const { node, machine } = await cluster.elect();
   const results = Promise.all(Array.from({ length: 30 }, () => node.propose('x'.repeat(100_000))));
   while (machine.batches.length === 0) await cluster.clock.turn();
@@ -90,13 +90,13 @@ for (const [how, fail] of [
     await cluster.clock.advance(1000);
     expect(sends.length).toBe(sent);
     await expect(node.propose('c')).rejects.toMatchObject({ code: 'RAFT_NODE_STOPPED', maybeDone: false });
-    // The others go on; with the same command they would stop too, but theirs is another machine.
+    // The other nodes keep running, because only node 1 has the failing state machine.
     expect(cluster.member('2').machine.applied.map((entry) => entry.command)).toEqual(['a', 'b']);
   });
 }
 
 test('a batch is limited by number of entries as well as by bytes', async () => {
-  cluster = alone(undefined);
+  cluster = singleNode(undefined);
   const { node, machine } = await cluster.elect();
   const results = Promise.all(Array.from({ length: 2500 }, () => node.propose('x')));
   await cluster.clock.settle();
@@ -105,12 +105,12 @@ test('a batch is limited by number of entries as well as by bytes', async () => 
 });
 
 test('after a restart, one read of the storage serves several batches', async () => {
-  cluster = alone(undefined);
+  cluster = singleNode(undefined);
   const { node, storage } = await cluster.elect();
   const commands = Array.from({ length: 2500 }, (_, n) => `c${n}`);
   for (const command of commands) void node.propose(command);
   await cluster.clock.settle();
-  const again = await cluster.remake('1', { stateMachine: recorder() });
+  const again = await cluster.recreate('1', { stateMachine: recorder() });
   const entries = vi.spyOn(storage, 'entries');
   await again.node.start();
   await cluster.clock.advance(1000);
@@ -121,7 +121,7 @@ test('after a restart, one read of the storage serves several batches', async ()
 
 test('a stopped node does not call its state machine and emits no events for batches in progress', async () => {
   const gates: (() => void)[] = [];
-  cluster = alone(() => new Promise<void>((resolve) => gates.push(resolve)));
+  cluster = singleNode(() => new Promise<void>((resolve) => gates.push(resolve)));
   const { node } = await cluster.elect();
   const seen: number[] = [];
   node.on('applied', ({ index }) => seen.push(index));
@@ -144,10 +144,10 @@ test('a state machine that returns too few results stops its node', async () => 
   const outcome = watch(node.propose('a'));
   await cluster.clock.settle();
   expect(outcome.end).toBe('RAFT_NODE_STOPPED');
-  expect(log.at(-1)?.message).toContain('gave 0 results for 1 commands');
+  expect(log.at(-1)?.message).toContain('returned 0 results for 1 commands');
 });
 
-test('a command whose own result is rejected by its encoding never enters the log', async () => {
+test('a command that the codec fails to encode never enters the log', async () => {
   const stateMachine = recorder();
   const codec = {
     ...stateMachine.codec,

@@ -15,7 +15,7 @@ const messagesTo = (member: Member, to: string, since: number): Message[] =>
 const entriesIn = (messages: readonly Message[]): number =>
   messages.reduce((sum, message) => sum + (message.type === 'appendEntries' ? message.entries.length : 0), 0);
 
-test('a thousand proposals of one turn are one append and one message to each follower', async () => {
+test('1000 proposals in one event-loop iteration cause one append and one message per follower', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const [appends, sends] = [leader.storage.appends.length, leader.sends.length];
@@ -34,7 +34,7 @@ test('a thousand proposals of one turn are one append and one message to each fo
   expect((await results)[999]).toBe('c999@1002');
 });
 
-test('a batch is one append, one answer and one apply on a follower', async () => {
+test('a batch causes one append, one response and one apply call on a follower', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const follower = cluster.member('2');
@@ -43,12 +43,12 @@ test('a batch is one append, one answer and one apply on a follower', async () =
   const results = Promise.all(Array.from({ length: 100 }, (_, i) => leader.node.propose(`c${i}`)));
   await cluster.clock.settle();
   await results;
-  await cluster.clock.until(() => follower.machine.batches.length > 0, 'the follower hears of the commit');
+  await cluster.clock.until(() => follower.machine.batches.length > 0, 'the follower learns of the commit');
 
   expect(follower.storage.appends.length - appends).toBe(1);
   expect(entriesIn(messagesTo(leader, '2', 0))).toBe(101);
   expect(follower.machine.batches).toEqual([100]);
-  // One answer promises the entries; the other follows the message with the commit index, if that requests one.
+  // One response acknowledges the entries. The message with the new commit index may get a second one.
   expect(messagesTo(follower, '1', sends).length).toBeLessThanOrEqual(2);
   expect(leader.machine.batches).toEqual([100]);
 });
@@ -70,14 +70,14 @@ test('proposals that arrive during a write form the next batch', async () => {
   expect(await Promise.all([first, ...rest])).toEqual(['first@3', 'second@4', 'third@5']);
 });
 
-test('reads of one turn share one round of messages', async () => {
+test('reads in the same event-loop iteration share one round of messages', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const sends = leader.sends.length;
 
-  const answers = Promise.all(Array.from({ length: 500 }, () => leader.node.read('all')));
+  const results = Promise.all(Array.from({ length: 500 }, () => leader.node.read('all')));
   await cluster.clock.settle();
-  await answers;
+  await results;
 
   expect(messagesTo(leader, '2', sends).length).toBe(1);
   expect(messagesTo(leader, '3', sends).length).toBe(1);

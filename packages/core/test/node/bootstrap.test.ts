@@ -10,7 +10,7 @@ afterEach(() => cluster.end());
 
 const text = (data: Uint8Array | undefined): string => new TextDecoder().decode(data);
 
-test('the first entry is the configuration, identical on every node whatever the order of the given members', async () => {
+test('the first entry is the same configuration on every node, regardless of the order of the bootstrap members', async () => {
   const ids = ['a', 'b', 'c'];
   cluster = testCluster({
     ids,
@@ -40,7 +40,7 @@ test('a single voter elects itself, commits and reads', async () => {
   expect([write.value, read.value]).toEqual(['a@3', ['a']]);
 });
 
-test('a node without bootstrap waits: it never campaigns, and joins when a leader writes to it', async () => {
+test('a node without bootstrap never campaigns, and joins when a leader contacts it', async () => {
   cluster = testCluster({ options: (id) => (id === '3' ? { bootstrap: undefined as never } : {}) });
   const third = cluster.member('3');
   await cluster.transport('3').start();
@@ -58,7 +58,7 @@ test('a node without bootstrap waits: it never campaigns, and joins when a leade
   expect(third.machine.applied.map((entry) => entry.command)).toEqual(['a']);
 });
 
-test('a node with an empty log but a known term does not bootstrap a cluster: it may have lost its log', async () => {
+test('a node with an empty log but a nonzero term does not bootstrap, because it may have lost its log', async () => {
   const storage = tappedStorage();
   await storage.open({ clusterId: 'raft', nodeId: '1', groupId: 'default' });
   await storage.append({ hardState: { term: 1, votedFor: undefined, commitIndex: 0 }, entries: [] });
@@ -69,7 +69,7 @@ test('a node with an empty log but a known term does not bootstrap a cluster: it
   await node.start();
   await cluster.clock.advance(10_000);
   expect(node.status()).toMatchObject({ role: 'follower', lastIndex: 0, membership: { voters: [] } });
-  expect(log.map(({ message }) => message).join('\n')).toMatch(/the log is empty, but not new/);
+  expect(log.map(({ message }) => message).join('\n')).toMatch(/the log is empty but the storage is not new/);
 });
 
 async function write(leader: Member, from: number, to: number): Promise<void> {
@@ -86,20 +86,20 @@ test('a restarted node applies every entry once, in order, and continues', async
   cluster = testCluster();
   const leader = await cluster.elect();
   await write(leader, 1, 10);
-  const again = await cluster.remake('3');
+  const again = await cluster.recreate('3');
   await again.node.start();
   await cluster.clock.settle();
-  // What it knew to be committed it applies before it hears of a leader.
+  // The node applies the entries up to its stored commit index before it hears from a leader.
   expect(applied(again)).toEqual([3, 4, 5, 6, 7, 8, 9, 10, 11]);
   await write(leader, 11, 12);
   await cluster.clock.advance(200);
   expect(applied(again)).toEqual(Array.from({ length: 12 }, (_, i) => i + 3));
 });
 
-test('all nodes restarted: nothing acknowledged is lost, nothing is applied twice', async () => {
+test('restarting all nodes loses no acknowledged write and applies nothing twice', async () => {
   cluster = testCluster();
   await write(await cluster.elect(), 1, 10);
-  for (const { id } of cluster.members) await cluster.remake(id);
+  for (const { id } of cluster.members) await cluster.recreate(id);
   for (const { node } of cluster.members) await node.start();
   await cluster.clock.until(() => cluster.member('1').node.status().role === 'leader', 'node 1 leads again');
   await cluster.clock.advance(200);
@@ -118,7 +118,7 @@ test('term and vote survive a restart: no node votes twice in a term', async () 
   const { term } = cluster.member('2').node.status();
   await cluster.member('1').node.stop();
   await cluster.member('3').node.stop();
-  const again = await cluster.remake('2');
+  const again = await cluster.recreate('2');
   await again.node.start();
   expect(again.node.status().term).toBe(term);
   cluster.transport('1').send('default', [
@@ -140,12 +140,12 @@ test('term and vote survive a restart: no node votes twice in a term', async () 
   ]);
 });
 
-test('after a restart member addresses come from the log, and those given at the start are tried as well', async () => {
+test('after a restart, addresses come from the log and the bootstrap addresses are fallbacks', async () => {
   cluster = testCluster();
   await cluster.elect();
   const moved = { 1: 'moved:1', 2: 'moved:2', 3: 'moved:3' };
   const reported: unknown[] = [];
-  const again = await cluster.remake('3', { bootstrap: moved, forward: false }, undefined, {
+  const again = await cluster.recreate('3', { bootstrap: moved, forward: false }, undefined, {
     setPeers: (_, addresses, others) => void reported.push([addresses.get('1'), others?.get('1')]),
     reachedAt: (id) => (id === '1' ? 'moved:1' : undefined),
   });
@@ -157,10 +157,10 @@ test('after a restart member addresses come from the log, and those given at the
   expect(refused.error).toMatchObject({ leaderId: '1', leaderAddress: 'moved:1' });
 });
 
-test('members given at a restart do not change the configuration in the log', async () => {
+test('bootstrap members passed on a restart do not change the configuration in the log', async () => {
   cluster = testCluster();
   await cluster.elect();
-  const again = await cluster.remake('3', { bootstrap: { 3: 'alone:3' }, forward: false });
+  const again = await cluster.recreate('3', { bootstrap: { 3: 'alone:3' }, forward: false });
   await again.node.start();
   await cluster.clock.advance(3000);
   const status = again.node.status();

@@ -13,7 +13,7 @@ async function proposeMegabyte({ node }: Member): Promise<void> {
   }
 }
 
-test('entries stay in memory for a follower that lacks them', async () => {
+test('entries stay cached while a follower still needs them', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const reads = leader.storage.reads.length;
@@ -25,7 +25,7 @@ test('entries stay in memory for a follower that lacks them', async () => {
   expect(leader.storage.reads).toHaveLength(reads);
 });
 
-test('entries that every member has leave the memory, and are read from the storage for a new one', async () => {
+test('entries that every member has are evicted from the cache, and are read from storage for a new member', async () => {
   cluster = testCluster({ options: { maxMessageBytes: 150_000 } });
   const leader = await cluster.elect();
   const before = leader.node.status().lastIndex;
@@ -34,6 +34,6 @@ test('entries that every member has leave the memory, and are read from the stor
   watch(leader.node.changeMembership({ learners: ['4'], addresses: { 4: '127.0.0.1:7004' } }));
   await cluster.clock.advance(1000);
   expect(joined.node.status().appliedIndex).toBe(leader.node.status().lastIndex);
-  // The last two fit the tail that always stays.
+  // The last two entries are not read, because the tail of the log always stays cached.
   expect(leader.storage.reads.at(-1)?.from).toBe(before + 8);
 });

@@ -139,7 +139,7 @@ test('a digest that never ends fails only its member, within the deadline', asyn
   expect(statuses(await check('1', { timeoutMs: 3000 }))).toEqual(['agrees', 'failed', 'agrees']);
 });
 
-test('armed digests expire when the node that runs the check dies', async () => {
+test('members stop waiting for the marker when the node that runs the check dies', async () => {
   await start();
   const unblock = cluster.network.block(({ type }) => type === 'propose');
   const outcome = watch(node('3').check());
@@ -217,7 +217,7 @@ test.each([
   while (n < 20) await write(['put', n++]);
   await cluster.clock.advance(1000);
   for (const id of ['1', '2']) expect((await ended(watch(node(id).snapshot()))).end).toBe('done');
-  for (const id of ['2', '3']) await (await cluster.remake(id, { stateMachine: make() })).node.start();
+  for (const id of ['2', '3']) await (await cluster.recreate(id, { stateMachine: make() })).node.start();
   await cluster.clock.advance(2000);
   expect(node('3').status().snapshotIndex).toBeGreaterThan(20);
 

@@ -6,14 +6,14 @@ const clock = systemClock();
 const at = (time: number): Promise<number> =>
   new Promise((resolve) => void clock.setTimer(time, () => resolve(clock.now())));
 
-test('a timer never runs before its time', async () => {
+test('a timer never fires early', async () => {
   const start = clock.now();
   const times = Array.from({ length: 40 }, (_, i) => start + i / 2);
   const rang = await Promise.all(times.map(at));
   for (const [i, time] of times.entries()) expect(rang[i]).toBeGreaterThanOrEqual(time);
 });
 
-test('a timer in the past runs soon, but never at once', async () => {
+test('a timer in the past fires soon, but never synchronously', async () => {
   let ran = false;
   clock.setTimer(clock.now() - 1000, () => (ran = true));
   expect(ran).toBe(false);
@@ -21,7 +21,7 @@ test('a timer in the past runs soon, but never at once', async () => {
   expect(ran).toBe(true);
 });
 
-test('a delay longer than setTimeout supports does not fire at once', async () => {
+test('a delay longer than setTimeout supports does not fire immediately', async () => {
   let ran = false;
   const far = clock.setTimer(clock.now() + 2 ** 32, () => (ran = true));
   await at(clock.now() + 20);
@@ -29,14 +29,14 @@ test('a delay longer than setTimeout supports does not fire at once', async () =
   far.cancel();
 });
 
-test('a cancelled timer does not run', async () => {
+test('a canceled timer does not fire', async () => {
   let ran = false;
   clock.setTimer(clock.now() + 1, () => (ran = true)).cancel();
   await at(clock.now() + 10);
   expect(ran).toBe(false);
 });
 
-test('a deferred callback runs after the promises that are ready in this turn', async () => {
+test('a deferred callback runs after pending microtasks', async () => {
   const order: string[] = [];
   const done = new Promise<void>((resolve) => clock.defer(() => resolve(void order.push('deferred'))));
   await Promise.resolve().then(() => order.push('promise'));
@@ -45,7 +45,7 @@ test('a deferred callback runs after the promises that are ready in this turn', 
   expect(order).toEqual(['promise', 'now', 'deferred']);
 });
 
-test('many callbacks deferred in one turn run before their promises, but yield to the event loop after a while', async () => {
+test('deferred callbacks run back to back ahead of their microtasks, but periodically yield to the event loop', async () => {
   const order: string[] = [];
   const spin = (): void => {
     const until = clock.now() + 4;
@@ -66,7 +66,7 @@ test('many callbacks deferred in one turn run before their promises, but yield t
   expect(order.indexOf('other')).toBeLessThan(order.lastIndexOf('long'));
 });
 
-test('seeded random numbers repeat, and lie in [0, 1)', () => {
+test('seeded random numbers are reproducible and in [0, 1)', () => {
   const draw = (seed: number): number[] => {
     const random = seededRandom(seed);
     return Array.from({ length: 1000 }, () => random());

@@ -7,7 +7,7 @@ import { watch } from './support/outcome.js';
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-/** The command `v2 …` came with version 2. */
+/** Supports versions up to `latest`. A command's prefix is its version: `v2 …` has version 2. */
 const upTo = (latest: number): { readonly commandVersions: CommandVersions<string> } => ({
   commandVersions: { latest, of: (command) => Number(/^v(\d)/.exec(command)?.[1] ?? 0) },
 });
@@ -19,7 +19,7 @@ async function endOf(promise: Promise<unknown>): Promise<string> {
 }
 
 async function upgrade(id: NodeId, latest: number): Promise<Member> {
-  const member = await cluster.remake(id, upTo(latest));
+  const member = await cluster.recreate(id, upTo(latest));
   await member.node.start();
   await cluster.clock.advance(1000);
   return member;
@@ -27,7 +27,7 @@ async function upgrade(id: NodeId, latest: number): Promise<Member> {
 
 const versions = (): unknown[] => cluster.members.map(({ node }) => node.status().commandVersion);
 
-test('a new command can be proposed once every member understands it, and not before', async () => {
+test('a new command can be proposed only once every member supports it', async () => {
   cluster = testCluster();
   await cluster.elect();
   for (const id of ['3', '2']) {
@@ -37,7 +37,7 @@ test('a new command can be proposed once every member understands it, and not be
     await cluster.clock.settle();
     expect(early.end).toBe('RAFT_COMMAND_VERSION');
     expect((early.error as Error).message).toBe(
-      'the command has version 2, and not all members have reported that they understand more than 0: upgrade the others, or try again in a moment',
+      'the command has version 2, but not all members have reported support for a version above 0; upgrade the other members, or try again shortly',
     );
     expect(versions()).toEqual([0, 0, 0]);
   }
@@ -50,7 +50,7 @@ test('a new command can be proposed once every member understands it, and not be
   }
 });
 
-test('a session rejects a command that is too new, and goes on', async () => {
+test('a session rejects a command that is too new and stays usable', async () => {
   cluster = testCluster({ ids: ['1'], options: upTo(1) });
   const { node } = await cluster.elect();
   const opening = watch(node.openSession());
@@ -61,7 +61,7 @@ test('a session rejects a command that is too new, and goes on', async () => {
   expect(await endOf(session.close())).toBe('done');
 });
 
-test('a learner that does not understand a command holds it back too, until it is removed', async () => {
+test('a learner that does not support a command version blocks it until the learner is removed', async () => {
   cluster = testCluster({ options: upTo(1) });
   const { node } = await cluster.elect();
   expect(versions()).toEqual([1, 1, 1]);
@@ -75,21 +75,21 @@ test('a learner that does not understand a command holds it back too, until it i
   expect(leader.node.status().commandVersion).toBe(2);
 });
 
-test('a member that understands less than is in use does not start, and says what to do', async () => {
+test('a member that does not support the version in use fails to start, and the error explains the fix', async () => {
   cluster = testCluster({ options: { ...upTo(2), snapshotThresholdEntries: 1 } });
   await cluster.elect();
   expect(versions()).toEqual([2, 2, 2]);
-  const old = await cluster.remake('3', upTo(1));
+  const old = await cluster.recreate('3', upTo(1));
   const start = watch(old.node.start());
   await cluster.clock.settle();
   expect(start.end).toBe('RAFT_COMMAND_VERSION');
   expect((start.error as Error).message).toBe(
-    'node 3 understands commands up to version 1, and its cluster uses version 2: start it with the program of the other members',
+    'node 3 supports commands up to version 1, but its cluster uses version 2; upgrade it to the same application version as the other members',
   );
 });
 
 test.each(['entries', 'a snapshot'])(
-  'one that learns it from %s stops itself before it applies anything',
+  'an outdated node that learns the version in use from %s stops before it applies anything',
   async (way) => {
     cluster = testCluster({ options: { ...upTo(2), retainedEntries: 0 } });
     const { node } = await cluster.elect();
@@ -101,18 +101,20 @@ test.each(['entries', 'a snapshot'])(
     void node.changeMembership({ learners: ['4'] }).catch(() => 'it may not be committed in time');
     await cluster.clock.advance(1000);
     expect(fatal).toEqual([
-      expect.stringMatching(/^node 4 stopped: its program is too old: .* its cluster uses version 2/),
+      expect.stringMatching(/^node 4 stopped: its application version is too old: .* its cluster uses version 2/),
     ]);
     expect(old.machine.applied).toEqual([]);
     expect(await endOf(node.propose('v2'))).toBe('done');
   },
 );
 
-test('a function that gives no version is refused by name', async () => {
+test('rejects a commandVersions.of that is missing or does not return a version', async () => {
   const of = (): number => undefined as never;
   cluster = testCluster({ ids: ['1'], options: { commandVersions: { latest: 1, of } } });
   const { node } = await cluster.elect();
-  await expect(node.propose('a')).rejects.toThrow(/^commandVersions.of must return a whole number, .* not undefined$/);
+  await expect(node.propose('a')).rejects.toThrow(
+    /^commandVersions.of must return a non-negative integer .* not undefined$/,
+  );
   const without = { commandVersions: { latest: 1 } as never };
   expect(() => testCluster({ ids: ['1'], options: without })).toThrow(/^commandVersions.of must be a function/);
 });

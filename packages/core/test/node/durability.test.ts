@@ -8,11 +8,11 @@ afterEach(() => cluster.end());
 
 /** The highest index that the member has acknowledged to its leader. */
 function promised(member: Member): number {
-  const answers = member.sends.flat().filter((message) => message.type === 'appendEntriesResponse');
-  return Math.max(0, ...answers.map((answer) => answer.matchIndex));
+  const responses = member.sends.flat().filter((message) => message.type === 'appendEntriesResponse');
+  return Math.max(0, ...responses.map((response) => response.matchIndex));
 }
 
-test("thesis 10.2.1: the leader's messages leave before its own write is done", async () => {
+test('thesis 10.2.1: the leader sends entries before its own write completes', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   leader.storage.hold();
@@ -33,7 +33,7 @@ test("thesis 10.2.1: the leader's messages leave before its own write is done", 
   expect(outcome.end).toBe('done');
 });
 
-test("a leader's own entry does not count before its own disk has it", async () => {
+test('the leader does not count itself toward the quorum until its own write is durable', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   leader.storage.hold();

@@ -26,7 +26,7 @@ test('an election and a write emit the expected events', async () => {
   const addresses = { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' };
   const quiet = 'no heartbeat within the election timeout';
   expect(seen).toEqual([
-    // Those that are to begin the cluster, and then have.
+    // The bootstrap members are reported first, and again once the first configuration is in the log.
     ['membership', { index: 0, voters: ['1', '2', '3'], learners: [], outgoing: [], addresses }],
     ['membership', { index: 1, voters: ['1', '2', '3'], learners: [], outgoing: [], addresses }],
     ['role', { role: 'preCandidate', term: 1, leaderId: undefined, reason: quiet }],
@@ -39,7 +39,7 @@ test('an election and a write emit the expected events', async () => {
   ]);
 });
 
-test('a follower reports its leader, and a leader the reason why it steps down', async () => {
+test('a follower reports its leader, and a leader reports why it steps down', async () => {
   cluster = testCluster();
   const [first, second] = [record(cluster.member('1').node), record(cluster.member('2').node)];
   await cluster.elect();
@@ -66,7 +66,7 @@ test('a listener that throws, or whose promise rejects, is logged and affects no
   expect(outcome.end).toBe('done');
   expect(seen.at(-1)).toEqual(['applied', { index: 3 }]);
   expect(
-    log.filter(({ level, message }) => level === 'error' && message === "a listener of 'applied' threw"),
+    log.filter(({ level, message }) => level === 'error' && message === "a listener for 'applied' threw an error"),
   ).toHaveLength(4);
 });
 
@@ -85,7 +85,7 @@ test('a removed listener gets no more events', async () => {
 });
 
 for (const name of ['role', 'commit', 'applied', 'membership'] as const) {
-  test(`a listener of '${name}' may stop the node: all calls end, no timer is left, only the last role is emitted`, async () => {
+  test(`a listener for '${name}' can stop the node: all calls end, no timers leak, and only the final role is emitted`, async () => {
     cluster = testCluster({ ids: ['1'] });
     const { node } = cluster.member('1');
     const outcomes: Outcome<unknown>[] = [watch(node.propose('before'))];
@@ -107,7 +107,7 @@ for (const name of ['role', 'commit', 'applied', 'membership'] as const) {
   });
 }
 
-test('a listener may propose and read: the calls are handled in a new turn', async () => {
+test('a listener can propose and read, and its calls are handled in a later step', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node } = await cluster.elect();
   const results: unknown[] = [];

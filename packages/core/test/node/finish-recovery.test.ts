@@ -14,7 +14,7 @@ const resumeIndex = wallNow * 1000;
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-/** Runs a node with a state on disk, stops it, and appends a command and the entry of a recovery to its log. */
+/** Runs a node with a persistent state machine, stops it, and appends a command and a recovery entry to its log. */
 async function recovered(disk: RecorderDisk, laterTerms = 0): Promise<TappedStorage> {
   cluster = testCluster({ ids: ['1'], options: { stateMachine: durableRecorder(disk) } });
   const { node, storage, machine } = await cluster.elect();
@@ -38,7 +38,7 @@ async function recovered(disk: RecorderDisk, laterTerms = 0): Promise<TappedStor
 
 async function restart(disk: RecorderDisk, calls: number[] = []): Promise<Member & { end: string }> {
   const stateMachine = { ...durableRecorder(disk), recovered: (index: number) => void calls.push(index) };
-  const member = await cluster.remake('1', { stateMachine });
+  const member = await cluster.recreate('1', { stateMachine });
   const started = watch(member.node.start());
   await cluster.clock.settle();
   return { ...member, end: started.end };
@@ -46,7 +46,7 @@ async function restart(disk: RecorderDisk, calls: number[] = []): Promise<Member
 
 const commandsOn = (disk: RecorderDisk): string[] => disk.applied.map(({ command }) => command);
 
-test('a state on disk gets the rest of the log once, and then the index after the jump', async () => {
+test('a persistent state machine applies the rest of the log once and is then told the resume index', async () => {
   const disk = recorderDisk();
   await recovered(disk);
   const calls: number[] = [];
@@ -86,7 +86,7 @@ test('a state that cannot be snapshotted is recovered without the jump, and an e
   };
   const errors: string[] = [];
   const logger = (level: string, message: string): void => void (level === 'error' && errors.push(message));
-  const { node } = await cluster.remake('1', { stateMachine: { ...durableRecorder(disk), snapshot }, logger });
+  const { node } = await cluster.recreate('1', { stateMachine: { ...durableRecorder(disk), snapshot }, logger });
   watch(node.start());
   await cluster.clock.settle();
   watch(node.propose('later'));

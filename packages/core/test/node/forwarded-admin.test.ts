@@ -65,13 +65,13 @@ test("the leader's errors arrive with their class, code and message", async () =
   expect(forwarded.error).toBeInstanceOf(MembershipError);
   expect(forwarded.error).toEqual(direct.error);
   expect((await ended(node('2').transferLeadership('9'))).end).toBe('RAFT_INVALID_ARGUMENT');
-  // This one is raised by the leader's deadline, which has to come before the follower's.
+  // The leader raises this error at its own deadline, which must be earlier than the follower's.
   expect((await ended(node('2').changeMembership({ add: ['9'] }, { timeoutMs: 8000 }))).end).toBe(
     'RAFT_LEARNER_BEHIND',
   );
 });
 
-test('a call waits for the next leader, even if that is the caller, and is not sent to a dead one', async () => {
+test('a call skips a dead leader and waits for the next one, even if that is the calling node', async () => {
   cluster = testCluster();
   await cluster.elect();
   await node('1').stop();
@@ -117,13 +117,13 @@ test.each([
   expect(learners('1')).toEqual([]);
 });
 
-test('a leader that restarts neither repeats nor denies the call, whose outcome is unknown', async () => {
+test('reports an unknown outcome when the leader restarts during the call, and does not run it again', async () => {
   cluster = testCluster();
   await cluster.elect();
   const unblock = cluster.network.block((message) => adminKind(message) === 'result');
   const change = watch(node('2').changeMembership({ learners: ['3'] }, { timeoutMs: 60_000 }));
   await cluster.clock.advance(100);
-  await (await cluster.remake('1')).node.start();
+  await (await cluster.recreate('1')).node.start();
   unblock();
   await cluster.clock.advance(2000);
   expect(learners('2')).toEqual(['3']);
@@ -133,7 +133,7 @@ test('a leader that restarts neither repeats nor denies the call, whose outcome 
 test.each([
   ['aborts', 'RAFT_UNKNOWN_OUTCOME', 100],
   ['stops', 'RAFT_NODE_STOPPED', 2000],
-])('when the caller %s, the leader frees itself for other changes', async (how, code, withinMs) => {
+])('when the caller %s, the leader cancels its change and accepts others', async (how, code, withinMs) => {
   cluster = testCluster();
   await cluster.elect();
   const abort = new AbortController();
@@ -163,7 +163,7 @@ test('a quiescent group wakes for a forwarded call', async () => {
   expect((await ended(node('2').changeMembership({ learners: ['3'] }))).end).toBe('done');
 });
 
-test('malformed calls, and calls of another cluster or a non-member, change nothing', async () => {
+test('ignores malformed calls and calls from another cluster or a non-member', async () => {
   cluster = testCluster({ storage: () => tappedStorage(undefined, { hasIdentity: true }) });
   await cluster.elect();
   await cluster.join('4');

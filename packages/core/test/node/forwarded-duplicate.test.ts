@@ -15,7 +15,7 @@ test('a restarted leader does not reject a duplicate of a command that it accept
   await cluster.clock.advance(20);
   // Node 2 stays in the term of the old leader until the duplicate has arrived.
   const allowElection = cluster.network.block(({ type }) => type === 'requestVote');
-  await (await cluster.remake('1')).node.start();
+  await (await cluster.recreate('1')).node.start();
   unblock();
   const duplicates = follower.sends.flat().filter(({ type }) => type === 'propose');
   cluster.transport('2').send('default', duplicates);

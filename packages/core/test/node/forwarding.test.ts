@@ -27,19 +27,22 @@ test('a follower forwards a command to the leader, and returns the result of its
   expect(texts(follower)).toEqual(['a']);
 });
 
-test.each(['1', '2'])('a caller on node %s learns at which index the leader has appended its command', async (id) => {
-  cluster = testCluster();
-  const leader = await cluster.elect();
-  const events: unknown[] = [];
-  const { node } = cluster.member(id);
-  node.on('applied', ({ index }) => void events.push(`applied ${index}`));
-  const outcome = watch(node.propose('a', { onAppended: (index) => void events.push(`appended ${index}`) }));
-  await cluster.clock.advance(100);
-  const { lastIndex } = leader.node.status();
-  expect([outcome.end, events]).toEqual(['done', [`appended ${lastIndex}`, `applied ${lastIndex}`]]);
-});
+test.each(['1', '2'])(
+  'onAppended on node %s reports the index at which the leader appended the command',
+  async (id) => {
+    cluster = testCluster();
+    const leader = await cluster.elect();
+    const events: unknown[] = [];
+    const { node } = cluster.member(id);
+    node.on('applied', ({ index }) => void events.push(`applied ${index}`));
+    const outcome = watch(node.propose('a', { onAppended: (index) => void events.push(`appended ${index}`) }));
+    await cluster.clock.advance(100);
+    const { lastIndex } = leader.node.status();
+    expect([outcome.end, events]).toEqual(['done', [`appended ${lastIndex}`, `applied ${lastIndex}`]]);
+  },
+);
 
-test('a follower answers a forwarded command only once its own state machine has applied it', async () => {
+test('a follower resolves a forwarded command only after its own state machine has applied it', async () => {
   const gates: (() => void)[] = [];
   const slow = recorder(() => new Promise<void>((resolve) => gates.push(resolve)));
   cluster = testCluster({ options: (id) => (id === '2' ? { stateMachine: slow } : {}) });
@@ -52,7 +55,7 @@ test('a follower answers a forwarded command only once its own state machine has
   expect(outcome.value).toBe('a@3');
 });
 
-test('commands of one turn are forwarded in one message of limited size', async () => {
+test('commands from one step are forwarded together, in messages of at most maxMessageBytes', async () => {
   cluster = testCluster({ options: { maxMessageBytes: 1000 } });
   await cluster.elect();
   const follower = cluster.member('2');
@@ -76,7 +79,7 @@ test('forwarded bytes in flight are limited; further commands wait for responses
   expect(sentBy(follower, 'propose').length).toBe(1);
   unblock();
   await cluster.clock.advance(1);
-  // The bytes of those that nobody waits for any more are free again.
+  // Commands that timed out no longer count toward the in-flight limit.
   expect(lost.map(({ end }) => end)).toEqual([
     ...Array<string>(10).fill('RAFT_UNKNOWN_OUTCOME'),
     ...Array<string>(15).fill('RAFT_TIMEOUT'),
@@ -86,7 +89,7 @@ test('forwarded bytes in flight are limited; further commands wait for responses
   expect(outcomes.map(({ end }) => end)).toEqual(outcomes.map(() => 'done'));
 });
 
-test('while no leader is known a command waits for one, in a queue that is limited by bytes', async () => {
+test('commands wait in a size-limited queue while no leader is known', async () => {
   cluster = testCluster({ options: { maxUncommittedBytes: 1000 } });
   for (const { id, node } of cluster.members) {
     await cluster.transport(id).start();
@@ -100,7 +103,7 @@ test('while no leader is known a command waits for one, in a queue that is limit
   expect(early.map(({ end }) => end)).toEqual(['done', 'done', 'RAFT_OVERLOADED']);
 });
 
-test('a command whose deadline or abort comes before a leader is known is certainly not committed and frees its place', async () => {
+test('a command that times out or is aborted before a leader is known is not committed and leaves the queue', async () => {
   cluster = testCluster({ options: { maxUncommittedBytes: 1000 } });
   await cluster.elect();
   const { node } = cluster.member('2');
@@ -145,7 +148,7 @@ test('UnknownOutcome: the message to the leader, or its response, was lost', asy
   expect(texts(cluster.member('2'))).toEqual(['unanswered']);
 });
 
-test('UnknownOutcome at once when the leader is replaced before it answers', async () => {
+test('UnknownOutcome: reported immediately when the leader is replaced before it responds', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('3');
@@ -173,11 +176,11 @@ test('a command accepted by the old leader succeeds if the new leader has its en
   expect(outcome.value).toBe('a@3');
 });
 
-test('a command whose entry was lost with the old leader fails as not committed, once the new leader has committed an entry', async () => {
+test('a command lost with the old leader is reported as dropped once the new leader commits an entry', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const third = cluster.member('3');
-  // Only node 3 hears the leader's answers, and nobody gets the entries.
+  // Node 3 receives the leader's responses, but no follower receives the entries.
   const unblock = cluster.network.block((message) => message.type === 'appendEntries' && message.entries.length > 0);
   const outcomes = ['a', 'b', 'c'].map((text) => watch(third.node.propose(text, { timeoutMs: 60_000 })));
   await cluster.clock.advance(10);
@@ -219,23 +222,23 @@ test('a leader that has just stepped down forwards new commands and those it rej
   expect(late.end).toBe('done');
 });
 
-test('a leader that rejected a command is not asked again at once, unless the leader changes', async () => {
+test('a follower backs off before it retries a leader that rejected a command', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('2');
-  // Node 1 leads in a later term, which node 2 does not know yet: it is the leader of another term for it.
+  // Drop the leader's real responses, so that the test can inject rejections instead.
   const block = cluster.network.block((message) => message.type === 'proposeResponse');
   const outcome = watch(follower.node.propose('a', { timeoutMs: 400 }));
   await cluster.clock.advance(1);
-  const [question] = sentBy(follower, 'propose');
-  if (question?.type !== 'propose') throw new Error('node 2 has asked node 1');
+  const [request] = sentBy(follower, 'propose');
+  if (request?.type !== 'propose') throw new Error('expected node 2 to forward the command to node 1');
   block();
   for (let time = 0; time < 4; time++) {
-    const { id } = sentBy(follower, 'propose').at(-1) as typeof question;
-    const answer = { index: 0, accepted: 0, count: 1, refusal: 'transferring' } as const;
+    const { id } = sentBy(follower, 'propose').at(-1) as typeof request;
+    const response = { index: 0, accepted: 0, count: 1, refusal: 'transferring' } as const;
     cluster
       .transport('1')
-      .send('default', [{ type: 'proposeResponse', from: '1', to: '2', term: question.term, id, ...answer }]);
+      .send('default', [{ type: 'proposeResponse', from: '1', to: '2', term: request.term, id, ...response }]);
     await cluster.clock.settle();
     expect(sentBy(follower, 'propose').length).toBe(1 + time);
     const unblock = cluster.network.block((message) => message.type === 'proposeResponse');
@@ -282,7 +285,7 @@ test('a session can be registered, kept alive and closed through a follower', as
   ]);
 });
 
-test('a retry of a command that the leader accepted is never rejected as not committed, also after it has stepped down', async () => {
+test('a leader never rejects a duplicate of a command that it accepted, even after stepping down', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const { term } = leader.node.status();
@@ -295,16 +298,16 @@ test('a retry of a command that the leader accepted is never rejected as not com
   hand(1000);
   hand(1001);
   await cluster.clock.settle();
-  const answers = sentBy(leader, 'proposeResponse').map((message) =>
+  const responses = sentBy(leader, 'proposeResponse').map((message) =>
     message.type === 'proposeResponse' ? [message.id, message.accepted, message.refusal] : [],
   );
-  expect(answers).toEqual([
+  expect(responses).toEqual([
     [1000, 1, undefined],
     [1001, 0, 'notLeader'],
   ]);
 });
 
-test('malformed forwarded commands never enter the log of the leader', async () => {
+test("malformed forwarded commands never enter the leader's log", async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const { term, lastIndex } = leader.node.status();
@@ -322,7 +325,7 @@ test('malformed forwarded commands never enter the log of the leader', async () 
   expect(leader.log.filter(({ message }) => message.startsWith('dropped a malformed message from 2')).length).toBe(4);
 });
 
-test('a command whose callers have all given up is not retained for a lost response', () => {
+test('a forwarded batch is released when all of its callers give up, even if the response is lost', () => {
   let id = 0;
   const raft = { term: 2, leaderId: '1', forward: () => ++id } as unknown as Raft;
   const forwarding = new Forwarding({ maxMessageBytes: 100, maxInflightBytes: 1000, retryDelayMs: 100 });
@@ -331,7 +334,7 @@ test('a command whose callers have all given up is not retained for a lost respo
   expect(forwarding.inflight).toBe(3);
   for (const command of commands.slice(1)) forwarding.drop(command);
   expect(forwarding.inflight).toBe(1);
-  const answer = {
+  const response = {
     type: 'proposeResponse',
     from: '1',
     to: '2',
@@ -341,6 +344,6 @@ test('a command whose callers have all given up is not retained for a lost respo
     accepted: 2,
     count: 2,
   } as const;
-  expect(forwarding.take({ ...answer, refusal: undefined })).toEqual(commands.slice(0, 2));
+  expect(forwarding.take({ ...response, refusal: undefined })).toEqual(commands.slice(0, 2));
   expect(forwarding.inflight).toBe(0);
 });

@@ -11,9 +11,9 @@ afterEach(() => cluster.end());
 
 const role = (id: string): string => cluster.member(id).node.status().role;
 const leader = (): Member | undefined => cluster.members.find(({ node }) => node.status().role === 'leader');
-const full = new StorageError('RAFT_STORAGE_FULL', 'no room');
+const full = new StorageError('RAFT_STORAGE_FULL', 'no space left');
 
-/** No room for entries; hard state alone finds some. */
+/** Simulates a full disk: appending entries fails, but writing only the hard state still succeeds. */
 function fill({ storage }: Member): void {
   storage.failAppend = () => ((storage.appends.at(-1)?.entries.length ?? 0) > 0 ? full : undefined);
 }
@@ -50,7 +50,7 @@ test('a leader whose event loop was blocked for an election timeout steps down',
 test('a blocked event loop is not mistaken for a slow disk', async () => {
   cluster = testCluster();
   const { node, storage } = await cluster.elect();
-  /** A write during which the event loop stands still: before the storage answers, or between its answer and the next turn. */
+  /** Blocks the event loop during a write, either before the storage completes it or just before the next step. */
   const write = async (isAnswered: boolean): Promise<void> => {
     const written = watch(node.propose('a'));
     if (!isAnswered) storage.hold();
@@ -87,7 +87,7 @@ test('a follower with a full disk keeps following its leader, reports it, and re
   expect(events).toEqual([true, false]);
 });
 
-test('a leader with a full disk transfers its leadership when it can, and no acknowledged entry is lost', async () => {
+test('a leader with a full disk transfers leadership without losing acknowledged entries', async () => {
   cluster = testCluster();
   const first = await cluster.elect();
   await Promise.all([first.node.propose('a'), cluster.clock.advance(100)]);
@@ -109,7 +109,7 @@ test('a leader with a full disk transfers its leadership when it can, and no ack
   expect(met.end).not.toBe('hanging');
 });
 
-test('when every disk is full, new proposals fail soon as not committed, while entries already in the log may still be committed', async () => {
+test('when every disk is full, new proposals fail fast, but entries already in the log may still commit', async () => {
   cluster = testCluster();
   const first = await cluster.elect();
   for (const member of cluster.members) fill(member);
@@ -148,7 +148,7 @@ test('a single-node cluster with a full disk rejects writes, serves reads, and a
   expect(again.end).toBe('done');
 });
 
-test('several writes in flight when the disk fills are all written again, in order', async () => {
+test('writes that were in flight when the disk filled up are retried in order', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('3');
@@ -190,7 +190,7 @@ test('a full disk during log compaction is reported, and does not stop the node'
   const info = watch(node.snapshot());
   await cluster.clock.advance(100);
   expect([info.end, node.status().state]).toEqual(['done', 'running']);
-  expect(log.at(-1)?.message).toBe('no room to compact the log: no room');
+  expect(log.at(-1)?.message).toBe('not enough disk space to compact the log: no space left');
 });
 
 test('a compaction that fails stops the node', async () => {

@@ -23,7 +23,7 @@ async function propose(member: Member, ...commands: readonly string[]): Promise<
   expect(outcomes.map(({ end }) => end)).toEqual(commands.map(() => 'done'));
 }
 
-/** Asks for a change and gives it a second. */
+/** Requests a change and advances the clock by one second. */
 async function change(
   member: Member,
   wanted: MembershipChange,
@@ -36,7 +36,7 @@ async function change(
 
 const leader = (): Member => {
   const found = cluster.members.find(({ node }) => node.status().role === 'leader');
-  if (found === undefined) throw new Error('nobody leads');
+  if (found === undefined) throw new Error('no leader');
   return found;
 };
 
@@ -58,7 +58,7 @@ test('a node that waits to be added does not campaign, and catches up as a learn
   expect(joiner.node.status().membership).toEqual(first.node.status().membership);
 });
 
-test('addresses are replicated with the configuration and passed to the transport at once', async () => {
+test('addresses are replicated with the configuration and passed to the transport immediately', async () => {
   cluster = testCluster();
   const first = await cluster.elect();
   await cluster.join('4');
@@ -91,7 +91,7 @@ test('a cluster goes from 3 to 5 to 3 members, then replaces all of them, under 
   for (const id of ['4', '5', '6']) expect(texts(cluster.member(id))).toEqual(['a', 'b', 'c', 'd']);
 });
 
-test('a removed leader leads until the change is committed, then another member takes over at once', async () => {
+test('a removed leader leads until the change is committed, then another member takes over immediately', async () => {
   cluster = testCluster();
   const first = await cluster.elect();
   const removed: number[] = [];
@@ -104,7 +104,7 @@ test('a removed leader leads until the change is committed, then another member 
   expect(['2', '3']).toContain(leader().id);
   await propose(leader(), 'a');
   const { term } = leader().node.status();
-  // It disturbs nobody afterwards.
+  // The removed node does not disrupt the cluster afterward.
   await cluster.clock.advance(5000);
   expect(leader().node.status().term).toBe(term);
 });
@@ -122,7 +122,7 @@ test('a cluster goes from 2 members to 1, and from 1 to 3', async () => {
   expect(texts(cluster.member('4'))).toEqual(['alone', 'three']);
 });
 
-test('a second membership change is rejected while one is in progress, and the error names that one', async () => {
+test('a second membership change is rejected with an error that describes the one in progress', async () => {
   cluster = testCluster();
   const first = await cluster.elect();
   const slow = watch(first.node.changeMembership({ add: ['9'] }, { timeoutMs: 3000 }));
@@ -131,9 +131,9 @@ test('a second membership change is rejected while one is in progress, and the e
   await cluster.clock.settle();
   expect(second.error).toMatchObject({
     code: 'RAFT_CHANGE_IN_PROGRESS',
-    message: expect.stringContaining('another change waits for 9'),
+    message: expect.stringContaining('another change is waiting for 9'),
   });
-  expect(() => first.node.previewMembership({ remove: ['2'] })).toThrow('another change waits for 9');
+  expect(() => first.node.previewMembership({ remove: ['2'] })).toThrow('another change is waiting for 9');
   await cluster.clock.advance(3000);
   expect(slow.end).toBe('RAFT_LEARNER_BEHIND');
   expect((await change(first, { remove: ['9'] })).end).toBe('done');
@@ -148,7 +148,10 @@ test('a joint configuration left by an earlier leader is reported, and completed
   expect(cluster.member('3').node.status().membership.outgoing).toEqual(['1', '2', '3']);
   await first.node.stop();
   for (const id of ['2', '3']) cluster.member(id).storage.release();
-  await cluster.clock.until(() => cluster.members.some(({ node }) => node.status().role === 'leader'), 'another leads');
+  await cluster.clock.until(
+    () => cluster.members.some(({ node }) => node.status().role === 'leader'),
+    'another node is elected',
+  );
   await cluster.clock.advance(1000);
   expect(leader().node.status().membership).toMatchObject({ voters: ['2', '3'], outgoing: [] });
 });
@@ -163,9 +166,11 @@ test('a change with an expected configuration is rejected if the current one dif
   const now = first.node.status().membership.index;
   expect(late.error).toMatchObject({
     code: 'RAFT_CONFIGURATION_CONFLICT',
-    message: `the configuration in force is that of index ${now}: look at it before you change it`,
+    message: `the current configuration is at index ${now}, not at the expected index; review it and try again`,
   });
-  expect(() => first.node.previewMembership({ remove: ['4'] }, { expected: index })).toThrow('is that of index');
+  expect(() => first.node.previewMembership({ remove: ['4'] }, { expected: index })).toThrow(
+    'configuration is at index',
+  );
   expect(first.node.status().membership.learners).toEqual(['4']);
 });
 
@@ -180,19 +185,19 @@ test('when a learner does not catch up by the deadline, the call fails with its 
     message: expect.stringMatching(/4 \(\d+ entries behind\) to catch up/),
   });
   expect(first.node.status().membership).toMatchObject({ voters: ['1', '2', '3'], learners: ['4'] });
-  // Asked again once it is there, it goes on from that.
+  // Once the learner is running, a retry completes the change.
   await cluster.join('4');
   expect((await change(first, { add: ['4'] })).end).toBe('done');
 });
 
-test('failIfBehind rejects a lagging learner at once, with its lag, and changes nothing', async () => {
+test('failIfBehind rejects a lagging learner immediately, reports its lag, and changes nothing', async () => {
   cluster = testCluster();
   const first = await cluster.elect();
   const { membership } = first.node.status();
-  const stranger = await change(first, { add: ['4'] }, { failIfBehind: true });
-  expect(stranger.error).toMatchObject({
+  const outsider = await change(first, { add: ['4'] }, { failIfBehind: true });
+  expect(outsider.error).toMatchObject({
     code: 'RAFT_LEARNER_BEHIND',
-    message: expect.stringContaining('4 has never answered'),
+    message: expect.stringContaining('4 has never responded'),
   });
   expect(first.node.status().membership).toEqual(membership);
   const joiner = await cluster.join('4');
@@ -202,7 +207,10 @@ test('failIfBehind rejects a lagging learner at once, with its lag, and changes 
   await cluster.clock.advance(100);
   expect(many.at(-1)?.end).toBe('done');
   const behind = await change(first, { add: ['4'] }, { failIfBehind: true });
-  expect(behind.error).toMatchObject({ code: 'RAFT_LEARNER_BEHIND', message: expect.stringContaining('4 lacks 12') });
+  expect(behind.error).toMatchObject({
+    code: 'RAFT_LEARNER_BEHIND',
+    message: expect.stringMatching(/4 is 12\d\d entries behind/),
+  });
   cluster.network.heal();
   await cluster.clock.advance(1000);
   expect((await change(first, { add: ['4'] }, { failIfBehind: true })).end).toBe('done');
@@ -248,7 +256,7 @@ test('an invalid change is rejected with a reason', async () => {
     [{ add: ['4'], remove: ['4'] }, 'node 4 is named twice'],
     [{ addresses: { '9': 'x' } }, 'an address was given for node 9'],
     [{ add: 'four' as never }, 'add must be a list of node ids'],
-    [{ addresses: ['x'] as never }, 'addresses must give an address by node id'],
+    [{ addresses: ['x'] as never }, 'addresses must be an object that maps node ids to addresses'],
     [{ add: ['x'.repeat(65)] }, 'a node id has 1 to 64 characters'],
   ];
   for (const [wanted, message] of invalid) {
@@ -260,7 +268,7 @@ test('an invalid change is rejected with a reason', async () => {
   expect(elsewhere.error).toMatchObject({ code: 'RAFT_NOT_LEADER', leaderId: '1' });
 });
 
-test('a change without effect succeeds, also once the entry of the configuration is compacted', async () => {
+test('a no-op change succeeds even after the configuration entry is compacted', async () => {
   cluster = testCluster({ options: { retainedEntries: 0 } });
   const first = await cluster.elect();
   await propose(first, 'a');
@@ -288,7 +296,7 @@ test('a caller that aborts a change learns that it may still take effect', async
 test('a change in the log of a failed leader is completed by the next one, and callers on surviving nodes get the result', async () => {
   cluster = testCluster();
   const first = await cluster.elect();
-  // It hears nobody any more, but what it sent has arrived.
+  // The leader sends the change, and then stops receiving responses.
   const outcome = watch(first.node.changeMembership({ remove: ['3'] }, { timeoutMs: 20_000 }));
   await cluster.clock.turn();
   cluster.network.cutOneWay('2', '1');
@@ -344,7 +352,7 @@ test('a removed node that restarts does not raise the term, and may be added aga
   expect(cluster.member('3').node.status().removed).toBe(false);
 });
 
-// Identity
+// Storage identity
 
 const identified = (): TestCluster =>
   testCluster({ storage: () => tappedStorage(memoryStorage(), { hasIdentity: true }) });
@@ -355,7 +363,7 @@ test('a member whose storage was replaced is reported, has no vote, and is readm
   await propose(first, 'a');
   const wiped: NodeId[] = [];
   first.node.on('wiped', ({ id }) => void wiped.push(id));
-  const again = await cluster.remake('3', {}, tappedStorage(memoryStorage(), { hasIdentity: true }));
+  const again = await cluster.recreate('3', {}, tappedStorage(memoryStorage(), { hasIdentity: true }));
   await again.node.start();
   const seen: string[] = [];
   first.node.on('membership', ({ voters: v, learners }) => void seen.push(`${v.join('')}/${learners.join('')}`));
@@ -364,7 +372,7 @@ test('a member whose storage was replaced is reported, has no vote, and is readm
   expect(seen.filter((text, i) => text !== seen[i - 1])).toEqual(['123/3', '12/3', '123/', '123/'].slice(1, 3));
   expect(texts(again)).toEqual(['a']);
   expect(voters(first)).toEqual(['1', '2', '3']);
-  // From now on its vote counts again.
+  // The readmitted member counts toward the quorum again.
   await cluster.member('2').node.stop();
   await propose(first, 'b');
 });
@@ -376,7 +384,7 @@ test('with readmitWiped off, a member whose storage was replaced has no vote unt
   });
   const first = await cluster.elect();
   await propose(first, 'a');
-  const again = await cluster.remake('3', {}, tappedStorage(memoryStorage(), { hasIdentity: true }));
+  const again = await cluster.recreate('3', {}, tappedStorage(memoryStorage(), { hasIdentity: true }));
   await again.node.start();
   const { membership } = first.node.status();
   await cluster.clock.advance(3000);

@@ -8,7 +8,7 @@ import type { Outcome } from './support/outcome.js';
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-const patient = { timeoutMs: 60_000 };
+const longTimeout = { timeoutMs: 60_000 };
 const texts = (member: Member): string[] => member.machine.applied.map((entry) => entry.command);
 const hasEntries = (message: Message): boolean => message.type === 'appendEntries' && message.entries.length > 0;
 
@@ -21,7 +21,7 @@ async function start(ids: readonly NodeId[]): Promise<(arrives: (message: Messag
   return (arrives) => void (filter = arrives);
 }
 
-/** Lets only the given nodes communicate, and only the first of them campaign. */
+/** Lets only the given nodes communicate, and lets only the first of them campaign. */
 const among =
   (...ids: readonly NodeId[]) =>
   ({ from, to, type }: Message): boolean =>
@@ -36,19 +36,19 @@ async function elected(id: NodeId): Promise<void> {
 }
 
 describe('an index that two leaders use (paper, figure 8)', () => {
-  /** Node 1 has `w` and `x` of node 2 in its log. Node 2 then leads, and appends `y` at the index of `x`. */
+  /** Node 2 forwards `w` and `x`, which only node 1 appends. Node 2 is then elected and appends `y` at `x`'s index. */
   async function contest(timeoutMs: number) {
     const deliver = await start(['1', '2', '3']);
     const { node } = cluster.member('2');
     const indexes: number[] = [];
     const onAppended = (index: number): void => void indexes.push(index);
     deliver((message) => !hasEntries(message));
-    const w = watch(node.propose('w', patient));
+    const w = watch(node.propose('w', longTimeout));
     const x = watch(node.propose('x', { timeoutMs, onAppended }));
     await cluster.clock.advance(20);
     deliver((message) => among('2', '3')(message) && !hasEntries(message));
     await elected('2');
-    const y = watch(node.propose('y', { ...patient, onAppended }));
+    const y = watch(node.propose('y', { ...longTimeout, onAppended }));
     await cluster.clock.advance(20);
     expect(indexes).toEqual([indexes[0], indexes[0]]);
     return { deliver, w, x, y };
@@ -73,7 +73,7 @@ describe('an index that two leaders use (paper, figure 8)', () => {
     expect([w.end, x.end, y.end]).toEqual(['RAFT_PROPOSAL_DROPPED', 'RAFT_PROPOSAL_DROPPED', 'done']);
   });
 
-  test('the deadline of the earlier command leaves its outcome unknown, and does not affect the later one', async () => {
+  test('a timeout of the earlier command leaves its outcome unknown and does not affect the later one', async () => {
     const { deliver, x, y } = await contest(2000);
     await cluster.clock.advance(2000);
     expect(x.end).toBe('RAFT_UNKNOWN_OUTCOME');
@@ -82,7 +82,7 @@ describe('an index that two leaders use (paper, figure 8)', () => {
     expect(y.end).toBe('done');
   });
 
-  test('both commands may be done when the node stops', async () => {
+  test('both commands report maybeDone when the node stops', async () => {
     const { x, y } = await contest(60_000);
     await cluster.member('2').node.stop();
     await cluster.clock.settle();
@@ -96,7 +96,7 @@ describe('a membership change that another leader overwrites', () => {
     const deliver = await start(['1', '2', '3', '4', '5']);
     const { node } = cluster.member('1');
     deliver(among('1', '2'));
-    const change = watch(node.changeMembership({ addresses: { '3': 'moved:3' } }, patient));
+    const change = watch(node.changeMembership({ addresses: { '3': 'moved:3' } }, longTimeout));
     await cluster.clock.advance(20);
     expect(cluster.member('2').node.status().membership.addresses['3']).toBe('moved:3');
     deliver((message) => among('5', '3', '4')(message) && !hasEntries(message));
@@ -130,8 +130,8 @@ describe('a leadership transfer', () => {
     ['is aborted', 'RAFT_ABORTED'],
     ['passes its deadline', 'RAFT_TRANSFER_FAILED'],
     ['is abandoned by the leader', 'RAFT_TRANSFER_FAILED'],
-    ['is ended by a stop', 'RAFT_NODE_STOPPED'],
-  ])('that %s may be done: a delayed TimeoutNow still elects the target', async (how, code) => {
+    ['is interrupted by a shutdown', 'RAFT_NODE_STOPPED'],
+  ])('that %s reports maybeDone, because a delayed TimeoutNow can still elect the target', async (how, code) => {
     const deliver = await start(['1', '2', '3']);
     const { node, sends } = cluster.member('1');
     deliver(({ type }) => type !== 'timeoutNow');
@@ -140,7 +140,7 @@ describe('a leadership transfer', () => {
     const transfer = watch(node.transferLeadership('3', { timeoutMs, signal: abort.signal }));
     await cluster.clock.advance(20);
     if (how === 'is aborted') abort.abort();
-    if (how === 'is ended by a stop') await node.stop();
+    if (how === 'is interrupted by a shutdown') await node.stop();
     await cluster.clock.until(() => transfer.end !== 'hanging', 'the transfer fails');
     deliver(() => true);
     const delayed = sends.flat().filter(({ type }) => type === 'timeoutNow');
@@ -149,7 +149,7 @@ describe('a leadership transfer', () => {
     expect(transfer.error).toMatchObject({ code, maybeDone: true });
   });
 
-  test('that is aborted before it starts is certainly not done', async () => {
+  test('that is aborted before it starts reports maybeDone false', async () => {
     await start(['1', '2', '3']);
     const { node } = cluster.member('1');
     const abort = new AbortController();
@@ -162,7 +162,7 @@ describe('a leadership transfer', () => {
 });
 
 describe('a requested snapshot', () => {
-  test('may be done after an abort: it is still taken', async () => {
+  test('reports maybeDone after an abort, and is still taken', async () => {
     await start(['1']);
     const { node } = cluster.member('1');
     const abort = new AbortController();
@@ -173,7 +173,7 @@ describe('a requested snapshot', () => {
     expect(snapshot.error).toMatchObject({ code: 'RAFT_ABORTED', maybeDone: true });
   });
 
-  test('may be done when the node stops', async () => {
+  test('reports maybeDone when the node stops', async () => {
     await start(['1']);
     const { node } = cluster.member('1');
     const snapshot = watch(node.snapshot());

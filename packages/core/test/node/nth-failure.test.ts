@@ -11,7 +11,7 @@ afterEach(() => cluster.end());
 const broken = new StorageError('RAFT_STORAGE_IO', 'EIO');
 const mostCalls = 200;
 
-/** Makes the storage fail at its n-th call of a kind; returns whether there was such a call. */
+/** Makes the nth call of one storage method fail. Returns a function that reports whether that call was made. */
 type Fault = (storage: TappedStorage, n: number) => () => boolean;
 
 const faults: Record<string, Fault> = {
@@ -19,7 +19,7 @@ const faults: Record<string, Fault> = {
     storage.failAppend = (call) => (call === n ? broken : undefined);
     return () => storage.appends.length >= n;
   },
-  'read of entries': (storage, n) => {
+  'log read': (storage, n) => {
     storage.failRead = () => (storage.reads.length === n ? broken : undefined);
     return () => storage.reads.length >= n;
   },
@@ -27,7 +27,7 @@ const faults: Record<string, Fault> = {
 
 const leader = (): Member | undefined => cluster.members.find((member) => member.node.status().role === 'leader');
 
-/** Elections, writes and reads, a follower that comes back: whatever calls a storage. */
+/** Exercises the storage with an election, writes, reads and a follower restart. */
 async function live(ledger: Ledger): Promise<void> {
   for (const { id, node } of cluster.members) {
     await cluster.transport(id).start();
@@ -39,14 +39,14 @@ async function live(ledger: Ledger): Promise<void> {
     for (const { node } of cluster.members) ledger.read(node);
     await cluster.clock.advance(10);
   }
-  const again = await cluster.remake('3');
+  const again = await cluster.recreate('3');
   await again.node.start();
   for (const { node } of cluster.members) ledger.propose(node);
   await cluster.clock.advance(6000);
 }
 
 for (const [kind, fault] of Object.entries(faults)) {
-  test(`whichever ${kind} of a node fails, the node stops, every call ends with a correct outcome, and the other nodes continue`, async () => {
+  test(`a failure of any ${kind} stops that node, every call ends with a correct outcome, and the other nodes continue`, async () => {
     let failures = 0;
     for (let n = 1; n <= mostCalls; n++) {
       cluster = testCluster({ options: { cacheBytes: 1, maxMessageBytes: 1 } });
@@ -54,7 +54,7 @@ for (const [kind, fault] of Object.entries(faults)) {
       const hasFailed = fault(first.storage, n);
       const ledger = new Ledger();
       await live(ledger);
-      // The last calls of a run that ends before the n-th.
+      // The run made fewer than n calls, so every call has been tested.
       if (!hasFailed()) break;
 
       failures++;

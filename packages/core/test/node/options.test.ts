@@ -26,7 +26,7 @@ const counts = [
   'cacheBytes',
 ] as const;
 
-describe('invalid options are rejected by name', () => {
+describe('rejects invalid options with an error that names the option', () => {
   const long = 'x'.repeat(65);
   const refused: [Partial<Options>, string][] = [
     [{ id: '' }, 'id must have 1 to 64 characters, not 0'],
@@ -36,14 +36,14 @@ describe('invalid options are rejected by name', () => {
     [{ groupId: long }, 'groupId must have 1 to 64 characters, not 65'],
     [
       { stateMachine: recorder as never },
-      'stateMachine has no method apply: it is a function, so pass what it returns',
+      'stateMachine has no apply method: it is a function; call it and pass the result',
     ],
-    [{ bootstrap: { 2: 'h:1' } }, 'bootstrap must name this node too: add 1'],
-    [{ id: 'toString', bootstrap: { 2: 'h:1' } }, 'bootstrap must name this node too: add toString'],
+    [{ bootstrap: { 2: 'h:1' } }, 'bootstrap must include this node (1)'],
+    [{ id: 'toString', bootstrap: { 2: 'h:1' } }, 'bootstrap must include this node (toString)'],
     [{ bootstrap: { 1: 'h:1', [long]: 'h:2' } }, 'bootstrap must have 1 to 64 characters, not 65'],
-    [{ bootstrap: { 1: undefined as never } }, 'bootstrap must give node 1 an address, not undefined'],
-    [{ heartbeatIntervalMs: 0 }, 'heartbeatIntervalMs must be a number of milliseconds above 0, not 0'],
-    [{ heartbeatIntervalMs: Number.NaN }, 'heartbeatIntervalMs must be a number of milliseconds above 0, not NaN'],
+    [{ bootstrap: { 1: undefined as never } }, 'the bootstrap address of node 1 must be a string, not undefined'],
+    [{ heartbeatIntervalMs: 0 }, 'heartbeatIntervalMs must be a positive number of milliseconds, not 0'],
+    [{ heartbeatIntervalMs: Number.NaN }, 'heartbeatIntervalMs must be a positive number of milliseconds, not NaN'],
     [
       { electionTimeoutMs: { min: 199, max: 400 } },
       'electionTimeoutMs.min must be at least twice heartbeatIntervalMs (200), not 199',
@@ -51,12 +51,12 @@ describe('invalid options are rejected by name', () => {
     [{ electionTimeoutMs: { min: 300, max: 300 } }, 'electionTimeoutMs.max must be above min (300), not 300'],
     [
       { electionTimeoutMs: { min: 300, max: Infinity } },
-      'electionTimeoutMs.max must be a number of milliseconds above 0, not Infinity',
+      'electionTimeoutMs.max must be a positive number of milliseconds, not Infinity',
     ],
     ...counts.flatMap((name): [Partial<Options>, string][] =>
       [0, -1, 1.5, Number.NaN, Infinity].map((value) => [
         { [name]: value },
-        `${name} must be a whole number of at least 1, not ${value}`,
+        `${name} must be a positive integer, not ${value}`,
       ]),
     ),
   ];
@@ -65,23 +65,23 @@ describe('invalid options are rejected by name', () => {
   });
 });
 
-test('a property that looks like a misspelt option is reported, and one for the caller alone is not', () => {
-  const said: string[] = [];
-  const logger = (level: string, message: string): void => void said.push(`${level}: ${message}`);
+test('warns about likely misspellings of options, but not about unrelated properties', () => {
+  const logged: string[] = [];
+  const logger = (level: string, message: string): void => void logged.push(`${level}: ${message}`);
   const own = { name: 'a', port: 1, ids: [], storages: [], host: 'b', electionTimeoutMs: { min: 500, max: 900 } };
   make({ logger, ...own });
-  expect(said).toEqual([]);
+  expect(logged).toEqual([]);
   const wrong = { heartbeatInterval: 5, snapshotThreshold: 5, clusterID: 'c', maxPendign: 1 };
   make({ logger, ...wrong });
   const names = ['heartbeatIntervalMs', 'snapshotThresholdEntries', 'clusterId', 'maxPending'];
-  expect(said).toEqual(
+  expect(logged).toEqual(
     Object.keys(wrong).map(
       (typed, at) => `warn: there is no option ${typed}, so it has no effect: did you mean ${names[at]}?`,
     ),
   );
 });
 
-test('without a logger the console has it, of a storage too', () => {
+test('warns on the console when there is no logger, including for storage options', () => {
   const warn = vi.spyOn(console, 'warn').mockReturnValue();
   try {
     memoryStorage({ maxByte: 5 } as object);

@@ -50,7 +50,7 @@ test('Overloaded: uncommitted commands are limited by bytes, and a commit frees 
   expect(applied(leader).length).toBe(3);
 });
 
-test('Overloaded: pending calls are limited in number, and every call that ends frees its place', async () => {
+test('Overloaded: pending calls are limited to maxPending, and every call that ends frees its slot', async () => {
   cluster = testCluster({ options: { maxPending: 4 } });
   const { node } = await cluster.elect();
   const signal = AbortSignal.abort();
@@ -73,20 +73,20 @@ test('Overloaded: pending calls are limited in number, and every call that ends 
   }
 });
 
-test('InvalidArgument: a command that is too large, is not bytes or has no deadline never enters the log', async () => {
+test('InvalidArgument: a command that is too large, is not bytes or has an invalid timeout never enters the log', async () => {
   cluster = testCluster({ options: { maxEntryBytes: 10 } });
   const { node } = await cluster.elect();
   const invalid = { code: 'RAFT_INVALID_ARGUMENT' };
   await expect(node.propose('12345678901')).rejects.toMatchObject({
     ...invalid,
-    message: 'the command has 11 bytes; at most 10 are taken (maxEntryBytes)',
+    message: 'the command is too large: 11 bytes (maxEntryBytes is 10)',
   });
   for (const timeoutMs of [Number.NaN, Number.POSITIVE_INFINITY]) {
     await expect(node.propose('a', { timeoutMs })).rejects.toMatchObject(invalid);
     await expect(node.read('all', { timeoutMs })).rejects.toMatchObject(invalid);
   }
   const stateMachine = { ...recorder(), codec: undefined };
-  const raw = await cluster.remake('2', { stateMachine: stateMachine as never });
+  const raw = await cluster.recreate('2', { stateMachine: stateMachine as never });
   await raw.node.start();
   await expect(raw.node.propose('a')).rejects.toMatchObject(invalid);
   const fits = watch(node.propose('1234567890'));
@@ -95,14 +95,14 @@ test('InvalidArgument: a command that is too large, is not bytes or has no deadl
   expect(node.status().lastIndex).toBe(3);
 });
 
-test("ProposalDropped: another leader's entry was committed in the command's place", async () => {
+test("ProposalDropped: another leader's entry was committed at the command's index", async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   cluster.network.isolate('1');
   const outcome = watch(leader.node.propose('mine'));
   await cluster.clock.settle();
   cluster.network.heal();
-  // In one turn node 1 hears of a leader of term 7 and that its entry 3 is committed.
+  // In a single step, node 1 learns of a leader in term 7 and that this leader's entry 3 is committed.
   const data = new TextEncoder().encode('theirs');
   cluster.transport('2').send('default', [
     {
@@ -123,7 +123,7 @@ test("ProposalDropped: another leader's entry was committed in the command's pla
   expect(outcome.end).toBe('RAFT_PROPOSAL_DROPPED');
 });
 
-test('UnknownOutcome: at the deadline the command is in the log, and is committed later', async () => {
+test('UnknownOutcome: the command times out after it is appended, and is committed later', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   for (const id of ['2', '3']) cluster.member(id).storage.hold();
@@ -137,7 +137,7 @@ test('UnknownOutcome: at the deadline the command is in the log, and is committe
   expect(applied(leader)).toEqual(['a']);
 });
 
-test('UnknownOutcome: at an abort, once the command is in the log', async () => {
+test('UnknownOutcome: the command is aborted after it is appended', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   for (const id of ['2', '3']) cluster.member(id).storage.hold();
@@ -163,7 +163,7 @@ test('UnknownOutcome: a leader without a quorum steps down, and its callers get 
   expect(leader.node.status().role).not.toBe('leader');
 });
 
-test('Aborted: a command aborted before the turn that would propose it is certainly not committed', async () => {
+test('Aborted: a command aborted before it is proposed is never committed', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const { signal, abort } = aborting();
@@ -177,7 +177,7 @@ test('Aborted: a command aborted before the turn that would propose it is certai
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-test('Timeout: a command that a blocked event loop could not propose in time is certainly not committed', async () => {
+test('Timeout: a command that expires while the event loop is blocked is never committed', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const outcomes = Array.from({ length: 50_000 }, (_, i) => watch(leader.node.propose(`c${i}`)));

@@ -8,7 +8,7 @@ import { recorder } from './support/recorder.js';
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-/** A leader whose followers' disks do not answer, with so many commands that wait for them. */
+/** Returns a leader with a backlog of `count` commands that cannot commit because its followers' disks are stalled. */
 async function waiting(count: number): Promise<{ leader: Member; early: Outcome<unknown>[] }> {
   cluster = testCluster();
   const leader = await cluster.elect();
@@ -18,14 +18,14 @@ async function waiting(count: number): Promise<{ leader: Member; early: Outcome<
   return { leader, early };
 }
 
-test('Overloaded: a command that would hardly be done in time is rejected at once, and others wait', async () => {
+test('sheds a command that is likely to miss its deadline, but accepts one with a longer timeout', async () => {
   const { leader, early } = await waiting(1500);
   const late = watch(leader.node.propose('late'));
   const patient = watch(leader.node.propose('patient', { timeoutMs: 30_000 }));
   await cluster.clock.settle();
   expect(late.error).toMatchObject({
     code: 'RAFT_OVERLOADED',
-    message: 'commands wait for 3000 ms: try again later',
+    message: 'the node is overloaded: commands are delayed by 3000 ms; try again later',
   });
   expect(patient.end).toBe('hanging');
   for (const { storage } of cluster.members) storage.release();
@@ -36,7 +36,7 @@ test('Overloaded: a command that would hardly be done in time is rejected at onc
   expect(again.end).toBe('done');
 });
 
-test('a few commands that take long are no overload', async () => {
+test('a small backlog of slow commands does not count as overload', async () => {
   const { leader } = await waiting(10);
   const late = watch(leader.node.propose('late'));
   await cluster.clock.settle();

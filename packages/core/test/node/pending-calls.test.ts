@@ -5,7 +5,7 @@ import { virtualClock } from './support/virtual-clock.js';
 
 const late = (): TimeoutError => new TimeoutError('too late');
 
-/** Waits with each deadline; gives the deadlines in the order in which they passed. */
+/** Adds one call per timeout. Returns an array that collects the timeouts in the order in which they expire. */
 function wait(calls: PendingCalls, timeouts: readonly number[]): number[] {
   const passed: number[] = [];
   for (const timeoutMs of timeouts) {
@@ -14,7 +14,7 @@ function wait(calls: PendingCalls, timeouts: readonly number[]): number[] {
   return passed;
 }
 
-test('calls expire in the order of their deadlines, each on time, whatever the order of the calls', async () => {
+test('calls expire on time and in deadline order, regardless of the order in which they were added', async () => {
   const clock = virtualClock();
   const calls = new PendingCalls(clock);
   const timeouts = Array.from({ length: 100 }, (_, n) => 1 + ((n * 37) % 100));
@@ -27,7 +27,7 @@ test('calls expire in the order of their deadlines, each on time, whatever the o
   expect([calls.size, clock.timers]).toEqual([0, 0]);
 });
 
-test('a call that was answered or aborted does not expire, and is not retained until its deadline', async () => {
+test('a resolved or aborted call does not expire and is not retained until its deadline', async () => {
   const clock = virtualClock();
   const calls = new PendingCalls(clock);
   const ends: string[] = [];
@@ -64,7 +64,7 @@ test('thousands of calls that expire together yield to the event loop in between
   expect(left).toEqual([1500, 500, 0]);
 });
 
-test('a call that comes after the stop is rejected at once', async () => {
+test('a call added after stop is rejected immediately', async () => {
   const calls = new PendingCalls(virtualClock());
   calls.stop(late);
   await expect(calls.sleep({ timeoutMs: 1 })).rejects.toThrow('too late');

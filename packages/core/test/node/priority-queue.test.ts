@@ -8,7 +8,7 @@ interface Item {
   isCancelled: boolean;
 }
 
-test('callers that wait for an index are taken in order once it is reached, without those that gave up', () => {
+test('returns due items in key order and skips canceled ones', () => {
   const step = fc.oneof(
     fc.record({ add: fc.nat({ max: 50 }) }),
     fc.record({ cancel: fc.nat() }),

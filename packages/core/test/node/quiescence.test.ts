@@ -16,11 +16,11 @@ interface Groups {
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly transports: ReadonlyMap<string, Transport>;
-  /** By group, the nodes of 1, 2 and 3. */
+  /** The nodes of each group, in the order 1, 2, 3. */
   readonly nodes: readonly TestNode[][];
-  /** Starts the transport of `id` again, after it and its nodes were closed. */
+  /** Restarts the transport of `id` after it was closed. */
   readonly reconnect: (id: string) => Promise<void>;
-  /** The same and its nodes, which it gives. */
+  /** Restarts the transport of `id` and all of its nodes, and returns the new nodes. */
   readonly restart: (id: string) => Promise<TestNode[]>;
 }
 
@@ -29,10 +29,10 @@ afterEach(async () => {
   await Promise.all(groups.nodes.flat().map((node) => node.stop()));
   for (const transport of groups.transports.values()) await transport.close();
   await groups.clock.settle();
-  if (groups.clock.timers > 0) throw new Error(`${groups.clock.timers} timers are left behind`);
+  if (groups.clock.timers > 0) throw new Error(`${groups.clock.timers} timers leaked`);
 });
 
-/** Moves time on in small steps, each for all timers at once: thousands that ring one by one would take long. */
+/** Advances time in 20 ms steps and fires all due timers together, which is much faster for thousands of timers. */
 async function pass(clock: VirtualClock, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 20) {
     clock.stall(20);
@@ -40,7 +40,7 @@ async function pass(clock: VirtualClock, ms: number): Promise<void> {
   }
 }
 
-/** What three processes would be: each one's groups share its transport. Waits until all groups have a leader and rest. */
+/** Simulates three processes with one shared transport each. Waits until every group has a leader and is quiescent. */
 async function start(count: number): Promise<Groups> {
   const made = make(count);
   await Promise.all(made.nodes.flat().map((node) => node.start()));
@@ -90,7 +90,7 @@ function make(count: number): Groups {
 
 const leaderOf = (nodes: readonly TestNode[]): TestNode => {
   const found = nodes.find((node) => node.status().role === 'leader');
-  if (found === undefined) throw new Error('nobody leads');
+  if (found === undefined) throw new Error('no leader');
   return found;
 };
 
@@ -104,7 +104,7 @@ test('a thousand idle groups of three send no messages and set no timers', { tim
   expect(clock.timers).toBe(0);
   expect(nodes.map((members) => leaderOf(members).id)).toEqual(leaders);
 
-  // One that has something to do does it at once, and rests again; the others do not notice.
+  // A group that gets a write commits it immediately and quiesces again. The other groups stay quiescent.
   const written = watch(leaderOf(nodes[7]!).propose('a'));
   await clock.settle();
   expect(written.end).toBe('done');
@@ -116,7 +116,7 @@ test('a thousand idle groups of three send no messages and set no timers', { tim
   expect(nodes[7]?.map((node) => node.status().appliedIndex)).toEqual([4, 4, 4]);
 });
 
-test('a process that ends is detected by the groups that it led, and by no others', async () => {
+test('when a process exits, only the groups that it led hold elections', async () => {
   const { clock, transports, nodes } = await start(9);
   const before = nodes.map((members) => ({ leader: leaderOf(members).id, term: leaderOf(members).status().term }));
   await transports.get('2')?.close();
@@ -133,7 +133,7 @@ test('a process that ends is detected by the groups that it led, and by no other
   }
 });
 
-test('a quiescent leader that stops is detected though its process and connections stay alive', async () => {
+test('followers notice that a quiescent leader has stopped even if its process and connections stay alive', async () => {
   const { clock, nodes } = await start(2);
   const [members = [], others = []] = nodes;
   const [stopped, left] = [leaderOf(members), leaderOf(others)];
@@ -144,7 +144,7 @@ test('a quiescent leader that stops is detected though its process and connectio
   expect(leaderOf(others)).toBe(left);
 });
 
-test('a learner of a quiescent group can be promoted to voter at once', async () => {
+test('a learner in a quiescent group can be promoted to voter immediately', async () => {
   const { clock, nodes } = await start(1);
   const leader = leaderOf(nodes[0]!);
   const id = ids.find((one) => one !== leader.id)!;
@@ -152,16 +152,16 @@ test('a learner of a quiescent group can be promoted to voter at once', async ()
     const changed = watch(leader.changeMembership(change));
     await clock.advance(100);
     expect(changed.end).toBe('done');
-    // Also the timer of the call's deadline has rung by then.
+    // Wait long enough for the call's deadline timer to fire too.
     await pass(clock, 6000);
     expect(clock.timers).toBe(0);
   }
 });
 
 test.each([
-  ['at once', 0],
+  ['while idle', 0],
   ['just after a write', 1],
-])('a learner that failed while its group was quiescent is not promoted to voter, asked for %s', async (_, writes) => {
+])('does not promote a learner that failed while its group was quiescent, when requested %s', async (_, writes) => {
   const { clock, nodes } = await start(1);
   const leader = leaderOf(nodes[0]!);
   const [learner, other] = nodes[0]!.filter((one) => one !== leader);
@@ -179,7 +179,7 @@ test.each([
   expect(written.end).toBe('done');
 });
 
-test('a follower ends the quiescence of its group for a read and for a command', async () => {
+test('a follower wakes its quiescent group for a read and for a command', async () => {
   const { clock, nodes } = await start(1);
   const leader = leaderOf(nodes[0]!);
   const follower = nodes[0]!.find(({ id }) => id !== leader.id)!;
@@ -189,7 +189,7 @@ test('a follower ends the quiescence of its group for a read and for a command',
   expect([read.end, written.end]).toEqual(['done', 'done']);
 });
 
-test('groups become quiescent without a stopped process, and all of them again once it is back', async () => {
+test('groups quiesce while a process is down, and again after it restarts', async () => {
   const { clock, network, transports, nodes, restart } = await start(30);
   await transports.get('2')?.close();
   await Promise.all(nodes.map((members) => members[1]!.stop()));
@@ -214,38 +214,34 @@ test('groups become quiescent without a stopped process, and all of them again o
   expect([network.stats.sent - sent, clock.timers]).toEqual([0, 0]);
 });
 
-test(
-  'groups that start together hold elections in batches, sixty-four per process at a time',
-  { timeout: 60_000 },
-  async () => {
-    const { clock, network, nodes } = make(240);
-    network.setFaults({ delayMs: { min: 30, max: 30 } });
-    await Promise.all(nodes.flat().map((node) => node.start()));
-    let most = 0;
-    for (let passed = 0; passed < 600; passed += 20) {
-      clock.stall(20);
-      await clock.settle();
-      for (const place of ids.keys()) {
-        const campaigning = nodes.filter((members) => members[place]!.status().role.endsWith('andidate'));
-        most = Math.max(most, campaigning.length);
-      }
+test('groups that start together hold at most 64 concurrent elections per process', { timeout: 60_000 }, async () => {
+  const { clock, network, nodes } = make(240);
+  network.setFaults({ delayMs: { min: 30, max: 30 } });
+  await Promise.all(nodes.flat().map((node) => node.start()));
+  let most = 0;
+  for (let passed = 0; passed < 600; passed += 20) {
+    clock.stall(20);
+    await clock.settle();
+    for (const position of ids.keys()) {
+      const campaigning = nodes.filter((members) => members[position]!.status().role.endsWith('andidate'));
+      most = Math.max(most, campaigning.length);
     }
-    expect(most).toBe(64);
-    network.setFaults(undefined);
-    await pass(clock, 2000);
-    for (const members of nodes) leaderOf(members);
-  },
-);
+  }
+  expect(most).toBe(64);
+  network.setFaults(undefined);
+  await pass(clock, 2000);
+  for (const members of nodes) leaderOf(members);
+});
 
-test('a group with pending calls is not queued for election behind hundreds without any', async () => {
+test('a group with pending calls gets an election slot ahead of hundreds of idle groups', async () => {
   const { clock, network, nodes } = make(400);
   const own = nodes.map((members) => members[0]!);
   await Promise.all(nodes.flat().map((node) => node.start()));
   await clock.settle();
-  // Nobody answers, so that each holds its turn for an election timeout.
+  // With no responses, each group holds its slot for a full election timeout.
   network.isolate('1');
   await pass(clock, 500);
-  // Of those whose timeouts are the longest, so that it is the last in line.
+  // Pick a group with the longest election timeout, so that it is at the back of the queue.
   const wanted = own[398]!;
   expect(wanted.status().role).toBe('follower');
   const call = watch(wanted.propose('a', { timeoutMs: 450 }));
@@ -256,7 +252,7 @@ test('a group with pending calls is not queued for election behind hundreds with
 });
 
 test(
-  'quiescent leaders probe for a returned process in batches, sixty-four per process at a time',
+  'quiescent leaders probe a reconnected process at most 64 at a time per process',
   { timeout: 60_000 },
   async () => {
     const { clock, transports, nodes, reconnect } = await start(200);
@@ -268,7 +264,7 @@ test(
     for (const group of nodes.keys())
       transports.get('2')?.attach(`g${group}`, { receive: () => void looks.add(group) });
     await pass(clock, 300);
-    // Nobody answers, so that each holds its turn for an election timeout.
+    // With no responses, each group holds its slot for a full election timeout.
     expect(looks.size).toBe(128);
     await pass(clock, 2000);
     expect(looks.size).toBe(200);

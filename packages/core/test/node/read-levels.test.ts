@@ -21,49 +21,49 @@ const read = ({ node }: Member, level: ReadLevel, timeoutMs = 5000): Outcome<rea
 const sentBy = ({ sends }: Member, type: Message['type']): number =>
   sends.flat().filter((message) => message.type === type).length;
 
-/** Node 3 gets no entries any more, and hears of no commit. */
+/** Stops node 3 from receiving entries and commit index updates. Returns a function that undoes this. */
 const holdBack = (): (() => void) =>
   cluster.network.block((message) => message.to === '3' && message.type === 'appendEntries');
 
-test('linearizable on a follower: it gets an index from the leader, and waits until it has applied it', async () => {
+test('linearizable: a follower gets a read index from the leader and waits until it is applied', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('3');
   const unblock = holdBack();
   await write('a');
-  const answer = read(follower, 'linearizable');
+  const result = read(follower, 'linearizable');
   await cluster.clock.advance(100);
-  expect([sentBy(follower, 'readIndex') > 0, answer.end]).toEqual([true, 'hanging']);
+  expect([sentBy(follower, 'readIndex') > 0, result.end]).toEqual([true, 'hanging']);
   unblock();
   await cluster.clock.advance(100);
-  expect(answer.value).toEqual(['a']);
+  expect(result.value).toEqual(['a']);
 });
 
-test('linearizable on a follower: a thousand reads of one turn share one request', async () => {
+test('linearizable: 1000 follower reads in one event-loop iteration share one request', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('3');
-  const answers = Array.from({ length: 1000 }, () => read(follower, 'linearizable'));
+  const results = Array.from({ length: 1000 }, () => read(follower, 'linearizable'));
   await cluster.clock.settle();
-  expect(answers.every(({ end }) => end === 'done')).toBe(true);
+  expect(results.every(({ end }) => end === 'done')).toBe(true);
   expect(sentBy(follower, 'readIndex')).toBe(1);
 });
 
-test('reads of a leader or follower that loses its leader wait for the next one', async () => {
+test('reads on a deposed leader or its follower wait for the next leader', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   await write('a');
   for (const id of ['2', '3']) cluster.network.cutOneWay(id, '1');
-  const answers = [read(leader, 'linearizable'), read(cluster.member('3'), 'linearizable')];
+  const results = [read(leader, 'linearizable'), read(cluster.member('3'), 'linearizable')];
   await cluster.clock.advance(100);
-  expect(answers.map(({ end }) => end)).toEqual(['hanging', 'hanging']);
+  expect(results.map(({ end }) => end)).toEqual(['hanging', 'hanging']);
   await cluster.clock.until(() => cluster.member('2').node.status().role === 'leader', 'node 2 leads');
   cluster.network.heal();
   await cluster.clock.advance(1000);
-  expect(answers.map(({ value }) => value)).toEqual([['a'], ['a']]);
+  expect(results.map(({ value }) => value)).toEqual([['a'], ['a']]);
 });
 
-test('reads that find no leader end at their deadline', async () => {
+test('reads time out when there is no leader', async () => {
   cluster = testCluster();
   await cluster.elect();
   cluster.network.isolate('3');
@@ -93,7 +93,7 @@ test('without forwarding a follower still asks its leader for an index, but does
   expect(alone.error).toMatchObject({ code: 'RAFT_NOT_LEADER', leaderId: undefined });
 });
 
-test('thesis 6.4.1: with a lease the leader answers without a message, and a follower with one request', async () => {
+test('thesis 6.4.1: a lease read needs no messages on the leader and one request on a follower', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   await write('a');
@@ -113,7 +113,7 @@ test('thesis 6.4.1: with a lease the leader answers without a message, and a fol
   ).toEqual(['readIndexResponse']);
 });
 
-test('thesis 6.4.1: a partitioned leader answers reads only until its lease expires', async () => {
+test('thesis 6.4.1: a partitioned leader serves reads only until its lease expires', async () => {
   cluster = testCluster({ options: { maxClockDrift: 0.1 } });
   const leader = await cluster.elect();
   await cluster.clock.advance(50);
@@ -132,31 +132,31 @@ test('atLeast reads your own writes on any node, without a message', async () =>
   const unblock = holdBack();
   await write('a');
   const sends = follower.sends.length;
-  const answers = [read(follower, { atLeast: 3 }), read(follower, { atLeast: 2 }), read(follower, { atLeast: 4 })];
+  const results = [read(follower, { atLeast: 3 }), read(follower, { atLeast: 2 }), read(follower, { atLeast: 4 })];
   await cluster.clock.settle();
-  expect(answers.map(({ value }) => value)).toEqual([undefined, [], undefined]);
+  expect(results.map(({ value }) => value)).toEqual([undefined, [], undefined]);
   expect(follower.sends.length).toBe(sends);
   unblock();
   await cluster.clock.advance(100);
-  expect(answers.map(({ value }) => value)).toEqual([['a'], [], undefined]);
+  expect(results.map(({ value }) => value)).toEqual([['a'], [], undefined]);
   await write('b');
   await cluster.clock.advance(100);
-  expect(answers[2]?.value).toEqual(['a', 'b']);
+  expect(results[2]?.value).toEqual(['a', 'b']);
 });
 
-test('atLeast of an index that is never reached ends at its deadline, and retains nothing', async () => {
+test('atLeast times out for an index that is never reached, and releases the pending call', async () => {
   cluster = testCluster({ options: { maxPending: 10 } });
   const leader = await cluster.elect();
   for (let round = 0; round < 5; round++) {
     const reads = Array.from({ length: 10 }, () => read(leader, { atLeast: 1000 }, 10));
     await cluster.clock.advance(10);
     expect(reads.map(({ error }) => (error as Error).message)).toEqual(
-      reads.map(() => 'index 1000 was not applied here in time: try again'),
+      reads.map(() => 'timed out waiting for this node to apply index 1000; try again'),
     );
   }
 });
 
-test('boundedStaleness answers at once if a quorum confirmation requested within the bound is applied', async () => {
+test('boundedStaleness returns immediately if a read index requested within the bound is applied', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('3');
@@ -165,15 +165,15 @@ test('boundedStaleness answers at once if a quorum confirmation requested within
   const first = read(follower, 'linearizable');
   await cluster.clock.settle();
   expect(first.end).toBe('done');
-  const questions = sentBy(follower, 'readIndex');
+  const requests = sentBy(follower, 'readIndex');
   cluster.network.isolate('3');
   await write('b');
 
   await cluster.clock.advance(79);
   const fresh = read(follower, { boundedStalenessMs: 80 }, 50);
   await cluster.clock.settle();
-  expect([fresh.value, sentBy(follower, 'readIndex')]).toEqual([['a'], questions]);
-  // 'b' was acknowledged as long ago as this read may lag behind.
+  expect([fresh.value, sentBy(follower, 'readIndex')]).toEqual([['a'], requests]);
+  // 'b' was acknowledged exactly 80 ms ago, so this read must not miss it.
   await cluster.clock.advance(1);
   const stale = read(follower, { boundedStalenessMs: 80 }, 50);
   await cluster.clock.advance(50);
@@ -184,21 +184,21 @@ test('boundedStaleness answers at once if a quorum confirmation requested within
   expect(again.value).toEqual(['a', 'b']);
 });
 
-test('boundedStaleness: reads that need a new confirmation share one, also one in flight', async () => {
+test('boundedStaleness reads share one new confirmation, including one that is already in flight', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('3');
   await cluster.clock.advance(1000);
-  const questions = sentBy(follower, 'readIndex');
+  const requests = sentBy(follower, 'readIndex');
   const unblock = cluster.network.block((message) => message.type === 'readIndexResponse');
-  const answers = Array.from({ length: 100 }, () => read(follower, { boundedStalenessMs: 40 }));
+  const results = Array.from({ length: 100 }, () => read(follower, { boundedStalenessMs: 40 }));
   await cluster.clock.advance(20);
-  answers.push(...Array.from({ length: 100 }, () => read(follower, { boundedStalenessMs: 40 })));
+  results.push(...Array.from({ length: 100 }, () => read(follower, { boundedStalenessMs: 40 })));
   await cluster.clock.settle();
-  expect(sentBy(follower, 'readIndex') - questions).toBe(1);
+  expect(sentBy(follower, 'readIndex') - requests).toBe(1);
   unblock();
   await cluster.clock.advance(200);
-  expect(answers.every(({ end }) => end === 'done')).toBe(true);
+  expect(results.every(({ end }) => end === 'done')).toBe(true);
 });
 
 test('boundedStaleness waits until a recent enough confirmation is applied', async () => {
@@ -209,10 +209,10 @@ test('boundedStaleness waits until a recent enough confirmation is applied', asy
   await write('a');
   const confirmed = read(follower, 'linearizable');
   await cluster.clock.advance(10);
-  const questions = sentBy(follower, 'readIndex');
+  const requests = sentBy(follower, 'readIndex');
   const bounded = read(follower, { boundedStalenessMs: 20 });
   await cluster.clock.settle();
-  expect([confirmed.end, bounded.end, sentBy(follower, 'readIndex') - questions]).toEqual(['hanging', 'hanging', 0]);
+  expect([confirmed.end, bounded.end, sentBy(follower, 'readIndex') - requests]).toEqual(['hanging', 'hanging', 0]);
   unblock();
   await cluster.clock.advance(100);
   expect([confirmed.value, bounded.value]).toEqual([['a'], ['a']]);
@@ -230,17 +230,17 @@ test('boundedStaleness does not rely on leases, only on confirmations by a quoru
   expect([bounded.end, leader.sends.length > sends]).toEqual(['done', true]);
 });
 
-test('local answers at once from the state of this node, with a leader or without', async () => {
+test("local reads this node's state immediately, even without a leader", async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('3');
   holdBack();
   await write('a');
   cluster.network.isolate('3');
-  const answer = read(follower, 'local');
+  const result = read(follower, 'local');
   await Promise.resolve();
   await Promise.resolve();
-  expect(answer.value).toEqual([]);
+  expect(result.value).toEqual([]);
 });
 
 test('while the state machine lags, only reads that need a later index wait', async () => {
@@ -263,7 +263,7 @@ test('while the state machine lags, only reads that need a later index wait', as
   expect([outcome.end, ...reads.map(({ value }) => value?.length)]).toEqual(['done', 1, 1, 1, 0]);
 });
 
-test('an unknown read level is rejected by name', async () => {
+test('rejects an invalid read level with an error that quotes it', async () => {
   cluster = testCluster();
   const { node } = await cluster.elect();
   const bad = [
@@ -276,5 +276,5 @@ test('an unknown read level is rejected by name', async () => {
   const ends = [...bad, {}, null].map((level) => watch(node.read('all', { level: level as never })));
   await cluster.clock.settle();
   expect(ends.map(({ end }) => end)).toEqual(ends.map(() => 'RAFT_INVALID_ARGUMENT'));
-  expect(ends[0]?.error).toMatchObject({ message: expect.stringContaining('not "strong"') });
+  expect(ends[0]?.error).toMatchObject({ message: expect.stringContaining('invalid read level "strong"') });
 });

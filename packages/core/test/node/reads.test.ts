@@ -24,7 +24,7 @@ test('thesis 6.4: a read waits until its index is applied, not only committed', 
   expect([write.end, read.value]).toEqual(['done', ['a']]);
 });
 
-test('a read sees every write that was acknowledged before it was asked', async () => {
+test('a read sees every write that was acknowledged before it started', async () => {
   cluster = testCluster();
   const { node } = await cluster.elect();
   for (let i = 0; i < 20; i++) {
@@ -37,7 +37,7 @@ test('a read sees every write that was acknowledged before it was asked', async 
   }
 });
 
-test('a read in the same turn as a write may miss it, but waits for a quorum round of its own', async () => {
+test('a read issued together with a write may miss it, but waits for its own quorum round', async () => {
   cluster = testCluster();
   const { node } = await cluster.elect();
   const first = watch(node.read('all'));
@@ -48,7 +48,7 @@ test('a read in the same turn as a write may miss it, but waits for a quorum rou
   expect([first.value, write.value, second.end]).toEqual([[], 'a@3', 'done']);
 });
 
-test('a follower answers a read at an index from its leader', async () => {
+test('a follower serves a read using a read index from its leader', async () => {
   cluster = testCluster();
   await cluster.elect();
   const read = watch(cluster.member('2').node.read('all'));
@@ -64,7 +64,7 @@ test('without forwarding, a node that knows no leader rejects a read', async () 
   expect(read.error).toMatchObject({ code: 'RAFT_NOT_LEADER', leaderId: undefined });
 });
 
-test('thesis 6.4: a deposed leader that has not noticed it answers no read', async () => {
+test('thesis 6.4: a leader that does not know it was deposed serves no reads', async () => {
   // Without check quorum the old leader never notices, which is the harder case.
   cluster = testCluster({ options: { checkQuorum: false } });
   const old = await cluster.elect();
@@ -80,11 +80,11 @@ test('thesis 6.4: a deposed leader that has not noticed it answers no read', asy
   expect(stale.map((read) => read.end)).toEqual(['RAFT_TIMEOUT', 'hanging']);
   cluster.network.heal();
   await cluster.clock.advance(200);
-  // It learned that another leads, and asked that one.
+  // The old leader has discovered the new one and requested a read index from it.
   expect([old.node.status().role, stale[1]?.value]).toEqual(['follower', ['new']]);
 });
 
-test('thesis 6.4: a new leader answers reads only after an entry of its own term is committed', async () => {
+test('thesis 6.4: a new leader serves reads only after it commits an entry from its own term', async () => {
   cluster = testCluster();
   const old = await cluster.elect();
   const second = cluster.member('2');
@@ -127,7 +127,7 @@ test('reads without a quorum are limited in number, and release their memory onc
   expect(write.end).toBe('RAFT_UNKNOWN_OUTCOME');
 });
 
-test('reads whose callers gave up free their places once the quorum answers', async () => {
+test('timed-out reads do not count toward maxPending once the quorum responds again', async () => {
   cluster = testCluster({ options: { maxPending: 10 } });
   const { node } = await cluster.elect();
   for (let round = 0; round < 5; round++) {

@@ -13,7 +13,7 @@ function recordRoles(node: TestNode): NodeEvents['role'][] {
   return events;
 }
 
-test.for(['1', '2'])('node %s emits that it neither leads nor follows, once, before stop() returns', async (id) => {
+test.for(['1', '2'])('node %s emits one final role event without a leader before stop() returns', async (id) => {
   cluster = testCluster();
   await cluster.elect();
   const { node } = cluster.member(id);

@@ -8,8 +8,8 @@ import { watch } from './support/outcome.js';
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-/** What {@link createNode} says of the same options. */
-function refusalAtStart(options: Partial<Options>): string {
+/** Returns the message of the error that {@link createNode} throws for these options. */
+function createNodeError(options: Partial<Options>): string {
   const { id } = cluster.member('1');
   const all = { id, storage: {}, transport: {}, stateMachine: {}, heartbeatIntervalMs: 50, ...options };
   try {
@@ -20,14 +20,14 @@ function refusalAtStart(options: Partial<Options>): string {
   }
 }
 
-/** Messages that the member sends in that time. */
+/** Counts the member's transport sends during the next `ms` milliseconds. */
 async function sentIn({ sends }: Member, ms: number): Promise<number> {
   const before = sends.length;
   await cluster.clock.advance(ms);
   return sends.length - before;
 }
 
-test('a running node says which settings hold, and checks new ones as createNode does', async () => {
+test('configure returns the current settings and validates changes like createNode', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node, log } = await cluster.elect();
   const before: NodeSettings = {
@@ -48,45 +48,45 @@ test('a running node says which settings hold, and checks new ones as createNode
     { maxPending: 1.5 },
   ];
   for (const changes of wrong) {
-    const refusal = refusalAtStart({ electionTimeoutMs: { min: 200, max: 400 }, ...changes });
+    const refusal = createNodeError({ electionTimeoutMs: { min: 200, max: 400 }, ...changes });
     expect(refusal).toMatch(/ must be /);
     expect(() => node.configure({ retainedEntries: 5, ...changes })).toThrow(refusal);
   }
   expect(() => node.configure({ priority: 2 } as never)).toThrow(
-    /^priority cannot change while the node runs: only heart/,
+    /^priority cannot be changed at runtime; the runtime settings are heart/,
   );
   expect(node.configure({ maxPending: undefined } as never)).toEqual(before);
   const after = { ...before, retainedEntries: 5, snapshotThresholdEntries: 0 };
   expect(node.configure({ retainedEntries: 5, snapshotThresholdEntries: 0 })).toEqual(after);
   expect(node.configure()).toEqual(after);
-  expect(log.filter(({ message }) => message.startsWith('configured'))).toHaveLength(1);
+  expect(log.filter(({ message }) => message.startsWith('settings changed'))).toHaveLength(1);
 });
 
-test('what only a slip can mean is rejected with its bounds, unless it holds since the start', async () => {
+test('configure rejects out-of-range values with their bounds, unless they are unchanged since startup', async () => {
   cluster = testCluster({ ids: ['1'], options: { maxEntryBytes: 5 } });
   const { node } = await cluster.elect();
   const before = node.configure();
   const days = 69 * 86_400_000;
   for (const [changes, refusal] of [
-    [{ heartbeatIntervalMs: 0 }, 'heartbeatIntervalMs must be from 1 to 600000 while the node runs, not 0'],
+    [{ heartbeatIntervalMs: 0 }, 'heartbeatIntervalMs must be between 1 and 600000 at runtime, not 0'],
     [
       { electionTimeoutMs: { min: 1000, max: days } },
-      /^electionTimeoutMs must be from 1 to 600000 .* not 1000-5961600000$/,
+      /^electionTimeoutMs must be between 1 and 600000 .* not 1000-5961600000$/,
     ],
-    [{ maxEntryBytes: 1 }, 'maxEntryBytes must be from 1024 to 1073741824 while the node runs, not 1'],
-    [{ snapshotThresholdEntries: -1 }, 'snapshotThresholdEntries must be from 0 to 1000000000000'],
-    [{ electionTimeoutMs: null }, 'electionTimeoutMs must be from 1 to 600000'],
+    [{ maxEntryBytes: 1 }, 'maxEntryBytes must be between 1024 and 1073741824 at runtime, not 1'],
+    [{ snapshotThresholdEntries: -1 }, 'snapshotThresholdEntries must be between 0 and 1000000000000'],
+    [{ electionTimeoutMs: null }, 'electionTimeoutMs must be between 1 and 600000'],
   ] as [Partial<NodeSettings>, string | RegExp][]) {
     expect(() => node.configure({ retainedEntries: 5, ...changes })).toThrow(refusal);
   }
   expect(node.configure(before)).toEqual(before);
 });
 
-test('settings hold until the node stops: the next start has its options', async () => {
+test('runtime settings do not survive a restart', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node } = await cluster.elect();
   node.configure({ maxPending: 7 });
-  const again = await cluster.remake('1');
+  const again = await cluster.recreate('1');
   expect(() => node.configure({ maxPending: 8 })).toThrow('node 1 is stopped');
   expect(again.node.configure().maxPending).toBe(100_000);
   expect(again.node.configure({ maxPending: 9 }).maxPending).toBe(9);
@@ -94,7 +94,7 @@ test('settings hold until the node stops: the next start has its options', async
   expect(again.node.configure().maxPending).toBe(9);
 });
 
-test('a leader sends heartbeats at the new interval from now on', async () => {
+test('a leader switches to the new heartbeat interval', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   await cluster.clock.advance(500);
@@ -115,7 +115,7 @@ test('followers wait for the new election timeout', async () => {
   expect(cluster.members.slice(1).some(({ node }) => node.status().role === 'leader')).toBe(true);
 });
 
-test('a leader whose followers answered at a longer interval stays in office when the timeouts shrink', async () => {
+test('a leader keeps leading when the heartbeat interval and the election timeout are reduced', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const { term } = leader.node.status();
@@ -129,7 +129,7 @@ test('a leader whose followers answered at a longer interval stays in office whe
   expect(leader.node.status()).toMatchObject({ role: 'leader', term });
 });
 
-test('limits and thresholds hold for what follows', async () => {
+test('new limits and thresholds apply to later calls', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node } = await cluster.elect();
   node.configure({ maxEntryBytes: 1024, snapshotThresholdEntries: 2, retainedEntries: 0 });

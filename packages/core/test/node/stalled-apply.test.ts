@@ -65,7 +65,7 @@ test('a node whose apply hangs lets a healthy voter win the election', async () 
   expect(new Set(roles)).toEqual(new Set(['follower']));
 });
 
-test('a node whose apply hangs gets no leadership, by priority or on request, until it resumes', async () => {
+test('a node whose apply hangs does not become leader, by priority or on request, until it resumes', async () => {
   const resume = hangOn(['2'], (id) => ({ priority: id === '2' ? 2 : 1 }));
   const first = await cluster.elect();
   watch(first.node.propose('a'));

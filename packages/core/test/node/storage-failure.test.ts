@@ -24,7 +24,7 @@ test('thesis 11.7.3: a leader whose append fails stops, reports the reason, and 
   await cluster.clock.settle();
 
   expect(outcomes.map((outcome) => outcome.end)).toEqual(Array(4).fill('RAFT_NODE_STOPPED'));
-  // The followers have a and b, and will commit them under the next leader: nobody may say that they were not done.
+  // The followers have a and b and will commit them under the next leader, so both must report maybeDone.
   expect(outcomes.map((outcome) => (outcome.error as { maybeDone: boolean }).maybeDone)).toEqual([
     true,
     true,
@@ -56,7 +56,7 @@ test('a follower whose append fails stops and never acknowledges the entries', a
   expect(follower.sends.slice(sent).flat()).toEqual([]);
 });
 
-test('when one of several appends fails, those before it count and none after it', async () => {
+test('appends before a failed one succeed, and later calls fail', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node, storage } = await cluster.elect();
   const next = storage.appends.length + 1;
@@ -75,15 +75,15 @@ test('a failed read of the log stops the node', async () => {
   const outcome = watch(leader.node.propose('a'));
   await cluster.clock.settle();
   expect(outcome.end).toBe('done');
-  leader.storage.failRead = () => new StorageError('RAFT_STORAGE_CORRUPT', 'log/1 is damaged at byte 12');
-  const again = await cluster.remake('3');
+  leader.storage.failRead = () => new StorageError('RAFT_STORAGE_CORRUPT', 'log/1 is corrupt at byte 12');
+  const again = await cluster.recreate('3');
   await again.node.start();
   await cluster.clock.advance(200);
   expect(leader.node.status().state).toBe('stopped');
-  expect(leader.log.at(-1)?.message).toBe('node 1 stopped: the storage failed: log/1 is damaged at byte 12');
+  expect(leader.log.at(-1)?.message).toBe('node 1 stopped: the storage failed: log/1 is corrupt at byte 12');
 });
 
-test('when the storage fails during the start, start rejects and nothing runs', async () => {
+test('a storage failure during startup rejects start and leaves nothing running', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node, storage } = cluster.member('1');
   snapshotWithoutLog(storage);

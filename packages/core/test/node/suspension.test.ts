@@ -12,7 +12,7 @@ afterEach(() => cluster.end());
 
 let machine: SuspendableClock;
 
-/** Node 1 leads, on a machine that can be suspended. */
+/** Starts a cluster whose leader, node 1, runs on a host that can be suspended. */
 async function led(hasWall: boolean): Promise<Member> {
   cluster = testCluster({
     options: (id, clock) => (id === '1' ? { clock: (machine = suspendableClock(clock, { hasWall })) } : {}),
@@ -26,7 +26,7 @@ const write = async ({ node }: Member, text: string): Promise<void> => {
   expect(outcome.end).toBe('done');
 };
 
-/** What node 1 answers first after it was suspended while another was elected and wrote; it hears of nobody meanwhile. */
+/** Suspends node 1 while node 2 is elected and commits a write, then reads on node 1 while it is still partitioned. */
 async function readAfterSuspension(leader: Member, level: ReadLevel): Promise<Outcome<readonly string[]>> {
   await write(leader, 'a');
   const confirmed = watch(leader.node.read('all'));
@@ -37,26 +37,26 @@ async function readAfterSuspension(leader: Member, level: ReadLevel): Promise<Ou
   await cluster.clock.until(() => cluster.member('2').node.status().role === 'leader', 'node 2 leads');
   await write(cluster.member('2'), 'b');
   machine.resume();
-  const answer = watch(leader.node.read('all', { level }));
+  const result = watch(leader.node.read('all', { level }));
   await cluster.clock.settle();
-  return answer;
+  return result;
 }
 
 test.each<[ReadLevel]>([['lease'], [{ boundedStalenessMs: 300 }]])(
-  'after its host was suspended a leader answers no read (%j) from its old state',
+  'a leader serves no stale reads (%j) after its host resumes from suspension',
   async (level) => {
     const leader = await led(true);
-    const answer = await readAfterSuspension(leader, level);
+    const result = await readAfterSuspension(leader, level);
     expect(leader.node.status().role).toBe('leader');
-    expect(answer.end).toBe('hanging');
+    expect(result.end).toBe('hanging');
     cluster.network.heal();
     await cluster.clock.advance(1000);
-    expect(answer.value).toEqual(['a', 'b']);
+    expect(result.value).toEqual(['a', 'b']);
   },
 );
 
-test('with a clock without wall time the node works, but does not detect a suspension', async () => {
+test('a node whose clock has no wall time works, but cannot detect a suspension', async () => {
   const leader = await led(false);
-  const answer = await readAfterSuspension(leader, 'lease');
-  expect(answer.value).toEqual(['a']);
+  const result = await readAfterSuspension(leader, 'lease');
+  expect(result.value).toEqual(['a']);
 });

@@ -5,7 +5,7 @@ import { createNode } from '../../src/index.js';
 import type { Applied, Codec, RaftNode, RaftNodeOptions, StateMachine } from '../../src/index.js';
 import { textCodec } from './support/recorder.js';
 
-// The compiler checks these: an `@ts-expect-error` above a line that compiles is an error of its own.
+// The compiler checks these tests: it reports an error if a line marked with `@ts-expect-error` compiles.
 
 const lengthCodec: Codec<number> = {
   encode: (length) => textCodec.encode(String(length)),
@@ -50,7 +50,7 @@ describe('commands that are not bytes require a codec', () => {
     expect(propose).toBeTypeOf('function');
   });
 
-  test('bytes, or commands of any type, require none', () => {
+  test('except when the command type is Uint8Array or unknown', () => {
     const { apply, query, snapshot, restore } = new Lengths();
     const bytes: StateMachine<Uint8Array, number, undefined, number> = {
       query,
@@ -77,7 +77,7 @@ describe('sessions require a resultCodec for results that are not bytes', () => 
     const node = createNode({ ...base(), stateMachine: new EncodedLengths() });
     // @ts-expect-error 'this' is not assignable to "the state machine needs a resultCodec"
     await expect(node.openSession()).rejects.toThrow('node 1 is stopped');
-    // It still fits where a program has the type of all nodes.
+    // The node is still assignable to the general RaftNode type.
     const same: RaftNode<string, number, unknown, number> = node;
     expect(same).toBe(node);
   });
@@ -87,18 +87,18 @@ describe('sessions require a resultCodec for results that are not bytes', () => 
     await expect(node.openSession({ timeoutMs: 1 })).rejects.toThrow('node 1 is stopped');
   });
 
-  test('an object that satisfies StateMachine is seen through, as one that is declared as such is not', async () => {
+  test('a missing resultCodec is detected with satisfies StateMachine, but not with a type annotation', async () => {
     const { codec, apply, query, snapshot, restore } = new EncodedLengths();
     type Machine = StateMachine<string, number, undefined, number>;
     const seen = { codec, apply, query, snapshot, restore } satisfies Machine;
     // @ts-expect-error 'this' is not assignable to "the state machine needs a resultCodec"
     await expect(createNode({ ...base(), stateMachine: seen }).openSession()).rejects.toThrow('node 1 is stopped');
-    // Its type says that it may have a `resultCodec`, so programs that rely on one go on compiling.
+    // The declared type has an optional `resultCodec`, so the compiler has to allow `openSession`.
     const declared: Machine = seen;
     await expect(createNode({ ...base(), stateMachine: declared }).openSession()).rejects.toThrow('node 1 is stopped');
   });
 
-  test('results that are bytes, undefined, or of an unknown type require none', async () => {
+  test('results that are bytes, undefined or unknown need no resultCodec', async () => {
     const { query, snapshot, restore } = new Lengths();
     const parts = { query, snapshot, restore };
     const echo = { ...parts, apply: (entries: readonly Applied<Uint8Array>[]) => entries.map((each) => each.command) };

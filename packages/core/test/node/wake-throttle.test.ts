@@ -1,9 +1,9 @@
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, test } from 'vitest';
 import type { Raft } from '../../src/consensus/raft.js';
-import { WakeThrottle } from '../../src/node/turns/wake-throttle.js';
+import { WakeThrottle } from '../../src/node/steps/wake-throttle.js';
 
-test('groups that ask who leads do not delay the election of another group of their process', () => {
+test('groups that are probing for a leader do not delay elections of other groups in the process', () => {
   const transport = memoryNetwork().transport({ nodeId: '1' });
   /** Whether a group whose election timeout has elapsed has to wait for others. */
   const hasToWait = (wouldCampaign: boolean): boolean => {
@@ -11,7 +11,7 @@ test('groups that ask who leads do not delay the election of another group of th
     const hold = (held: boolean): void => void (isHeld = held);
     const raft = { role: 'follower', leaderId: undefined, isQuiescent: false, wakesAt: 0, wouldCampaign, hold };
     const throttle = new WakeThrottle(transport, 1000, () => {});
-    throttle.turn(raft as unknown as Raft, 0, false);
+    throttle.step(raft as unknown as Raft, 0, false);
     return isHeld;
   };
   const waiting = (count: number, wouldCampaign: boolean): number =>

@@ -113,8 +113,10 @@ export class Checks {
         await this.#host.proposeMarker(marker, { timeoutMs: 2 * raft.electionTimeoutMs.max, signal });
         return undefined;
       } catch (error) {
-        const mayPass = [UnknownOutcomeError, ProposalDroppedError, TimeoutError].some((type) => error instanceof type);
-        if (!mayPass) throw error;
+        const isRetryable = [UnknownOutcomeError, ProposalDroppedError, TimeoutError].some(
+          (type) => error instanceof type,
+        );
+        if (!isRetryable) throw error;
         if (attempt === MAX_ATTEMPTS) return `node ${raft.id} could not commit an entry; the check needs a quorum`;
       }
       await sleep(raft.heartbeatIntervalMs);

@@ -63,7 +63,7 @@ export class MemberCalls {
   /** Never rejects. The caller must abort the signal at the deadline and when the node stops. */
   call(to: NodeId, request: AdminRequest, options: OutgoingOptions): Promise<CallOutcome> {
     const outcome = this.#outgoing.call(to, request, options);
-    this.#planTick();
+    this.#scheduleTick();
     return outcome;
   }
 
@@ -78,7 +78,7 @@ export class MemberCalls {
       this.#host.options.logger('warn', `dropped a malformed message from ${from}: invalid administrative call`);
     } else if (frame.kind === 'hello' || frame.kind === 'call' || frame.kind === 'cancel') {
       this.#incoming.receive(from, id, frame);
-      this.#planTick();
+      this.#scheduleTick();
     } else {
       this.#outgoing.receive(from, id, frame);
     }
@@ -110,14 +110,14 @@ export class MemberCalls {
     send({ ...body, from: options.raft.id, to, term, clusterUuid, id, admin: JSON.stringify(frame) });
   }
 
-  #planTick(): void {
+  #scheduleTick(): void {
     if (this.#isStopped || this.#timer !== undefined || (this.#outgoing.isIdle && this.#incoming.isIdle)) return;
     const { clock, raft } = this.#host.options;
     this.#timer = clock.setTimer(clock.now() + raft.heartbeatIntervalMs, () => {
       this.#timer = undefined;
       this.#outgoing.tick();
       this.#incoming.tick();
-      this.#planTick();
+      this.#scheduleTick();
     });
   }
 }

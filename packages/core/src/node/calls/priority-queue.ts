@@ -28,12 +28,12 @@ export class PriorityQueue<T extends Cancellable> {
 
   add(item: T): void {
     const number = this.#numberOf(item);
-    let place = this.#heap.push(item) - 1;
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    let position = this.#heap.push(item) - 1;
+    while (position > 0) {
+      const parent = (position - 1) >> 1;
       if (this.#at(parent) <= number) break;
-      this.#swap(place, parent);
-      place = parent;
+      this.#swap(position, parent);
+      position = parent;
     }
   }
 
@@ -71,17 +71,17 @@ export class PriorityQueue<T extends Cancellable> {
     if (last === undefined || this.#heap.length === 0) return;
     this.#heap[0] = last;
     const number = this.#numberOf(last);
-    for (let place = 0; ;) {
-      const left = 2 * place + 1;
+    for (let position = 0; ;) {
+      const left = 2 * position + 1;
       const least = this.#at(left + 1) < this.#at(left) ? left + 1 : left;
       if (this.#at(least) >= number) return;
-      this.#swap(place, least);
-      place = least;
+      this.#swap(position, least);
+      position = least;
     }
   }
 
-  #at(place: number): number {
-    const item = this.#heap[place];
+  #at(position: number): number {
+    const item = this.#heap[position];
     return item === undefined ? Number.POSITIVE_INFINITY : this.#numberOf(item);
   }
 

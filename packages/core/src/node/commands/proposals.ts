@@ -107,12 +107,12 @@ export class Proposals {
   forwarded(responses: readonly ProposeResponse[], raft: Raft, now: number, appliedIndex: LogIndex): void {
     for (const response of responses) {
       const rejected: Proposal[] = [];
-      for (const [place, proposal] of this.#forwarding.take(response).entries()) {
+      for (const [position, proposal] of this.#forwarding.take(response).entries()) {
         if (proposal.state !== 'forwarded') continue;
-        const index = response.index + place;
-        if (place >= response.accepted) rejected.push(proposal);
+        const index = response.index + position;
+        if (position >= response.accepted) rejected.push(proposal);
         else if (index > appliedIndex) this.#logged.add(proposal, index, response.term);
-        else proposal.call.reject(lateAnswer(index, response.term, raft.termAt(index)));
+        else proposal.call.reject(lateResponseError(index, response.term, raft.termAt(index)));
       }
       if (rejected.length === 0) continue;
       if (response.from === raft.leaderId) this.#forwarding.rejected(raft, now);
@@ -203,7 +203,7 @@ export class Proposals {
 }
 
 /** Returns the error for a response that arrived after `index` was applied here, when the result is already gone. */
-function lateAnswer(index: LogIndex, term: Term, appliedTerm: Term | undefined): RaftError {
+function lateResponseError(index: LogIndex, term: Term, appliedTerm: Term | undefined): RaftError {
   // The term is undefined when the entry was compacted since.
   return appliedTerm === undefined || appliedTerm === term
     ? new UnknownOutcomeError("the leader's response arrived after the entry was applied on this node")

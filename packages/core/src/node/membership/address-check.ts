@@ -6,16 +6,16 @@ import type { MemberIdentity, Transport } from '../../transport.js';
 import type { Address, Configuration, GroupId, NodeId } from '../../types.js';
 
 /** How long to wait for a starting node to listen. The wait is also capped at half of the caller's timeout. */
-const PATIENCE_MS = 5000;
-const PAUSE_MS = 200;
-const NOT_ASKED = 'not probed yet';
+const MAX_WAIT_MS = 5000;
+const RETRY_DELAY_MS = 200;
+const NOT_PROBED = 'not probed yet';
 const UPGRADE = 'start it with the same version as the cluster';
 
 export interface AddressCheckHost {
   readonly transport: Transport;
   readonly groupId: GroupId;
   /** Schedules a step after a probe succeeds or fails. */
-  planTurn(): void;
+  scheduleStep(): void;
 }
 
 /**
@@ -50,10 +50,10 @@ export class AddressCheck {
     host: AddressCheckHost,
   ) {
     const added = Object.entries(addresses).filter(([id, address]) => configuration.addresses[id] !== address);
-    this.#missing = new Map(added.map(([id]) => [id, NOT_ASKED]));
+    this.#missing = new Map(added.map(([id]) => [id, NOT_PROBED]));
     this.#addresses = addresses;
     this.#configuration = configuration;
-    this.#deadline = now + Math.min(PATIENCE_MS, timeoutMs / 2);
+    this.#deadline = now + Math.min(MAX_WAIT_MS, timeoutMs / 2);
     this.#isPresent = isPresent;
     this.#host = host;
     if (host.transport.probe !== undefined) this.#probeAll();
@@ -66,12 +66,12 @@ export class AddressCheck {
   }
 
   /** Returns true once all members have responded, an error if the check failed, or undefined while it is pending. */
-  turn(now: number): true | RaftError | undefined {
+  step(now: number): true | RaftError | undefined {
     if (this.#missing.size === 0) return true;
     if (this.#rejection !== undefined) return this.#rejection;
     if (this.#inflight > 0) return undefined;
     if (now >= this.#deadline) return this.#unreachable();
-    if (this.retryAt === Number.POSITIVE_INFINITY) this.retryAt = Math.min(now + PAUSE_MS, this.#deadline);
+    if (this.retryAt === Number.POSITIVE_INFINITY) this.retryAt = Math.min(now + RETRY_DELAY_MS, this.#deadline);
     else if (now >= this.retryAt) this.#probeAll();
     return undefined;
   }
@@ -85,7 +85,7 @@ export class AddressCheck {
   }
 
   async #probe(id: NodeId, address: Address): Promise<void> {
-    const { groupId, transport, planTurn } = this.#host;
+    const { groupId, transport, scheduleStep } = this.#host;
     try {
       const identity = (await transport.probe?.(address, id))?.get(groupId);
       const reason = this.#foreignData(id, address, identity) ?? this.#otherStorage(id, address, identity);
@@ -103,7 +103,7 @@ export class AddressCheck {
       else this.#missing.set(id, reason);
     }
     this.#inflight--;
-    planTurn();
+    scheduleStep();
   }
 
   /**
@@ -129,10 +129,10 @@ export class AddressCheck {
   /** Rejects a node that has a member's ID but a different store ID, while the real member is still connected. */
   #otherStorage(id: NodeId, address: Address, identity: MemberIdentity | undefined): string | undefined {
     const [recorded = '', found = ''] = [this.#configuration.stores[id], identity?.storeId];
-    const place = this.#host.transport.reachedAt?.(id);
-    const isPresent = place !== undefined || this.#isPresent(id);
+    const endpoint = this.#host.transport.reachedAt?.(id);
+    const isPresent = endpoint !== undefined || this.#isPresent(id);
     if (recorded === '' || found === '' || recorded === found || !isPresent) return undefined;
-    const where = place ?? this.#configuration.addresses[id];
+    const where = endpoint ?? this.#configuration.addresses[id];
     return `${address} has a different storage id than the existing member at ${where}`;
   }
 
@@ -143,7 +143,7 @@ export class AddressCheck {
 
   #unreachable(): MembershipError {
     // Omit members whose first probe is still in flight, because one rejection fails the change immediately.
-    const known = [...this.#missing].filter(([, reason]) => reason !== NOT_ASKED);
+    const known = [...this.#missing].filter(([, reason]) => reason !== NOT_PROBED);
     const all = known.map(([id, reason]) => `node ${id} cannot be reached: ${reason}`);
     return new MembershipError('RAFT_MEMBER_UNREACHABLE', `${all.join('; ')}; nothing was changed`);
   }

@@ -32,11 +32,11 @@ export function validateAddresses(change: MembershipChange, configuration: Confi
   if (missing !== undefined) return `cannot add node ${missing}: a new member needs an address`;
   const after = Object.entries({ ...configuration.addresses, ...addresses }).filter(([id]) => !remove.includes(id));
   for (const [id, address] of Object.entries(addresses)) {
-    const place = normalized(address);
-    if (place === undefined) {
+    const endpoint = normalized(address);
+    if (endpoint === undefined) {
       return `invalid address ${JSON.stringify(address)} for node ${id}: must be a host:port or [ipv6]:port that other nodes can connect to`;
     }
-    const other = after.find(([each, where]) => each !== id && normalized(where) === place);
+    const other = after.find(([each, where]) => each !== id && normalized(where) === endpoint);
     if (other !== undefined)
       return `node ${id} needs a unique address: ${other[1]} is already used by node ${other[0]}`;
   }

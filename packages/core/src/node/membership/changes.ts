@@ -99,7 +99,7 @@ export class MembershipChanges {
   }
 
   /** Starts a requested change or advances the current one. Called once per step. */
-  turn(raft: Raft, now: number): void {
+  step(raft: Raft, now: number): void {
     const queue = this.#queue;
     this.#queue = [];
     for (const job of queue) {
@@ -112,7 +112,7 @@ export class MembershipChanges {
     this.deadline = Number.POSITIVE_INFINITY;
     if (!isIdle) this.#advance(job, raft, now);
     else if (raft.role === 'leader' && this.#options.readmitWiped) readmit(raft, now);
-    this.deadline = Math.min(this.deadline, this.#relocations.turn(raft, now, isIdle && raft.role === 'leader'));
+    this.deadline = Math.min(this.deadline, this.#relocations.step(raft, now, isIdle && raft.role === 'leader'));
     if (this.#job?.hasEnded === true) this.#job = undefined;
   }
 
@@ -163,7 +163,7 @@ export class MembershipChanges {
       const given = { now, timeoutMs, isPresent: (id: NodeId) => this.#isPresent(id, raft, now) };
       job.addressCheck = new AddressCheck(addresses, raft.configuration, given, this.#options);
     }
-    const outcome = job.addressCheck.turn(now);
+    const outcome = job.addressCheck.step(now);
     this.deadline = job.addressCheck.retryAt;
     if (outcome === true) return true;
     job.waitsFor = job.addressCheck.waitsFor;

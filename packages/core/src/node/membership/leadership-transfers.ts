@@ -17,7 +17,7 @@ export class LeadershipTransfers {
   readonly #calls: PendingCalls;
   readonly #notLeader: () => NotLeaderError;
   #queue: Transfer[] = [];
-  #present: Transfer | undefined;
+  #current: Transfer | undefined;
 
   constructor(calls: PendingCalls, notLeader: () => NotLeaderError) {
     this.#calls = calls;
@@ -28,7 +28,7 @@ export class LeadershipTransfers {
     const transfer = { target, hasEnded: false } as Transfer;
     transfer.call = this.#calls.add(caller, options, (why) => {
       transfer.hasEnded = true;
-      const outcome = { maybeDone: transfer === this.#present };
+      const outcome = { maybeDone: transfer === this.#current };
       const detail = outcome.maybeDone ? 'leadership may still be transferred' : 'the transfer had not started';
       return why === 'abort'
         ? new AbortedError(`the call was aborted; ${detail}`, outcome)
@@ -38,7 +38,7 @@ export class LeadershipTransfers {
   }
 
   /** Starts the queued transfers. Called once per step. */
-  turn(raft: Raft, now: number): void {
+  step(raft: Raft, now: number): void {
     const queue = this.#queue;
     this.#queue = [];
     for (const transfer of queue) if (!transfer.hasEnded) this.#start(transfer, raft, now);
@@ -47,7 +47,7 @@ export class LeadershipTransfers {
   #start(transfer: Transfer, raft: Raft, now: number): void {
     const rejection = raft.transferLeadership(transfer.target, now);
     if (rejection === undefined) {
-      this.#present = transfer;
+      this.#current = transfer;
       transfer.call.markStarted();
       return;
     }
@@ -58,8 +58,8 @@ export class LeadershipTransfers {
   }
 
   settle({ leaderId, reason }: TransferOutcome): void {
-    const transfer = this.#present;
-    this.#present = undefined;
+    const transfer = this.#current;
+    this.#current = undefined;
     if (transfer === undefined || transfer.hasEnded) return;
     transfer.hasEnded = true;
     const isDone = leaderId !== undefined && (transfer.target === undefined || transfer.target === leaderId);
@@ -67,7 +67,7 @@ export class LeadershipTransfers {
     // Unless another leader is known, the target may have won already, or may still receive a delayed TimeoutNow.
     const maybeDone = leaderId === undefined;
     const what = maybeDone
-      ? 'the leadership transfer was not confirmed'
+      ? 'could not confirm that leadership was transferred'
       : 'leadership was not transferred as requested';
     transfer.call.reject(new TransferError(`${what}: ${reason}`, { maybeDone }));
   }

@@ -33,7 +33,7 @@ export class Relocations {
    * Called once per step. `mayChange` is true if this node is the leader and no requested change is in progress.
    * Returns when it must next be called.
    */
-  turn(raft: Raft, now: number, mayChange: boolean): number {
+  step(raft: Raft, now: number, mayChange: boolean): number {
     const { settleMs } = this.#options;
     const found = mayChange ? this.#findElsewhere(raft) : nowhere;
     const elsewhere = found === nowhere ? '{}' : JSON.stringify(found);
@@ -64,9 +64,9 @@ export class Relocations {
 
   /** Probes the old addresses. A member that still responds there was only briefly unreachable and has not moved. */
   async #probeOldAddresses({ addresses, stores }: Configuration, ids: readonly NodeId[]): Promise<void> {
-    const { transport, groupId, planTurn } = this.#options;
+    const { transport, groupId, scheduleStep } = this.#options;
     const elsewhere = this.#elsewhere;
-    const answers = async (id: NodeId): Promise<boolean> => {
+    const respondsAtOldAddress = async (id: NodeId): Promise<boolean> => {
       try {
         const identities = await transport.probe?.(addresses[id] as Address, id);
         return identities !== undefined && (identities.get(groupId)?.storeId ?? stores[id]) === stores[id];
@@ -74,10 +74,10 @@ export class Relocations {
         return false;
       }
     };
-    const answered = await Promise.all(ids.map(answers));
+    const responded = await Promise.all(ids.map(respondsAtOldAddress));
     if (elsewhere !== this.#elsewhere) return;
-    this.#moved = ids.filter((_, place) => answered[place] === false);
-    planTurn();
+    this.#moved = ids.filter((_, position) => responded[position] === false);
+    scheduleStep();
   }
 
   #findElsewhere(raft: Raft): AddressBook {

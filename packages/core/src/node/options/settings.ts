@@ -27,7 +27,7 @@ const ranges: Readonly<Record<keyof NodeSettings, readonly [min: number, max: nu
  * {@link InvalidArgumentError} for invalid changes. Use it to validate a change for several nodes before applying it to
  * any.
  */
-export function checkSettings(present: NodeSettings, changes: Partial<NodeSettings>): void {
+export function checkSettings(current: NodeSettings, changes: Partial<NodeSettings>): void {
   const given = givenOf(changes);
   for (const [name, value] of Object.entries(given)) {
     if (!Object.hasOwn(ranges, name)) {
@@ -35,10 +35,10 @@ export function checkSettings(present: NodeSettings, changes: Partial<NodeSettin
       throw new InvalidArgumentError(`${name} cannot be changed at runtime; the runtime settings are ${names}`);
     }
     // Skip unchanged values, because a startup option may be outside the runtime range.
-    if (JSON.stringify(value) !== JSON.stringify(present[name as keyof NodeSettings])) checkRange(name, value);
+    if (JSON.stringify(value) !== JSON.stringify(current[name as keyof NodeSettings])) checkRange(name, value);
   }
   const [storage, transport] = [{}, {}] as [Options['storage'], Options['transport']];
-  resolveOptions({ id: 'any', storage, transport, ...present, ...given });
+  resolveOptions({ id: 'any', storage, transport, ...current, ...given });
 }
 
 function checkRange(name: string, value: unknown): void {
@@ -76,9 +76,9 @@ export function settingsOf({ maxEntryBytes, maxPending, raft, snapshots }: Resol
  * Updates the options object shared by the node's components in place. Throws like {@link resolveOptions}, in which
  * case nothing changes.
  */
-export function applySettings(present: ResolvedOptions, options: Options): void {
+export function applySettings(current: ResolvedOptions, options: Options): void {
   const { maxEntryBytes, maxPending, raft, snapshots } = resolveOptions(options);
-  Object.assign(present, { maxEntryBytes, maxPending });
-  Object.assign(present.raft, raft);
-  Object.assign(present.snapshots, snapshots);
+  Object.assign(current, { maxEntryBytes, maxPending });
+  Object.assign(current.raft, raft);
+  Object.assign(current.snapshots, snapshots);
 }

@@ -86,16 +86,16 @@ export class Reads<Query, Answer> {
   add(query: Query, level: ReadLevel, options: CallOptions, caller: PendingCall<Answer>): void {
     const read = new Read<Query, Answer>(query);
     read.call = this.#calls.add(caller, options, (why) => this.#expired(read, why));
-    if (level === 'local') this.#answer(read);
+    if (level === 'local') this.#runQuery(read);
     else if (level === 'linearizable' || level === 'lease') join(this.#nextRequest(level), read);
-    else if ('atLeast' in level) this.#answerAt(read, level.atLeast);
+    else if ('atLeast' in level) this.#runQueryAt(read, level.atLeast);
     else this.#addBounded(read, before(this.#host.moment(), level.boundedStalenessMs));
   }
 
   /** Serves a bounded-staleness read from any read index requested after `since`, requesting one only if necessary. */
   #addBounded(read: Read<Query, Answer>, since: Moment): void {
     const index = this.#freshness.indexSince(since);
-    if (index !== undefined) return this.#answerAt(read, index);
+    if (index !== undefined) return this.#runQueryAt(read, index);
     for (const request of this.#inflight.values()) {
       if (request.level === 'linearizable' && isAfter(request.requestedAt, since)) return join(request, read);
     }
@@ -145,7 +145,7 @@ export class Reads<Query, Answer> {
   #confirm({ level, reads, requestedAt }: ReadRequest<Query, Answer>, index: LogIndex): void {
     // Ignore lease confirmations: they depend on other nodes' clocks, which bounded-staleness reads must not.
     if (level === 'linearizable') this.#freshness.confirmed({ requestedAt, index });
-    for (const read of reads) this.#answerAt(read, index);
+    for (const read of reads) this.#runQueryAt(read, index);
   }
 
   #rejected(request: ReadRequest<Query, Answer>, raft: Raft, now: number): void {
@@ -161,9 +161,9 @@ export class Reads<Query, Answer> {
     for (const read of request.reads) join(next, read);
   }
 
-  #answerAt(read: Read<Query, Answer>, index: LogIndex): void {
+  #runQueryAt(read: Read<Query, Answer>, index: LogIndex): void {
     read.request = undefined;
-    if (index <= this.#host.appliedIndex()) return this.#answer(read);
+    if (index <= this.#host.appliedIndex()) return this.#runQuery(read);
     read.index = index;
     this.#confirmed.add(read);
   }
@@ -172,15 +172,15 @@ export class Reads<Query, Answer> {
     this.#freshness.applied(appliedIndex);
     for (let read = this.#confirmed.take(appliedIndex); read !== undefined; read = this.#confirmed.take(appliedIndex)) {
       read.index = 0;
-      this.#answer(read);
+      this.#runQuery(read);
     }
   }
 
-  #answer({ query, call }: Read<Query, Answer>): void {
+  #runQuery({ query, call }: Read<Query, Answer>): void {
     try {
-      const answer = this.#host.query(query);
-      if (!(answer instanceof Promise)) return call.resolve(answer);
-      answer.then(
+      const runQuery = this.#host.query(query);
+      if (!(runQuery instanceof Promise)) return call.resolve(runQuery);
+      runQuery.then(
         (value) => call.resolve(value),
         (error: unknown) => call.reject(error),
       );

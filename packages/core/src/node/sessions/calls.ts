@@ -61,8 +61,8 @@ export class SessionCalls<Command, Result> {
       try {
         return await this.register({ timeoutMs: Math.min(leftMs, this.#attemptMs), signal });
       } catch (error) {
-        const mayPass = error instanceof UnknownOutcomeError || error instanceof TimeoutError;
-        if (!mayPass || clock.now() >= deadline || signal?.aborted === true) throw error;
+        const isRetryable = error instanceof UnknownOutcomeError || error instanceof TimeoutError;
+        if (!isRetryable || clock.now() >= deadline || signal?.aborted === true) throw error;
       }
     }
   }

@@ -95,7 +95,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
       } catch (error) {
         isUnknown ||= error instanceof UnknownOutcomeError;
         const mayRetry = this.#host.clock.now() < deadline && signal?.aborted !== true;
-        if (!mayRetry || !mayPass(error, isUnknown)) throw isUnknown ? unknownOutcome(error) : error;
+        if (!mayRetry || !isRetryable(error, isUnknown)) throw isUnknown ? unknownOutcome(error) : error;
         if (error instanceof OverloadedError) await this.#pause(deadline, signal);
       }
     }
@@ -171,7 +171,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
 }
 
 /** Whether another attempt may succeed. */
-function mayPass(error: unknown, isUnknown: boolean): boolean {
+function isRetryable(error: unknown, isUnknown: boolean): boolean {
   if (error instanceof UnknownOutcomeError || error instanceof ProposalDroppedError) return true;
   // Report overload only if the command was definitely not applied. Otherwise, retry to learn its outcome.
   if (error instanceof OverloadedError) return isUnknown;

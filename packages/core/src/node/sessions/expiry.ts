@@ -4,7 +4,7 @@ import type { LogIndex, Term } from '../../types.js';
 import { encodeSessionEntry } from './entries.js';
 import type { SessionTable } from './table.js';
 
-const none: readonly Unused[] = [];
+const none: readonly IdleSession[] = [];
 
 /** Samples per timeout period. A session outlives its timeout by at most one sampling interval. */
 const SAMPLES = 8;
@@ -17,7 +17,7 @@ interface Leadership {
   readonly term: Term;
 }
 
-export interface Unused {
+export interface IdleSession {
   readonly id: LogIndex;
   readonly lastUsedIndex: LogIndex;
 }
@@ -60,7 +60,7 @@ export class SessionExpiry {
     }
   }
 
-  due({ role, term }: Leadership, now: number, appliedIndex: LogIndex): readonly Unused[] {
+  due({ role, term }: Leadership, now: number, appliedIndex: LogIndex): readonly IdleSession[] {
     const isWatching = role === 'leader' && this.#table.size > 0;
     if (!isWatching || term !== this.#term) {
       this.#term = term;
@@ -83,12 +83,12 @@ export class SessionExpiry {
   }
 
   /** Records that an expire entry is in the leader's log, so that `due` does not return the session again. */
-  proposed({ id, lastUsedIndex }: Unused): void {
+  proposed({ id, lastUsedIndex }: IdleSession): void {
     this.#proposed.set(id, lastUsedIndex);
   }
 
-  #unusedSince(index: LogIndex, now: number): Unused[] {
-    const unused: Unused[] = [];
+  #unusedSince(index: LogIndex, now: number): IdleSession[] {
+    const unused: IdleSession[] = [];
     const inflight = new Map<LogIndex, LogIndex>();
     let results = 0;
     for (const [lastUsedIndex, { id, done }] of this.#table.sessions()) {

@@ -37,7 +37,7 @@ export class IndexedList<T> {
 
   get(index: LogIndex): T | undefined {
     const segment = this.#segments[lastUpTo(this.#starts, index)];
-    return segment?.items[placeOf(segment.indexes, index)];
+    return segment?.items[positionOf(segment.indexes, index)];
   }
 
   /** Throws unless `index` is greater than every index in the list. */
@@ -77,9 +77,9 @@ export class IndexedList<T> {
   delete(index: LogIndex): T | undefined {
     const number = lastUpTo(this.#starts, index);
     const segment = this.#segments[number];
-    const place = segment === undefined ? -1 : placeOf(segment.indexes, index);
-    if (segment === undefined || place < 0) return undefined;
-    const item = segment.items[place];
+    const position = segment === undefined ? -1 : positionOf(segment.indexes, index);
+    if (segment === undefined || position < 0) return undefined;
+    const item = segment.items[position];
     this.#size--;
     if (segment.items.length === 1) {
       this.#segments.splice(number, 1);
@@ -87,8 +87,8 @@ export class IndexedList<T> {
       return item;
     }
     const { indexes, items } = this.#writable(number, segment);
-    remove(indexes, place);
-    remove(items, place);
+    remove(indexes, position);
+    remove(items, position);
     return item;
   }
 
@@ -112,9 +112,9 @@ export class IndexedList<T> {
 }
 
 /** Returns the position of `index`, or −1 if it is missing. */
-function placeOf(indexes: readonly LogIndex[], index: LogIndex): number {
-  const place = lastUpTo(indexes, index);
-  return indexes[place] === index ? place : -1;
+function positionOf(indexes: readonly LogIndex[], index: LogIndex): number {
+  const position = lastUpTo(indexes, index);
+  return indexes[position] === index ? position : -1;
 }
 
 /** Returns the position of the last number that is at most `limit` in a sorted array, or −1 if there is none. */
@@ -132,14 +132,14 @@ function lastUpTo(numbers: readonly number[], limit: number): number {
 }
 
 /** Like `splice`, but does not allocate an array of removed items. Most items are removed from the front. */
-function remove(list: unknown[], place: number): void {
-  if (place === 0) return void list.shift();
-  for (let next = place + 1; next < list.length; next++) list[next - 1] = list[next];
+function remove(list: unknown[], position: number): void {
+  if (position === 0) return void list.shift();
+  for (let next = position + 1; next < list.length; next++) list[next - 1] = list[next];
   list.pop();
 }
 
 function* pairsOf<T>(segments: readonly Segment<T>[]): Generator<readonly [LogIndex, T]> {
   for (const { indexes, items } of segments) {
-    for (const [place, index] of indexes.entries()) yield [index, items[place] as T];
+    for (const [position, index] of indexes.entries()) yield [index, items[position] as T];
   }
 }

@@ -8,7 +8,7 @@ export const MAX_RESULT_BYTES: number = 32 * 1024 * 1024;
 const OVERHEAD_BYTES = 64;
 
 /** Caches the results of applied commands by log index. The oldest are evicted when the limit is exceeded. */
-export class KeptResults {
+export class ResultCache {
   readonly #results = new IndexedList<Uint8Array>();
   #bytes = 0;
   readonly maxBytes: number;

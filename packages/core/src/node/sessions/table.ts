@@ -5,7 +5,7 @@ import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import { decodeSessionCommand, decodeSessionEntry } from './entries.js';
 import type { SessionCommand, SessionEntry } from './entries.js';
-import { KeptResults, MAX_RESULT_BYTES } from './results.js';
+import { ResultCache, MAX_RESULT_BYTES } from './results.js';
 import { IndexedList } from './indexed-list.js';
 
 /**
@@ -90,16 +90,16 @@ export class SessionTable {
   #sessions = new Map<LogIndex, SessionState>();
   /** Keyed by `lastUsedIndex`, which is unique because an entry uses at most one session. */
   #byUse = new IndexedList<SessionState>();
-  #results: KeptResults;
+  #results: ResultCache;
   /** Number of steps that have begun and not finished. */
   #open = 0;
 
   /** Only tests override the limit. A replica with a different limit would diverge. */
   constructor(maxResultBytes: number = MAX_RESULT_BYTES) {
-    this.#results = new KeptResults(maxResultBytes);
+    this.#results = new ResultCache(maxResultBytes);
   }
 
-  get results(): KeptResults {
+  get results(): ResultCache {
     return this.#results;
   }
 

@@ -13,7 +13,7 @@ export class FrameCheck {
   #number = 0;
   #blockBytes = 0;
   #checksum = 0;
-  #isDamaged = false;
+  #isCorrupt = false;
   /** The snapshot's format version, if it is unsupported and the snapshot therefore cannot be verified. */
   foreignVersion: number | undefined;
   /** The last bytes received after the session table. They are the final checksum if the stream ends here. */
@@ -21,7 +21,7 @@ export class FrameCheck {
 
   add(chunk: Uint8Array): void {
     let at = 0;
-    while (at < chunk.length && this.#part !== 'machine' && !this.#isDamaged) {
+    while (at < chunk.length && this.#part !== 'machine' && !this.#isCorrupt) {
       const bytes = chunk.subarray(at, at + this.#left);
       at += bytes.length;
       this.#take(bytes);
@@ -33,7 +33,7 @@ export class FrameCheck {
 
   /** Whether the bytes received so far form a complete, valid snapshot. */
   get isWhole(): boolean {
-    return !this.#isDamaged && this.#last.length === CHECKSUM_BYTES && readUint32(this.#last, 0) === this.#checksum;
+    return !this.#isCorrupt && this.#last.length === CHECKSUM_BYTES && readUint32(this.#last, 0) === this.#checksum;
   }
 
   #take(bytes: Uint8Array): void {
@@ -48,7 +48,7 @@ export class FrameCheck {
       case 'version':
         if (this.#number !== VERSION) {
           this.foreignVersion = this.#number;
-          this.#isDamaged = true;
+          this.#isCorrupt = true;
         }
         return this.#begin('length', 4);
       case 'length':
@@ -57,7 +57,7 @@ export class FrameCheck {
       case 'block':
         return this.#begin('checksum', CHECKSUM_BYTES);
       case 'checksum':
-        if (this.#number !== this.#checksum) this.#isDamaged = true;
+        if (this.#number !== this.#checksum) this.#isCorrupt = true;
         return this.#blockBytes === 0 ? this.#begin('machine', Number.POSITIVE_INFINITY) : this.#begin('length', 4);
       case 'machine':
     }

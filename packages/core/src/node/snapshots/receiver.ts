@@ -19,7 +19,7 @@ export interface ReceiverHost {
   /** Acquires the snapshot write lock and resolves with a function that releases it. */
   reserve(): Promise<() => void>;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
-  answer(chunk: InstallSnapshot, answer: Pick<InstallSnapshotResponse, 'offset' | 'outcome' | 'index'>): void;
+  respond(chunk: InstallSnapshot, response: Pick<InstallSnapshotResponse, 'offset' | 'outcome' | 'index'>): void;
   /**
    * Restores the state machine from the persisted snapshot and resets the log if it conflicts. Never rejects. Resolves
    * with false if the snapshot cannot be read back and must be sent again.
@@ -67,9 +67,9 @@ export class SnapshotReceiver {
     for (const chunk of chunks) {
       if (this.#isStopped) return;
       const complete = this.#complete;
-      if (isSameStream(chunk, complete?.chunk)) this.#answerComplete(chunk);
+      if (isSameStream(chunk, complete?.chunk)) this.#respondComplete(chunk);
       // Do not accept another snapshot until the completed one is installed.
-      else if (complete?.isInstalled === false) this.#answer(chunk, 0);
+      else if (complete?.isInstalled === false) this.#respond(chunk, 0);
       else if (this.#waiting.length < MAX_WAITING) this.#waiting.push(chunk);
     }
     // Start draining only if chunks are queued. Otherwise `#drain` would finish before the assignment and leave a
@@ -82,8 +82,8 @@ export class SnapshotReceiver {
    * kept, so that a temporarily unreachable leader can resume it.
    */
   termIs(term: Term): void {
-    const present = this.#incoming ?? this.#waiting[0];
-    if (present === undefined || present.term === term) return;
+    const current = this.#incoming ?? this.#waiting[0];
+    if (current === undefined || current.term === term) return;
     this.#waiting = [];
     this.#abandon();
   }
@@ -125,7 +125,7 @@ export class SnapshotReceiver {
       this.#host.logger('warn', `not enough disk space for the snapshot from ${chunk.from}: ${error.message}`, {
         error,
       });
-      this.#answer(chunk, 0, 'refused');
+      this.#respond(chunk, 0, 'refused');
     }
   }
 
@@ -134,21 +134,21 @@ export class SnapshotReceiver {
     this.#idleTimer?.cancel();
     if (crc32(chunk.data) !== chunk.checksum) {
       logger('warn', `the snapshot chunk from ${chunk.from} at offset ${chunk.offset} is corrupt; requesting it again`);
-      return this.#answer(chunk, isSameStream(chunk, this.#incoming) ? (this.#incoming?.written ?? 0) : 0);
+      return this.#respond(chunk, isSameStream(chunk, this.#incoming) ? (this.#incoming?.written ?? 0) : 0);
     }
     if (!isSameStream(chunk, this.#incoming)) {
       await this.#abort();
-      if (chunk.snapshot.index < neededIndex()) return this.#answer(chunk, 0, 'refused', neededIndex());
+      if (chunk.snapshot.index < neededIndex()) return this.#respond(chunk, 0, 'refused', neededIndex());
       if (chunk.offset === 0) await this.#begin(chunk, epoch);
     }
     const incoming = this.#incoming;
-    if (incoming?.written !== chunk.offset) return this.#answer(chunk, incoming?.written ?? 0);
+    if (incoming?.written !== chunk.offset) return this.#respond(chunk, incoming?.written ?? 0);
     await incoming.writer.write(chunk.data);
     incoming.check.add(chunk.data);
     incoming.written += chunk.data.length;
     if (epoch !== this.#epoch) return;
     if (chunk.done) await this.#finish(chunk, incoming);
-    else this.#answer(chunk, incoming.written);
+    else this.#respond(chunk, incoming.written);
   }
 
   async #begin(chunk: InstallSnapshot, epoch: number): Promise<void> {
@@ -167,7 +167,7 @@ export class SnapshotReceiver {
 
   /** A complete snapshot covers only committed entries, so it is installed even if its sender is no longer leader. */
   async #finish(chunk: InstallSnapshot, incoming: Incoming): Promise<void> {
-    if (!incoming.check.isWhole) return this.#rejectDamaged(chunk, incoming.check.foreignVersion);
+    if (!incoming.check.isWhole) return this.#rejectCorrupt(chunk, incoming.check.foreignVersion);
     await incoming.writer.commit();
     this.#incoming = undefined;
     const complete = { chunk, size: incoming.written, isInstalled: false };
@@ -177,28 +177,28 @@ export class SnapshotReceiver {
     } finally {
       incoming.release();
     }
-    if (complete.isInstalled) return this.#answerComplete(chunk);
+    if (complete.isInstalled) return this.#respondComplete(chunk);
     this.#complete = undefined;
-    this.#answer(chunk, 0, 'refused');
+    this.#respond(chunk, 0, 'refused');
   }
 
   /**
    * Rejects a snapshot that failed verification. Every chunk passed its own checksum, so the leader's copy is either
    * corrupt and must be retaken, or in an unsupported format.
    */
-  async #rejectDamaged(chunk: InstallSnapshot, foreignVersion: number | undefined): Promise<void> {
+  async #rejectCorrupt(chunk: InstallSnapshot, foreignVersion: number | undefined): Promise<void> {
     await this.#abort();
     const reason =
       foreignVersion === undefined
         ? 'is corrupt: checksum mismatch'
         : `has unsupported format ${foreignVersion} (expected ${VERSION}); use the version that wrote it`;
     this.#host.logger('error', `the snapshot from ${chunk.from} ${reason}`, { index: chunk.snapshot.index });
-    this.#answer(chunk, 0, foreignVersion === undefined ? 'damaged' : 'refused');
+    this.#respond(chunk, 0, foreignVersion === undefined ? 'damaged' : 'refused');
   }
 
-  #answerComplete(chunk: InstallSnapshot): void {
+  #respondComplete(chunk: InstallSnapshot): void {
     const { size, isInstalled } = this.#complete as { size: number; isInstalled: boolean };
-    this.#answer(chunk, size, isInstalled ? 'installed' : 'continue');
+    this.#respond(chunk, size, isInstalled ? 'installed' : 'continue');
   }
 
   async #abort(): Promise<void> {
@@ -221,13 +221,13 @@ export class SnapshotReceiver {
     this.#idleTimer = clock.setTimer(clock.now() + this.#idleMs, () => this.#abandon());
   }
 
-  #answer(
+  #respond(
     chunk: InstallSnapshot,
     offset: number,
     outcome: InstallSnapshotResponse['outcome'] = 'continue',
     index: LogIndex = chunk.snapshot.index,
   ): void {
-    if (!this.#isStopped) this.#host.answer(chunk, { offset, outcome, index });
+    if (!this.#isStopped) this.#host.respond(chunk, { offset, outcome, index });
   }
 }
 

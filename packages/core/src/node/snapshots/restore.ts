@@ -18,7 +18,7 @@ export interface Restorable {
 }
 
 /** Whether an error indicates a corrupt snapshot, which can be replaced. Other storage errors are fatal. */
-export function isDamaged(error: unknown): error is StorageError {
+export function isCorrupt(error: unknown): error is StorageError {
   return error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT';
 }
 

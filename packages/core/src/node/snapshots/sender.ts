@@ -7,7 +7,7 @@ import type { SnapshotReader } from '../../storage.js';
 import type { NodeId, SnapshotMeta, Term } from '../../types.js';
 import { crc32 } from './crc32.js';
 import { RateLimit } from './rate-limit.js';
-import { isDamaged } from './restore.js';
+import { isCorrupt } from './restore.js';
 import { SnapshotStream } from './stream.js';
 import type { StreamEnd } from './stream.js';
 
@@ -30,7 +30,7 @@ export interface SenderHost {
   readonly logger: Logger;
   openSnapshot(): Promise<SnapshotReader | undefined>;
   /** Takes a snapshot of the applied state. Reuses the current snapshot if it is up to date and `corrupt` is false. */
-  takeSnapshot(damaged: boolean): Promise<unknown>;
+  takeSnapshot(corrupt: boolean): Promise<unknown>;
   /** Returns false if the Raft core no longer wants the stream. */
   send(peer: NodeId, term: Term, chunk: SnapshotChunk): boolean;
   /** Reports that the follower did not install the snapshot. The Raft core requests another stream later. */
@@ -75,25 +75,25 @@ export class SnapshotSender {
 
   /** Queues a transfer to the follower. If one already exists for this term, only records the repeated request. */
   start(peer: NodeId, term: Term): void {
-    const present = this.#jobs.get(peer);
-    if (present?.term === term) {
-      present.isRequestedAgain = true;
+    const current = this.#jobs.get(peer);
+    if (current?.term === term) {
+      current.isRequestedAgain = true;
       return;
     }
-    if (present !== undefined) this.#cancel(present);
+    if (current !== undefined) this.#cancel(current);
     const none = { streamId: 0, meta: undefined, stream: undefined };
     this.#jobs.set(peer, { peer, term, ...none, isCancelled: false, isRequestedAgain: false });
     this.#next();
   }
 
-  answered(answer: InstallSnapshotResponse): void {
-    const job = this.#jobs.get(answer.from);
-    if (job?.meta === undefined || job.term !== answer.term || job.streamId !== answer.streamId) return;
-    job.stream?.answered(answer);
+  handleResponse(response: InstallSnapshotResponse): void {
+    const job = this.#jobs.get(response.from);
+    if (job?.meta === undefined || job.term !== response.term || job.streamId !== response.streamId) return;
+    job.stream?.handleResponse(response);
     this.#next();
     // A follower that refuses with a higher index has compacted its log up to that index and needs a newer snapshot.
     // Clear `meta` to ignore the identical responses to chunks that are still in flight.
-    if (answer.outcome !== 'refused' || answer.index <= job.meta.index) return;
+    if (response.outcome !== 'refused' || response.index <= job.meta.index) return;
     job.meta = undefined;
     void this.#take(false);
   }
@@ -135,7 +135,7 @@ export class SnapshotSender {
   async #serve(job: Job): Promise<void> {
     const { logger } = this.#host;
     try {
-      const end = await this.#sendUndamaged(job);
+      const end = await this.#sendIntact(job);
       if (job.isCancelled) return;
       logger('info', `the snapshot transfer to ${job.peer} ended: ${end}`, { index: job.meta?.index });
       if (end === 'refused' || end === 'damaged') this.#host.failed(job.peer, 'refused');
@@ -160,16 +160,16 @@ export class SnapshotSender {
    * Sends the snapshot, retaking it from local state if it is corrupt. If that fails, transfers leadership so that a
    * node with a valid snapshot can send it.
    */
-  async #sendUndamaged(job: Job): Promise<End> {
+  async #sendIntact(job: Job): Promise<End> {
     const { logger } = this.#host;
     for (let replaced = 0; ; replaced++) {
       const end = await this.#send(job).catch((error: unknown) => {
-        if (isDamaged(error)) return error;
+        if (isCorrupt(error)) return error;
         throw error;
       });
-      if (end !== 'damaged' && !isDamaged(end)) return end;
+      if (end !== 'damaged' && !isCorrupt(end)) return end;
       if (job.isCancelled) return 'cancelled';
-      const why = isDamaged(end) ? end.message : `${job.peer} reported that it is corrupt`;
+      const why = isCorrupt(end) ? end.message : `${job.peer} reported that it is corrupt`;
       logger('error', `cannot send the snapshot to ${job.peer}: ${why}; taking a new one`);
       if (replaced < MAX_REPLACEMENTS && (await this.#replace())) continue;
       if (job.isCancelled) return 'cancelled';
@@ -236,8 +236,8 @@ export class SnapshotSender {
   }
 
   /** Resolves with false on failure. `SnapshotTaker` has already logged the cause. */
-  async #take(damaged: boolean): Promise<boolean> {
-    return this.#host.takeSnapshot(damaged).then(
+  async #take(corrupt: boolean): Promise<boolean> {
+    return this.#host.takeSnapshot(corrupt).then(
       () => true,
       () => false,
     );

@@ -16,7 +16,7 @@ import { Digests } from './digests.js';
 import { frameSnapshot } from './framing.js';
 import { Mutex } from './mutex.js';
 import { SnapshotReceiver } from './receiver.js';
-import { isDamaged, restoreSnapshot } from './restore.js';
+import { isCorrupt, restoreSnapshot } from './restore.js';
 import type { Restorable } from './restore.js';
 import { SnapshotSender } from './sender.js';
 import type { SenderOptions } from './sender.js';
@@ -77,7 +77,7 @@ export class Snapshots {
         reserve: () => this.#writing.lock(),
         betweenBatches: (task) => host.applier.betweenBatches(task),
         appliedIndex: () => (this.#restoring === undefined ? host.applier.appliedIndex : 0),
-        shareUntilTurn: (from) => this.#shareUntilTurn(from),
+        staggerFraction: (from) => this.#staggerFraction(from),
         begin: () => this.#begin(),
         createSnapshot: (meta) => storage.createSnapshot(meta),
         taken: (meta) => this.#taken(meta),
@@ -92,7 +92,7 @@ export class Snapshots {
         logger,
         broken,
         openSnapshot: () => storage.openSnapshot(),
-        takeSnapshot: (damaged) => this.#take(damaged),
+        takeSnapshot: (corrupt) => this.#take(corrupt),
         send: (peer, term, chunk) => {
           const message = this.#isStopped ? undefined : raft.snapshotChunk(peer, term, chunk);
           if (message !== undefined) host.send(message);
@@ -115,8 +115,8 @@ export class Snapshots {
           return this.#writing.lock();
         },
         createSnapshot: (meta) => storage.createSnapshot(meta),
-        answer: ({ from, term, streamId }, answer) =>
-          host.enqueue((now) => raft.chunkReceived({ to: from, term, streamId, ...answer }, now)),
+        respond: ({ from, term, streamId }, response) =>
+          host.enqueue((now) => raft.chunkReceived({ to: from, term, streamId, ...response }, now)),
         install: (meta) => this.#install(meta),
       },
       options.idleMs,
@@ -143,7 +143,7 @@ export class Snapshots {
     this.#sender.retain(raft.role === 'leader' ? raft.term : undefined, raft.progress);
     this.#receiver.termIs(raft.term);
     for (const { peer, term } of snapshotsToSend) this.#sender.start(peer, term);
-    for (const ack of snapshotAcks) this.#sender.answered(ack);
+    for (const ack of snapshotAcks) this.#sender.handleResponse(ack);
     if (chunks.length > 0) this.#receiver.receive(chunks);
     if (compactTo !== undefined) this.#compact(compactTo);
   }
@@ -206,17 +206,17 @@ export class Snapshots {
    * Staggers snapshots so that voters take them at evenly spaced indexes. Commit latency is unaffected as long as a
    * majority is not writing a snapshot. Learners are scheduled halfway between two voters.
    */
-  #shareUntilTurn(from: 'common' | 'leader'): number {
+  #staggerFraction(from: 'common' | 'leader'): number {
     const { id, raft } = this.#host;
     const { voters } = raft.configuration;
-    const place = voters.includes(id) ? voters.indexOf(id) : 0.5;
+    const position = voters.includes(id) ? voters.indexOf(id) : 0.5;
     const origin = from === 'leader' ? Math.max(0, voters.indexOf(raft.leaderId ?? id)) : 0;
-    const turns = Math.max(1, voters.length);
-    return (turns - ((place - origin + turns) % turns)) / turns;
+    const count = Math.max(1, voters.length);
+    return (count - ((position - origin + count) % count)) / count;
   }
 
-  #take(damaged: boolean): Promise<unknown> {
-    if (damaged) this.#taker.damaged();
+  #take(corrupt: boolean): Promise<unknown> {
+    if (corrupt) this.#taker.markCorrupt();
     return new Promise((resolve, reject) => this.#taker.request({ resolve, reject }));
   }
 
@@ -269,7 +269,7 @@ export class Snapshots {
    */
   #installFailed(meta: SnapshotMeta, error: unknown): void {
     const { logger, failed, enqueue, raft } = this.#host;
-    if (!isDamaged(error)) return failed('restoring the snapshot failed', error);
+    if (!isCorrupt(error)) return failed('restoring the snapshot failed', error);
     logger('error', `cannot read back the leader's snapshot: ${error.message}; requesting it again`, { error });
     this.#latest = meta;
     enqueue((now) => raft.snapshotDamaged(now));

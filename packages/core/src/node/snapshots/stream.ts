@@ -8,7 +8,7 @@ import type { RateLimit } from './rate-limit.js';
 /** Maximum chunks in flight. */
 const WINDOW = 4;
 /** Maximum consecutive retransmissions without progress before the stream ends. */
-const MAX_REPEATS = 10;
+const MAX_RETRANSMITS = 10;
 
 export interface StreamOptions {
   readonly clock: Clock;
@@ -28,7 +28,7 @@ export interface StreamChunk {
 
 export type StreamEnd = 'installed' | 'refused' | 'damaged' | 'silent' | 'cancelled';
 
-export type StreamAnswer = Pick<InstallSnapshotResponse, 'offset' | 'outcome'>;
+export type StreamResponse = Pick<InstallSnapshotResponse, 'offset' | 'outcome'>;
 
 /**
  * Sends one snapshot to one follower using a sliding window. Each response carries the next offset that the follower
@@ -41,21 +41,21 @@ export class SnapshotStream {
   /** Offset of the next byte that the follower expects. */
   acked = 0;
   /** Whether reading must restart at `acked`. */
-  #mustGoBack = false;
+  #mustRewind = false;
   /**
    * The offset of the last rewind. Responses to chunks that were in flight at the time carry the same offset and do not
    * indicate a new loss.
    */
-  #wentBackTo = -1;
+  #rewoundTo = -1;
   /**
    * Chunks retransmitted after a timeout, which may only have been delayed. This many duplicate acknowledgments are
    * ignored instead of being treated as loss.
    */
   #sentTwice = 0;
-  #repeats = 0;
+  #retransmits = 0;
   /** The highest offset that the follower has ever acknowledged. */
   #furthest = 0;
-  #answeredAt = 0;
+  #respondedAt = 0;
   #advancedAt = 0;
   /** Milliseconds between the last two advances. The timeout is at least twice this, to accommodate slow links. */
   #stepMs = 0;
@@ -77,26 +77,26 @@ export class SnapshotStream {
    */
   async run(): Promise<StreamEnd> {
     while (this.#end === undefined) {
-      this.#mustGoBack = false;
+      this.#mustRewind = false;
       await this.#sendFrom(this.acked);
-      while (this.#end === undefined && !this.#mustGoBack) await this.#pause(Number.POSITIVE_INFINITY);
+      while (this.#end === undefined && !this.#mustRewind) await this.#pause(Number.POSITIVE_INFINITY);
     }
     return this.#end;
   }
 
-  answered({ offset, outcome }: StreamAnswer): void {
+  handleResponse({ offset, outcome }: StreamResponse): void {
     const { clock, reader } = this.#options;
     if (offset > reader.size) return;
-    this.#answeredAt = clock.now();
+    this.#respondedAt = clock.now();
     if (outcome !== 'continue') this.#finish(outcome);
     else if (offset > this.acked) this.#advance(offset);
-    else if (offset < this.acked) this.#goBack(offset);
-    else if (this.sent > offset && this.#wentBackTo !== offset) {
+    else if (offset < this.acked) this.#rewind(offset);
+    else if (this.sent > offset && this.#rewoundTo !== offset) {
       if (this.#sentTwice > 0) this.#sentTwice--;
-      else this.#goBack(offset);
+      else this.#rewind(offset);
     }
     // The follower keeps acknowledging the full size while it installs the snapshot, which has no time limit.
-    else if (offset === reader.size) this.#repeats = 0;
+    else if (offset === reader.size) this.#retransmits = 0;
     this.#wake();
   }
 
@@ -111,18 +111,18 @@ export class SnapshotStream {
     this.#advancedAt = now;
     // Count only a new highest offset as progress, so that the stream ends if the follower keeps restarting and losing
     // its partial snapshot.
-    if (offset > this.#furthest) this.#repeats = 0;
+    if (offset > this.#furthest) this.#retransmits = 0;
     this.#furthest = Math.max(this.#furthest, offset);
     this.acked = offset;
     // Skip ahead, because the follower already has these bytes from an earlier attempt.
-    if (offset > this.sent) this.#mustGoBack = true;
+    if (offset > this.sent) this.#mustRewind = true;
   }
 
-  #goBack(offset: number): void {
+  #rewind(offset: number): void {
     this.acked = offset;
-    this.#mustGoBack = true;
-    this.#wentBackTo = offset;
-    if (++this.#repeats > MAX_REPEATS) this.#finish('silent');
+    this.#mustRewind = true;
+    this.#rewoundTo = offset;
+    if (++this.#retransmits > MAX_RETRANSMITS) this.#finish('silent');
   }
 
   #finish(end: StreamEnd): void {
@@ -134,10 +134,10 @@ export class SnapshotStream {
     // If the follower has every byte, resend the last one to poll whether it has installed the snapshot.
     this.sent = Math.min(offset, reader.size - 1);
     for await (const data of resized(reader.chunks(this.sent), chunkBytes)) {
-      if (!(await this.#hasRoom())) return;
+      if (!(await this.#waitForWindow())) return;
       const start = this.sent;
       this.sent += data.length;
-      if (start <= this.acked) this.#answeredAt = clock.now();
+      if (start <= this.acked) this.#respondedAt = clock.now();
       this.#advancedAt ||= clock.now();
       rateLimit.spend(data.length, clock.now());
       send({ offset: start, data, done: this.sent === reader.size });
@@ -149,9 +149,9 @@ export class SnapshotStream {
   /**
    * Waits until the window and the rate limit allow another chunk. Resolves with false if the stream ends or rewinds.
    */
-  async #hasRoom(): Promise<boolean> {
+  async #waitForWindow(): Promise<boolean> {
     const { clock, chunkBytes, rateLimit } = this.#options;
-    while (this.#end === undefined && !this.#mustGoBack) {
+    while (this.#end === undefined && !this.#mustRewind) {
       const windowIsOpen = this.sent - this.acked < WINDOW * chunkBytes;
       if (windowIsOpen && rateLimit.freeAt <= clock.now()) return true;
       await this.#pause(windowIsOpen ? rateLimit.freeAt : Number.POSITIVE_INFINITY);
@@ -172,16 +172,16 @@ export class SnapshotStream {
       const timer = at === Number.POSITIVE_INFINITY ? undefined : clock.setTimer(at, wake);
       this.#wake = wake;
     });
-    if (this.#end !== undefined || this.#mustGoBack || clock.now() < this.#overdueAt) return;
-    this.#answeredAt = clock.now();
+    if (this.#end !== undefined || this.#mustRewind || clock.now() < this.#overdueAt) return;
+    this.#respondedAt = clock.now();
     this.#sentTwice += Math.ceil((this.sent - this.acked) / this.#options.chunkBytes);
-    this.#goBack(this.acked);
+    this.#rewind(this.acked);
   }
 
   /** Deadline for the next response, or Infinity if none is expected. */
   get #overdueAt(): number {
     const { reader, silenceMs } = this.#options;
     const waits = this.sent > this.acked || this.sent === reader.size;
-    return waits ? this.#answeredAt + Math.max(silenceMs, 2 * this.#stepMs) : Number.POSITIVE_INFINITY;
+    return waits ? this.#respondedAt + Math.max(silenceMs, 2 * this.#stepMs) : Number.POSITIVE_INFINITY;
   }
 }

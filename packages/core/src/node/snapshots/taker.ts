@@ -40,7 +40,7 @@ export interface TakerHost {
    * stagger their snapshots. `from` is the starting point: `common` for the start of the log or a requested snapshot,
    * which all members may have at the same index, or `leader` for a snapshot received from the leader.
    */
-  shareUntilTurn(from: 'common' | 'leader'): number;
+  staggerFraction(from: 'common' | 'leader'): number;
   /** Starts a snapshot of the applied state. Must be called between batches, after at least one entry is applied. */
   begin(): BegunSnapshot;
   createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter>;
@@ -103,7 +103,7 @@ export class SnapshotTaker {
   /**
    * Marks the latest snapshot as corrupt, so that the next request takes a new one even if nothing was applied since.
    */
-  damaged(): void {
+  markCorrupt(): void {
     this.#latest = undefined;
   }
 
@@ -132,7 +132,7 @@ export class SnapshotTaker {
 
   get #isDue(): boolean {
     const { thresholdEntries, thresholdBytes } = this.#options;
-    const share = this.#countedFrom === undefined ? 1 : this.#host.shareUntilTurn(this.#countedFrom);
+    const share = this.#countedFrom === undefined ? 1 : this.#host.staggerFraction(this.#countedFrom);
     return this.#entries >= thresholdEntries * share || this.#bytes >= thresholdBytes * share;
   }
 

@@ -17,9 +17,9 @@ export async function unframeSnapshot(
 ): Promise<AsyncIterable<Uint8Array>> {
   const iterator = chunks[Symbol.asyncIterator]();
   try {
-    const beginning = new Beginning(iterator);
-    const checksum = await readTable(beginning, take);
-    return machineChunks(beginning.rest, iterator, checksum);
+    const prefix = new PrefixReader(iterator);
+    const checksum = await readTable(prefix, take);
+    return machineChunks(prefix.rest, iterator, checksum);
   } catch (error) {
     await iterator.return?.();
     throw error;
@@ -27,20 +27,20 @@ export async function unframeSnapshot(
 }
 
 /** Returns the checksum of all bytes up to the end of the table. */
-async function readTable(beginning: Beginning, take: (block: Uint8Array) => void | Promise<void>): Promise<number> {
-  const head = await beginning.take(4);
+async function readTable(prefix: PrefixReader, take: (block: Uint8Array) => void | Promise<void>): Promise<number> {
+  const head = await prefix.take(4);
   const version = readUint32(head, 0);
   if (version !== VERSION) {
-    throw damaged(`has unsupported format ${version} (expected ${VERSION}); use the version that wrote it`);
+    throw corruptionError(`has unsupported format ${version} (expected ${VERSION}); use the version that wrote it`);
   }
   for (let checksum = crc32(head); ;) {
-    const length = await beginning.take(4);
+    const length = await prefix.take(4);
     const bytes = readUint32(length, 0);
-    if (bytes > MAX_BLOCK_BYTES) throw damaged(`is corrupt: invalid block size of ${bytes} bytes`);
-    const block = await beginning.take(bytes);
+    if (bytes > MAX_BLOCK_BYTES) throw corruptionError(`is corrupt: invalid block size of ${bytes} bytes`);
+    const block = await prefix.take(bytes);
     checksum = crc32(block, crc32(length, checksum));
-    if (readUint32(await beginning.take(CHECKSUM_BYTES), 0) !== checksum) {
-      throw damaged('is corrupt: checksum mismatch in the session table');
+    if (readUint32(await prefix.take(CHECKSUM_BYTES), 0) !== checksum) {
+      throw corruptionError('is corrupt: checksum mismatch in the session table');
     }
     if (bytes === 0) return checksum;
     await take(block);
@@ -65,10 +65,10 @@ async function* machineChunks(
       yield held;
       held = next.value;
     }
-    if (held.length < CHECKSUM_BYTES) throw damaged('is truncated before its checksum');
+    if (held.length < CHECKSUM_BYTES) throw corruptionError('is truncated before its checksum');
     const last = held.subarray(0, held.length - CHECKSUM_BYTES);
     if (crc32(last, checksum) !== readUint32(held, last.length)) {
-      throw damaged('is corrupt: checksum mismatch');
+      throw corruptionError('is corrupt: checksum mismatch');
     }
     if (last.length > 0) yield last;
   } finally {
@@ -77,7 +77,7 @@ async function* machineChunks(
 }
 
 /** Reads exact byte counts from the start of a stream, regardless of chunk boundaries. */
-class Beginning {
+class PrefixReader {
   readonly #iterator: AsyncIterator<Uint8Array>;
   /** Unread bytes of the current chunk. */
   rest: Uint8Array = new Uint8Array(0);
@@ -100,11 +100,11 @@ class Beginning {
 
   async #next(): Promise<Uint8Array> {
     const next = await this.#iterator.next();
-    if (next.done === true) throw damaged('is truncated before the state machine data');
+    if (next.done === true) throw corruptionError('is truncated before the state machine data');
     return next.value;
   }
 }
 
-function damaged(how: string): StorageError {
+function corruptionError(how: string): StorageError {
   return new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot ${how}`);
 }

@@ -4,8 +4,8 @@ import type { Logger } from '../../logger.js';
 import type { Restored, Storage } from '../../storage.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
-import { indexOfOwnState, replaySessions } from './own-state.js';
-import { dropConflictingLog, isDamaged, restoreSessions, restoreSnapshot } from '../snapshots/restore.js';
+import { persistentStateIndex, replaySessions } from './persistent-state.js';
+import { dropConflictingLog, isCorrupt, restoreSessions, restoreSnapshot } from '../snapshots/restore.js';
 import type { Restorable } from '../snapshots/restore.js';
 
 export interface StartupOptions extends Restorable {
@@ -34,12 +34,12 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
   if (tooOld !== undefined) throw tooOld;
   const { snapshot, hardState } = restored;
   const snapshotIndex = snapshot?.index ?? 0;
-  const ownIndex = await indexOfOwnState(storage, restored, options.machine);
-  const restore = ownIndex < snapshotIndex ? restoreSnapshot : restoreSessions;
+  const persistentIndex = await persistentStateIndex(storage, restored, options.machine);
+  const restore = persistentIndex < snapshotIndex ? restoreSnapshot : restoreSessions;
   const isRestored =
     snapshot === undefined || (await isReadable(() => restore(storage, options), configurations, options));
-  if (isRestored) await replaySessions(storage, options.sessions, snapshotIndex + 1, ownIndex);
-  const appliedIndex = Math.max(snapshotIndex, ownIndex);
+  if (isRestored) await replaySessions(storage, options.sessions, snapshotIndex + 1, persistentIndex);
+  const appliedIndex = Math.max(snapshotIndex, persistentIndex);
   // Applied entries are committed, even if the stored commit index lags behind.
   const commitIndex = Math.max(hardState.commitIndex, appliedIndex);
   return {
@@ -93,7 +93,7 @@ async function isReadable(
   } catch (error) {
     const members = membersOf(configurations.at(-1)!.configuration);
     members.delete(options.id);
-    if (!isDamaged(error) || members.size === 0) throw error;
+    if (!isCorrupt(error) || members.size === 0) throw error;
     const others = [...members].join(', ');
     const message = `cannot read the snapshot: ${error.message}; fetching a new one from the leader (other members: ${others})`;
     options.logger('error', message, { error });

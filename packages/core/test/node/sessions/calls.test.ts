@@ -42,13 +42,13 @@ test('a session and its results survive a restart and a failover', async () => {
   await cluster.clock.advance(100);
   expect(again.value).toBe(first.value);
 
-  const restarted = await cluster.remake('1', { stateMachine: recorder() });
+  const restarted = await cluster.recreate('1', { stateMachine: recorder() });
   await restarted.node.start();
   await cluster.clock.advance(500);
   for (const member of cluster.members) expect(texts(member)).toEqual(['a']);
 });
 
-test('a closed or unknown session is rejected by name', async () => {
+test('a closed or unknown session is rejected with an error that names it', async () => {
   cluster = testCluster();
   const { node } = await cluster.elect();
   const registered = watch(node.registerSession());
@@ -83,7 +83,7 @@ test('an invalid session or sequence number never enters the log', async () => {
   expect(node.status().lastIndex).toBe(2);
 });
 
-test('the limit on sessions is that of the node on which a session is registered', async () => {
+test('maxSessions is taken from the node that registers the session', async () => {
   cluster = testCluster({ options: { maxSessions: 2 } });
   const { node } = await cluster.elect();
   const registered = [1, 2, 3].map(() => watch(node.registerSession()));
@@ -98,7 +98,7 @@ test('a session expiry that is not committed yet is not proposed again', async (
   const leader = await cluster.elect();
   const registered = watch(leader.node.registerSession());
   await cluster.clock.settle();
-  // They answer that they are there, but not that they have what is new.
+  // With stalled disks, the followers still respond to heartbeats but do not acknowledge new entries.
   for (const id of ['2', '3']) cluster.member(id).storage.hold();
   const before = leader.node.status().lastIndex;
   await cluster.clock.advance(5000);
@@ -110,7 +110,7 @@ test('a session expiry that is not committed yet is not proposed again', async (
   expect(kept.end).toBe('RAFT_SESSION_EXPIRED');
 });
 
-test('unused sessions expire by the clock of the leader, but through an entry in the log', async () => {
+test('the leader expires idle sessions by its own clock, through a log entry', async () => {
   cluster = testCluster({ options: { sessionTimeoutMs: 8000 } });
   const leader = await cluster.elect();
   const registered = [watch(leader.node.registerSession()), watch(leader.node.registerSession())];

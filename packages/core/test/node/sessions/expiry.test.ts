@@ -8,7 +8,7 @@ const leader = { role: 'leader', term: 2 };
 let now: number;
 let log: Replica;
 let expiry: SessionExpiry;
-/** Entries that are applied; those of the log and others. */
+/** The applied index that is reported to `expiry`. */
 let appliedIndex: number;
 
 beforeEach(() => {
@@ -23,7 +23,7 @@ function apply(entries: Log): void {
   appliedIndex += entries.entries.length;
 }
 
-/** Comes at each deadline until `end`; gives what was found and when. */
+/** Polls `expiry` at each of its deadlines until `end`. Returns the sessions that were due, and when. */
 function watch(end: number, leadership = leader): { at: number; ids: number[] }[] {
   const found: { at: number; ids: number[] }[] = [];
   for (;;) {
@@ -37,7 +37,7 @@ function watch(end: number, leadership = leader): { at: number; ids: number[] }[
   return found;
 }
 
-test('sessions expire in batches limited by their number and that of their results', () => {
+test('sessions expire in batches limited by session count and result count', () => {
   const many = new Log();
   for (let id = 1; id <= 600; id++) many.register(1000);
   for (let sequence = 1; sequence <= 1000; sequence++) {
@@ -63,7 +63,7 @@ test('sessions expire in batches limited by their number and that of their resul
   ]);
 });
 
-test('an unused session expires after the timeout, and at most an eighth of it later', () => {
+test('an idle session expires between 1 and 1.125 times the timeout', () => {
   apply(new Log().register().register());
   expect(watch(4500)).toEqual([]);
   apply(new Log(3).command(1, 1, 'a'));
@@ -93,7 +93,7 @@ test('an expiry is proposed again only if the session was used since, or in a ne
   expect(watch(33_000, again)).toEqual([{ at: 33_000, ids: [2, 1] }]);
 });
 
-test('a new leader, or the same in a new term, restarts the timeout of every session', () => {
+test('a new term restarts the timeout of every session', () => {
   apply(new Log().register());
   expect(watch(7900)).toEqual([]);
   const again = { role: 'leader', term: 3 };
@@ -102,7 +102,7 @@ test('a new leader, or the same in a new term, restarts the timeout of every ses
   expect(watch(15_900, again)).toEqual([{ at: 15_900, ids: [1] }]);
 });
 
-test('the time for which a process was suspended does not count towards session expiry', () => {
+test('time that the process spent suspended does not count toward session expiry', () => {
   apply(new Log().register());
   expect(watch(7000)).toEqual([]);
   now = 100_000;

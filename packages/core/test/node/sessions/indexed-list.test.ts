@@ -12,7 +12,7 @@ const steps = fc.array(
   { minLength: 300, maxLength: 800, size: 'max' },
 );
 
-test('the list holds what a map would, and each view is immutable', () => {
+test('the list behaves like a map, and its views are immutable', () => {
   fc.assert(
     fc.property(steps, (all) => {
       const series = new IndexedList<string>();
@@ -27,7 +27,7 @@ test('the list holds what a map would, and each view is immutable', () => {
         } else if (kind === 'view') {
           views.push({ view: series.view(), now: [...model] });
         } else if (kind === 'move') {
-          // The last item as often as any other: it moves in its place.
+          // Move the last item half of the time, to exercise the in-place fast path.
           const indexes = [...model.keys()];
           const from = by % 2 === 0 ? indexes.at(-1) : indexes[by % indexes.length];
           if (from === undefined) continue;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { BLOCK_BYTES } from '../../../src/node/sessions/table-snapshot.js';
 import { bytesOf, Log, replica, restore } from '../support/replica.js';
 
-/** Entries of a few sessions, many of them repeated, late, unknown or closed. */
+/** Generates entries for a few sessions, including duplicates, late commands, and unknown or closed sessions. */
 const steps = fc.array(
   fc.oneof(
     { weight: 2, arbitrary: fc.record({ kind: fc.constant('register'), max: fc.integer({ min: 1, max: 4 }) }) },
@@ -26,7 +26,7 @@ const steps = fc.array(
   { minLength: 1, maxLength: 60 },
 );
 const sizes = fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 60 });
-/** Room for three results or so, or for all. */
+/** Result cache limits that fit about three results, or all of them. */
 const limits = fc.constantFrom(200, 1_000_000);
 type Step = (typeof steps extends fc.Arbitrary<infer T> ? T : never)[number];
 
@@ -65,7 +65,7 @@ function logOf(all: readonly Step[]): Log {
   return log;
 }
 
-test('replicas agree however the log is cut into batches', () => {
+test('replicas agree regardless of how the log is split into batches', () => {
   fc.assert(
     fc.property(steps, sizes, limits, (all, cuts, maxResultBytes) => {
       const { entries } = logOf(all);
@@ -80,9 +80,9 @@ test('replicas agree however the log is cut into batches', () => {
 
 test('a replica restored from a snapshot continues like the one that took it', () => {
   fc.assert(
-    fc.property(steps, fc.nat(60), sizes, limits, (all, place, cuts, maxResultBytes) => {
+    fc.property(steps, fc.nat(60), sizes, limits, (all, position, cuts, maxResultBytes) => {
       const { entries } = logOf(all);
-      const at = Math.min(place, entries.length);
+      const at = Math.min(position, entries.length);
       const whole = replica({ maxResultBytes });
       whole.apply(entries.slice(0, at));
       const snapshot = [...whole.snapshot()];
@@ -95,7 +95,7 @@ test('a replica restored from a snapshot continues like the one that took it', (
   );
 });
 
-test('whatever the log holds, no command of a session is applied twice', () => {
+test('no session command is applied twice, for any log', () => {
   fc.assert(
     fc.property(steps, (all) => {
       const { apply, applied } = replica();
@@ -107,16 +107,16 @@ test('whatever the log holds, no command of a session is applied twice', () => {
   );
 });
 
-test('a snapshot shows the state at its start, whatever is applied while it is read', () => {
+test('a snapshot reflects the state when it started, even if entries are applied while it is read', () => {
   fc.assert(
     fc.property(steps, fc.array(fc.nat(60), { maxLength: 3 }), limits, (all, places, maxResultBytes) => {
       const { entries } = logOf(all);
       const one = replica({ maxResultBytes });
       const begun: { late: Iterable<Uint8Array>; now: Uint8Array[] }[] = [];
       let at = 0;
-      for (const place of [...places].sort((a, b) => a - b)) {
-        one.apply(entries.slice(at, place));
-        at = Math.min(place, entries.length);
+      for (const position of [...places].sort((a, b) => a - b)) {
+        one.apply(entries.slice(at, position));
+        at = Math.min(position, entries.length);
         begun.push({ late: one.snapshot(), now: [...one.snapshot()] });
       }
       one.apply(entries.slice(at));
@@ -147,23 +147,23 @@ test('a large session table is written in blocks of similar size', () => {
   expect(other.apply(again)).toEqual([resultOf(999), resultOf(996)]);
 });
 
-test('bytes that are not a valid session table are rejected and change nothing', () => {
+test('an invalid session table is rejected and changes nothing', () => {
   const { apply, table, snapshot } = replica();
   apply(new Log().register().command(1, 1, 'a').entries);
   const [good = new Uint8Array(), ...more] = snapshot();
   expect(more).toEqual([]);
   const ends = (length: number): boolean => replica({ snapshot: [good.subarray(0, length)] }).table.results.size === 0;
-  // Version and session are whole by themselves.
+  // A table that ends after the version, or after the session, is still valid.
   const whole = new Set([1, 8]);
   for (let length = 1; length < good.length; length++) {
     if (whole.has(length)) expect(ends(length)).toBe(true);
-    else expect(() => ends(length), `${length} bytes`).toThrow(/bytes|number|within a result/);
+    else expect(() => ends(length), `${length} bytes`).toThrow(/bytes|varint|in the middle of a result/);
   }
   const refused: [readonly Uint8Array[], string][] = [
-    [[bytesOf('nonsense')], 'version 110 is not known here'],
-    [[Uint8Array.of(...good, 9)], 'nothing of kind 9'],
+    [[bytesOf('nonsense')], 'unsupported session table version 110'],
+    [[Uint8Array.of(...good, 9)], 'unknown item kind 9'],
     [[good, good.subarray(1)], 'index 2 is out of order'],
-    [[Uint8Array.of(2, 2, 7, 255, 255, 255, 127)], 'is larger than'],
+    [[Uint8Array.of(2, 2, 7, 255, 255, 255, 127)], 'exceeds the limit'],
   ];
   for (const [blocks, why] of refused) {
     expect(() => restore(table, blocks)).toThrow(why);
@@ -175,13 +175,13 @@ test('bytes that are not a valid session table are rejected and change nothing',
   expect(other.apply(new Log(3).command(1, 1, 'a').entries)).toEqual(['a@2']);
 });
 
-test('a snapshot in the middle of a batch is rejected: it would be inconsistent', () => {
+test('rejects a snapshot in the middle of a batch, because it would be inconsistent', () => {
   const { table, snapshot } = replica();
   const [first] = new Log().register().entries;
-  if (first === undefined) throw new Error('the log has an entry');
+  if (first === undefined) throw new Error('expected the log to have an entry');
   table.finish(table.begin(first), undefined);
   const step = table.begin({ ...first, index: 2 });
-  expect(() => snapshot()).toThrow('between two batches');
+  expect(() => snapshot()).toThrow('during a batch');
   table.finish(step, undefined);
   expect([...snapshot()].length).toBe(1);
 });

@@ -29,7 +29,7 @@ async function open(member: Member): Promise<Session<string, string>> {
 
 const texts = ({ machine }: Member): string[] => machine.applied.map(({ command }) => command);
 
-/** Entries of sessions in the log of a member: how many of each type, and the last command among them. */
+/** Counts the session commands and other session entries in a member's log, and decodes the last command. */
 function logged({ storage }: Member) {
   const entries = storage.appends.flatMap((batch) => batch.entries);
   const commands = entries.filter(({ type }) => type === EntryType.sessionCommand);
@@ -84,7 +84,7 @@ test('results that were received are acknowledged with the next command', async 
   expect(logged(leader).last).toMatchObject({ sequence: 10, firstUnacknowledged: 10 });
 });
 
-test('an abandoned command is acknowledged too: it does not block later ones, and is not applied after that', async () => {
+test('an aborted command is acknowledged too, so it neither blocks later commands nor is applied after them', async () => {
   const leader = await start();
   const session = await open(leader);
   const controller = new AbortController();
@@ -112,7 +112,7 @@ test('an abort or a deadline after an attempt with an unknown outcome ends with 
   expect([aborted.end, late.end]).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME']);
 });
 
-test('without a leader a command waits beyond one attempt, and is certainly not committed at its deadline', async () => {
+test('without a leader, a command is retried until its deadline and then fails with a timeout', async () => {
   await start();
   const session = await open(cluster.member('3'));
   cluster.network.isolate('3');
@@ -124,7 +124,7 @@ test('without a leader a command waits beyond one attempt, and is certainly not 
   expect(outcome.end).toBe('RAFT_TIMEOUT');
 });
 
-test('without forwarding a command with an unknown outcome ends with UnknownOutcome when the node steps down, and a new one with NotLeader', async () => {
+test('without forwarding, stepping down fails a pending command with UnknownOutcome and a new one with NotLeader', async () => {
   const leader = await start({ forward: false });
   const session = await open(leader);
   cluster.network.isolate('1');
@@ -150,7 +150,7 @@ test('an idle session sends keep-alives, and one in use sends none', async () =>
   expect(logged(leader)).toMatchObject({ others: kept + 1, commands: 24 });
 });
 
-test('a closed session accepts no commands, sends no keep-alives and frees its place', async () => {
+test('a closed session rejects commands, sends no keep-alives and is removed from the cluster', async () => {
   const leader = await start();
   const session = await open(leader);
   const closed = watch(session.close());
@@ -165,7 +165,7 @@ test('a closed session accepts no commands, sends no keep-alives and frees its p
   expect(again.end).toBe('done');
 });
 
-test('a session that the cluster has expired reports it, and stops', async () => {
+test('a session that the cluster has expired rejects commands and stops sending keep-alives', async () => {
   const leader = await start({ maxSessions: 1 });
   const [first, second] = [await open(leader), await open(leader)];
   const ends = [watch(first.propose('a')), watch(second.propose('b'))];
@@ -223,10 +223,10 @@ test('a node that stops while a session is being opened leaves no timer behind',
   const late = watch(opened.value?.propose('a') ?? Promise.resolve('no session'));
   await cluster.clock.settle();
   expect(late.end).toBe('RAFT_NODE_STOPPED');
-  // The end of the test looks for timers.
+  // `afterEach` fails if a timer has leaked.
 });
 
-test('a node warns once of a state machine without a resultCodec whose results no session can return again', async () => {
+test('warns once when session results cannot be cached because there is no resultCodec', async () => {
   const { resultCodec, ...machine } = recorder();
   cluster = testCluster({ options: (id) => ({ sessionTimeoutMs, stateMachine: id === '1' ? machine : recorder() }) });
   const leader = await cluster.elect();
@@ -236,7 +236,7 @@ test('a node warns once of a state machine without a resultCodec whose results n
   const outcomes = [watch(session.propose('a')), watch(session.propose('b'))];
   await cluster.clock.settle();
   expect(outcomes.map(({ end }) => end)).toEqual(['done', 'done']);
-  expect(warnings()).toEqual([expect.stringMatching(/^the state machine has no resultCodec: .*RAFT_RESULT_FORGOTTEN/)]);
+  expect(warnings()).toEqual([expect.stringMatching(/^the state machine has no resultCodec, .*RAFT_RESULT_FORGOTTEN/)]);
 });
 
 test('a command that cannot be encoded, or is too large, uses no sequence number', async () => {

@@ -12,7 +12,7 @@ const few: Partial<Options> = { retainedEntries: 0, snapshotThresholdEntries: 0,
 async function done<T>(promise: Promise<T>): Promise<T> {
   const outcome = watch(promise);
   await cluster.clock.advance(200);
-  if (outcome.end !== 'done') throw new Error(`it ended in ${outcome.end}`);
+  if (outcome.end !== `the call failed with ${outcome.end}`) throw new Error(`it ended in ${outcome.end}`);
   return outcome.value as T;
 }
 
@@ -29,7 +29,7 @@ test('a restart from a snapshot restores the sessions and their results', async 
   const first = await done(leader.node.propose('a', { session: { id, sequence: 1 } }));
   await isCompacted(leader);
 
-  const again = await cluster.remake('1', { stateMachine: recorder() });
+  const again = await cluster.recreate('1', { stateMachine: recorder() });
   await again.node.start();
   await cluster.clock.until(() => again.node.status().role === 'leader', 'node 1 leads again');
   expect(await done(again.node.propose('a', { session: { id, sequence: 1 } }))).toBe(first);
@@ -50,7 +50,7 @@ test('a follower restored from a snapshot has the sessions when it becomes leade
   await cluster.clock.advance(500);
   await leader.node.stop();
   await cluster.member('3').node.stop();
-  const third = await cluster.remake('3', { stateMachine: recorder(), priority: 0 });
+  const third = await cluster.recreate('3', { stateMachine: recorder(), priority: 0 });
   await third.node.start();
   await cluster.clock.until(() => second.node.status().role === 'leader', 'node 2 leads');
   expect(await done(second.node.propose('a', { session: { id, sequence: 1 } }))).toBe(first);
@@ -72,5 +72,7 @@ test('UnknownOutcome: a snapshot replaced the entry that a follower waits for', 
   cluster.network.heal();
   await cluster.clock.advance(2000);
   expect([outcome.end, third.node.status().snapshotIndex > 0]).toEqual(['RAFT_UNKNOWN_OUTCOME', true]);
-  expect(outcome.error).toMatchObject({ message: expect.stringContaining('a snapshot came in place of the entry') });
+  expect(outcome.error).toMatchObject({
+    message: expect.stringContaining('a snapshot replaced the entry before it was applied'),
+  });
 });

@@ -104,7 +104,7 @@ test('a duplicate command counts as use of its session', () => {
   expect(apply(log.entries).at(-1)).toBe('a@2');
 });
 
-test('beyond the limit, which is part of the entry, the least recently used sessions are closed', () => {
+test('the least recently used sessions are evicted when the limit in the entry is exceeded', () => {
   const { apply, table } = replica();
   const log = new Log().register(3).register(3).register(3).command(1, 1, 'a').register(3);
   expect(apply(log.entries)).toEqual(['1', '2', '3', 'a@4', '5']);
@@ -113,13 +113,13 @@ test('beyond the limit, which is part of the entry, the least recently used sess
   expect([[...table.sessions()].map(([, { id }]) => id), table.results.size]).toEqual([[6], 0]);
 });
 
-test('a lowered limit is reached gradually: each new session closes a bounded number', () => {
+test('a lowered limit takes effect gradually, because each registration evicts a bounded number of sessions', () => {
   const { apply, table } = replica();
   const log = new Log();
   for (let id = 1; id <= 200; id++) log.register(200);
   log.register(10).register(10).register(10).register(10);
-  const sizes = [200, 201, 202, 203, 204].map((end, place) => {
-    apply(log.entries.slice(place === 0 ? 0 : end - 1, end));
+  const sizes = [200, 201, 202, 203, 204].map((end, position) => {
+    apply(log.entries.slice(position === 0 ? 0 : end - 1, end));
     return table.size;
   });
   expect(sizes).toEqual([200, 201 - MAX_EVICTED, 202 - 2 * MAX_EVICTED, 203 - 3 * MAX_EVICTED, 10]);
@@ -163,13 +163,13 @@ test('a caller that modifies its result does not change the retained one', () =>
 
 test('an entry of an unknown type stops the replica', () => {
   for (const [type, data, why] of [
-    [EntryType.session, Uint8Array.of(2, 1, 1), 'version 2 is not known here'],
-    [EntryType.session, Uint8Array.of(1, 5, 1), 'kind 5 is not known here'],
-    [EntryType.session, Uint8Array.of(1, 3), 'the bytes end within a number'],
-    [EntryType.session, Uint8Array.of(1, 3, 1, 1), 'bytes beyond its end'],
-    [EntryType.sessionCommand, bytesOf(''), 'the bytes end within a number'],
-    [EntryType.sessionCommand, Uint8Array.of(2, 1, 1, 1), 'version 2 is not known here'],
-    [EntryType.sessionCommand, Uint8Array.of(1, ...Array<number>(8).fill(255)), 'more than eight bytes'],
+    [EntryType.session, Uint8Array.of(2, 1, 1), 'unsupported session entry version 2'],
+    [EntryType.session, Uint8Array.of(1, 5, 1), 'unknown session entry kind 5'],
+    [EntryType.session, Uint8Array.of(1, 3), 'truncated varint'],
+    [EntryType.session, Uint8Array.of(1, 3, 1, 1), 'has trailing bytes'],
+    [EntryType.sessionCommand, bytesOf(''), 'truncated varint'],
+    [EntryType.sessionCommand, Uint8Array.of(2, 1, 1, 1), 'unsupported session entry version 2'],
+    [EntryType.sessionCommand, Uint8Array.of(1, ...Array<number>(8).fill(255)), 'longer than eight bytes'],
     [EntryType.sessionCommand, Uint8Array.of(1, ...Array<number>(7).fill(255), 127), 'larger than 2^53 - 1'],
   ] as const) {
     expect(() => replica().apply(new Log().add(type, data).entries)).toThrow(why);

@@ -15,8 +15,9 @@ const COMMAND = 'x'.repeat(936);
 
 let cluster: TestCluster;
 let leader: Member;
-/** How long the next restore takes, and how many have begun. */
+/** How long the next restore takes. */
 let restoreMs: number;
+/** Number of restores that have started. */
 let restores: number;
 afterEach(() => cluster.end());
 
@@ -52,7 +53,7 @@ async function begin(options: Partial<Options>, stateBytes = 100): Promise<void>
   cluster.network.heal();
 }
 
-/** Returns the largest number of entries that the leader's log had meanwhile. */
+/** Proposes `count` commands, and returns the peak length of the leader's log during that time. */
 async function write(count: number): Promise<number> {
   let longest = 0;
   for (let i = 0; i < count; i++) {
@@ -99,7 +100,7 @@ test('a follower whose restore hangs holds back no more than retainedBytes and t
   expect(warnings()[0]).toContain('node 3 is not catching up: the log grows faster than it can follow');
 });
 
-test('a follower that is too slow for the write load gets snapshots ever less often', async () => {
+test('a follower that is too slow for the write load gets snapshots at increasing intervals', async () => {
   await begin({ retainedBytes: 5000 });
   restoreMs = 1500;
   expect(await write(800)).toBeLessThanOrEqual(5 + 2 * 10 + 2);

@@ -12,7 +12,7 @@ async function* chunksOf(parts: readonly Uint8Array[]): AsyncGenerator<Uint8Arra
   yield* parts;
 }
 
-/** As chunks of these sizes, again and again. */
+/** Splits `whole` into chunks, cycling through `sizes`. */
 function cut(whole: Uint8Array, sizes: readonly number[]): Uint8Array[] {
   const parts: Uint8Array[] = [];
   for (let at = 0, i = 0; at < whole.length; i++) {
@@ -52,7 +52,7 @@ test('session table and state are restored from chunks of any size', async () =>
   }
 });
 
-/** What is found out without keeping any of it, in chunks of these sizes. */
+/** Streams the snapshot through a `FrameCheck` in chunks of these sizes, and returns whether it is valid. */
 function isWhole(snapshot: Uint8Array, sizes: readonly number[]): boolean {
   const check = new FrameCheck();
   for (const chunk of cut(snapshot, sizes)) check.add(chunk);
@@ -89,7 +89,7 @@ test('every changed byte and every truncation is detected', async () => {
   }
 });
 
-test('a damaged session table is never restored, and the rest of the stream is closed', async () => {
+test('a corrupt session table is never restored, and the stream is closed', async () => {
   const whole = await gather(frameSnapshot(table(bytes(20), bytes(20)), chunksOf([bytes(30)])));
   const second = 4 + 4 + 20 + 4;
   const swapped = Uint8Array.from(whole);
@@ -97,16 +97,16 @@ test('a damaged session table is never restored, and the rest of the stream is c
   swapped.set(whole.subarray(4, second), second);
   const left: Uint8Array[] = [];
   const huge = Uint8Array.from(whole).fill(255, 4, 8);
-  for (const [damaged, taken, why] of [
-    [Uint8Array.from(whole).fill(0, second + 10, second + 12), 1, 'a checksum of its session table differs'],
-    [Uint8Array.of(...whole.subarray(0, 4), ...whole.subarray(second)), 0, 'a checksum of its session table differs'],
-    [swapped, 0, 'a checksum of its session table differs'],
-    [huge, 0, 'a block of 4294967295 bytes'],
+  for (const [corrupt, taken, why] of [
+    [Uint8Array.from(whole).fill(0, second + 10, second + 12), 1, 'checksum mismatch in the session table'],
+    [Uint8Array.of(...whole.subarray(0, 4), ...whole.subarray(second)), 0, 'checksum mismatch in the session table'],
+    [swapped, 0, 'checksum mismatch in the session table'],
+    [huge, 0, 'invalid block size of 4294967295 bytes'],
   ] as const) {
     let ended = false;
     async function* chunks(): AsyncGenerator<Uint8Array> {
       try {
-        yield damaged;
+        yield corrupt;
         yield bytes(1);
       } finally {
         ended = true;
@@ -118,13 +118,13 @@ test('a damaged session table is never restored, and the rest of the stream is c
   }
 });
 
-test('an unknown format is rejected by its number', async () => {
+test('an unknown format is rejected with an error that includes its version', async () => {
   const whole = await gather(frameSnapshot(table(bytes(2)), chunksOf([])));
   whole[0] = 9;
-  await expect(unframe([whole])).rejects.toThrow('has format 9, and this version reads 2');
+  await expect(unframe([whole])).rejects.toThrow('has unsupported format 9 (expected 2)');
 });
 
-test('the state machine is asked for its first chunk within the call, before later entries are applied', async () => {
+test("the state machine's first chunk is requested synchronously, before later entries are applied", async () => {
   const state = ['a'];
   async function* machine(): AsyncGenerator<Uint8Array> {
     yield new TextEncoder().encode(state.join());
@@ -135,7 +135,7 @@ test('the state machine is asked for its first chunk within the call, before lat
   expect(new TextDecoder().decode(await gather(read))).toBe('a');
 });
 
-test('an abandoned snapshot releases session table and state machine, read or not', async () => {
+test('an abandoned snapshot closes the session table and state machine streams, even if they were not read', async () => {
   const ended: string[] = [];
   async function* machine(name: string): AsyncGenerator<Uint8Array> {
     try {
@@ -162,7 +162,7 @@ test('an abandoned snapshot releases session table and state machine, read or no
   expect(ended).toEqual(['unread', 'begun', 'table', 'both']);
 });
 
-test('an error of the state machine reaches only the reader of the snapshot', async () => {
+test('a state machine error is reported only to the reader of the snapshot', async () => {
   const machine = { [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error('no state')) }) };
   const framed = frameSnapshot(table(), machine);
   await new Promise((resolve) => void setImmediate(resolve));
@@ -177,5 +177,6 @@ test('all chunks but the last have the requested size', async () => {
     expect(chunks.map((chunk) => chunk.length)).toEqual([300, 300, 300, 100]);
     expect(await gather(chunksOf(chunks))).toEqual(whole);
   }
-  for await (const chunk of resized(chunksOf([]), 10)) throw new Error(`a chunk of ${chunk.length} bytes of nothing`);
+  for await (const chunk of resized(chunksOf([]), 10))
+    throw new Error(`unexpected chunk of ${chunk.length} bytes from an empty stream`);
 });

@@ -11,7 +11,7 @@ import { tappedStorage } from '../support/tapped-storage.js';
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-/** Small snapshots of few entries, with no entries retained. */
+/** Takes frequent snapshots, sends them in small chunks, and retains no entries. */
 const options = { snapshotThresholdEntries: 10, retainedEntries: 0, snapshotChunkBytes: 100 };
 
 const texts = (member: Member): string[] => member.machine.applied.map((entry) => entry.command);
@@ -25,7 +25,7 @@ async function propose(member: Member, commands: readonly string[]): Promise<voi
   }
 }
 
-/** Node 3 is cut off, and the leader has compacted entries that it lacks. */
+/** Partitions node 3 and writes until the leader has compacted entries that node 3 needs. Returns the leader. */
 async function lagging(entries = 25, more: Partial<Options> = {}): Promise<Member> {
   cluster = testCluster({ options: { ...options, ...more } });
   const leader = await cluster.elect();
@@ -47,12 +47,12 @@ test('a follower that lags behind the compacted log gets a snapshot and then ent
   cluster.network.heal();
   await cluster.clock.advance(1000);
   expect(texts(follower)).toEqual(named(0, 25));
-  // Its own turn comes before the leader's next one, at 30.
+  // Snapshots are staggered, so the follower takes its own at 27, before the leader's next one at 30.
   expect(events).toEqual([
     { index: 20, term: 2, source: 'installed' },
     { index: 27, term: 2, source: 'taken' },
   ]);
-  // What follows the snapshot came as entries.
+  // Only the entries after the snapshot were applied individually.
   expect(follower.machine.batches.reduce((sum, batch) => sum + batch, 0)).toBeLessThan(20);
   await propose(leader, ['more']);
   await cluster.clock.advance(100);
@@ -67,7 +67,7 @@ test('the current configuration is part of the snapshot, and is restored from it
   await cluster.clock.advance(1000);
   const { membership } = leader.node.status();
   expect(cluster.member('3').node.status().membership).toEqual(membership);
-  const again = await cluster.remake('3', { bootstrap: undefined as never });
+  const again = await cluster.recreate('3', { bootstrap: undefined as never });
   await again.node.start();
   expect(again.node.status().membership).toEqual(membership);
   expect(texts(again).length).toBeGreaterThan(10);
@@ -89,7 +89,7 @@ test('while a snapshot is sent the leader sends heartbeats and accepts writes, a
 });
 
 test('the leader retains the entries after a snapshot until the follower has them, so that one install is enough', async () => {
-  // Each install takes longer than the log needs to be compacted several times.
+  // The transfer is so slow that the leader takes several more snapshots while it runs.
   const leader = await lagging(25, { maxSnapshotBytesPerSecond: 2000 });
   cluster.network.heal();
   const installed: unknown[] = [];
@@ -102,7 +102,7 @@ test('the leader retains the entries after a snapshot until the follower has the
   await cluster.clock.advance(3000);
   expect(texts(cluster.member('3'))).toEqual(named(0, count));
   expect(installed.length).toBe(1);
-  // Once it is done, the log is compacted again.
+  // Compaction resumes once the follower has caught up.
   await propose(leader, named(count, count + 12));
   await cluster.clock.advance(500);
   expect(leader.node.status().firstIndex).toBeGreaterThan(80);
@@ -150,7 +150,7 @@ test('when the leader changes during a transfer, it ends and the new leader send
   expect(sent.some((message) => message.type === 'installSnapshot' && message.offset === 0)).toBe(true);
 });
 
-test('a partial snapshot is discarded when the term of its leader ends, also without a new one', async () => {
+test('a partial snapshot is discarded when the term changes, even before a new leader is elected', async () => {
   const leader = await lagging(40, { maxSnapshotBytesPerSecond: 1000, preVote: false });
   const follower = cluster.member('3');
   const create = follower.storage.createSnapshot.bind(follower.storage);
@@ -168,9 +168,9 @@ test('a partial snapshot is discarded when the term of its leader ends, also wit
   const { term } = follower.node.status();
   expect(ends).toEqual([]);
   await leader.node.stop();
-  // It votes for 2, which never hears of it.
+  // Node 3 votes for node 2, but node 2 never receives the vote.
   cluster.network.cutOneWay('3', '2');
-  await cluster.clock.until(() => follower.node.status().term > term, 'node 3 hears of another term');
+  await cluster.clock.until(() => follower.node.status().term > term, 'node 3 sees a later term');
   await cluster.clock.settle();
   expect(cluster.member('2').node.status().role).not.toBe('leader');
   expect(ends).toEqual(['aborted']);
@@ -232,7 +232,7 @@ test('a restore that never ends does not keep the node from stopping', async () 
   expect([stopped.end, follower.storage.isOpen]).toEqual(['done', false]);
 });
 
-// Starts
+// Startup
 
 async function withSnapshot(storage: Storage, index: number, term: number): Promise<void> {
   const writer = await storage.createSnapshot({
@@ -241,7 +241,7 @@ async function withSnapshot(storage: Storage, index: number, term: number): Prom
     configurationIndex: 1,
     configuration: { voters: ['1'], outgoing: [], learners: [], addresses: { '1': 'a' }, stores: {}, returning: [] },
   });
-  // A framed snapshot without sessions, of a machine that yields nothing.
+  // Write a framed snapshot with no sessions and an empty state.
   async function* machine(): AsyncGenerator<Uint8Array> {}
   for await (const chunk of frameSnapshot([].values(), machine())) await writer.write(chunk);
   await writer.commit();
@@ -257,11 +257,11 @@ async function stored(...terms: readonly number[]): Promise<Storage> {
 }
 
 test.each([
-  ['ends before it', [1, 1], [{ index: 5, term: 3 }]],
-  ['has another entry there', [1, 1, 2, 2, 2, 2], [{ index: 5, term: 3 }]],
-  ['holds its last entry', [1, 1, 2, 2, 3, 4], []],
+  ['ends before the snapshot', [1, 1], [{ index: 5, term: 3 }]],
+  ['conflicts with the snapshot', [1, 1, 2, 2, 2, 2], [{ index: 5, term: 3 }]],
+  ["contains the snapshot's last entry", [1, 1, 2, 2, 3, 4], []],
 ])(
-  'a crash between writing the snapshot and the log is repaired at the start: a log that %s',
+  'startup recovers from a crash between writing a snapshot and resetting the log, when the log %s',
   async (_, terms, resets) => {
     const inner = await stored(...terms);
     await withSnapshot(inner, 5, 3);
@@ -277,38 +277,38 @@ test.each([
   },
 );
 
-test('a log that begins after the snapshot is rejected: entries are missing', async () => {
+test('startup fails if there is a gap between the snapshot and the log', async () => {
   const inner = await stored(1, 1, 1, 1);
   await withSnapshot(inner, 2, 1);
   await inner.compact(3);
   await inner.close();
   cluster = testCluster({ ids: ['1'], storage: () => tappedStorage(inner) });
-  await expect(cluster.member('1').node.start()).rejects.toThrow('what lies between them is lost');
+  await expect(cluster.member('1').node.start()).rejects.toThrow('log entries are missing');
 });
 
-// Damage
+// Corruption
 
-const damage = new StorageError('RAFT_STORAGE_CORRUPT', 'snapshot-11 is damaged at offset 4096');
+const corruption = new StorageError('RAFT_STORAGE_CORRUPT', 'snapshot-11 is corrupt at offset 4096');
 
-/** Its present snapshot (0), or the next one that is committed (1), or that and so many more, cannot be read. */
-function damaged(storage: Storage, next = 0): Storage {
+/** Makes the current snapshot unreadable if `next` is 0, and otherwise the next `next` snapshots that are committed. */
+function corrupt(storage: Storage, next = 0): Storage {
   const { createSnapshot, openSnapshot } = storage;
-  let isDamaged = next === 0;
+  let isCorrupt = next === 0;
   let left = next;
   storage.createSnapshot = async (meta) => {
     const writer = await createSnapshot.call(storage, meta);
-    return { ...writer, commit: () => writer.commit().then(() => void (isDamaged = left-- > 0)) };
+    return { ...writer, commit: () => writer.commit().then(() => void (isCorrupt = left-- > 0)) };
   };
   storage.openSnapshot = async () => {
     const reader = await openSnapshot.call(storage);
-    if (reader === undefined || !isDamaged) return reader;
+    if (reader === undefined || !isCorrupt) return reader;
     return {
       meta: reader.meta,
       size: reader.size,
       async *chunks(offset) {
         for await (const chunk of reader.chunks(offset)) {
           yield chunk.subarray(0, chunk.length - 1);
-          throw damage;
+          throw corruption;
         }
       },
       close: () => reader.close(),
@@ -317,25 +317,25 @@ function damaged(storage: Storage, next = 0): Storage {
   return storage;
 }
 
-test('a single-node cluster with a damaged snapshot does not start, and reports where the damage is', async () => {
+test('a single-node cluster with a corrupt snapshot fails to start and reports the location of the corruption', async () => {
   cluster = testCluster({ ids: ['1'], options });
   const member = await cluster.elect();
   await propose(member, named(0, 12));
-  const again = await cluster.remake('1');
-  damaged(again.storage);
-  await expect(again.node.start()).rejects.toThrow('snapshot-11 is damaged at offset 4096');
+  const again = await cluster.recreate('1');
+  corrupt(again.storage);
+  await expect(again.node.start()).rejects.toThrow('snapshot-11 is corrupt at offset 4096');
 });
 
-test('a node with a damaged snapshot fetches that of another replica, and loses neither log nor vote', async () => {
+test('a node with a corrupt snapshot fetches one from another replica and keeps its log and vote', async () => {
   cluster = testCluster({ options });
   const leader = await cluster.elect();
   await propose(leader, named(0, 25));
   await cluster.clock.advance(100);
-  const again = await cluster.remake('3');
+  const again = await cluster.recreate('3');
   const { lastIndex } = leader.node.status();
-  damaged(again.storage);
+  corrupt(again.storage);
   await again.node.start();
-  expect(again.log.find(({ level }) => level === 'error')?.message).toContain('snapshot-11 is damaged at offset 4096');
+  expect(again.log.find(({ level }) => level === 'error')?.message).toContain('snapshot-11 is corrupt at offset 4096');
   const early = watch(again.node.read('all', { level: 'local', timeoutMs: 20_000 }));
   await cluster.clock.settle();
   expect([early.end, again.node.status().appliedIndex, again.node.status().lastIndex]).toEqual([
@@ -354,14 +354,14 @@ test('a node with a damaged snapshot fetches that of another replica, and loses 
   expect(installs.length).toBeLessThan(4);
 });
 
-test('a node whose snapshot is damaged votes and stores entries, but does not lead', async () => {
+test('a node with a corrupt snapshot votes and stores entries, but does not lead', async () => {
   cluster = testCluster({ options });
   const leader = await cluster.elect();
   await propose(leader, named(0, 25));
   await cluster.clock.advance(100);
-  const again = await cluster.remake('3');
-  damaged(again.storage);
-  // Its leader is gone, and nobody has sent it anything yet.
+  const again = await cluster.recreate('3');
+  corrupt(again.storage);
+  // Stop the leader before it can send node 3 a replacement snapshot.
   await leader.node.stop();
   await again.node.start();
   await cluster.clock.until(() => cluster.member('2').node.status().role === 'leader', 'node 2 leads with its vote');
@@ -370,13 +370,13 @@ test('a node whose snapshot is damaged votes and stores entries, but does not le
   await propose(cluster.member('2'), ['more']);
 });
 
-test('a node whose snapshot is damaged does not campaign', async () => {
+test('a node with a corrupt snapshot does not campaign', async () => {
   cluster = testCluster({ options });
   const leader = await cluster.elect();
   await propose(leader, named(0, 25));
   await cluster.clock.advance(100);
-  const again = await cluster.remake('3', { random: () => 0 });
-  damaged(again.storage);
+  const again = await cluster.recreate('3', { random: () => 0 });
+  corrupt(again.storage);
   cluster.network.isolate('1');
   cluster.network.isolate('2');
   await again.node.start();
@@ -385,7 +385,7 @@ test('a node whose snapshot is damaged does not campaign', async () => {
   expect(again.sends.flat()).toEqual([]);
 });
 
-test('a leader whose snapshot is older than the damaged one takes a newer one for the follower', async () => {
+test("a leader takes a new snapshot if its own is older than the follower's corrupt one", async () => {
   cluster = testCluster({ options: (id) => ({ ...options, snapshotThresholdEntries: id === '3' ? 10 : 0 }) });
   const leader = await cluster.elect();
   await propose(leader, named(0, 5));
@@ -393,37 +393,37 @@ test('a leader whose snapshot is older than the damaged one takes a newer one fo
   await cluster.clock.settle();
   await propose(leader, named(5, 25));
   await cluster.clock.advance(100);
-  const again = await cluster.remake('3');
-  damaged(again.storage);
+  const again = await cluster.recreate('3');
+  corrupt(again.storage);
   await again.node.start();
   await cluster.clock.advance(5000);
   expect(texts(again)).toEqual(named(0, 25));
   expect(leader.node.status().snapshotIndex).toBeGreaterThan(20);
 });
 
-test('a leader replaces its damaged snapshot with one of its current state before a follower gets it', async () => {
+test('a leader retakes its corrupt snapshot before a follower installs it', async () => {
   const leader = await lagging();
-  damaged(leader.storage);
+  corrupt(leader.storage);
   cluster.network.heal();
   await cluster.clock.advance(3000);
   expect(leader.node.status()).toMatchObject({ state: 'running', role: 'leader' });
   expect(texts(cluster.member('3'))).toEqual(named(0, 25));
 });
 
-test('a leader that cannot replace its damaged snapshot transfers leadership to a node with an intact one', async () => {
+test('a leader that cannot replace its corrupt snapshot transfers leadership to a node with a valid one', async () => {
   const leader = await lagging();
-  damaged(leader.storage);
+  corrupt(leader.storage);
   leader.machine.snapshot = () => {
     throw new Error('no memory left');
   };
   cluster.network.heal();
   await cluster.clock.advance(5000);
   expect(leader.node.status()).toMatchObject({ state: 'running', role: 'follower' });
-  expect(leader.log.map(({ message }) => message).join()).toContain('the leadership is transferred');
+  expect(leader.log.map(({ message }) => message).join()).toContain('transferring leadership');
   expect(texts(cluster.member('3'))).toEqual(named(0, 25));
 });
 
-test('a snapshot damaged during installation is requested again: the node continues, and shows none of it', async () => {
+test('a snapshot corrupted during installation is requested again, and the partial state is never exposed', async () => {
   cluster = testCluster({ options });
   const leader = await cluster.elect();
   await propose(leader, named(0, 3));
@@ -431,14 +431,14 @@ test('a snapshot damaged during installation is requested again: the node contin
   await propose(leader, named(3, 25));
   const follower = cluster.member('3');
   const before = follower.node.status();
-  damaged(follower.storage, 1);
+  corrupt(follower.storage, 1);
   cluster.network.heal();
-  await cluster.clock.until(() => follower.log.some(({ level }) => level === 'error'), 'damage is found');
+  await cluster.clock.until(() => follower.log.some(({ level }) => level === 'error'), 'the corruption is detected');
   expect(follower.log.find(({ level }) => level === 'error')?.message).toContain('snapshot-11 is damaged');
   const read = watch(follower.node.read('all', { level: 'local', timeoutMs: 20_000 }));
   const taken = watch(follower.node.snapshot({ timeoutMs: 20_000 }));
   await cluster.clock.settle();
-  // The log is what it was, and the machine may hold a part of the snapshot.
+  // The log is unchanged, but the state machine may be partially restored.
   expect(follower.node.status()).toMatchObject({ state: 'running', lastIndex: before.lastIndex });
   expect(follower.node.status().appliedIndex).toBe(before.appliedIndex);
   expect([read.end, taken.end]).toEqual(['hanging', 'RAFT_INVALID_ARGUMENT']);
@@ -448,10 +448,10 @@ test('a snapshot damaged during installation is requested again: the node contin
   expect(follower.node.status()).toMatchObject({ state: 'running', lastIndex: leader.node.status().lastIndex });
 });
 
-test('a follower that can read back no snapshot is sent one at growing intervals', async () => {
+test('a follower that can never read back its snapshot is sent new ones with increasing backoff', async () => {
   const leader = await lagging();
   const follower = cluster.member('3');
-  damaged(follower.storage, 1000);
+  corrupt(follower.storage, 1000);
   cluster.network.heal();
   await cluster.clock.advance(60_000);
   const errors = (): number => follower.log.filter(({ level }) => level === 'error').length;
@@ -459,7 +459,7 @@ test('a follower that can read back no snapshot is sent one at growing intervals
   expect(errors()).toBeLessThan(20);
   expect(follower.node.status()).toMatchObject({ state: 'running', role: 'follower' });
   await propose(leader, ['more']);
-  // It cannot lead without a state.
+  // The follower must not campaign without a valid state.
   cluster.network.isolate('3');
   const sent = follower.sends.length;
   await cluster.clock.advance(3000);
@@ -469,15 +469,15 @@ test('a follower that can read back no snapshot is sent one at growing intervals
   expect([campaigns, follower.node.status().role]).toEqual([[], 'follower']);
 });
 
-test('a node stopped before its damaged snapshot was replaced restarts, votes by its log and does not lead', async () => {
+test('a node restarted before its corrupt snapshot is replaced votes based on its log, but does not lead', async () => {
   // Node 2 still has the entries after the snapshot that node 1 sends.
   await lagging(24);
-  damaged(cluster.member('3').storage, 1000);
+  corrupt(cluster.member('3').storage, 1000);
   cluster.network.heal();
   const { log } = cluster.member('3');
-  await cluster.clock.until(() => log.some(({ level }) => level === 'error'), 'damage is found');
+  await cluster.clock.until(() => log.some(({ level }) => level === 'error'), 'the corruption is detected');
   cluster.network.isolate('1');
-  const again = await cluster.remake('3', { random: () => 0 });
+  const again = await cluster.recreate('3', { random: () => 0 });
   await again.node.start();
   await cluster.clock.until(() => cluster.member('2').node.status().role === 'leader', 'node 2 leads with its vote');
   expect(again.node.status()).toMatchObject({ state: 'running', role: 'follower' });

@@ -14,7 +14,7 @@ test('a follower whose restore hangs does not keep the next follower waiting for
   expect(await link.arrived('3')).toEqual([...link.content]);
 });
 
-test('the stream to a follower that restarts at the same point every time ends', async () => {
+test('the leader gives up on a follower that keeps restarting at the same offset', async () => {
   link = await snapshotLink(2000, { maxStreams: 1 }, ['2', '3']);
   link.lose = (message) => message.type === 'installSnapshot' && message.to === '2' && message.offset >= 500;
   link.sender.start('2', 3);
@@ -23,7 +23,7 @@ test('the stream to a follower that restarts at the same point every time ends',
   for (let restarts = 0; restarts < 20; restarts++) {
     await link.clock.advance(SILENCE_MS);
     await link.target.restart();
-    // One chunk gets through, and the follower answers that it has nothing.
+    // Let one chunk through, so that the follower responds with offset 0.
     link.lose = () => ((link.lose = lose), false);
   }
   expect(link.failed).toEqual(['2']);

@@ -7,7 +7,7 @@ import type { SnapshotReader } from '../../../src/storage.js';
 const chunkBytes = 10;
 const size = 400;
 
-/** Carries chunks one after the other, each in `chunkMs` of a clock that runs as fast as it can; gives the bytes that were sent. */
+/** Sends a snapshot over a simulated link that takes `chunkMs` per chunk, and returns the total bytes sent. */
 async function sentOver(chunkMs: number): Promise<number> {
   let now = 1000;
   let timers: { readonly at: number; readonly task: () => void }[] = [];
@@ -28,7 +28,7 @@ async function sentOver(chunkMs: number): Promise<number> {
   let wanted = 0;
   const arrive = ({ offset, data, done }: StreamChunk): void => {
     if (offset === wanted) wanted += data.length;
-    stream.answered({ offset: wanted, outcome: done && wanted === size ? 'installed' : 'continue' });
+    stream.handleResponse({ offset: wanted, outcome: done && wanted === size ? 'installed' : 'continue' });
   };
   const send = (chunk: StreamChunk): void => {
     sent += chunk.data.length;
@@ -51,7 +51,7 @@ async function sentOver(chunkMs: number): Promise<number> {
   return sent;
 }
 
-it('on a link where a chunk takes longer than the usual timeout, little of a snapshot is sent twice', async () => {
+it('retransmits little data on a link where one chunk takes longer than the default timeout', async () => {
   expect(await sentOver(100)).toBe(size);
   expect(await sentOver(1100)).toBeLessThan(1.5 * size);
   expect(await sentOver(2500)).toBeLessThan(1.5 * size);

@@ -33,7 +33,7 @@ async function propose({ node }: Member, ...texts: readonly string[]): Promise<v
   expect(outcomes.map((outcome) => outcome.end)).toEqual(texts.map(() => 'done'));
 }
 
-/** A storage whose snapshots a test can hold up, or make fail. */
+/** Returns a storage backend whose snapshot writes the test can block or fail. */
 function slowSnapshots(): {
   inner: Storage;
   gate: { wait: Promise<void> | undefined; fail: Error | undefined };
@@ -100,7 +100,7 @@ test('a second request with nothing applied since returns the existing snapshot'
   await propose(member, 'a');
   const first = watch(member.node.snapshot());
   await cluster.clock.settle();
-  gate.fail = new Error('no second one is written');
+  gate.fail = new Error('unexpected second snapshot');
   const second = watch(member.node.snapshot());
   await cluster.clock.settle();
   expect([first.value, second.value]).toEqual([
@@ -128,7 +128,7 @@ test('concurrent requests share the snapshot in progress', async () => {
   ]);
 });
 
-test('while a snapshot is written proposals and heartbeats continue, and it holds the state at the request', async () => {
+test('proposals and heartbeats continue while a snapshot is written, without affecting its contents', async () => {
   const { inner, gate } = slowSnapshots();
   let open = (): void => {};
   gate.wait = new Promise((resolve) => (open = resolve));
@@ -197,7 +197,7 @@ test('a restart restores the state machine from the snapshot and applies later e
   void member.node.snapshot();
   await cluster.clock.settle();
   await propose(member, 'c');
-  const again = await cluster.remake('1');
+  const again = await cluster.recreate('1');
   await again.node.start();
   await cluster.clock.advance(500);
   expect(again.machine.applied.map((entry) => entry.command)).toEqual(['a', 'b', 'c']);
@@ -212,7 +212,7 @@ test('a request before anything is applied is rejected', async () => {
   await expect(node.snapshot()).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
 });
 
-test('the deadline or the signal of a request ends the call, not the snapshot', async () => {
+test('a timeout or an abort ends the call, but the snapshot is still taken', async () => {
   const { inner, gate } = slowSnapshots();
   let open = (): void => {};
   gate.wait = new Promise((resolve) => (open = resolve));
@@ -268,12 +268,12 @@ test('a full disk is reported, the snapshot is retried a limited number of times
     options: { snapshotThresholdEntries: 5, snapshotThresholdBytes: 0 },
   });
   const member = await cluster.elect();
-  gate.fail = new StorageError('RAFT_STORAGE_FULL', 'no room');
+  gate.fail = new StorageError('RAFT_STORAGE_FULL', 'no space left');
   for (const text of ['a', 'b', 'c']) await propose(member, text);
   await cluster.clock.advance(200_000);
   expect(aborts.length).toBe(7);
   expect(member.node.status().state).toBe('running');
-  expect(member.log.filter(({ message }) => message === 'a snapshot could not be taken: no room').length).toBe(7);
+  expect(member.log.filter(({ message }) => message === 'a snapshot could not be taken: no space left').length).toBe(7);
   const asked = watch(member.node.snapshot());
   await cluster.clock.settle();
   expect(asked.end).toBe('RAFT_STORAGE_FULL');
@@ -285,7 +285,7 @@ test('a full disk is reported, the snapshot is retried a limited number of times
 test('after a full disk a snapshot is taken automatically once there is space', async () => {
   const { inner, gate } = slowSnapshots();
   cluster = testCluster({ ids: ['1'], storage: () => tappedStorage(inner), options: { snapshotThresholdEntries: 3 } });
-  gate.fail = new StorageError('RAFT_STORAGE_FULL', 'no room');
+  gate.fail = new StorageError('RAFT_STORAGE_FULL', 'no space left');
   const member = await cluster.elect();
   await propose(member, 'a');
   gate.fail = undefined;
@@ -325,7 +325,7 @@ test('any other storage error during a snapshot stops the node', async () => {
   expect(member.node.status().state).toBe('stopped');
 });
 
-test('the event loop keeps running while a state machine returns all its chunks at once', async () => {
+test('the event loop keeps running even if the state machine yields chunks without waiting', async () => {
   const stateMachine = recorder();
   stateMachine.snapshot = async function* () {
     for (let i = 0; i < 100; i++) yield new Uint8Array(64 * 1024);
@@ -339,7 +339,7 @@ test('the event loop keeps running while a state machine returns all its chunks 
   expect(turns).toBeGreaterThan(20);
 });
 
-test('the members take their snapshots in turn, each after as many entries', async () => {
+test('members stagger their snapshots, but take them at the same interval', async () => {
   cluster = testCluster({ options: { snapshotThresholdEntries: 30 } });
   const leader = await cluster.elect();
   const taken = ['1', '2', '3'].map((id) => {
@@ -358,7 +358,7 @@ test('the members take their snapshots in turn, each after as many entries', asy
   ]);
 });
 
-test('the members take turns again after all of them were asked for a snapshot', async () => {
+test('members stagger their snapshots again after all of them took a requested one', async () => {
   cluster = testCluster({ options: { snapshotThresholdEntries: 30 } });
   const leader = await cluster.elect();
   await cluster.clock.advance(200);

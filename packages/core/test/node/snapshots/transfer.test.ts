@@ -8,7 +8,7 @@ afterEach(async () => {
   await link.sender.stop();
   for (const { receiver } of link.targets.values()) await receiver.stop();
   await link.clock.settle();
-  if (link.clock.timers > 0) throw new Error(`${link.clock.timers} timers are left behind`);
+  if (link.clock.timers > 0) throw new Error(`${link.clock.timers} timers leaked`);
 });
 
 const offsets = (): number[] => link.chunks.map((chunk) => chunk.offset);
@@ -88,7 +88,7 @@ test('a follower that lost its partial snapshot in a restart gets it from the be
   expect(link.failed).toEqual([]);
 });
 
-test('a chunk damaged in transit is requested again', async () => {
+test('a chunk corrupted in transit is requested again', async () => {
   link = await snapshotLink(1000);
   link.alter = (chunk) => {
     if (chunk.offset !== 500 || offsets().filter((offset) => offset === 500).length > 1) return chunk;
@@ -97,7 +97,7 @@ test('a chunk damaged in transit is requested again', async () => {
   link.sender.start('2', 3);
   await link.clock.advance(2 * SILENCE_MS);
   expect(await link.arrived()).toEqual([...link.content]);
-  expect(link.log).toContain('a chunk of the snapshot from 1 is damaged at offset 500: it is sent again');
+  expect(link.log).toContain('the snapshot chunk from 1 at offset 500 is corrupt; requesting it again');
 });
 
 test('the leader gives up on a follower without progress after a limited number of attempts', async () => {
@@ -119,8 +119,8 @@ test('the leader waits for a slow installation as long as the follower responds'
   finish();
   await link.clock.advance(SILENCE_MS);
   expect(link.target.installed).toEqual([metaAt(10)]);
-  expect(link.log.at(-1)).toBe('the snapshot for 2 ended: installed');
-  // It is asked with the last byte, not with the whole again.
+  expect(link.log.at(-1)).toBe('the snapshot transfer to 2 ended: installed');
+  // The leader polls by resending the last byte, not the whole snapshot.
   expect(link.chunks.slice(11).every((chunk) => chunk.data.length === 1)).toBe(true);
 });
 
@@ -169,7 +169,7 @@ test('a transfer ends when the leader steps down or the follower is removed', as
   }
 });
 
-test('bytes per second are limited for all transfers together', async () => {
+test('the rate limit is shared by all transfers', async () => {
   link = await snapshotLink(2000, { bytesPerSecond: 1000 }, ['2', '3']);
   link.sender.start('2', 3);
   link.sender.start('3', 3);
@@ -182,7 +182,7 @@ test('bytes per second are limited for all transfers together', async () => {
   expect(await link.arrived('3')).toEqual([...link.content]);
 });
 
-test('each follower has one transfer, a few run at a time, and the others are queued', async () => {
+test('each follower has one transfer, and transfers beyond maxStreams are queued', async () => {
   link = await snapshotLink(1000, { maxStreams: 2 }, ['2', '3', '4']);
   link.lose = (message) => message.to === '2';
   for (const id of ['2', '2', '3', '4']) link.sender.start(id, 3);
@@ -194,7 +194,7 @@ test('each follower has one transfer, a few run at a time, and the others are qu
   expect(link.chunks.filter((chunk) => chunk.to === '2').length).toBe(4);
 });
 
-/** What is read of the leader's snapshot, chunk by chunk; undefined: its end. */
+/** Passes each chunk that the leader reads from its snapshot through `alter`. */
 function readThrough(alter: (chunk: Uint8Array) => Uint8Array): void {
   const good = link.open;
   link.open = async () => {
@@ -210,21 +210,21 @@ function readThrough(alter: (chunk: Uint8Array) => Uint8Array): void {
   };
 }
 
-test('a snapshot found damaged is replaced at once, and the follower gets the intact one', async () => {
+test('a corrupt snapshot is retaken immediately, and the follower gets the valid one', async () => {
   link = await snapshotLink(1000);
   const good = link.open;
   readThrough(() => {
-    throw new StorageError('RAFT_STORAGE_CORRUPT', 'snapshot-10 is damaged at offset 300');
+    throw new StorageError('RAFT_STORAGE_CORRUPT', 'snapshot-10 is corrupt at offset 300');
   });
   link.take = async () => void (link.open = good);
   link.sender.start('2', 3);
   await link.clock.settle();
-  expect([link.taken, link.failed, link.broken, link.handOvers]).toEqual([[true], [], [], 0]);
-  expect(link.log.join()).toContain('snapshot-10 is damaged at offset 300');
+  expect([link.taken, link.failed, link.broken, link.transfers]).toEqual([[true], [], [], 0]);
+  expect(link.log.join()).toContain('snapshot-10 is corrupt at offset 300');
   expect(await link.arrived()).toEqual([...link.content]);
 });
 
-test('damage that the storage of the leader does not detect is detected by the follower, before its own snapshot is replaced', async () => {
+test("the follower detects corruption that the leader's storage missed, before it replaces its own snapshot", async () => {
   link = await snapshotLink(1000);
   await save(link.target.storage, metaAt(5), Uint8Array.of(5));
   const good = link.open;
@@ -235,39 +235,39 @@ test('damage that the storage of the leader does not detect is detected by the f
   };
   link.sender.start('2', 3);
   await link.clock.settle();
-  expect(link.log.join()).toContain('the snapshot from 1 is not what was written');
-  expect([link.taken, link.failed, link.broken, link.handOvers]).toEqual([[true], [], [], 0]);
+  expect(link.log.join()).toContain('the snapshot from 1 is corrupt: checksum mismatch');
+  expect([link.taken, link.failed, link.broken, link.transfers]).toEqual([[true], [], [], 0]);
   expect(link.target.installed).toEqual([metaAt(10)]);
   expect(await link.arrived()).toEqual([...link.content]);
-  // Nothing of the damaged one is taken for a part of the new one, though it has the same index.
+  // The replacement has the same index but a new stream id, so its chunks cannot be mixed with the corrupt ones.
   expect(link.chunks.at(-1)?.streamId).not.toBe(link.chunks[0]?.streamId);
 });
 
-test('a snapshot of an unknown format is rejected by its number, and the leader does not take another', async () => {
+test('a snapshot in an unknown format is rejected and logged, and the leader does not retake it', async () => {
   link = await snapshotLink(1000);
   readThrough((chunk) => Uint8Array.from(chunk, (byte, i) => (i === 0 ? 9 : byte)));
   link.sender.start('2', 3);
   await link.clock.settle();
-  expect(link.log.join()).toContain('the snapshot from 1 has format 9, and this version reads 2');
-  expect([link.taken, link.failed, link.broken, link.handOvers]).toEqual([[], ['2'], [], 0]);
+  expect(link.log.join()).toContain('the snapshot from 1 has unsupported format 9 (expected 2)');
+  expect([link.taken, link.failed, link.broken, link.transfers]).toEqual([[], ['2'], [], 0]);
 });
 
-test('a leader whose snapshots are all damaged retries a limited number of times, then transfers its leadership', async () => {
+test('a leader whose snapshots are all corrupt retries a limited number of times, then transfers leadership', async () => {
   link = await snapshotLink(1000);
   readThrough((chunk) => Uint8Array.from(chunk, (byte, i) => (i === 700 ? byte ^ 1 : byte)));
   link.sender.start('2', 3);
   await link.clock.advance(100 * SILENCE_MS);
-  expect([link.taken, link.failed, link.broken, link.handOvers]).toEqual([[true, true, true], ['2'], [], 1]);
+  expect([link.taken, link.failed, link.broken, link.transfers]).toEqual([[true, true, true], ['2'], [], 1]);
   expect([link.target.installed, await link.arrived()]).toEqual([[], undefined]);
 });
 
-test('a leader that cannot replace its damaged snapshot transfers its leadership', async () => {
+test('a leader that cannot replace its corrupt snapshot transfers leadership', async () => {
   link = await snapshotLink(1000);
   readThrough((chunk) => Uint8Array.from(chunk, (byte, i) => (i === 700 ? byte ^ 1 : byte)));
-  link.take = () => Promise.reject(new Error('no room'));
+  link.take = () => Promise.reject(new Error('no space left'));
   link.sender.start('2', 3);
   await link.clock.settle();
-  expect([link.taken, link.failed, link.broken, link.handOvers]).toEqual([[true], ['2'], [], 1]);
+  expect([link.taken, link.failed, link.broken, link.transfers]).toEqual([[true], ['2'], [], 1]);
 });
 
 test('a snapshot that the follower cannot read back is sent again from the beginning', async () => {
@@ -311,7 +311,7 @@ test('any other storage error is fatal, on both sides', async () => {
 test('a follower with a full disk rejects a snapshot, retains nothing of it, and is retried later', async () => {
   link = await snapshotLink(1000);
   const { storage } = link.target;
-  const full = new StorageError('RAFT_STORAGE_FULL', 'no room');
+  const full = new StorageError('RAFT_STORAGE_FULL', 'no space left');
   link.target.storage = Object.assign(Object.create(storage) as typeof storage, {
     async createSnapshot(meta: Parameters<typeof storage.createSnapshot>[0]) {
       const writer = await storage.createSnapshot(meta);
@@ -340,7 +340,7 @@ test('a snapshot that is too old for the follower is rejected, and the leader ta
   expect(link.target.installed).toEqual([metaAt(25)]);
 });
 
-test('both sides may be stopped at any turn, and leave nothing behind', async () => {
+test('both sides can be stopped at any point without leaking timers or partial snapshots', async () => {
   for (let turns = 0; turns < 20; turns++) {
     link = await snapshotLink(600);
     link.sender.start('2', 3);
@@ -362,14 +362,14 @@ test('a late duplicate of a chunk of a complete snapshot is acknowledged, and th
   await link.clock.settle();
   link.target.receiver.receive([link.chunks.at(-1)!]);
   await link.clock.settle();
-  expect(link.answers.at(-1)).toMatchObject({ outcome: 'installed' });
+  expect(link.responses.at(-1)).toMatchObject({ outcome: 'installed' });
   await save(link.source, metaAt(25), link.content);
   link.sender.start('2', 3);
   await link.clock.settle();
   expect(link.target.installed).toEqual([metaAt(10), metaAt(25)]);
 });
 
-test('unrequested chunks do not fill the memory', async () => {
+test('a flood of unsolicited chunks is dropped instead of buffered', async () => {
   link = await snapshotLink(100);
   let open = (): void => {};
   const { storage } = link.target;
@@ -384,6 +384,6 @@ test('unrequested chunks do not fill the memory', async () => {
   for (let i = 0; i < 1000; i++) link.target.receiver.receive([{ ...chunk, done: false }]);
   open();
   await link.clock.settle();
-  expect(link.answers.length).toBeLessThan(20);
+  expect(link.responses.length).toBeLessThan(20);
   expect(CHUNK_BYTES).toBe(chunk.data.length);
 });

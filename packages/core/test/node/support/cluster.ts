@@ -17,9 +17,9 @@ export interface Member {
   readonly node: TestNode;
   readonly machine: Recorder;
   readonly storage: TappedStorage;
-  /** What the node handed to its transport, one item a call. */
+  /** The messages that the node passed to its transport, one element per `send` call. */
   readonly sends: (readonly Message[])[];
-  /** The addresses that it gave its transport, one item a call. */
+  /** The addresses that the node passed to its transport, one element per `setPeers` call. */
   readonly peers: ReadonlyMap<NodeId, string>[];
   readonly log: { readonly level: LogLevel; readonly message: string }[];
 }
@@ -29,30 +29,30 @@ export interface TestCluster {
   readonly network: MemoryNetwork;
   readonly members: readonly Member[];
   member(id: NodeId): Member;
-  /** The member's own transport, not tapped. */
+  /** Returns the member's underlying transport, whose sends are not recorded. */
   transport(id: NodeId): Transport;
-  /** Starts the members that are not started and waits for the first of them to lead. */
+  /** Starts any members that have not been started, and waits until the first member is the leader. */
   elect(): Promise<Member>;
-  /** Makes and starts a member that waits to be added. */
+  /** Creates and starts a node that waits to be added to the cluster. */
   join(id: NodeId, options?: Partial<Options>): Promise<Member>;
-  /** Makes the member anew on what its storage holds, or on another one; it is to be started by the test. */
-  remake(
+  /** Stops the member and recreates it on the same storage, or on `storage` if given. The test must start it. */
+  recreate(
     id: NodeId,
     options?: Partial<Options>,
     storage?: TappedStorage,
     transport?: Partial<Transport>,
   ): Promise<Member>;
-  /** Stops all; throws when a timer is left behind. */
+  /** Stops all members. Throws if any timers have leaked. */
   end(): Promise<void>;
 }
 
 export interface ClusterOptions {
-  /** Default 1, 2 and 3. The first is elected: its election timeout is the shortest. */
+  /** Defaults to 1, 2 and 3. The first has the shortest election timeout, so it wins the first election. */
   readonly ids?: readonly NodeId[];
   readonly options?: Partial<Options> | ((id: NodeId, clock: VirtualClock) => Partial<Options>);
-  /** What a member's transport does besides, or otherwise. */
+  /** Methods to add to or override on a member's transport. */
   readonly transport?: (id: NodeId) => Partial<Transport>;
-  /** Default {@link tappedStorage} on a memory storage. */
+  /** Defaults to in-memory storage wrapped in {@link tappedStorage}. */
   readonly storage?: (id: NodeId, clock: VirtualClock) => TappedStorage;
 }
 
@@ -100,7 +100,7 @@ export function testCluster({
       clock,
       heartbeatIntervalMs: 50,
       electionTimeoutMs: { min: 200, max: 400 },
-      // Constant, different for each: elections have one outcome.
+      // Each node gets a different constant, which makes elections deterministic.
       random: () => ids.indexOf(id) / ids.length,
       logger: (level, message) => void log.push({ level, message }),
       ...common,
@@ -139,7 +139,7 @@ export function testCluster({
       await member.node.start();
       return member;
     },
-    async remake(id, own = {}, storage?: TappedStorage, transport?: Partial<Transport>) {
+    async recreate(id, own = {}, storage?: TappedStorage, transport?: Partial<Transport>) {
       const old = members.get(id) as Member;
       await old.node.stop();
       await transports.get(id)?.close();
@@ -149,11 +149,11 @@ export function testCluster({
     },
     async end() {
       for (const { id, node } of members.values()) {
-        await node.stop().catch(() => 'a test that makes the close fail looks at it itself');
+        await node.stop().catch(() => 'tests that make close fail check the error themselves');
         await transports.get(id)?.close();
       }
       await clock.settle();
-      if (clock.timers > 0) throw new Error(`${clock.timers} timers are left behind`);
+      if (clock.timers > 0) throw new Error(`${clock.timers} timers leaked`);
     },
   };
 }

@@ -2,7 +2,7 @@ import type { Applied, LogIndex } from '../../../src/index.js';
 import { recorder } from './recorder.js';
 import type { Recorder } from './recorder.js';
 
-/** What survives a recorder: its state and the index that belongs to it. */
+/** A recorder's persistent state and applied index, which survive a restart. */
 export interface RecorderDisk {
   index: LogIndex;
   applied: readonly Applied<string>[];
@@ -12,7 +12,7 @@ export interface RecorderDisk {
 
 export const recorderDisk = (): RecorderDisk => ({ index: 0, applied: [], restored: [] });
 
-/** A recorder that goes on from what its disk has. `before` is called with each batch, as in {@link recorder}. */
+/** Returns a recorder that saves its state to `disk` and resumes from it. `before` works as in {@link recorder}. */
 export function durableRecorder(disk: RecorderDisk, before?: Parameters<typeof recorder>[0]): Recorder {
   const inner = recorder(before);
   const save = (index: LogIndex): void => void Object.assign(disk, { index, applied: [...inner.applied] });

@@ -4,39 +4,39 @@ import type { TestNode } from './cluster.js';
 
 interface Write {
   readonly text: string;
-  readonly askedAt: number;
+  readonly startedAt: number;
   endedAt: number | undefined;
   error: unknown;
 }
 
 interface Read {
-  readonly askedAt: number;
+  readonly startedAt: number;
   endedAt: number | undefined;
-  answer: readonly string[] | undefined;
+  result: readonly string[] | undefined;
   error: unknown;
 }
 
 const describe = (error: unknown): string => (error instanceof Error ? error.message : typeof error);
 
 /**
- * The calls of one run and how they ended, to be held against what the machines applied. Every command is another text,
- * and a read answers all texts in order, so whether a history is linearizable can simply be looked up.
+ * Records the calls of one run and their outcomes, to check them against what the state machines applied. Every command
+ * is a unique string and a read returns all commands in order, so linearizability can be checked without a search.
  */
 export class Ledger {
   readonly writes: Write[] = [];
   readonly reads: Read[] = [];
-  /** Orders what happens: each asking and each end is one tick. */
+  /** A logical clock that advances whenever a call starts or ends. */
   #tick = 0;
 
   propose(node: TestNode, options: ProposeOptions = {}): void {
     this.write((text) => node.propose(text, options));
   }
 
-  /** `call` proposes the text. */
+  /** Records a write. `call` must propose the text that it is given. */
   write(call: (text: string) => Promise<unknown>): void {
     const write: Write = {
       text: `c${this.writes.length}`,
-      askedAt: ++this.#tick,
+      startedAt: ++this.#tick,
       endedAt: undefined,
       error: undefined,
     };
@@ -47,12 +47,12 @@ export class Ledger {
     );
   }
 
-  /** With a level that is linearizable. */
+  /** Records a read. Its level must be linearizable. */
   read(node: TestNode, options: ReadOptions = {}): void {
-    const read: Read = { askedAt: ++this.#tick, endedAt: undefined, answer: undefined, error: undefined };
+    const read: Read = { startedAt: ++this.#tick, endedAt: undefined, result: undefined, error: undefined };
     this.reads.push(read);
     node.read('all', options).then(
-      (answer) => void Object.assign(read, { endedAt: ++this.#tick, answer }),
+      (result) => void Object.assign(read, { endedAt: ++this.#tick, result }),
       (error: unknown) => void Object.assign(read, { endedAt: ++this.#tick, error }),
     );
   }
@@ -61,10 +61,10 @@ export class Ledger {
     return this.writes.filter((write) => write.endedAt !== undefined && write.error === undefined).length;
   }
 
-  /** What is wrong, one line each, given the texts that the cluster has agreed on in the end. */
+  /** Returns one message per violation, given the final sequence of commands that the cluster applied. */
   problems(agreed: readonly string[]): string[] {
     const found: string[] = [];
-    const places = new Map(agreed.map((text, place) => [text, place]));
+    const places = new Map(agreed.map((text, position) => [text, position]));
     if (places.size !== agreed.length) found.push('a command was applied twice');
     for (const write of this.writes) found.push(...this.#aboutWrite(write, places.has(write.text)));
     for (const read of this.reads) found.push(...this.#aboutRead(read, agreed, places));
@@ -75,26 +75,30 @@ export class Ledger {
     const { text, endedAt, error } = write;
     if (endedAt === undefined) return [`${text} hangs`];
     if (error === undefined) return isDone ? [] : [`${text} was acknowledged and is lost`];
-    if (!(error instanceof RaftError)) return [`${text} ended with a foreign error: ${describe(error)}`];
-    return isDone && !error.maybeDone ? [`${text} was said to be certainly not done (${error.code}), but is done`] : [];
+    if (!(error instanceof RaftError)) return [`${text} failed with an unexpected error: ${describe(error)}`];
+    return isDone && !error.maybeDone ? [`${text} failed with maybeDone false (${error.code}), but was applied`] : [];
   }
 
   #aboutRead(read: Read, agreed: readonly string[], places: ReadonlyMap<string, number>): string[] {
-    const { askedAt, endedAt, answer, error } = read;
-    const name = `the read asked at ${askedAt}`;
+    const { startedAt, endedAt, result, error } = read;
+    const name = `the read that started at ${startedAt}`;
     if (endedAt === undefined) return [`${name} hangs`];
-    if (answer === undefined) return error instanceof RaftError ? [] : [`${name} ended with ${describe(error)}`];
+    if (result === undefined) return error instanceof RaftError ? [] : [`${name} ended with ${describe(error)}`];
     const found: string[] = [];
-    if (answer.some((text, place) => agreed[place] !== text)) found.push(`${name} shows what was never agreed`);
+    if (result.some((text, position) => agreed[position] !== text))
+      found.push(`${name} returned a command that was never committed`);
     for (const write of this.writes) {
-      const place = places.get(write.text) ?? Infinity;
-      const acknowledgedBefore = write.error === undefined && (write.endedAt ?? Infinity) < askedAt;
-      if (acknowledgedBefore && place >= answer.length) found.push(`${name} misses ${write.text}, acknowledged before`);
-      if (write.askedAt > endedAt && place < answer.length) found.push(`${name} shows ${write.text}, asked for later`);
+      const position = places.get(write.text) ?? Infinity;
+      const acknowledgedBefore = write.error === undefined && (write.endedAt ?? Infinity) < startedAt;
+      if (acknowledgedBefore && position >= result.length)
+        found.push(`${name} missed ${write.text}, which was acknowledged earlier`);
+      if (write.startedAt > endedAt && position < result.length)
+        found.push(`${name} returned ${write.text}, which was proposed later`);
     }
     for (const earlier of this.reads) {
-      const isEarlier = earlier.answer !== undefined && (earlier.endedAt ?? Infinity) < askedAt;
-      if (isEarlier && (earlier.answer?.length ?? 0) > answer.length) found.push(`${name} goes back in time`);
+      const isEarlier = earlier.result !== undefined && (earlier.endedAt ?? Infinity) < startedAt;
+      if (isEarlier && (earlier.result?.length ?? 0) > result.length)
+        found.push(`${name} returned older state than an earlier read`);
     }
     return found;
   }

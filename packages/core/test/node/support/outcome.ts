@@ -1,11 +1,11 @@
-/** How a promise ended: its value, or the error's code (a foreign error's message); `hanging` before that. */
+/** The state of a promise. `end` is `hanging`, `done`, or the error's code (its message if it has no code). */
 export interface Outcome<T> {
   value?: T;
   error?: unknown;
   end: string;
 }
 
-/** Watches a promise, so that a test can ask for its end without waiting for it. */
+/** Tracks a promise, so that a test can inspect its state without awaiting it. */
 export function watch<T>(promise: Promise<T>): Outcome<T> {
   const outcome: Outcome<T> = { end: 'hanging' };
   promise.then(

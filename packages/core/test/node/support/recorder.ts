@@ -5,17 +5,17 @@ export const textCodec: Codec<string> = {
   decode: (bytes) => new TextDecoder().decode(bytes),
 };
 
-/** A state machine of texts: it keeps what it applied; a command's result is `text@index`. */
+/** A state machine that records the strings that it applies. A command's result is `text@index`. */
 export interface Recorder extends StateMachine<string, string, Ask, readonly string[]> {
   readonly applied: Applied<string>[];
-  /** How many commands each call of `apply` brought. */
+  /** The number of commands in each `apply` call. */
   readonly batches: number[];
 }
 
-/** A query: what the machine does before it answers with all texts. */
+/** A query for all applied commands, which returns immediately, resolves later, never resolves, or throws. */
 export type Ask = 'all' | 'later' | 'never' | 'throw';
 
-/** `before` is called with each batch; what it throws or rejects with, `apply` does. */
+/** `before` is called before each batch. If it throws or rejects, so does `apply`. */
 export function recorder(before?: (entries: readonly Applied<string>[]) => void | Promise<void>): Recorder {
   const applied: Applied<string>[] = [];
   const batches: number[] = [];
@@ -41,7 +41,7 @@ export function recorder(before?: (entries: readonly Applied<string>[]) => void 
       if (ask === 'never') return new Promise(() => {});
       return ask === 'later' ? Promise.resolve().then(texts) : texts();
     },
-    /** One entry a chunk, of what was applied when the first chunk was asked for. */
+    /** Yields one chunk per entry that had been applied when the first chunk was requested. */
     async *snapshot() {
       for (const entry of applied.slice()) yield new TextEncoder().encode(`${JSON.stringify(entry)}\n`);
     },

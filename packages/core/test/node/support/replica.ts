@@ -10,17 +10,17 @@ import { textCodec } from './recorder.js';
 
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** One replica of a log that the test writes: no consensus, no time. A command's result is `text@index`. */
+/** Applies a log that the test builds, without the Raft core or a clock. A command's result is `text@index`. */
 export interface Replica {
   readonly table: SessionTable;
   readonly applied: Applied<string>[];
-  /** Applies entries as one batch for each number in `sizes`, and the rest one by one; gives the outcomes as text. */
+  /** Applies entries in batches of the given `sizes`, then the rest one at a time. Returns the outcomes as strings. */
   apply(entries: readonly Entry[], sizes?: readonly number[]): string[];
-  /** The blocks of the table as of the call. */
+  /** Returns the encoded blocks of the session table at the time of the call. */
   snapshot(): Iterable<Uint8Array>;
 }
 
-/** Makes the table what the blocks say. */
+/** Replaces the contents of the table with the decoded blocks. */
 export function restore(table: SessionTable, blocks: Iterable<Uint8Array>): void {
   const reader = new SessionsReader(table);
   for (const block of blocks) reader.take(block);
@@ -91,7 +91,7 @@ function describe(outcome: unknown): string {
   return outcome instanceof Uint8Array ? `bytes ${outcome.join()}` : String(outcome);
 }
 
-/** Writes a log, entry by entry, from index 1 on. */
+/** Builds a log one entry at a time, starting at index 1 by default. */
 export class Log {
   readonly entries: Entry[] = [];
   readonly #from: LogIndex;

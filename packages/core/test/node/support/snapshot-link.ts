@@ -27,14 +27,14 @@ export interface Target {
   readonly installed: SnapshotMeta[];
   /** Awaited by each installation. */
   installing: Promise<void> | undefined;
-  /** So many installations cannot read back what was written. */
+  /** Number of upcoming installations that fail to read the snapshot back. */
   unreadable: number;
   neededIndex: number;
-  /** As a crash and a start would. */
+  /** Simulates a crash and restart. */
   restart(): Promise<void>;
 }
 
-/** A leader's sender and followers' receivers, and between them a link that a test can make lose what it likes. */
+/** Connects a leader's sender to its followers' receivers over a link on which a test can drop or alter messages. */
 export interface SnapshotLink {
   readonly clock: VirtualClock;
   readonly sender: SnapshotSender;
@@ -43,21 +43,21 @@ export interface SnapshotLink {
   readonly targets: ReadonlyMap<string, Target>;
   readonly target: Target;
   readonly chunks: InstallSnapshot[];
-  readonly answers: InstallSnapshotResponse[];
-  /** Snapshots asked for, with whether the present one is damaged. */
+  readonly responses: InstallSnapshotResponse[];
+  /** One element per snapshot that the sender requested: true if it replaces a corrupt one. */
   readonly taken: boolean[];
   take: () => Promise<void>;
-  handOvers: number;
+  transfers: number;
   readonly failed: string[];
   readonly broken: unknown[];
   readonly log: string[];
   lose: (message: InstallSnapshot | InstallSnapshotResponse) => boolean;
-  /** What a chunk becomes on its way. */
+  /** Modifies a chunk in transit. */
   alter: (chunk: InstallSnapshot) => InstallSnapshot;
   open: () => Promise<SnapshotReader | undefined>;
-  /** What the consensus wants: false ends the stream. */
+  /** Whether the Raft core still wants the stream. Setting it to false ends the stream. */
   wanted: boolean;
-  /** The bytes of the snapshot that the follower has. */
+  /** Returns the bytes of the follower's stored snapshot. */
   arrived(id?: string): Promise<number[] | undefined>;
 }
 
@@ -79,8 +79,8 @@ export async function snapshotLink(
       logger,
       broken,
       openSnapshot: () => link.open(),
-      takeSnapshot: (damaged) => {
-        link.taken.push(damaged);
+      takeSnapshot: (corrupt) => {
+        link.taken.push(corrupt);
         return link.take();
       },
       send(peer, term, chunk) {
@@ -92,7 +92,7 @@ export async function snapshotLink(
         return true;
       },
       failed: (peer) => void link.failed.push(peer),
-      transferLeadership: () => void link.handOvers++,
+      transferLeadership: () => void link.transfers++,
     },
     {
       chunkBytes: CHUNK_BYTES,
@@ -113,11 +113,11 @@ export async function snapshotLink(
         neededIndex: () => target.neededIndex,
         reserve: () => writing.lock(),
         createSnapshot: (meta) => target.storage.createSnapshot(meta),
-        answer({ from, term, streamId }, answer) {
+        respond({ from, term, streamId }, response) {
           const header = { type: 'installSnapshotResponse', from: id, to: from, term, round: 1, storeId: 's' } as const;
-          const message: InstallSnapshotResponse = { ...header, streamId, ...answer };
-          link.answers.push(message);
-          if (!link.lose(message)) clock.defer(() => sender.answered(message));
+          const message: InstallSnapshotResponse = { ...header, streamId, ...response };
+          link.responses.push(message);
+          if (!link.lose(message)) clock.defer(() => sender.handleResponse(message));
         },
         async install(meta) {
           await target.installing;
@@ -155,14 +155,14 @@ export async function snapshotLink(
     content,
     targets,
     chunks: [],
-    answers: [],
+    responses: [],
     taken: [],
     failed: [],
     broken: [],
     log: [],
     target: targets.get(ids[0] as string) as Target,
     take: () => Promise.resolve(),
-    handOvers: 0,
+    transfers: 0,
     lose: () => false,
     alter: (chunk) => chunk,
     open: () => source.openSnapshot(),
@@ -178,7 +178,7 @@ export async function snapshotLink(
   return link;
 }
 
-/** A snapshot of so many bytes. */
+/** Returns a framed snapshot with a total size of `bytes`. */
 async function framed(bytes: number): Promise<Uint8Array> {
   async function* machine(): AsyncGenerator<Uint8Array> {
     yield Uint8Array.from({ length: bytes - 16 }, (_, i) => (i * 7 + (i >> 8)) & 0xff);

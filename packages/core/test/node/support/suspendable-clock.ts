@@ -1,13 +1,13 @@
 import type { Clock, Timer } from '../../../src/index.js';
 
-/** The clock of a machine that can be suspended: its monotonic time stands still meanwhile, and its wall clock runs on. */
+/** The clock of a host that can be suspended. Monotonic time pauses during a suspension, but wall time keeps going. */
 export interface SuspendableClock extends Clock {
   suspend(): void;
-  /** Runs what has been held, at the monotonic time at which it was suspended. */
+  /** Resumes monotonic time where it paused, and runs the tasks that became due during the suspension. */
   resume(): void;
 }
 
-/** `world`: the time of those that are not suspended. `hasWall` false: without `wallNow`, as clocks may be. */
+/** `world` is the clock of the hosts that keep running. If `hasWall` is false, the clock has no `wallNow` method. */
 export function suspendableClock(world: Clock, { hasWall = true } = {}): SuspendableClock {
   let missedMs = 0;
   let suspendedAt: number | undefined;

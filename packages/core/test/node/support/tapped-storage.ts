@@ -1,27 +1,27 @@
 import { memoryStorage } from '@raft/storage-memory';
 import type { LogBatch, LogIndex, Storage } from '../../../src/index.js';
 
-/** A memory storage that can be slow, fail or stop answering, and that records its calls. */
+/** A storage wrapper that records its calls, and can be made to delay or fail them. */
 export interface TappedStorage extends Storage {
-  /** Batches in the order of the calls. */
+  /** The appended batches, in call order. */
   readonly appends: LogBatch[];
-  /** Reads of entries in the order of the calls. */
+  /** The ranges of entries that were read, in call order. */
   readonly reads: { readonly from: LogIndex; readonly to: LogIndex }[];
   readonly isOpen: boolean;
   readonly closes: number;
-  /** Appends, those to come, are done at once but resolve only after `release`. */
+  /** Stalls later appends: they are written immediately, but do not resolve until `release` is called. */
   hold(): void;
-  /** Lets the appends in flight resolve in order, and those to come at once. */
+  /** Resolves the stalled appends in order, and stops stalling new ones. */
   release(): void;
-  /** Called before each append with its number, from 1; what it gives, the append rejects with. */
+  /** Called before each append with its number, starting at 1. If it returns an error, the append rejects with it. */
   failAppend: ((call: number) => Error | undefined) | undefined;
   failRead: (() => Error | undefined) | undefined;
   failClose: (() => Error | undefined) | undefined;
-  /** Awaited by `open`, after it took possession. */
+  /** `open` awaits this promise after it has opened the underlying storage. */
   opening: Promise<void> | undefined;
 }
 
-/** As a crash leaves a storage between a leader's snapshot and the log that follows it: the start has to write. */
+/** Simulates a crash between storing a leader's snapshot and resetting the log, which forces a write during startup. */
 export function snapshotWithoutLog(storage: TappedStorage): void {
   const { open } = storage;
   const configuration = { voters: ['1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
@@ -30,7 +30,7 @@ export function snapshotWithoutLog(storage: TappedStorage): void {
 }
 
 export interface TappedStorageOptions {
-  /** Tells its store id, so that leaders record it in an entry of its own. Default false: the log holds what a test puts there. */
+  /** Whether to report a storage id, which leaders record in an extra entry. Default false, to keep indexes simple. */
   readonly hasIdentity?: boolean;
 }
 

@@ -1,20 +1,20 @@
 import type { Clock } from '../../../src/index.js';
 
-/** A clock that stands still until the test moves it, so that the same calls give the same run. */
+/** A clock that only advances when the test tells it to, which makes runs deterministic. */
 export interface VirtualClock extends Clock {
-  /** One turn of the event loop: runs what is deferred now, once. Promises settle before and after. */
+  /** Simulates one event-loop iteration: runs the tasks that are deferred now, flushing microtasks before and after. */
   turn(): Promise<void>;
-  /** Turns until nothing is deferred. Time stands still. */
+  /** Runs iterations until no tasks are deferred, without advancing time. */
   settle(): Promise<void>;
-  /** Moves time on by `ms`, timer by timer, and settles after each. */
+  /** Advances time by `ms`, firing timers one at a time and settling after each. */
   advance(ms: number): Promise<void>;
-  /** The event loop is blocked for `ms`: timers that are due by then run late, and before what was deferred. */
+  /** Simulates an event loop that is blocked for `ms`. Due timers fire late, ahead of the deferred tasks. */
   stall(ms: number): void;
-  /** Moves time on, timer by timer, until `condition` holds. Throws when that takes more than `limitMs`. */
+  /** Advances time one timer at a time until `condition` is true. Throws if that takes more than `limitMs`. */
   until(condition: () => boolean, what: string, limitMs?: number): Promise<void>;
-  /** Tasks that wait for the next turn. */
+  /** Number of tasks waiting for the next iteration. */
   readonly deferred: number;
-  /** Timers that are set; a test that stops everything must find none. */
+  /** Number of pending timers. It must be 0 after a test has stopped everything. */
   readonly timers: number;
 }
 
@@ -43,12 +43,12 @@ export function virtualClock(): VirtualClock {
   async function settle(): Promise<void> {
     await promises();
     for (let turns = 0; deferred.length > 0; turns++) {
-      if (turns > maxTurns) throw new Error(`not quiet after ${maxTurns} turns`);
+      if (turns > maxTurns) throw new Error(`tasks are still being deferred after ${maxTurns} iterations`);
       await turn();
     }
   }
 
-  /** The next alarm that is due by `limit`; it is taken out. */
+  /** Removes and returns the earliest timer that is due by `limit`. */
   function takeAlarm(limit: number): Alarm | undefined {
     let next: Alarm | undefined;
     for (const alarm of alarms) if (alarm.at <= limit && alarm.at < (next?.at ?? Infinity)) next = alarm;
@@ -56,7 +56,7 @@ export function virtualClock(): VirtualClock {
     return next;
   }
 
-  /** Runs the next alarm that is due by `limit`; false when there is none. */
+  /** Fires the earliest timer that is due by `limit`. Returns false if there is none. */
   async function ring(limit: number): Promise<boolean> {
     const alarm = takeAlarm(limit);
     if (alarm === undefined) return false;
@@ -91,7 +91,7 @@ export function virtualClock(): VirtualClock {
       const end = now + limitMs;
       await settle();
       while (!condition()) {
-        if (!(await ring(end))) throw new Error(`not within ${limitMs} ms: ${what}`);
+        if (!(await ring(end))) throw new Error(`timed out after ${limitMs} ms waiting until ${what}`);
       }
     },
     get deferred() {

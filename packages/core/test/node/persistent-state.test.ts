@@ -22,41 +22,41 @@ async function propose(member: Member, commands: readonly string[]): Promise<voi
   for (const command of commands) await done(member.node.propose(command));
 }
 
-/** One node, whose state machine keeps its state on a disk. */
-async function alone(disk = recorderDisk()): Promise<Member> {
+/** Starts a single-node cluster with a persistent state machine. */
+async function singleNode(disk = recorderDisk()): Promise<Member> {
   cluster = testCluster({ ids: ['1'], options: { retainedEntries: 0, stateMachine: durableRecorder(disk) } });
   return cluster.elect();
 }
 
 async function restarted(disk: ReturnType<typeof recorderDisk>): Promise<Member> {
-  const again = await cluster.remake('1', { stateMachine: durableRecorder(disk) });
+  const again = await cluster.recreate('1', { stateMachine: durableRecorder(disk) });
   await again.node.start();
   return again;
 }
 
-test('a state machine with a state of its own gets only what follows it, and no older snapshot', async () => {
+test('a persistent state machine gets only the entries after its applied index, and no older snapshot', async () => {
   const disk = recorderDisk();
-  const first = await alone(disk);
+  const first = await singleNode(disk);
   await propose(first, named(0, 5));
   await done(first.node.snapshot());
   await propose(first, named(5, 8));
   const old = { ...disk };
   await propose(first, named(8, 10));
   await first.node.stop();
-  // After a crash it may lack what it had not synced yet.
+  // Simulate a crash that loses the state machine's unsynced writes.
   Object.assign(disk, old);
 
   const again = await restarted(disk);
   expect(again.node.status().appliedIndex).toBe(old.index);
-  await cluster.clock.until(() => again.node.status().role === 'leader', 'it leads');
+  await cluster.clock.until(() => again.node.status().role === 'leader', 'node 1 leads');
   expect(await done(again.node.read('all'))).toEqual(named(0, 10));
   expect(again.machine.batches.reduce((sum, batch) => sum + batch, 0)).toBe(2);
   expect(disk.restored).toEqual([]);
 });
 
-test('one that is older than the snapshot is restored from it, and learns its index', async () => {
+test('a persistent state machine that is behind the snapshot is restored from it and told its index', async () => {
   const disk = recorderDisk();
-  const first = await alone(disk);
+  const first = await singleNode(disk);
   await propose(first, named(0, 5));
   const old = { ...disk };
   await propose(first, named(5, 10));
@@ -69,7 +69,7 @@ test('one that is older than the snapshot is restored from it, and learns its in
   expect(disk).toMatchObject({ index, restored: [index] });
 });
 
-test('what the log has beside commands makes no state machine older than the snapshot', async () => {
+test('a state machine that is behind the snapshot only by non-command entries is not restored', async () => {
   const disk = recorderDisk();
   cluster = testCluster({ ids: ['1'], options: { stateMachine: durableRecorder(disk) } });
   const first = await cluster.elect();
@@ -83,16 +83,16 @@ test('what the log has beside commands makes no state machine older than the sna
   expect(disk.restored).toEqual([]);
 });
 
-test('a session goes on where the state does: what was applied is not applied again', async () => {
+test('a session command that is already in the persistent state is not applied again after a restart', async () => {
   const disk = recorderDisk();
-  const first = await alone(disk);
+  const first = await singleNode(disk);
   await propose(first, ['before']);
   await done(first.node.snapshot());
   const id = await done(first.node.registerSession());
   await done(first.node.propose('once', { session: { id, sequence: 1 } }));
 
   const again = await restarted(disk);
-  await cluster.clock.until(() => again.node.status().role === 'leader', 'it leads');
+  await cluster.clock.until(() => again.node.status().role === 'leader', 'node 1 leads');
   const repeated = watch(again.node.propose('once', { session: { id, sequence: 1 } }));
   await cluster.clock.settle();
   expect(repeated.end).toBe('RAFT_RESULT_FORGOTTEN');
@@ -100,29 +100,29 @@ test('a session goes on where the state does: what was applied is not applied ag
   expect(texts(again)).toEqual(['before', 'once', 'next']);
 });
 
-test('one that has applied more than the log holds is refused, in one line that says what to do', async () => {
+test('startup fails with an actionable error if the state machine is ahead of the log', async () => {
   const disk = recorderDisk();
-  const first = await alone(disk);
+  const first = await singleNode(disk);
   await propose(first, named(0, 5));
-  const other = await cluster.remake('1', { stateMachine: durableRecorder(disk) }, tappedStorage());
+  const other = await cluster.recreate('1', { stateMachine: durableRecorder(disk) }, tappedStorage());
   const start = watch(other.node.start());
   await cluster.clock.settle();
   expect(start.end).toBe('RAFT_STORAGE_IDENTITY');
   expect((start.error as Error).message).toMatch(
-    new RegExp(`^the state machine has applied entry ${disk.index}, but the log ends at 0: .*restore .* or remove .*$`),
+    new RegExp(`^the state machine has applied entry ${disk.index}, but the log ends at 0, .*restore .* or delete .*$`),
   );
 });
 
 test.each([-1, undefined, null])(
-  'an index that is none is refused, as the log would be applied again: %s',
+  'rejects an invalid appliedIndex instead of applying the log again: %s',
   async (index) => {
     const stateMachine = durableRecorder({ ...recorderDisk(), index: index as number });
     cluster = testCluster({ ids: ['1'], options: { stateMachine } });
-    await expect(cluster.elect()).rejects.toThrow(`must return the index of an entry, or 0, not ${index}`);
+    await expect(cluster.elect()).rejects.toThrow(`must return a log index or 0, not ${index}`);
   },
 );
 
-test('a node has stopped only when its state machine has finished the batch, so that files can be closed', async () => {
+test('stop waits for the current batch, so that the state machine can safely close its files', async () => {
   const disk = recorderDisk();
   let finish = (): void => {};
   const machine = durableRecorder(disk, () => new Promise((resolve) => (finish = resolve)));
@@ -138,7 +138,7 @@ test('a node has stopped only when its state machine has finished the batch, so 
   expect([stopped.end, disk.applied.length]).toEqual(['done', 1]);
 });
 
-test('a follower whose start comes after a leader’s snapshot and before its restore, restores it then', async () => {
+test('a follower that crashes after receiving a snapshot but before restoring it restores it at startup', async () => {
   const disk = recorderDisk();
   cluster = testCluster({
     options: (id) => ({
@@ -153,7 +153,7 @@ test('a follower whose start comes after a leader’s snapshot and before its re
   await cluster.clock.advance(100);
   cluster.network.isolate('3');
   await propose(leader, named(3, 25));
-  // The machine reads the snapshot to its end, and is killed before it replaces anything.
+  // The state machine reads the whole snapshot, but crashes before it replaces its state.
   const isRead = new Promise<void>((resolve) => {
     follower.machine.restore = async (chunks) => {
       for await (const chunk of chunks) void chunk;
@@ -165,7 +165,7 @@ test('a follower whose start comes after a leader’s snapshot and before its re
   await cluster.clock.advance(1000);
   await isRead;
   expect(disk.applied.map(({ command }) => command)).toEqual(named(0, 3));
-  const again = await cluster.remake('3', { stateMachine: durableRecorder(disk) });
+  const again = await cluster.recreate('3', { stateMachine: durableRecorder(disk) });
   await again.node.start();
   expect(disk.restored).toEqual([again.node.status().snapshotIndex]);
   await cluster.clock.advance(1000);

@@ -14,55 +14,55 @@ afterEach(() => cluster.end());
 const turns = 16;
 const lastTurnOfCalls = 8;
 
-interface Cut {
-  /** Whom it is done to: the leader, 1, or a follower, 2. */
+interface Fault {
+  /** The node that fails. Defaults to the leader, node 1. Node 2 is a follower. */
   readonly victim?: '2';
-  /** Done to the victim in the middle of the calls. */
-  readonly cut: (victim: Member) => void | Promise<void>;
-  /** What the victim's machine does with each batch. */
-  readonly apply?: (isCut: () => boolean) => (entries: readonly Applied<string>[]) => void | Promise<void>;
+  /** Injects the fault while calls are in progress. */
+  readonly inject: (victim: Member) => void | Promise<void>;
+  /** Returns a hook that the victim's state machine runs before each batch. */
+  readonly apply?: (isInjected: () => boolean) => (entries: readonly Applied<string>[]) => void | Promise<void>;
 }
 
 const broken = new Error('broken');
 
-/** Ways in which a node is lost in the middle of its work. */
-const cuts: Record<string, Cut> = {
-  'leader is stopped': { cut: ({ node }) => void node.stop() },
-  'leader loses its disk': { cut: ({ storage }) => void (storage.failAppend = () => broken) },
-  'leader waits for its disk for ever': { cut: ({ storage }) => storage.hold() },
-  'leader is cut off': { cut: ({ id }) => cluster.network.isolate(id) },
-  'leader hears nobody': {
-    cut: ({ id }) => {
+/** Faults that take a node out while it is handling calls. */
+const faults: Record<string, Fault> = {
+  'leader is stopped': { inject: ({ node }) => void node.stop() },
+  'leader loses its disk': { inject: ({ storage }) => void (storage.failAppend = () => broken) },
+  'leader has a disk that hangs': { inject: ({ storage }) => storage.hold() },
+  'leader is partitioned': { inject: ({ id }) => cluster.network.isolate(id) },
+  'leader cannot receive messages': {
+    inject: ({ id }) => {
       cluster.network.cutOneWay('2', id);
       cluster.network.cutOneWay('3', id);
     },
   },
-  'leader reaches nobody': {
-    cut: ({ id }) => {
+  'leader cannot send messages': {
+    inject: ({ id }) => {
       cluster.network.cutOneWay(id, '2');
       cluster.network.cutOneWay(id, '3');
     },
   },
-  'leader has a machine that throws': {
-    cut: () => {},
-    apply: (isCut) => () => {
-      if (isCut()) throw broken;
+  'leader has a state machine that throws': {
+    inject: () => {},
+    apply: (isInjected) => () => {
+      if (isInjected()) throw broken;
     },
   },
-  'leader has a machine that never ends': {
-    cut: () => {},
-    apply: (isCut) => () => (isCut() ? new Promise(() => {}) : undefined),
+  'leader has a state machine that hangs': {
+    inject: () => {},
+    apply: (isInjected) => () => (isInjected() ? new Promise(() => {}) : undefined),
   },
-  'follower is stopped': { victim: '2', cut: ({ node }) => void node.stop() },
-  'follower loses its disk': { victim: '2', cut: ({ storage }) => void (storage.failAppend = () => broken) },
-  'follower is cut off': { victim: '2', cut: ({ id }) => cluster.network.isolate(id) },
-  'follower has a machine that never ends': {
+  'follower is stopped': { victim: '2', inject: ({ node }) => void node.stop() },
+  'follower loses its disk': { victim: '2', inject: ({ storage }) => void (storage.failAppend = () => broken) },
+  'follower is partitioned': { victim: '2', inject: ({ id }) => cluster.network.isolate(id) },
+  'follower has a state machine that hangs': {
     victim: '2',
-    cut: () => {},
-    apply: (isCut) => () => (isCut() ? new Promise(() => {}) : undefined),
+    inject: () => {},
+    apply: (isInjected) => () => (isInjected() ? new Promise(() => {}) : undefined),
   },
-  'leader is blocked for longer than an election': {
-    cut: ({ id }) => {
+  'leader is blocked for longer than an election timeout': {
+    inject: ({ id }) => {
       cluster.network.isolate(id);
       cluster.clock.stall(500);
       cluster.network.rejoin(id);
@@ -70,17 +70,17 @@ const cuts: Record<string, Cut> = {
   },
 };
 
-/** What a run of calls has to work with. */
+/** The state of one test run. */
 interface Run {
   readonly ledger: Ledger;
   readonly aborts: AbortController[];
-  /** Calls that change nothing, or nothing that the ledger knows of. */
+  /** Calls that the ledger does not track. */
   readonly others: Outcome<unknown>[];
-  /** By the id of the node on which it was opened. */
+  /** Keyed by the id of the node that opened the session. */
   readonly sessions: ReadonlyMap<string, Session<string, string>>;
 }
 
-/** Every call there is, on a node, at every turn: some with short deadlines, some aborted later. */
+/** Makes every kind of call on a node. Some have short timeouts, and some are aborted later. */
 function call({ ledger, aborts, others, sessions }: Run, { id, node }: Member, turn: number): void {
   const abort = new AbortController();
   aborts.push(abort);
@@ -118,18 +118,18 @@ async function begin(): Promise<Run> {
   return { ledger: new Ledger(), aborts: [], others: [], sessions };
 }
 
-for (const [how, { victim = '1', cut, apply }] of Object.entries(cuts)) {
-  test(`a ${how}, at any turn: every call ends with a correct outcome`, { timeout: 60_000 }, async () => {
+for (const [how, { victim = '1', inject, apply }] of Object.entries(faults)) {
+  test(`every call ends with a correct outcome when a ${how} at any point`, { timeout: 60_000 }, async () => {
     for (let at = 0; at < turns; at++) {
-      let isCut = false;
-      const machine = apply && recorder(apply(() => isCut));
+      let isInjected = false;
+      const machine = apply && recorder(apply(() => isInjected));
       cluster = testCluster({ options: (id) => (id === victim && machine ? { stateMachine: machine } : {}) });
       const run = await begin();
       for (let turn = 0; turn < turns; turn++) {
         if (turn <= lastTurnOfCalls) for (const id of ['1', '2']) call(run, cluster.member(id), turn);
         if (turn === at) {
-          isCut = true;
-          await cut(cluster.member(victim));
+          isInjected = true;
+          await inject(cluster.member(victim));
         }
         await cluster.clock.turn();
       }
@@ -143,16 +143,16 @@ for (const [how, { victim = '1', cut, apply }] of Object.entries(cuts)) {
   });
 }
 
-/** What the cluster holds in the end: the victim is made anew, so that it finds what it wrote. */
-async function agreed({ clock, network, remake, member }: TestCluster, victim: string): Promise<string[]> {
+/** Restarts the victim from its storage, waits for the cluster to converge, and returns the applied commands. */
+async function agreed({ clock, network, recreate, member }: TestCluster, victim: string): Promise<string[]> {
   network.heal();
   const disk = member(victim).storage;
   disk.release();
   disk.failAppend = undefined;
-  const again = await remake(victim);
+  const again = await recreate(victim);
   await again.node.start();
   const last = (): Member | undefined => cluster.members.find((member) => member.node.status().role === 'leader');
-  await clock.until(() => last() !== undefined, 'someone leads');
+  await clock.until(() => last() !== undefined, 'a leader is elected');
   void last()?.node.propose('end');
   await clock.advance(1000);
   const logs = cluster.members.map((member) => member.machine.applied.map((entry) => entry.command));

@@ -8,12 +8,12 @@ type Input = (now: number) => void;
  * Schedules the steps of the Raft core. Everything that arrives in one event-loop iteration is batched into one step,
  * so it costs one log write and one message per follower. A single timer triggers steps when there is no input.
  */
-export class Turns {
+export class StepScheduler {
   readonly #clock: Clock;
   readonly #run: () => void;
   #messages: Message[] = [];
   #inputs: Input[] = [];
-  #isPlanned = false;
+  #isScheduled = false;
   #isStopped = false;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
@@ -23,18 +23,18 @@ export class Turns {
     this.#run = run;
   }
 
-  get isPlanned(): boolean {
-    return this.#isPlanned;
+  get isScheduled(): boolean {
+    return this.#isScheduled;
   }
 
   receive(messages: readonly Message[]): void {
     for (const message of messages) this.#messages.push(message);
-    this.plan();
+    this.schedule();
   }
 
   enqueue(input: Input): void {
     this.#inputs.push(input);
-    this.plan();
+    this.schedule();
   }
 
   takeMessages(): readonly Message[] {
@@ -50,25 +50,25 @@ export class Turns {
   }
 
   /** Schedules a step after pending I/O callbacks. */
-  plan(): void {
-    if (this.#isPlanned || this.#isStopped) return;
-    this.#isPlanned = true;
+  schedule(): void {
+    if (this.#isScheduled || this.#isStopped) return;
+    this.#isScheduled = true;
     this.#clock.defer(this.#begin);
   }
 
   readonly #begin = (): void => {
-    this.#isPlanned = false;
+    this.#isScheduled = false;
     if (!this.#isStopped) this.#run();
   };
 
   /** Schedules a step no later than `at`, in milliseconds. */
-  planBy(at: number): void {
+  scheduleBy(at: number): void {
     if (at >= this.#timerAt || this.#isStopped) return;
     this.#timer?.cancel();
     this.#timerAt = at;
     this.#timer = this.#clock.setTimer(at, () => {
       this.#timerAt = Number.POSITIVE_INFINITY;
-      this.plan();
+      this.schedule();
     });
   }
 

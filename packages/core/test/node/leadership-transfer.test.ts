@@ -8,7 +8,7 @@ afterEach(() => cluster.end());
 
 const role = (id: string): string => cluster.member(id).node.status().role;
 
-test('a transfer brings the target up to date first, then makes it leader; proposals are held, not lost', async () => {
+test('a transfer catches the target up before making it leader, and holds proposals instead of losing them', async () => {
   cluster = testCluster({ options: { forward: true } });
   const leader = await cluster.elect();
   const before = ['a', 'b'].map((text) => watch(leader.node.propose(text)));
@@ -63,11 +63,11 @@ test('a transfer is rejected without forwarding, for a non-member, and while ano
   await cluster.clock.advance(60);
   const codes = refused.map(({ end }) => end);
   expect(codes).toEqual(['RAFT_NOT_LEADER', 'RAFT_TRANSFER_FAILED', expect.stringMatching(/RAFT_(INVALID|TRANSFER)/)]);
-  expect(first.error).toMatchObject({ code: 'RAFT_TRANSFER_FAILED', message: expect.stringContaining('in time') });
+  expect(first.error).toMatchObject({ code: 'RAFT_TRANSFER_FAILED', message: expect.stringContaining('timed out') });
   await cluster.clock.advance(1000);
-  const stranger = watch(leader.node.transferLeadership('9'));
+  const outsider = watch(leader.node.transferLeadership('9'));
   await cluster.clock.settle();
-  expect(stranger.end).toBe('RAFT_INVALID_ARGUMENT');
+  expect(outsider.end).toBe('RAFT_INVALID_ARGUMENT');
 });
 
 test('an abort by the caller or a stop of the node ends the transfer call', async () => {
@@ -101,7 +101,7 @@ test('leadership is transferred to a voter of higher priority, and away from one
   expect(role('2')).toBe('preCandidate');
 });
 
-test('a node of priority 0 leads if it alone has the latest entries, reports it, and transfers leadership', async () => {
+test('a node with priority 0 leads if only it has the latest entries, logs this, and transfers leadership', async () => {
   cluster = testCluster({ options: (id) => ({ priority: id === '3' ? 0 : 1 }) });
   const first = await cluster.elect();
   const unblock = cluster.network.block((message) => message.to === '2' && message.type === 'appendEntries');
@@ -118,7 +118,7 @@ test('a node of priority 0 leads if it alone has the latest entries, reports it,
   expect(cluster.member('2').machine.applied.map(({ command }) => command)).toEqual(['a']);
 });
 
-test('if all voters have priority 0 one of them leads, can transfer its leadership, and otherwise stays', async () => {
+test('if all voters have priority 0, one is elected and keeps leading until a transfer is requested', async () => {
   cluster = testCluster({ options: { priority: 0 } });
   await cluster.elect();
   await cluster.clock.advance(10_000);

@@ -13,7 +13,7 @@ const BATCH_BYTES = 1024 * 1024;
  * Throws {@link StorageError} `RAFT_STORAGE_IDENTITY` if that index is past the end of the log, which means that the
  * state and the log do not belong together.
  */
-export async function indexOfOwnState(
+export async function persistentStateIndex(
   storage: Storage,
   { firstIndex, lastIndex, snapshot }: Restored,
   machine: Pick<StateMachine, 'appliedIndex'>,

@@ -10,7 +10,7 @@ import { snapshotWithoutLog, tappedStorage } from './support/tapped-storage.js';
 let cluster: TestCluster;
 afterEach(() => cluster.end());
 
-test('calls before the start and after the stop are rejected as certainly not committed', async () => {
+test('calls before start or after stop are rejected with maybeDone false', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node } = cluster.member('1');
   const refused = { code: 'RAFT_NODE_STOPPED', maybeDone: false };
@@ -57,7 +57,7 @@ test('a node stopped before its start does not touch the storage', async () => {
   expect(storage.closes).toBe(0);
 });
 
-test('a node stopped while its storage opens closes it afterwards, and never runs', async () => {
+test('a node stopped while its storage is opening closes it afterward and never runs', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node, storage, sends } = cluster.member('1');
   let opened = (): void => {};
@@ -75,7 +75,7 @@ test('a node stopped while its storage opens closes it afterwards, and never run
   expect(sends).toEqual([]);
 });
 
-test('a node stopped during a write of its start waits for that write', async () => {
+test('stop waits for a write that is in progress during startup', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node, storage } = cluster.member('1');
   snapshotWithoutLog(storage);
@@ -90,13 +90,13 @@ test('a node stopped during a write of its start waits for that write', async ()
   expect([started.end, stopped.end, storage.isOpen]).toEqual(['RAFT_STORAGE_CORRUPT', 'done', false]);
 });
 
-test('a node may be stopped at any turn of its start', async () => {
+test('a node can be stopped at any point during startup', async () => {
   const ends = new Set<string>();
   for (let at = 0; at < 12; at++) {
     cluster = testCluster({ ids: ['1'] });
     const { node, storage } = cluster.member('1');
     const started = watch(node.start());
-    // Promises settle one step at a time, finer than turns.
+    // Advance one microtask at a time, which is finer than one event-loop iteration.
     for (let step = 0; step < at; step++) await Promise.resolve();
     const stopped = watch(node.stop());
     await cluster.clock.advance(6000);
@@ -166,7 +166,7 @@ test('a failed start reports its own error, even if closing fails too', async ()
   await expect(node.stop()).rejects.toThrow('second');
 });
 
-test('a state machine that fails on entries replayed at the start stops the node', async () => {
+test('a state machine that throws while the log is replayed at startup stops the node', async () => {
   cluster = testCluster({ ids: ['1'] });
   const { node } = await cluster.elect();
   for (const text of ['a', 'b']) {
@@ -176,7 +176,7 @@ test('a state machine that fails on entries replayed at the start stops the node
   const refuse = (): void => {
     throw new Error('cannot');
   };
-  const again = await cluster.remake('1', { stateMachine: recorder(refuse) });
+  const again = await cluster.recreate('1', { stateMachine: recorder(refuse) });
   const fatal: string[] = [];
   again.node.on('fatal', ({ error }) => fatal.push(error.message));
   await again.node.start();

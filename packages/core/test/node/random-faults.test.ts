@@ -13,11 +13,11 @@ afterEach(() => cluster?.end());
 
 const steps = 200;
 
-/** Three or five nodes whose network and power fail, while two clients write and read at whichever node. */
-async function storm(seed: number): Promise<void> {
+/** Runs three or five nodes through network faults and power failures, while clients write and read on any node. */
+async function runWithFaults(seed: number): Promise<void> {
   const random = seededRandom(seed);
-  const dice = (sides: number): number => Math.floor(random() * sides);
-  const ids: NodeId[] = ['1', '2', '3', '4', '5'].slice(0, dice(2) === 0 ? 3 : 5);
+  const randomInt = (sides: number): number => Math.floor(random() * sides);
+  const ids: NodeId[] = ['1', '2', '3', '4', '5'].slice(0, randomInt(2) === 0 ? 3 : 5);
   const disks = new Map<NodeId, SlowDisk>();
   const world = testCluster({
     ids,
@@ -34,16 +34,16 @@ async function storm(seed: number): Promise<void> {
 
   async function restart(id: NodeId): Promise<void> {
     disks.get(id)?.crash();
-    const member = await world.remake(id);
+    const member = await world.recreate(id);
     const started = member.node.start();
     await world.clock.advance(50);
     await started;
   }
 
-  async function misfortune(): Promise<void> {
+  async function injectFault(): Promise<void> {
     const leading = world.members.filter((member) => member.node.status().role === 'leader');
-    const id = leading[dice(2 * leading.length)]?.id ?? ids[dice(ids.length)] ?? '1';
-    const other = ids[dice(ids.length)] as NodeId;
+    const id = leading[randomInt(2 * leading.length)]?.id ?? ids[randomInt(ids.length)] ?? '1';
+    const other = ids[randomInt(ids.length)] as NodeId;
     const kinds: (() => unknown)[] = [
       () => restart(id),
       () => world.network.isolate(id),
@@ -51,24 +51,24 @@ async function storm(seed: number): Promise<void> {
       () => world.network.cutOneWay(id, other),
       () => world.network.heal(),
       () => world.network.heal(),
-      () => world.clock.stall(dice(500)),
+      () => world.clock.stall(randomInt(500)),
       () => world.network.setFaults({ dropRate: random() * 0.2, duplicateRate: 0.1, delayMs: { min: 0, max: 10 } }),
       () => world.network.setFaults({ reorderRate: 0.3, delayMs: { min: 0, max: 30 } }),
       () => world.network.setFaults(undefined),
     ];
-    await kinds[dice(kinds.length)]?.();
+    await kinds[randomInt(kinds.length)]?.();
   }
 
   for (let step = 0; step < steps; step++) {
-    if (dice(6) === 0) await misfortune();
+    if (randomInt(6) === 0) await injectFault();
     for (const { node } of world.members) {
-      const calls = node.status().role === 'leader' ? dice(4) : Number(dice(10) === 0);
+      const calls = node.status().role === 'leader' ? randomInt(4) : Number(randomInt(10) === 0);
       for (let i = 0; i < calls; i++) {
-        if (dice(2) === 0) ledger.propose(node, { timeoutMs: 1 + dice(1000) });
-        else ledger.read(node, { timeoutMs: 1 + dice(1000) });
+        if (randomInt(2) === 0) ledger.propose(node, { timeoutMs: 1 + randomInt(1000) });
+        else ledger.read(node, { timeoutMs: 1 + randomInt(1000) });
       }
     }
-    await world.clock.advance(dice(30));
+    await world.clock.advance(randomInt(30));
   }
 
   world.network.heal();
@@ -76,7 +76,7 @@ async function storm(seed: number): Promise<void> {
   const leader = () => world.members.find((member) => member.node.status().role === 'leader');
   await world.clock.advance(3000);
   const last = leader();
-  expect(last, 'someone leads once the faults are over').toBeDefined();
+  expect(last, 'a leader is elected once the faults stop').toBeDefined();
   if (last !== undefined) ledger.propose(last.node);
   await world.clock.advance(6000);
 
@@ -111,8 +111,8 @@ const seeds =
     : [Number(only)];
 
 test.each(seeds)(
-  'seed %i: under random faults every call ends with a correct outcome, and reads are linearizable (RAFT_TEST_SEED repeats one)',
+  'seed %i: under random faults, every call ends with a correct outcome and reads are linearizable (rerun with RAFT_TEST_SEED)',
   async (seed) => {
-    await storm(seed);
+    await runWithFaults(seed);
   },
 );

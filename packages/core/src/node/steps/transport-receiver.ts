@@ -4,7 +4,7 @@ import type { Logger } from '../../logger.js';
 import type { Message } from '../../messages.js';
 import type { Receiver } from '../../transport.js';
 import { validateForwarded } from '../commands/forwarding.js';
-import type { Turns } from './turns.js';
+import type { StepScheduler } from './step-scheduler.js';
 
 interface OwnIdentity {
   readonly storeId: string;
@@ -17,7 +17,7 @@ interface OwnIdentity {
  */
 export function transportReceiver(
   raft: Raft,
-  turns: Turns,
+  steps: StepScheduler,
   { storeId, commandVersion = 0 }: OwnIdentity,
   logger: Logger,
 ): Receiver {
@@ -29,13 +29,13 @@ export function transportReceiver(
       stores: raft.configuration.stores,
       ...(commandVersion === 0 ? {} : { commandVersion }),
     }),
-    receive: (messages) => turns.receive(messages.filter((message) => isValid(message, logger))),
+    receive: (messages) => steps.receive(messages.filter((message) => isValid(message, logger))),
     // Most groups only need to record the peer's connection state, which does not require a step.
     peerDown(peer) {
-      if (turns.isPlanned || raft.recordPeerDown(peer)) turns.enqueue((now) => raft.peerDown(peer, now));
+      if (steps.isScheduled || raft.recordPeerDown(peer)) steps.enqueue((now) => raft.peerDown(peer, now));
     },
     peerUp(peer) {
-      if (turns.isPlanned || raft.recordPeerUp(peer)) turns.enqueue((now) => raft.peerUp(peer, now));
+      if (steps.isScheduled || raft.recordPeerUp(peer)) steps.enqueue((now) => raft.peerUp(peer, now));
     },
   };
 }

@@ -11,10 +11,10 @@ afterEach(async () => {
   for (const cluster of clusters.splice(0)) await cluster.end();
 });
 
-/** Storages have identities, as those that come with the library do. */
+/** Creates a cluster whose storage backends report a storage id, like the built-in ones. */
 function make(ids: readonly string[] = ['1', '2', '3'], chance = 0): TestCluster {
   const storage = () => tappedStorage(undefined, { hasIdentity: true });
-  // The UUID follows from it.
+  // The cluster UUID is derived from the random source.
   const options = (id: string) => ({ random: () => chance + ids.indexOf(id) / ids.length });
   const cluster = testCluster({ ids, storage, options });
   clusters.push(cluster);
@@ -31,36 +31,39 @@ async function uuidOf(member: Member): Promise<string | undefined> {
 
 const orders = ['123', '132', '213', '231', '312', '321'];
 
-test.each(orders)('a node that is restarted with more peers keeps its data, started in the order %s', async (order) => {
-  const cluster = make(['1']);
-  const first = await cluster.elect();
-  await Promise.all([first.node.propose('kept'), cluster.clock.advance(10)]);
-  await cluster.remake('1');
-  const bootstrap = { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' };
-  for (const id of order) {
-    if (id === '1') await (await cluster.remake('1', { bootstrap })).node.start();
-    else await cluster.join(id, { bootstrap });
-    await cluster.clock.advance(3000);
-  }
-  await cluster.clock.advance(20_000);
-  const { node } = cluster.member('1');
-  expect(node.status()).toMatchObject({ role: 'leader', membership: { voters: ['1'] } });
-  for (const id of ['2', '3']) {
-    expect(cluster.member(id).node.status()).toMatchObject({ role: 'follower', lastIndex: 0, leaderId: undefined });
-    expect(textOf(cluster.member(id))).toContain(
-      `node 1 (127.0.0.1:7001) belongs to a cluster already, so this node begins none, and waits for its leader: if it is no member there, say "members add ${id}=127.0.0.1:700${id}"`,
-    );
-  }
-  const addresses = { 2: bootstrap[2], 3: bootstrap[3] };
-  const added = watch(node.changeMembership({ add: ['2', '3'], addresses }));
-  await cluster.clock.advance(2000);
-  expect(added.end).toBe('done');
-  const read = watch(cluster.member('3').node.read('all'));
-  await cluster.clock.advance(100);
-  expect(read.value).toEqual(['kept']);
-});
+test.each(orders)(
+  'a single node restarted with more bootstrap peers keeps its data (start order %s)',
+  async (order) => {
+    const cluster = make(['1']);
+    const first = await cluster.elect();
+    await Promise.all([first.node.propose('kept'), cluster.clock.advance(10)]);
+    await cluster.recreate('1');
+    const bootstrap = { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' };
+    for (const id of order) {
+      if (id === '1') await (await cluster.recreate('1', { bootstrap })).node.start();
+      else await cluster.join(id, { bootstrap });
+      await cluster.clock.advance(3000);
+    }
+    await cluster.clock.advance(20_000);
+    const { node } = cluster.member('1');
+    expect(node.status()).toMatchObject({ role: 'leader', membership: { voters: ['1'] } });
+    for (const id of ['2', '3']) {
+      expect(cluster.member(id).node.status()).toMatchObject({ role: 'follower', lastIndex: 0, leaderId: undefined });
+      expect(textOf(cluster.member(id))).toContain(
+        `node 1 (127.0.0.1:7001) belongs to a cluster already, so this node begins none, and waits for its leader: if it is no member there, say "members add ${id}=127.0.0.1:700${id}"`,
+      );
+    }
+    const addresses = { 2: bootstrap[2], 3: bootstrap[3] };
+    const added = watch(node.changeMembership({ add: ['2', '3'], addresses }));
+    await cluster.clock.advance(2000);
+    expect(added.end).toBe('done');
+    const read = watch(cluster.member('3').node.read('all'));
+    await cluster.clock.advance(100);
+    expect(read.value).toEqual(['kept']);
+  },
+);
 
-test('a majority bootstraps a cluster without an unreachable node after three hundred election timeouts, with a warning before', async () => {
+test('a majority warns about an unreachable node, then bootstraps without it after 300 election timeouts', async () => {
   const cluster = make();
   for (const id of ['1', '2']) {
     await cluster.transport(id).start();
@@ -86,39 +89,39 @@ test('a node that voted for the first leader bootstraps the cluster with the oth
   expect(roles.toSorted()).toEqual(['follower', 'leader']);
 });
 
-test('messages from another cluster are ignored, although ids, addresses and cluster id are the same', async () => {
+test('ignores messages from another cluster that has the same node ids, addresses and cluster id', async () => {
   const [ours, theirs] = [make(), make(undefined, 0.1)];
   for (const cluster of [ours, theirs]) await cluster.elect();
   const { node } = ours.member('1');
   await Promise.all([node.propose('ours'), ours.clock.advance(10)]);
-  // Theirs has a longer log, in a later term.
+  // Give the other cluster a longer log and a later term.
   for (const text of ['a', 'b', 'c'])
     await Promise.all([theirs.member('1').node.propose(text), theirs.clock.advance(10)]);
   await theirs.member('1').node.stop();
   await theirs.clock.advance(3000);
   await theirs.member('3').node.stop();
 
-  const stranger = await ours.remake('3', {}, theirs.member('3').storage);
-  await stranger.node.start();
+  const outsider = await ours.recreate('3', {}, theirs.member('3').storage);
+  await outsider.node.start();
   const { term } = node.status();
   await ours.clock.advance(10_000);
   expect(node.status()).toMatchObject({ role: 'leader', term });
-  expect(stranger.node.status().leaderId).toBeUndefined();
-  const read = watch(stranger.node.read('all'));
+  expect(outsider.node.status().leaderId).toBeUndefined();
+  const read = watch(outsider.node.read('all'));
   await ours.clock.advance(6000);
   expect(read.end).toBe('RAFT_TIMEOUT');
-  const [own, other] = [await uuidOf(ours.member('1')), await uuidOf(stranger)];
+  const [own, other] = [await uuidOf(ours.member('1')), await uuidOf(outsider)];
   expect(own).not.toBe(other);
-  expect(textOf(stranger)).toContain(`node 1 belongs to another cluster (${own})`);
+  expect(textOf(outsider)).toContain(`dropping messages from node 1: it belongs to another cluster (${own})`);
 });
 
-test('a cluster without a UUID gets one once all its members support it, not before', async () => {
+test('a cluster without a UUID gets one only after all members support UUIDs', async () => {
   const inner = new Map(['1', '2', '3'].map((id) => [id, memoryStorage()]));
   const cluster = testCluster({ storage: (id) => tappedStorage(inner.get(id)) });
   clusters.push(cluster);
   await cluster.elect();
-  for (const id of ['1', '2', '3']) await cluster.remake(id, {}, tappedStorage(inner.get(id), { hasIdentity: true }));
-  // What node 3 sends is as a version sends it that knows of no UUIDs.
+  for (const id of ['1', '2', '3']) await cluster.recreate(id, {}, tappedStorage(inner.get(id), { hasIdentity: true }));
+  // Strip the UUID from node 3's messages to simulate a version without UUID support.
   const upgrade = cluster.network.block((message) => {
     if (message.from === '3') delete (message as { clusterUuid?: string }).clusterUuid;
     return false;
@@ -133,7 +136,7 @@ test('a cluster without a UUID gets one once all its members support it, not bef
   for (const { node } of cluster.members) expect(node.status()).toMatchObject({ clusterUuid: uuid });
 });
 
-test('a call that waits in vain for a leader says why there is none', async () => {
+test('a call that times out waiting for a leader reports why there is none', async () => {
   const cluster = make();
   for (const id of ['1', '2']) {
     await cluster.transport(id).start();
@@ -155,6 +158,6 @@ test('a call that waits in vain for a leader says why there is none', async () =
   const late = watch(leader.node.propose('b', { timeoutMs: 1000 }));
   await old.clock.advance(2000);
   expect((late.error as Error).message).toBe(
-    'the deadline passed before the command was proposed: no leader is elected: 2 does not answer, 3 does not answer',
+    'the deadline passed before the command was proposed: cannot elect a leader: 2 is not responding, 3 is not responding',
   );
 });

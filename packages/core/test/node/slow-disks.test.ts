@@ -11,7 +11,7 @@ afterEach(() => cluster.end());
 
 const leaders = (): Member[] => cluster.members.filter(({ node }) => node.status().role === 'leader');
 
-/** Three nodes with the default timeouts; writes of each take as long as `writeMs` says, give or take a tenth. */
+/** Starts three nodes with the default timeouts. Each node's writes take `writeMs(id)` milliseconds, ±10%. */
 async function start(writeMs: (id: string) => number): Promise<void> {
   const random = seededRandom(7);
   cluster = testCluster({
@@ -32,9 +32,9 @@ async function start(writeMs: (id: string) => number): Promise<void> {
 test.each([
   [1000, ['1', '2', '3']],
   [2500, ['2', '3']],
-])('with writes that take %i ms on the disks of %j a leader is elected, stays, and serves', async (ms, slow) => {
+])('elects a stable leader that commits writes when appends take %i ms on nodes %j', async (ms, slow) => {
   await start((id) => (slow.includes(id) ? ms : 1));
-  await cluster.clock.until(() => leaders().length === 1, 'one leads', 15_000);
+  await cluster.clock.until(() => leaders().length === 1, 'a leader is elected', 15_000);
   const [leader] = leaders() as [Member];
   const { term } = leader.node.status();
   for (let writes = 0; writes < 20; writes++) {
@@ -44,11 +44,11 @@ test.each([
   }
   for (const { id, node, log } of cluster.members) {
     expect(node.status()).toMatchObject({ term, leaderId: leader.id, healthy: true });
-    const said = log.filter(({ message }) =>
-      message.startsWith('the disk is slow or the processor is busy: a synced write takes'),
+    const logged = log.filter(({ message }) =>
+      message.startsWith('the disk is slow or the CPU is busy: a synced write takes'),
     );
-    const figures = said.map(({ message }) => Number(/takes (\d+)/.exec(message)![1]));
-    // Each line has a clearly higher figure than the one before, and the last is near the truth.
+    const figures = logged.map(({ message }) => Number(/takes (\d+)/.exec(message)![1]));
+    // Each logged latency is about 25% or more above the previous one, and the last is close to the real latency.
     expect(figures.filter((figure, at) => figure < 1.24 * (figures[at - 1] ?? 0))).toEqual([]);
     if (slow.includes(id)) expect(Math.abs(figures.at(-1)! - ms)).toBeLessThan(ms / 5);
     else expect(figures).toEqual([]);
@@ -57,7 +57,7 @@ test.each([
   }
 });
 
-test('a leader whose disk becomes slow transfers its leadership to a node with a faster disk', async () => {
+test('a leader whose disk becomes slow transfers leadership to a node with a faster disk', async () => {
   const slow = new Set<string>();
   await start((id) => (slow.has(id) ? 1500 : 1));
   const [first] = leaders() as [Member];

@@ -29,7 +29,7 @@ import { Snapshots } from '../snapshots/snapshots.js';
 import type { Startup } from '../start/startup.js';
 import { roleOf } from '../status.js';
 import { transportReceiver } from './transport-receiver.js';
-import { Turns } from './turns.js';
+import { StepScheduler } from './step-scheduler.js';
 import { WakeThrottle } from './wake-throttle.js';
 
 export interface DriverHost<Command, Result, Query, Answer> {
@@ -56,7 +56,7 @@ export interface DriverHost<Command, Result, Query, Answer> {
  */
 export class Driver<Command, Result, Query, Answer> {
   readonly raft: Raft;
-  readonly turns: Turns;
+  readonly steps: StepScheduler;
   readonly proposals: Proposals;
   readonly reads: Reads<Query, Answer>;
   readonly transfers: LeadershipTransfers;
@@ -81,7 +81,7 @@ export class Driver<Command, Result, Query, Answer> {
     const notLeader = (): NotLeaderError => notLeaderError(this.raft, transport);
     const noLeader = (): string | undefined => (this.raft.leaderId === undefined ? incidents.noLeader : undefined);
     this.#host = host;
-    this.turns = new Turns(clock, () => this.turn());
+    this.steps = new StepScheduler(clock, () => this.step());
     this.raft = new Raft({ ...options.raft, storeId: restored.storeId }, initial, clock.now());
     this.#announced = { role: 'follower', term: this.raft.term, leaderId: undefined };
     this.proposals = new Proposals(calls, {
@@ -99,11 +99,11 @@ export class Driver<Command, Result, Query, Answer> {
     this.#log = new LogStorage({
       storage,
       persisted: (sequence) => {
-        const answeredAt = clock.now();
-        this.turns.enqueue((now) => this.raft.persisted(sequence, now, answeredAt));
+        const completedAt = clock.now();
+        this.steps.enqueue((now) => this.raft.persisted(sequence, now, completedAt));
       },
-      full: (sequence) => this.turns.enqueue((now) => this.raft.storageFull(sequence, now)),
-      loaded: (request, entries) => this.turns.enqueue((now) => this.raft.entriesLoaded(request, entries, now)),
+      full: (sequence) => this.steps.enqueue((now) => this.raft.storageFull(sequence, now)),
+      loaded: (request, entries) => this.steps.enqueue((now) => this.raft.entriesLoaded(request, entries, now)),
       failed: (error) => failed('the storage failed', error),
     });
     this.#applier = new Applier<Command, Result>(machine, sessions, appliedIndex, {
@@ -136,7 +136,7 @@ export class Driver<Command, Result, Query, Answer> {
       get settleMs() {
         return options.raft.electionTimeoutMs.max;
       },
-      planTurn: () => this.turns.plan(),
+      scheduleStep: () => this.steps.schedule(),
     });
     this.snapshots = new Snapshots(
       {
@@ -150,7 +150,7 @@ export class Driver<Command, Result, Query, Answer> {
         id: options.raft.id,
         raft: this.raft,
         applier: this.#applier,
-        enqueue: (input) => this.turns.enqueue(input),
+        enqueue: (input) => this.steps.enqueue(input),
         send: (message) => transport.send(groupId, [message]),
         skippedTo: (index) => this.#skippedTo(index),
         validateVersion: (configuration) => this.#validateVersion(configuration),
@@ -168,12 +168,12 @@ export class Driver<Command, Result, Query, Answer> {
       transfers: this.transfers,
       digests: this.snapshots.digests,
       proposeMarker: host.closeSession,
-      wakeGroup: () => this.turns.enqueue((now) => this.raft.wakeGroup(now)),
+      wakeGroup: () => this.steps.enqueue((now) => this.raft.wakeGroup(now)),
       send: (message) =>
-        message.to === options.raft.id ? this.turns.receive([message]) : transport.send(groupId, [message]),
+        message.to === options.raft.id ? this.steps.receive([message]) : transport.send(groupId, [message]),
     });
     this.#sessionExpiry = new SessionExpiry(sessions, options.sessionTimeoutMs);
-    this.#wakeThrottle = new WakeThrottle(host.sharedTransport, electionTimeoutMs.max, () => this.turns.plan());
+    this.#wakeThrottle = new WakeThrottle(host.sharedTransport, electionTimeoutMs.max, () => this.steps.schedule());
   }
 
   get appliedIndex(): LogIndex {
@@ -184,15 +184,15 @@ export class Driver<Command, Result, Query, Answer> {
   attach(storeId: string): void {
     const { options, transport } = this.#host;
     const identity = { storeId, commandVersion: options.raft.commandVersion };
-    transport.attach(options.groupId, transportReceiver(this.raft, this.turns, identity, options.logger));
+    transport.attach(options.groupId, transportReceiver(this.raft, this.steps, identity, options.logger));
   }
 
   configure(): void {
     const { raft } = this.#host.options;
-    this.turns.enqueue((now) => this.raft.configure(raft, now));
+    this.steps.enqueue((now) => this.raft.configure(raft, now));
   }
 
-  turn(): void {
+  step(): void {
     const { raft } = this;
     const { clock } = this.#host.options;
     try {
@@ -206,7 +206,7 @@ export class Driver<Command, Result, Query, Answer> {
         this.#host.events.emit('commit', { index: raft.commitIndex });
       }
       this.#applier.advance(raft.applicableIndex);
-      this.turns.planBy(this.#deadline);
+      this.steps.scheduleBy(this.#deadline);
     } catch (error) {
       this.#host.failed('the Raft core failed', error);
     }
@@ -215,15 +215,15 @@ export class Driver<Command, Result, Query, Answer> {
   /** Passes the Raft core the messages and inputs received since the last step, followed by caller requests. */
   #deliver(now: number): void {
     const { raft } = this;
-    for (const message of this.turns.takeMessages()) if (!this.admin.receive(message)) raft.receive(message, now);
-    for (const input of this.turns.takeInputs()) input(now);
+    for (const message of this.steps.takeMessages()) if (!this.admin.receive(message)) raft.receive(message, now);
+    for (const input of this.steps.takeInputs()) input(now);
     raft.applying(this.#applier.waitingSince, now);
-    this.#wakeThrottle.turn(raft, now, this.#host.calls.size > 0);
+    this.#wakeThrottle.step(raft, now, this.#host.calls.size > 0);
     if (now >= raft.deadline) raft.tick(now);
     this.proposals.propose(raft, now);
     this.reads.request(raft, now);
-    this.transfers.turn(raft, now);
-    this.changes.turn(raft, now);
+    this.transfers.step(raft, now);
+    this.changes.step(raft, now);
     this.#sessionExpiry.propose(raft, now, this.appliedIndex);
   }
 
@@ -267,8 +267,8 @@ export class Driver<Command, Result, Query, Answer> {
   }
 
   #applyWaitChanged(): void {
-    if (this.raft.isApplyStalled) this.turns.plan();
-    else this.turns.planBy(this.#applyStallsAt);
+    if (this.raft.isApplyStalled) this.steps.schedule();
+    else this.steps.scheduleBy(this.#applyStallsAt);
   }
 
   #configurationChanged(configuration: Configuration): void {
@@ -328,7 +328,7 @@ export class Driver<Command, Result, Query, Answer> {
   #appliedIndexChanged(): void {
     this.reads.applied(this.appliedIndex);
     this.#host.events.emit('applied', { index: this.appliedIndex });
-    this.turns.planBy(this.#sessionExpiry.deadline(this.raft));
+    this.steps.scheduleBy(this.#sessionExpiry.deadline(this.raft));
   }
 
   /** Runs a query, first waiting for any snapshot restore in progress. */
@@ -361,7 +361,7 @@ export class Driver<Command, Result, Query, Answer> {
    */
   async stop(error: () => RaftError): Promise<void> {
     this.#isStopped = true;
-    this.turns.stop();
+    this.steps.stop();
     this.admin.stop();
     this.#wakeThrottle.stop();
     const stopped = [this.snapshots.stop(), this.#applier.stop()];

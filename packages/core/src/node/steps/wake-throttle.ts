@@ -13,7 +13,7 @@ const MAX_AWAKE = 256;
 const MAX_PROBES = 64;
 
 /** A pool of wake-up slots and the groups queued for them. */
-class Places {
+class SlotPool {
   campaigns = 0;
   awake = 0;
   readonly #maxCampaigns: number;
@@ -32,7 +32,7 @@ class Places {
     this.assign();
   }
 
-  hurry(group: WakeThrottle): void {
+  prioritize(group: WakeThrottle): void {
     if (this.#waiting.delete(group)) this.#urgent.add(group);
   }
 
@@ -58,20 +58,20 @@ function firstOf<T>(set: ReadonlySet<T>): T | undefined {
   return first;
 }
 
-interface ProcessPlaces {
-  readonly elections: Places;
-  readonly probes: Places;
+interface ProcessPools {
+  readonly elections: SlotPool;
+  readonly probes: SlotPool;
 }
 
-const placesByTransport = new WeakMap<Transport, ProcessPlaces>();
+const poolsByTransport = new WeakMap<Transport, ProcessPools>();
 
-function placesOf(transport: Transport): ProcessPlaces {
-  const places = placesByTransport.get(transport) ?? {
-    elections: new Places(MAX_CAMPAIGNS, MAX_AWAKE),
-    probes: new Places(MAX_PROBES, MAX_PROBES),
+function poolsOf(transport: Transport): ProcessPools {
+  const pool = poolsByTransport.get(transport) ?? {
+    elections: new SlotPool(MAX_CAMPAIGNS, MAX_AWAKE),
+    probes: new SlotPool(MAX_PROBES, MAX_PROBES),
   };
-  placesByTransport.set(transport, places);
-  return places;
+  poolsByTransport.set(transport, pool);
+  return pool;
 }
 
 type State = 'idle' | 'waiting' | 'granted' | 'campaigning' | 'awake';
@@ -81,18 +81,18 @@ type State = 'idle' | 'waiting' | 'granted' | 'campaigning' | 'awake';
  * and counts as awake until it is quiescent again. It always releases the slot after an election timeout.
  */
 export class WakeThrottle {
-  readonly #process: ProcessPlaces;
-  #places: Places;
+  readonly #process: ProcessPools;
+  #pool: SlotPool;
   readonly #maxMs: number;
-  readonly #planTurn: () => void;
+  readonly #scheduleStep: () => void;
   #state: State = 'idle';
   #until = Number.POSITIVE_INFINITY;
 
-  constructor(transport: Transport, maxMs: number, planTurn: () => void) {
-    this.#process = placesOf(transport);
-    this.#places = this.#process.elections;
+  constructor(transport: Transport, maxMs: number, scheduleStep: () => void) {
+    this.#process = poolsOf(transport);
+    this.#pool = this.#process.elections;
     this.#maxMs = maxMs;
-    this.#planTurn = planTurn;
+    this.#scheduleStep = scheduleStep;
   }
 
   /** When `step` must next be called, in milliseconds. */
@@ -101,36 +101,36 @@ export class WakeThrottle {
   }
 
   /** Called once per step, after the inputs and before the tick. `isUrgent` is true if a caller is waiting. */
-  turn(raft: Raft, now: number, isUrgent: boolean): void {
+  step(raft: Raft, now: number, isUrgent: boolean): void {
     const isDue = now >= raft.wakesAt;
     const isLed = raft.role === 'leader' ? !raft.isQuiescent : raft.leaderId !== undefined;
     if (this.#state === 'campaigning' && isLed) this.#setState('awake');
     // Release the slot before campaigning again, so that the retry queues behind other groups.
-    if (isDue || now >= this.#until) this.#giveUpPlace();
+    if (isDue || now >= this.#until) this.#releaseSlot();
     if (this.#state === 'awake' && raft.isQuiescent) this.#setState('idle');
     if (!isDue) {
       if (this.#state === 'waiting' || this.#state === 'granted') this.#setState('idle');
     } else {
       if (this.#state === 'idle') {
-        this.#places = raft.wouldCampaign ? this.#process.elections : this.#process.probes;
+        this.#pool = raft.wouldCampaign ? this.#process.elections : this.#process.probes;
         this.#setState('waiting');
       }
       if (this.#state === 'granted') this.#setState('campaigning', now + this.#maxMs);
     }
-    if (isUrgent && this.#state === 'waiting') this.#places.hurry(this);
+    if (isUrgent && this.#state === 'waiting') this.#pool.prioritize(this);
     raft.hold(this.#state === 'waiting');
   }
 
   granted(): void {
     this.#state = 'granted';
-    this.#planTurn();
+    this.#scheduleStep();
   }
 
   stop(): void {
     this.#setState('idle');
   }
 
-  #giveUpPlace(): void {
+  #releaseSlot(): void {
     if (this.#state === 'campaigning' || this.#state === 'awake') this.#setState('idle');
   }
 
@@ -142,12 +142,12 @@ export class WakeThrottle {
     const before = this.#state;
     this.#state = state;
     this.#until = state === 'idle' ? Number.POSITIVE_INFINITY : until;
-    const places = this.#places;
-    if (before === 'waiting') places.withdraw(this);
-    if (state === 'waiting') return places.wait(this);
+    const pool = this.#pool;
+    if (before === 'waiting') pool.withdraw(this);
+    if (state === 'waiting') return pool.wait(this);
     if (state === 'campaigning' || before === 'waiting' || before === 'idle') return;
-    if (before !== 'awake') places.campaigns--;
-    if (state === 'idle') places.awake--;
-    places.assign();
+    if (before !== 'awake') pool.campaigns--;
+    if (state === 'idle') pool.awake--;
+    pool.assign();
   }
 }
