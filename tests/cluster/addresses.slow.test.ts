@@ -8,7 +8,7 @@ import { freeBasePort } from '../support/ports.js';
 import { stallFreeClock } from '../support/stall-free-clock.js';
 import { eventually } from './support/eventually.js';
 
-type Book = Readonly<Record<NodeId, Address>>;
+type AddressBook = Readonly<Record<NodeId, Address>>;
 type Node = RaftNode<Uint8Array, undefined, undefined, number>;
 
 /** A membership change fails if its leader is deposed, so a stall of the machine must not cause an election. */
@@ -19,15 +19,15 @@ interface Running {
   stop(): Promise<void>;
 }
 
-/** Nodes over sockets that may restart elsewhere, with what their disks would hold. */
-class Town {
+/** Nodes on real sockets that keep their storage when they restart, possibly at another address. */
+class MovableCluster {
   readonly running = new Map<NodeId, Running>();
   readonly log: string[] = [];
   readonly #storages = new Map<NodeId, Storage>();
   makeTransport: typeof tcpTransport | typeof grpcTransport = tcpTransport;
 
-  /** `peers`: as with the flag of this name; its own address there is where it listens. */
-  async start(id: NodeId, peers: Book | undefined, listen: Address = peers?.[id] ?? ''): Promise<void> {
+  /** `peers` works like the `--peers` flag. By default, the node listens on its own address in it. */
+  async start(id: NodeId, peers: AddressBook | undefined, listen: Address = peers?.[id] ?? ''): Promise<void> {
     const logger = (_: string, message: string): void => void this.log.push(`${id}: ${message}`);
     const limits = { minBackoffMs: 10, maxBackoffMs: 100, handshakeTimeoutMs: 60_000, peerTimeoutMs: 60_000 };
     const transport = this.makeTransport({ nodeId: id, clusterId: 'raft', listen, logger, limits, clock });
@@ -70,7 +70,7 @@ class Town {
     for (const id of ids) this.running.delete(id);
   }
 
-  /** Waits until a majority of all that are to be there has taken a command. */
+  /** Waits for a leader, commits one command, and returns the leader. */
   async writes(): Promise<Node> {
     let leader: Node | undefined;
     await eventually(() => {
@@ -88,9 +88,9 @@ class Town {
     return (await this.writes()).changeMembership(change, { timeoutMs });
   }
 
-  /** Waits until every node that runs has these addresses. */
-  async agree(addresses: Book): Promise<void> {
-    const known = (): Book[] => [...this.running.values()].map(({ node }) => node.status().membership.addresses);
+  /** Waits until every running node has these addresses in its membership. */
+  async agree(addresses: AddressBook): Promise<void> {
+    const known = (): AddressBook[] => [...this.running.values()].map(({ node }) => node.status().membership.addresses);
     const wanted = JSON.stringify(addresses);
     await eventually(
       () => known().every((each) => JSON.stringify(each) === wanted),
@@ -99,106 +99,109 @@ class Town {
   }
 }
 
-let town: Town;
+let cluster: MovableCluster;
 let port: number;
 beforeEach(async () => {
-  town = new Town();
+  cluster = new MovableCluster();
   port = await freeBasePort();
 });
-afterEach(() => town.stop(...town.running.keys()));
+afterEach(() => cluster.stop(...cluster.running.keys()));
 
-/** Of three members: the ports from the base on, by how much each is moved. */
-const at = (...places: readonly [number, number, number]): Book =>
-  Object.fromEntries(places.map((place, index) => [String(index + 1), `127.0.0.1:${port + place}`]));
+/** Returns the addresses of three members, given their offsets from the base port. */
+const at = (...offsets: readonly [number, number, number]): AddressBook =>
+  Object.fromEntries(offsets.map((offset, index) => [String(index + 1), `127.0.0.1:${port + offset}`]));
 
-async function found(peers: Book): Promise<void> {
-  for (const id of Object.keys(peers)) await town.start(id, peers);
-  await town.writes();
+async function bootstrap(peers: AddressBook): Promise<void> {
+  for (const id of Object.keys(peers)) await cluster.start(id, peers);
+  await cluster.writes();
 }
 
 test('a changed address survives the compaction of its entry, and outdated flags do not revert it', async () => {
   const first = at(0, 1, 2);
-  await found(first);
-  await town.stop('3');
+  await bootstrap(first);
+  await cluster.stop('3');
   const moved = at(0, 1, 5);
-  await town.start('3', undefined, moved['3']);
-  await town.change({ add: ['3'], addresses: { 3: moved['3'] ?? '' } });
-  await town.agree(moved);
-  for (const { node } of town.running.values()) await node.snapshot();
+  await cluster.start('3', undefined, moved['3']);
+  await cluster.change({ add: ['3'], addresses: { 3: moved['3'] ?? '' } });
+  await cluster.agree(moved);
+  for (const { node } of cluster.running.values()) await node.snapshot();
   for (const id of ['1', '2']) {
-    await town.stop(id);
-    await town.start(id, first);
+    await cluster.stop(id);
+    await cluster.start(id, first);
   }
-  await town.writes();
-  await town.stop('2');
-  await town.writes();
-  await town.agree(moved);
+  await cluster.writes();
+  await cluster.stop('2');
+  await cluster.writes();
+  await cluster.agree(moved);
 });
 
-test('a cluster whose members all change addresses together elects a leader again, each time, and reports the new addresses', async () => {
-  await found(at(0, 1, 2));
-  for (const place of [at(3, 4, 5), at(4, 5, 3), at(0, 1, 2)]) {
-    await town.stop('1', '2', '3');
-    for (const id of ['1', '2', '3']) await town.start(id, place);
-    await town.writes();
-    await town.agree(place);
+test('a cluster elects a leader and records the new addresses each time all its members move at once', async () => {
+  await bootstrap(at(0, 1, 2));
+  for (const addresses of [at(3, 4, 5), at(4, 5, 3), at(0, 1, 2)]) {
+    await cluster.stop('1', '2', '3');
+    for (const id of ['1', '2', '3']) await cluster.start(id, addresses);
+    await cluster.writes();
+    await cluster.agree(addresses);
   }
 });
 
 test.each([
   ['tcp', tcpTransport],
   ['grpc', grpcTransport],
-])('over %s, a member that restarts at another port, known only from its own flags, is found', async (_, make) => {
-  town.makeTransport = make;
-  await found(at(0, 1, 2));
-  await town.stop('2');
-  await town.start('2', at(0, 6, 2));
-  await town.agree(at(0, 6, 2));
-  await town.stop('1');
-  await town.writes();
-});
+])(
+  'over %s, a member that restarts on another port is found, although only its own flags have the new address',
+  async (_, make) => {
+    cluster.makeTransport = make;
+    await bootstrap(at(0, 1, 2));
+    await cluster.stop('2');
+    await cluster.start('2', at(0, 6, 2));
+    await cluster.agree(at(0, 6, 2));
+    await cluster.stop('1');
+    await cluster.writes();
+  },
+);
 
-test('mistyped member addresses are reported, and cost no vote', async () => {
+test('mistyped member addresses are rejected without disrupting the leader', async () => {
   const peers = at(0, 1, 2);
-  await found(peers);
-  const leader = (await town.writes()).id;
+  await bootstrap(peers);
+  const leader = (await cluster.writes()).id;
   const others = ['1', '2', '3'].filter((id) => id !== leader);
   const addresses = Object.fromEntries(others.map((id) => [id, `127.0.0.1:${port + 6 + Number(id)}`]));
-  await expect(town.change({ add: others, addresses }, 2000)).rejects.toMatchObject({
+  await expect(cluster.change({ add: others, addresses }, 2000)).rejects.toMatchObject({
     code: 'RAFT_MEMBER_UNREACHABLE',
-    message: expect.stringContaining('nobody listens at'),
+    message: expect.stringContaining('nothing is listening on'),
   });
-  expect((await town.writes()).id).toBe(leader);
-  await town.agree(peers);
+  expect((await cluster.writes()).id).toBe(leader);
+  await cluster.agree(peers);
 });
 
 test('a node of another cluster with the same name is not added, and the reason is reported', async () => {
-  const stranger = new Town();
+  const otherCluster = new MovableCluster();
   try {
-    await stranger.start('6', { 6: `127.0.0.1:${port + 6}` });
-    await stranger.writes();
-    await found(at(0, 1, 2));
-    await expect(town.change({ add: ['6'], addresses: { 6: `127.0.0.1:${port + 6}` } })).rejects.toMatchObject({
+    await otherCluster.start('6', { 6: `127.0.0.1:${port + 6}` });
+    await otherCluster.writes();
+    await bootstrap(at(0, 1, 2));
+    await expect(cluster.change({ add: ['6'], addresses: { 6: `127.0.0.1:${port + 6}` } })).rejects.toMatchObject({
       code: 'RAFT_MEMBER_UNREACHABLE',
-      message: expect.stringMatching(/6 .*it belongs to the cluster .*: a node joins another cluster with an empty/),
+      message: expect.stringMatching(/6 .*it belongs to cluster .*; a node needs an empty data directory/),
     });
-    await town.agree(at(0, 1, 2));
-    await stranger.writes();
+    await cluster.agree(at(0, 1, 2));
+    await otherCluster.writes();
   } finally {
-    await stranger.stop('6');
+    await otherCluster.stop('6');
   }
 });
 
-test('an unreachable member is reported with all addresses tried and the remedy', async () => {
-  await found(at(0, 1, 2));
-  await town.stop('1', '2', '3');
-  await town.start('1', at(0, 6, 2));
+test('an unreachable member is logged once, with every address that was tried and the fix', async () => {
+  await bootstrap(at(0, 1, 2));
+  await cluster.stop('1', '2', '3');
+  await cluster.start('1', at(0, 6, 2));
   const line = new RegExp(
-    `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* nor at 127.0.0.1:${port + 6} .*: members move 2=HOST:PORT\\)$`,
+    `^1: cannot reach peer 2 at 127.0.0.1:${port + 1} .*ECONNREFUSED.* or at 127.0.0.1:${port + 6} .*raft-client members move 2=HOST:PORT\\)$`,
   );
-  const told = (): number => town.log.filter((each) => line.test(each)).length;
-  await eventually(() => told() > 0, 'the warning is logged');
+  const warnings = (): number => cluster.log.filter((each) => line.test(each)).length;
+  await eventually(() => warnings() > 0, 'the warning is logged');
   // The maximum backoff is 100 ms, so several more attempts have failed when this timer fires.
   await new Promise<void>((resolve) => void clock.setTimer(clock.now() + 500, resolve));
-  expect(told()).toBe(1);
+  expect(warnings()).toBe(1);
 });

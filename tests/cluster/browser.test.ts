@@ -47,7 +47,7 @@ export async function play() {
 }
 `;
 
-/** What a page has beside the language. The arrays are those of the thread that makes texts into bytes. */
+/** The web globals that a page has. The array types come from the outer realm, to match what TextEncoder returns. */
 const web = {
   AbortController,
   AbortSignal,
@@ -65,7 +65,7 @@ const web = {
   Uint8Array,
 };
 
-test('three nodes replicate a map in a page, where the simulator and the scenario scripts run too', async () => {
+test('a browser bundle can replicate a key-value store on three nodes, and run the simulator and scenarios', async () => {
   const bundle = await rolldown({
     input: import.meta.filename,
     cwd: root,

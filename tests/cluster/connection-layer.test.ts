@@ -54,7 +54,7 @@ describe.each(transports)('$name', ({ create, connector, probe }) => {
 
   const request = new Uint8Array(1);
 
-  test('repeats a refusal during the backoff that follows it, and logs one warning', async () => {
+  test('returns the same rejection during the backoff that follows it, and logs one warning', async () => {
     const { transport } = node('1');
     await transport.start();
     const levels: string[] = [];
@@ -101,13 +101,13 @@ describe.each(transports)('$name', ({ create, connector, probe }) => {
     const channel = connect(transport.address);
     const [failed, held] = [channel.request(request).catch(String), channel.request(request)];
     await until(() => calls.length === 2, 'the calls arrive');
-    let hasRoom = false;
+    let hasSpace = false;
     calls[0]!.fail('e'.repeat(100_000));
     calls[1]!.whenRoom!(1, () => {
-      hasRoom = true;
+      hasSpace = true;
       calls[1]!.respond(request);
     });
-    expect(hasRoom).toBe(false);
+    expect(hasSpace).toBe(false);
     expect((await failed).slice(0, 100)).toContain(`refused by ${transport.address}: eee`);
     expect(await held).toHaveLength(1);
   });

@@ -13,8 +13,8 @@ import { program, readOptions } from '../../apps/server/src/node/options.js';
 import { freeBasePort } from '../support/ports.js';
 import { eventually } from './support/eventually.js';
 
-// What a person sees who writes to servers without room: first, perhaps, that the outcome is unknown, as the command that met the end of
-// the room is in a log; then that nothing was done, and why.
+// Tests what a user sees when the servers' disks are full. The first write may have an unknown outcome, because its
+// command may already be in a log. Later writes are rejected with the reason.
 
 let servers: RunningServer[] = [];
 
@@ -23,18 +23,18 @@ afterEach(async () => {
   servers = [];
 });
 
-/** Whether there is room in it is for the test to say. */
-function limited(room: { isFull: boolean }): Storage {
+/** Returns a storage backend that rejects entries while `isFull` is set. */
+function limited(disk: { isFull: boolean }): Storage {
   const storage = memoryStorage();
   const append = storage.append.bind(storage);
   storage.append = async (batch) => {
-    if (room.isFull && batch.entries.length > 0) throw new StorageError('RAFT_STORAGE_FULL', 'no room for entries');
+    if (disk.isFull && batch.entries.length > 0) throw new StorageError('RAFT_STORAGE_FULL', 'no space for entries');
     return append(batch);
   };
   return storage;
 }
 
-async function start(transport: string, size: number, room: { isFull: boolean }): Promise<string> {
+async function start(transport: string, size: number, disk: { isFull: boolean }): Promise<string> {
   const basePort = await freeBasePort();
   const addresses = Array.from({ length: size }, (_, at) => `127.0.0.1:${basePort + at}`);
   const peers = addresses.map((address, at) => `${at + 1}=${address}`).join(',');
@@ -43,9 +43,9 @@ async function start(transport: string, size: number, room: { isFull: boolean })
       const args = ['--id', String(at + 1), '--peers', peers, '--transport', transport, '--storage', 'inmemory'];
       const quickly = ['--heartbeat-interval', '20', '--election-timeout', '100-200'];
       const given = await readFlags(program, [...args, ...quickly], {}, '0');
-      if (typeof given === 'string') throw new Error(`shown: ${given}`);
+      if (typeof given === 'string') throw new Error(`unexpected help or version output: ${given}`);
       const options = readOptions(given);
-      const storage = { needsData: false, make: async () => limited(room) };
+      const storage = { needsData: false, make: async () => limited(disk) };
       return startServer({ ...options, storage, version: '0', logger: () => {}, onFatal: () => {} });
     }),
   );
@@ -54,8 +54,9 @@ async function start(transport: string, size: number, room: { isFull: boolean })
 }
 
 /**
- * A leader that stands still for an election timeout steps down, and no node campaigns with a full disk: there would be no leader to
- * report it. The timeout is below that of a `set`, as a leader tries for so long to hand over before it rejects commands.
+ * Raises the election timeout to keep the leader in place. A leader that stalls for an election timeout steps down, and
+ * nodes with a full disk do not campaign, so no leader would be left to report the error. The timeout stays below that
+ * of `set`, because a leader tries to transfer leadership for that long before it rejects commands.
  */
 async function keepLeader(peers: string, transport: string): Promise<void> {
   const addresses = peers.split(',');
@@ -63,7 +64,7 @@ async function keepLeader(peers: string, transport: string): Promise<void> {
   await using client = new KvClient({ peers: addresses, connector, timeoutMs: 20_000 });
   const settings = { electionTimeoutMs: { min: 2000, max: 2500 } };
   await Promise.all(addresses.map(async (address) => client.configure(address, settings)));
-  // A read waits for a leader, should the former one have stepped down meanwhile.
+  // The read waits for a new leader in case the previous one has stepped down.
   await client.get('before');
 }
 
@@ -88,19 +89,19 @@ describe.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
   test.each([1, 3])(
     'reports that the disk is full: %i servers',
     async (size) => {
-      const room = { isFull: false };
-      const peers = await start(transport, size, room);
+      const disk = { isFull: false };
+      const peers = await start(transport, size, disk);
       expect((await set(peers, transport, 'before')).code).toBe(0);
       await keepLeader(peers, transport);
-      room.isFull = true;
+      disk.isFull = true;
       const met = await set(peers, transport, 'met');
-      // It may be in a log; or the session was, and the change itself was not proposed any more.
+      // Either the command reached a log, or only its session did and the command was never proposed.
       expect([1, 3]).toContain(met.code);
       const refused = await set(peers, transport, 'refused');
       expect(refused).toMatchObject({ code: 1, error: { code: 'RAFT_STORAGE_FULL' } });
       expect(refused.error.message).toBe("the leader's disk is full: free some space, and try again");
-      room.isFull = false;
-      await eventually(() => servers.every((server) => !server.status().diskFull), 'all servers have found the room');
+      disk.isFull = false;
+      await eventually(() => servers.every((server) => !server.status().diskFull), 'all servers detect the free space');
       expect((await set(peers, transport, 'after')).code).toBe(0);
     },
     180_000,

@@ -27,7 +27,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** A cluster of one node, with a client. */
+/** Starts a single-node cluster and returns a client for it. */
 async function startMap(): Promise<KvClient> {
   const network = memoryNetwork();
   const transport = network.transport({ nodeId: '1', address: 'node-1', onCall: (call) => serve(call) });
@@ -69,7 +69,7 @@ async function contents(client: KvClient): Promise<readonly (readonly [string, s
   return items.map(({ key, value }) => [Buffer.from(key).toString('hex'), Buffer.from(value).toString('hex')]);
 }
 
-test('an export holds every key and value as it is, and an import brings them back', async () => {
+test('export and import round-trip every key and value exactly', async () => {
   const [from, to] = [await startMap(), await startMap()];
   const awkward: (string | Uint8Array)[] = [
     ...[
@@ -96,7 +96,7 @@ test('an export holds every key and value as it is, and an import brings them ba
   expect(await contents(to)).toEqual(await contents(from));
 });
 
-test('an export is of one revision, whatever is written meanwhile', async () => {
+test('an export is consistent at one revision despite concurrent writes', async () => {
   const [from, to] = [await startMap(), await startMap()];
   const written = new Map<number, readonly [key: string, value: string | undefined]>();
   const key = (n: number): string => `key-${n + 100}`;
@@ -106,12 +106,12 @@ test('an export is of one revision, whatever is written meanwhile', async () => 
   const remove = async (n: number): Promise<void> => {
     written.set((await from.delete(key(n))).revision, [key(n), undefined]);
   };
-  // Ten of them fill a page.
+  // Ten of these values fill a page.
   for (let n = 0; n < 60; n += 2) await set(n, 'first'.repeat(20_000));
   let round = 0;
   const text = await exported(from, async () => {
     round += 1;
-    // In every page, printed or not: keys that change, change twice, are new, are deleted, and come again.
+    // Update, create, delete and recreate keys on every page, both already exported and still to come.
     for (let n = round; n < 60; n += 12) {
       await set(n, `round ${round}`);
       await set(n, `round ${round} again`);
@@ -135,7 +135,7 @@ test('an export is of one revision, whatever is written meanwhile', async () => 
   expect(found).toEqual([...state].toSorted(([a], [b]) => (a < b ? -1 : 1)));
 });
 
-test('an export ends when the servers have forgotten what has changed meanwhile', async () => {
+test('an export fails if the servers no longer have the history of concurrent changes', async () => {
   const client = {
     listPage: async () => ({ items: [], more: false }),
     async changes(_: unknown, from: number) {
@@ -152,7 +152,7 @@ test('an export ends when the servers have forgotten what has changed meanwhile'
 });
 
 describe('an import', () => {
-  /** Stands for a cluster where only the imported keys matter. */
+  /** A fake cluster that records only the imported keys. */
   const startTarget = (): { readonly keys: Set<string> } & Pick<KvClient, 'set' | 'delete'> => {
     const keys = new Set<string>();
     return {
@@ -166,7 +166,7 @@ describe('an import', () => {
   };
   const line = (n: number): string => `${JSON.stringify({ key: `k${n}`, value: String(n) })}\n`;
 
-  test('reads what list and watch print as JSON too', async () => {
+  test('also reads the JSON output of list and watch', async () => {
     const client = await startMap();
     const lines = [
       { key: 'a', value: '1', encoding: 'utf8', revision: 5 },
@@ -194,7 +194,7 @@ describe('an import', () => {
     [Buffer.from([0x22, 0xff, 0x22]), 'is not UTF-8: save the file as UTF-8'],
     ['{"export":2}', 'begins an export of a later version: use a later raft-client'],
     ['x'.repeat(17 * 2 ** 20), 'has more than 16777216 bytes: no value is so large'],
-  ])('names a bad line, after it has written those before it: %.30s', async (bad, why) => {
+  ])('writes the lines before an invalid one, and reports its line number: %.30s', async (bad, why) => {
     const target = startTarget();
     const text = (fourth: string | Buffer): Buffer =>
       Buffer.concat([Buffer.from(`${line(1)}\n${line(2)}`), Buffer.from(fourth), Buffer.from(`\n${line(5)}`)]);
@@ -207,7 +207,7 @@ describe('an import', () => {
     expect([...target.keys]).toEqual(['k1', 'k2', 'k4', 'k5']);
   });
 
-  test('says that an export was cut off', async () => {
+  test('reports a truncated export', async () => {
     const client = await startMap();
     await client.set('k', 'v');
     const lines = (await exported(client)).split('\n');
@@ -217,7 +217,7 @@ describe('an import', () => {
     });
   });
 
-  test('has a bounded number of writes in flight, none for the same key, and names the line that failed', async () => {
+  test('limits the writes in flight, never overlaps writes to one key, and reports the line that failed', async () => {
     const inFlight = new Set<string>();
     let most = 0;
     const target = {
@@ -228,7 +228,7 @@ describe('an import', () => {
         most = Math.max(most, inFlight.size);
         await new Promise(setImmediate);
         inFlight.delete(name);
-        if (Buffer.from(value).toString() === '3000') throw new OverloadedError('no room', 'RAFT_STORAGE_FULL');
+        if (Buffer.from(value).toString() === '3000') throw new OverloadedError('disk full', 'RAFT_STORAGE_FULL');
         return { revision: 1 };
       },
       delete: async () => ({ existed: true, revision: 1 }),
@@ -236,7 +236,7 @@ describe('an import', () => {
     const numbers = Array.from({ length: 3500 }, (_, at) => at + 1);
     await expect(imported(target, numbers.map(line).join('') + line(1))).rejects.toMatchObject({
       code: 'RAFT_STORAGE_FULL',
-      message: 'stopped at line 3000, go on with --from-line 3000: no room',
+      message: 'stopped at line 3000, go on with --from-line 3000: disk full',
     });
     expect(most).toBe(512);
     expect(await imported(target, line(1).repeat(50))).toBe(50);

@@ -55,7 +55,7 @@ test('three nodes replicate a state machine defined by functions, and close thei
   expect(await a.read(['all'])).toEqual({ ann: 2 });
 
   await Promise.all(nodes.map((node) => node.stop()));
-  // The same addresses are free again.
+  // The addresses are free again.
   const again = await start('1');
   await again.stop();
 });
@@ -74,7 +74,7 @@ test('a new node gets the state from a snapshot', async () => {
   await again.stop();
 });
 
-test('a value that JSON would lose is rejected with its path, and an unknown function by its name', async () => {
+test('rejects a value that JSON cannot represent with its path, and an unknown function with its name', async () => {
   expect(() => defineStateMachine({ initial: { since: new Date() }, commands: {}, queries: {} })).toThrow(
     /initial\.since is a Date/,
   );
@@ -122,7 +122,7 @@ test('a query cannot change the state of its node, and no function may be async'
     expect(() => machine.query([name])).toThrow('a query must not change the state');
   expect([machine.query(['copied']), machine.query(['found'])]).toEqual([[{ n: 1 }, { n: 3 }], true]);
   expect(await machine.apply([{ index: 1, term: 1, command: ['first'] }])).toEqual([{ n: 3 }]);
-  // @ts-expect-error -- A program in JavaScript has no compiler that reports it.
+  // @ts-expect-error -- Checks the run-time error that JavaScript users get.
   expect(() => defineStateMachine({ initial: {}, commands: {} })).toThrow('queries is missing');
   expect(() => defineStateMachine({ initial: {}, commands: { later: async () => 1 }, queries: {} })).toThrow(
     /commands\.later is async/,
@@ -149,11 +149,11 @@ test('a node that stops itself closes its transport', async () => {
   await node.propose(['touch']);
   broken.append = () => Promise.reject(new Error('no disk'));
   await expect(node.propose(['touch'])).rejects.toMatchObject({ code: 'RAFT_NODE_STOPPED' });
-  // The address is free, although nobody has called stop.
+  // The address is free even though `stop` was never called.
   await vi.waitFor(async () => (await start()).stop());
 });
 
-test('a state that cannot be restored is no snapshot, and the node says so until it has taken one', async () => {
+test('a state that cannot be serialized fails the snapshot, and the node reports the error until a snapshot succeeds', async () => {
   const initial: { since?: unknown } = {};
   const clock = defineStateMachine({
     initial,
@@ -186,7 +186,7 @@ test('a state that cannot be restored is no snapshot, and the node says so until
   await node.stop();
 });
 
-test('why a node does not start is reported, also when its transport cannot be closed', async () => {
+test('reports the startup error even if closing the transport also fails', async () => {
   const storage = memoryStorage();
   storage.open = () => Promise.reject(new Error('no disk'));
   const logged: string[] = [];
@@ -205,7 +205,7 @@ const alone = () => ({
 });
 
 test.each(['touch', undefined, { type: 'touch' }])(
-  'the call %j is rejected with the form that calls have',
+  'rejects the call %j and describes the expected form',
   async (call) => {
     await using node = await startNode({ ...alone(), stateMachine: bank() });
     await expect(node.propose(call as never)).rejects.toThrow(/must be an array/);
@@ -213,7 +213,7 @@ test.each(['touch', undefined, { type: 'touch' }])(
   },
 );
 
-test('a codec takes the place of JSON in the log, in results and in snapshots', async () => {
+test('a custom codec replaces JSON in the log, in results and in snapshots', async () => {
   const visits = defineStateMachine({
     codec: { encode: serialize, decode: deserialize },
     initial: { last: new Map<bigint, Date>(), count: new Uint8Array(1) },
@@ -238,11 +238,11 @@ test('a codec takes the place of JSON in the log, in results and in snapshots', 
 
   await using again = await startNode({ ...options, stateMachine: visits() });
   expect(await again.read(['last'])).toEqual([1, 2].map((n) => [BigInt(n), new Date(n)]));
-  // This codec returns views of the bytes from which every new machine starts.
+  // This codec decodes to views of its input, so check that the shared initial state was not modified.
   expect(visits().query?.(['count'])).toBe(0);
 });
 
-test('a definition with a wrong part is rejected by the name of that part', () => {
+test('rejects an invalid definition and names the invalid part', () => {
   const define = (part: object) => () => defineStateMachine({ initial: {}, commands: {}, queries: {}, ...part });
   expect(define({ commands: null })).toThrow(/commands is missing/);
   expect(define({ codec: JSON })).toThrow(/codec needs the functions/);

@@ -25,7 +25,7 @@ interface Node {
 
 const stores = { 1: 'store-1', 2: 'store-2' };
 
-/** With a member of one group whose cluster and storage it tells. */
+/** Starts a transport with one group that reports the given cluster UUID and storage ID. */
 async function start(node: Node): Promise<Made> {
   const { kind, nodeId, clusterId = 'raft', clusterUuid = 'uuid-a', storeId = `store-${nodeId}`, log = [] } = node;
   const logger = (_: string, message: string): void => void log.push(message);
@@ -53,53 +53,57 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
   });
 
   test.each<[string, Partial<Node>, RegExp]>([
-    ['another node', { nodeId: '3' }, /answers, but it is node "3", not "2"$/],
-    ['a node of another name of cluster', { clusterId: 'x' }, /answers, but it is of cluster "x", not "raft"$/],
+    ['another node', { nodeId: '3' }, /handshake with \S+ failed: it is node "3", not 'another node'$/],
     [
-      'a node of another cluster of the same name',
+      'a node with another cluster name',
+      { clusterId: 'x' },
+      /handshake with \S+ failed: it belongs to cluster "x", not "raft"$/,
+    ],
+    [
+      'a node of another cluster with the same name',
       { clusterUuid: 'uuid-b' },
       /cluster uuid-b, .* cluster uuid-a: .*empty/,
     ],
     [
       'a node with another transport',
       { kind: other },
-      kind === 'tcp' ? /it speaks gRPC, and this side tcp/ : /not speak gRPC/,
+      kind === 'tcp' ? /it uses the grpc transport, but this side uses tcp/ : /did not respond with gRPC/,
     ],
-  ])('a probe reports that %s is there', async (_, difference, message) => {
+  ])('a probe reports that it reached %s', async (_, difference, message) => {
     const one = await start({ kind, nodeId: '1' });
-    const stranger = await start({ kind, nodeId: '2', ...difference });
-    await expect(one.probe?.(stranger.address, '2')).rejects.toMatchObject({
+    const remote = await start({ kind, nodeId: '2', ...difference });
+    await expect(one.probe?.(remote.address, '2')).rejects.toMatchObject({
       code: difference.kind === undefined ? 'RAFT_CHANNEL_REFUSED' : 'RAFT_CHANNEL_LOST',
       message: expect.stringMatching(message),
       failure: 'clusterUuid' in difference ? 'otherCluster' : 'kind' in difference ? 'otherTransport' : undefined,
     });
   });
 
-  test('a probe reports that no node listens, or that the address does not exist', async () => {
+  test('a probe reports an address that has no listener or is invalid', async () => {
     const one = await start({ kind, nodeId: '1' });
     const free = `127.0.0.1:${await freeBasePort()}`;
     await expect(one.probe?.(free, '2')).rejects.toMatchObject({
-      message: `nobody listens at ${free}`,
+      message: `nothing is listening on ${free}`,
       failure: 'noListener',
     });
     await expect(one.probe?.('A:1,5=B:2', '2')).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
   });
 
-  test('peers of two clusters with the same name reject each other, and report how a node changes clusters', async () => {
+  test('peers of two clusters with the same name reject each other, and log how to join another cluster', async () => {
     const [log, otherLog]: [string[], string[]] = [[], []];
     const one = await start({ kind, nodeId: '1', log });
-    const stranger = await start({ kind, nodeId: '2', clusterUuid: 'uuid-b', log: otherLog });
-    one.setPeers('default', new Map([['2', stranger.address]]));
+    const remote = await start({ kind, nodeId: '2', clusterUuid: 'uuid-b', log: otherLog });
+    one.setPeers('default', new Map([['2', remote.address]]));
     const reason =
-      'node "1" belongs to the cluster uuid-a, and node "2" to the cluster uuid-b: a node joins another cluster with an empty data directory';
+      'node "1" belongs to cluster uuid-a, but node "2" belongs to cluster uuid-b; a node needs an empty data directory to join a different cluster';
     await eventually(
       () => log.some((line) => line.includes(reason)) && otherLog.some((line) => line.includes(reason)),
-      'both say so',
+      'both log the reason',
     );
     expect(log.join('\n')).not.toContain('connected to peer');
   });
 
-  test('a process with the id of a member but another storage does not disconnect that member, and yields to it', async () => {
+  test('a process that has the ID of a member but another storage is replaced by that member and cannot displace it', async () => {
     const log: string[] = [];
     const one = await start({ kind, nodeId: '1' });
     const made = { 'member 2': { log: [] as string[] }, 'empty 2': { storeId: 'new', clusterUuid: '', log } };
@@ -111,10 +115,13 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     const isConnected = (name: keyof typeof made): boolean =>
       made[name].log.findLast((line) => line.includes('peer 1'))?.startsWith('connected') === true;
     await connect('empty 2');
-    await eventually(() => isConnected('empty 2'), 'nobody else is there');
+    await eventually(() => isConnected('empty 2'), 'the empty node connects');
     await connect('member 2');
-    await eventually(() => isConnected('member 2') && !isConnected('empty 2'), 'the member takes its place');
-    await eventually(() => log.some((line) => line.includes('node "2" is connected already')), 'the other is told why');
+    await eventually(() => isConnected('member 2') && !isConnected('empty 2'), 'the member replaces it');
+    await eventually(
+      () => log.some((line) => line.includes('node "2" is already connected')),
+      'the empty node logs the reason',
+    );
     expect(made['member 2'].log).toHaveLength(1);
   });
 });

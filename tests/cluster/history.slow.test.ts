@@ -1,5 +1,5 @@
-// What a client holds from one history of a cluster must not match in the next: after a restore from a backup, and
-// after a restart with empty storage.
+// Sessions, revisions and indexes that a client obtained in one history of a cluster must not be valid in the next. A
+// new history starts after a restore from a backup, or after a restart with empty storage.
 
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -117,7 +117,7 @@ describe('a restart with empty storage', () => {
   };
   beforeEach(async () => void (await restart()));
 
-  test.for(['current', 'older'])('does not take a write of the %s client for a duplicate', async (kind) => {
+  test.for(['current', 'older'])('does not mistake a write from the %s client for a duplicate', async (kind) => {
     const before = connect(kind);
     const { revision } = await before.set('a', '1');
     await restart();
@@ -183,7 +183,7 @@ describe('a restart with empty storage', () => {
     expect(await client.compareAndSet('lock', { revision }, 'next')).toMatchObject({ swapped: true });
   });
 
-  test('does not take the revision of another key as a confirmation', async () => {
+  test('does not treat an equal revision of another key as confirming a stale one', async () => {
     const client = connect();
     const { revision } = await client.set('lock', 'mine');
     await restart();
@@ -235,7 +235,7 @@ describe('a restart with empty storage', () => {
     await expect(client.status('3')).rejects.toThrow(/elsewhere/);
   });
 
-  test('rejects numbers from the future for an older client', async () => {
+  test('rejects revisions from the future for an older client', async () => {
     const client = connect('older');
     await client.set('a', '1');
     const { revision } = await client.set('a', '2');
@@ -297,26 +297,29 @@ describe.for(backends)('a restore of $name from a backup', ({ open, inspect }) =
 
   const restore = async (name: string): Promise<Node> => start(await recover(name), { clusterId: 'restored' });
 
-  test.for(['current', 'older'])('keeps the writes of the %s client, at ever higher revisions', async (kind) => {
-    const node = await startLive();
-    const first = await connect().set('in snapshot', '1');
-    await node.snapshot();
-    await connect().set('in log', '1');
-    await backUp();
-    await startLive();
-    const client = connect(kind);
-    let { revision } = await client.set('lost', '1');
-    for (const name of ['once', 'twice']) {
-      await restore(name);
-      const other = connect(kind);
-      expect((await other.set('other', '1')).revision).toBeGreaterThan(revision);
-      await other.set('other', '2');
-      ({ revision } = await client.set(name, 'kept'));
-      const keys = (await other.listPage('')).items.map(({ key }) => Buffer.from(key).toString());
-      expect(keys).toEqual(['in log', 'in snapshot', name, 'other'].toSorted());
-      expect(await other.get('in snapshot')).toMatchObject(first);
-    }
-  });
+  test.for(['current', 'older'])(
+    'keeps the writes of the %s client, with strictly increasing revisions',
+    async (kind) => {
+      const node = await startLive();
+      const first = await connect().set('in snapshot', '1');
+      await node.snapshot();
+      await connect().set('in log', '1');
+      await backUp();
+      await startLive();
+      const client = connect(kind);
+      let { revision } = await client.set('lost', '1');
+      for (const name of ['once', 'twice']) {
+        await restore(name);
+        const other = connect(kind);
+        expect((await other.set('other', '1')).revision).toBeGreaterThan(revision);
+        await other.set('other', '2');
+        ({ revision } = await client.set(name, 'kept'));
+        const keys = (await other.listPage('')).items.map(({ key }) => Buffer.from(key).toString());
+        expect(keys).toEqual(['in log', 'in snapshot', name, 'other'].toSorted());
+        expect(await other.get('in snapshot')).toMatchObject(first);
+      }
+    },
+  );
 
   test('raises revisions again when the backup is of a restored cluster', async () => {
     await startLive();
@@ -345,7 +348,7 @@ describe.for(backends)('a restore of $name from a backup', ({ open, inspect }) =
     await expect(proposal(await restore('once'))).rejects.toMatchObject({ code: 'RAFT_SESSION_EXPIRED' });
   });
 
-  test('lets no revision or membership index of an older client match, also after a restart', async () => {
+  test('never matches a stale revision or membership index from an older client, even after a restart', async () => {
     await startLive();
     await connect().set('a', '1');
     await backUp();

@@ -11,11 +11,11 @@ import { describe, test, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 
 const identity = { clusterId: 'c', nodeId: '1', groupId: 'g' };
-const patiently = { timeout: 10_000 };
+const waitOptions = { timeout: 10_000 };
 const hardState = { term: 1, votedFor: undefined, commitIndex: 0 };
 
 function newDirectory({ onTestFinished, skip }: TestContext): string {
-  if (process.platform === 'win32') skip('Windows does not let open files be moved');
+  if (process.platform === 'win32') skip('Windows does not allow moving open files');
   const root = mkdtempSync(join(tmpdir(), 'raft-lost-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   return join(root, 'parent', 'data');
@@ -82,7 +82,7 @@ describe.concurrent.each(kinds)('$name', { timeout: 30_000 }, ({ make, activeLog
     const { log, append } = await open(context, make, directory);
     await append();
     change(directory);
-    await vi.waitFor(() => context.expect(log).toEqual([context.expect.stringMatching(reason)]), patiently);
+    await vi.waitFor(() => context.expect(log).toEqual([context.expect.stringMatching(reason)]), waitOptions);
     await context.expect(append()).rejects.toMatchObject({ code: 'RAFT_STORAGE_IO' });
   });
 
@@ -93,12 +93,12 @@ describe.concurrent.each(kinds)('$name', { timeout: 30_000 }, ({ make, activeLog
     await first.storage.close();
     const { log } = await open(context, make, directory);
     replaceWithCopy(activeLog(directory));
-    await vi.waitFor(() => context.expect(log.join()).toMatch(/\d+\.log was replaced/), patiently);
+    await vi.waitFor(() => context.expect(log.join()).toMatch(/\d+\.log was replaced/), waitOptions);
   });
 
   test('does not report the files that it removes itself', async (context) => {
     const { storage, log, append } = await open(context, make, newDirectory(context));
-    // Several checks fall into this time, while log files are created and removed continuously.
+    // Run long enough for several checks, while log files are continuously created and removed.
     for (const end = performance.now() + 2500; performance.now() < end;) await storage.compact(await append(500_000));
     context.expect(log).toEqual([]);
   });
@@ -119,7 +119,7 @@ describe.concurrent.each(kinds)('$name', { timeout: 30_000 }, ({ make, activeLog
     context.onTestFinished(() => node.stop());
     await node.read({ type: 'get', key: Uint8Array.of(1), maxBytes: 0 });
     renameSync(directory, `${directory}.old`);
-    await vi.waitFor(() => context.expect(errors).toEqual([context.expect.stringMatching(gone)]), patiently);
+    await vi.waitFor(() => context.expect(errors).toEqual([context.expect.stringMatching(gone)]), waitOptions);
   });
 });
 
@@ -128,7 +128,7 @@ test('simplefile reports a deleted segment that is not the active one', { timeou
   const { log, append } = await open(context, kinds[0]!.make, directory);
   for (let count = 0; count < 3; count++) await append(600_000);
   rmSync(join(directory, '0000000001.log'));
-  await vi.waitFor(() => context.expect(log.join()).toContain('0000000001.log was deleted or moved'), patiently);
+  await vi.waitFor(() => context.expect(log.join()).toContain('0000000001.log was deleted or moved'), waitOptions);
 });
 
 test('level notifies every open group', { timeout: 30_000 }, async (context) => {
@@ -141,5 +141,5 @@ test('level notifies every open group', { timeout: 30_000 }, async (context) => 
     context.onTestFinished(() => storage.close());
   }
   rmSync(join(directory, 'db'), { recursive: true });
-  await vi.waitFor(() => context.expect(failed).toEqual(['a', 'b']), patiently);
+  await vi.waitFor(() => context.expect(failed).toEqual(['a', 'b']), waitOptions);
 });

@@ -9,10 +9,13 @@ import { eventually } from './support/eventually.js';
 import { clusterId, grpc, memory, tcp } from './support/networks.js';
 import { fileStores, levelStores, memoryStores } from './support/stores.js';
 
-// A session table as large as it gets by default: the most sessions, and as many bytes of results as are kept for all of them. It is made
-// once, in one node; the snapshot of that node then goes over each transport from each storage to another.
+// Tests the largest session table that the defaults allow: the maximum number of sessions and of stored result bytes.
+// One node builds it once, and its snapshot is then transferred over each transport and storage backend.
 
-/** RAFT_SESSIONS=all makes the same bytes of more results, and tries each transport with each storage; without it, each once. */
+/**
+ * RAFT_SESSIONS=all uses more and smaller results, and tests every combination of transport and storage backend. By
+ * default, each transport and each backend is tested once.
+ */
 const everyPair = process.env['RAFT_SESSIONS'] === 'all';
 
 const sessions = 10_000;
@@ -23,7 +26,7 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
 const key = Buffer.from('key');
 const value = Buffer.alloc(7500 / results, 'a result');
-/** Its result shows the value that is there. */
+/** A command that fails its comparison, so its result contains the current value. */
 const show = encodeCompareAndSet(key, { absent: true }, value);
 const timing = { heartbeatIntervalMs: 250, electionTimeoutMs: { min: 1500, max: 3000 } };
 const timeoutMs = 60_000;
@@ -31,7 +34,7 @@ const timeoutMs = 60_000;
 let meta: SnapshotMeta;
 let chunks: Uint8Array[];
 let ids: number[];
-/** What each command gave. */
+/** The result that every command returned. */
 let shown: string;
 
 function describe(result: KvResult): string {
@@ -39,7 +42,7 @@ function describe(result: KvResult): string {
   return `${Buffer.from(result.current.value).toString()} of ${result.current.revision}`;
 }
 
-/** So many calls, some hundred at a time. */
+/** Makes `count` calls in batches of 250. */
 async function each<T>(count: number, call: (n: number) => Promise<T>): Promise<T[]> {
   const outcomes: T[] = [];
   for (let at = 0; at < count; at += 250) {
@@ -77,14 +80,15 @@ beforeAll(async () => {
   if (reader === undefined) throw new Error('there is no snapshot');
   chunks = [];
   for await (const chunk of reader.chunks()) chunks.push(chunk);
-  if (reader.size < 0.8 * limitBytes) throw new Error(`${reader.size} bytes are not as many as there may be`);
+  if (reader.size < 0.8 * limitBytes)
+    throw new Error(`the snapshot has only ${reader.size} bytes, well below the limit`);
   const { configuration } = reader.meta;
   meta = { ...reader.meta, configuration: { ...configuration, voters: ['1', '2'], stores: {} } };
   await reader.close();
   await node.stop();
 });
 
-/** A storage that holds the snapshot and nothing after it. */
+/** Writes the snapshot to a storage backend, with no log entries after it. */
 async function fill(storage: Storage): Promise<void> {
   await storage.open({ clusterId, nodeId: '1', groupId: 'default' });
   const writer = await storage.createSnapshot(meta);
@@ -96,10 +100,10 @@ async function fill(storage: Storage): Promise<void> {
   await storage.close();
 }
 
-/** What the node's own session table says: of what is kept, and of what was forgotten although it is known to be done. */
+/** Checks node 2's session table: a retry gets the stored result, or an error if that result was evicted. */
 async function check(cluster: Cluster): Promise<void> {
-  const { node } = cluster.life('2');
-  // Who runs a command again is shown this.
+  const { node } = cluster.runningNode('2');
+  // Change the value, so that a command that is executed again would return a different result.
   await node.propose(encodeSet(key, Buffer.from('another value')), { timeoutMs });
   for (const id of [ids[0], ids[sessions / 2], ids.at(-1)] as number[]) {
     const again = await node.propose(show, { session: { id, sequence: results }, timeoutMs });
@@ -123,7 +127,11 @@ test.each(pairs)(
     try {
       await fill(stores.storage('1'));
       await cluster.start();
-      await eventually(() => cluster.life('2').node.status().snapshotIndex === meta.index, 'the snapshot', timeoutMs);
+      await eventually(
+        () => cluster.runningNode('2').node.status().snapshotIndex === meta.index,
+        'the snapshot',
+        timeoutMs,
+      );
       await check(cluster);
       await cluster.stop('2');
       await cluster.start('2');

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 
 const counter = defineStateMachine({ initial: { n: 0 }, commands: { add: (state) => ++state.n }, queries: {} });
 
-/** Two nodes with one observer, the leader first. */
+/** Starts two nodes that share one observer. */
 async function observed() {
   const logger = vi.fn();
   const observer = new Observer({ logger });
@@ -26,12 +26,12 @@ async function observed() {
   return { observer, logger, leader, follower };
 }
 
-test('an observer reports of the watched node alone, until it is stopped, whatever its listeners throw', async () => {
+test('an observer reports only on the watched node until it is stopped, even if its listeners throw', async () => {
   const { observer, logger, leader, follower } = await observed();
   const seen = new Set<string>();
   const note = (what: string): never => {
     seen.add(what);
-    throw new Error('a mistake of the listener');
+    throw new Error('listener error');
   };
   const stop = observer.watch(leader, {
     synced: () => note('synced'),
@@ -49,7 +49,7 @@ test('an observer reports of the watched node alone, until it is stopped, whatev
   expect(seen.size).toBe(0);
 });
 
-test('a span shows the way of a forwarded command, or its error, and onAppended is still called', async () => {
+test('a span records the stages or the error of a forwarded command, and onAppended is still called', async () => {
   const { follower } = await observed();
   const steps: unknown[] = [];
   const tracer: Tracer = {

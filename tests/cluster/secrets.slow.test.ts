@@ -9,7 +9,10 @@ import { run, start } from '../process/support/programs.js';
 import type { Outcome, ProgramName } from '../process/support/programs.js';
 import { freeBasePort } from '../support/ports.js';
 
-/** What no program may ever write. One word each, so that a program that cuts them up shows a part that is looked for. */
+/**
+ * Secrets that must never appear in any output. Each is a single word, so it is found even if a command splits its
+ * input.
+ */
 const secrets = {
   cluster: 'cluster-SECRET-5f1c9a7e3b',
   admin: 'admin-SECRET-0b8d6e2f41',
@@ -34,7 +37,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Returns what a program that has failed as expected has written. */
+/** Runs a command that is expected to fail with `says`, and returns its output. */
 async function failure(
   name: ProgramName,
   args: readonly string[],
@@ -51,7 +54,7 @@ function expectNoSecretIn(...written: readonly string[]): void {
   for (const secret of Object.values(secrets)) expect(written.join('\n')).not.toContain(secret);
 }
 
-test.each(['tcp', 'grpc'])('no secret is in what the programs write while they run over %s', async (transport) => {
+test.each(['tcp', 'grpc'])('no secret appears in server or client output over %s', async (transport) => {
   const port = await freeBasePort();
   const client = ['--peers', `127.0.0.1:${port}`, '--transport', transport];
   const server = ['--id', '1', '--peers', `1=127.0.0.1:${port}`, '--transport', transport, '--log-level', 'debug'];
@@ -71,7 +74,7 @@ test.each(['tcp', 'grpc'])('no secret is in what the programs write while they r
       ...(await Promise.all([
         ask(/RAFT_UNAUTHENTICATED/, { RAFT_TOKEN: secrets.unknown, RAFT_OUTPUT: 'json' }),
         ask(/the role read, and writing needs write/, { RAFT_TOKEN: secrets.reader }),
-        failure('server', secured, /is in use/),
+        failure('server', secured, /is already in use/),
         page(secrets.reader),
         page(secrets.unknown),
       ])),
@@ -84,7 +87,7 @@ test.each(['tcp', 'grpc'])('no secret is in what the programs write while they r
   expectNoSecretIn(stdout, stderr, ...written);
 });
 
-test('no secret is in the errors of those who put it in the wrong place', async () => {
+test('no secret appears in errors when it is passed in the wrong place', async () => {
   const get = ['get', 'k', '--peers', '127.0.0.1:1', '--timeout', '300'];
   const server = ['--id', '1', '--peers', `1=127.0.0.1:${await freeBasePort()}`];
   const tls = ['ca', 'cert', 'key'].flatMap((part) => [`--tls-${part}`, file('admin')]);
@@ -110,9 +113,9 @@ test('no secret is in the errors of those who put it in the wrong place', async 
   expectNoSecretIn(...written);
 });
 
-test('a server that is no Raft node learns no secret of the cluster', async () => {
+test('the cluster token is not revealed to a server that is not a Raft node', async () => {
   const heard: Buffer[] = [];
-  const stranger = createServer((socket) => {
+  const remote = createServer((socket) => {
     socket
       .on('error', () => {})
       .on('data', (bytes) => {
@@ -120,15 +123,15 @@ test('a server that is no Raft node learns no secret of the cluster', async () =
         socket.destroy();
       });
   });
-  await new Promise<void>((resolve) => void stranger.listen(0, '127.0.0.1', resolve));
-  const peers = `1=127.0.0.1:${await freeBasePort()},2=127.0.0.1:${(stranger.address() as AddressInfo).port}`;
+  await new Promise<void>((resolve) => void remote.listen(0, '127.0.0.1', resolve));
+  const peers = `1=127.0.0.1:${await freeBasePort()},2=127.0.0.1:${(remote.address() as AddressInfo).port}`;
   const node = start('server', ['--id', '1', '--peers', peers, '--transport', 'tcp'], {
     env: { RAFT_CLUSTER_TOKEN: secrets.cluster },
   });
   await node.says(/cannot reach peer 2/);
   node.kill('SIGTERM');
   await node.ended;
-  stranger.close();
+  remote.close();
   const all = Buffer.concat(heard).toString('latin1');
   expect(all).toContain('raft');
   expect(all).not.toContain(secrets.cluster);

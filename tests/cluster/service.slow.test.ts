@@ -38,7 +38,7 @@ it.each([
     const nodes = await Promise.all([
       start('1', { bootstrap }),
       start('2', { bootstrap }),
-      // A transport object gets the service after it was created.
+      // Pass a transport object instead of a factory, so that the service is attached after it was created.
       start('3', { transport: transport({ nodeId: '3', clusterId: 'raft', listen: addressOf('3') }) }),
     ]);
     await using client = connect({ peers: bootstrap, connector: connector(), stateMachine: bank, timeoutMs: 30_000 });

@@ -12,7 +12,7 @@ const execute = promisify(execFile);
 const script = fileURLToPath(new URL('support/accounts-node.mjs', import.meta.url));
 let folder: string;
 
-/** The state machine is that of the manual, as a reader would save it. */
+/** Extracts and compiles the example state machine from docs/state-machines.md. */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raft-state-'));
   await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
@@ -24,61 +24,67 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-interface Life {
+interface RunOptions {
   readonly directory: string;
   readonly commands: number;
-  /** The node whose process is killed before write number `killAt` of its state. */
+  /** The process is killed before write number `killAt` to this node's state. */
   readonly killed: string;
   readonly killAt: number;
   readonly learners: readonly string[];
 }
 
-/** Rejects if the process ends otherwise than by a kill or by itself. */
-async function live(life: Life): Promise<{ readonly isKilled: boolean; readonly said: string }> {
-  const options = JSON.stringify({ ...life, machine: join(folder, 'accounts.js') });
+/** Runs one process. Rejects unless it exits normally or is killed with SIGKILL. */
+async function runProcess(run: RunOptions): Promise<{ readonly isKilled: boolean; readonly output: string }> {
+  const options = JSON.stringify({ ...run, machine: join(folder, 'accounts.js') });
   try {
     const { stdout } = await execute(process.execPath, [script, options], { timeout: 30_000, killSignal: 'SIGTERM' });
-    return { isKilled: false, said: stdout };
+    return { isKilled: false, output: stdout };
   } catch (error) {
     const { signal, stdout } = error as { signal?: string; stdout: string };
     if (signal !== 'SIGKILL') throw error;
-    return { isKilled: true, said: stdout };
+    return { isKilled: true, output: stdout };
   }
 }
 
-const last = (said: string, word: string): number =>
+const last = (output: string, word: string): number =>
   Number(
-    said
+    output
       .match(new RegExp(`^${word} (\\d+)$`, 'gm'))
       ?.at(-1)
       ?.split(' ')[1] ?? 0,
   );
 
-test('a process is killed at each write of its state machine: the next one has all acknowledged commands, each once', async () => {
+test('after a kill at any state machine write, the next process has applied every acknowledged command exactly once', async () => {
   const directory = join(folder, 'applying');
   await mkdir(directory);
   let acknowledged = 0;
-  // These commands are four batches or more, with a snapshot between them.
+  // Twelve commands take at least four batches and trigger a snapshot in between.
   for (let killAt = 1; ; killAt++) {
-    const { isKilled, said } = await live({ directory, commands: 12, killed: 'leader', killAt, learners: [] });
-    const found = last(said, 'found');
+    const { isKilled, output } = await runProcess({ directory, commands: 12, killed: 'leader', killAt, learners: [] });
+    const found = last(output, 'found');
     expect(found).toBeGreaterThanOrEqual(acknowledged);
-    acknowledged = Math.max(found, last(said, 'done'));
+    acknowledged = Math.max(found, last(output, 'done'));
     if (!isKilled) break;
   }
   expect(acknowledged).toBeGreaterThan(20);
 });
 
-test('a process is killed at each write with which a snapshot replaces a state: the next one has the whole of it', async () => {
+test('after a kill at any write while installing a snapshot, the next process has the complete state', async () => {
   const directory = join(folder, 'installing');
   await mkdir(directory);
   const learners: string[] = [];
   for (let killAt = 1; ; killAt++) {
     learners.push(`learner-${killAt}`);
     const killed = `learner-${killAt}`;
-    const { isKilled, said } = await live({ directory, commands: 3, killed, killAt, learners: learners.slice(-2) });
-    // The one that was killed in the last life has what it was sent then, and what followed.
-    if (killAt > 1) expect(said).toContain(`installed learner-${killAt - 1}`);
+    const { isKilled, output } = await runProcess({
+      directory,
+      commands: 3,
+      killed,
+      killAt,
+      learners: learners.slice(-2),
+    });
+    // The learner that was killed in the previous run must have the snapshot and all later commands.
+    if (killAt > 1) expect(output).toContain(`installed learner-${killAt - 1}`);
     if (!isKilled) break;
   }
   expect(learners.length).toBeGreaterThan(4);

@@ -18,7 +18,7 @@ import { eventually, pause } from './support/eventually.js';
 type Kind = 'tcp' | 'grpc';
 const ids = ['1', '2', '3'];
 
-/** Three servers of one cluster, in this process, with certificates in files. */
+/** A three-node in-process cluster with certificate files. */
 class Cluster {
   readonly kind: Kind;
   readonly addresses: readonly string[];
@@ -41,7 +41,7 @@ class Cluster {
     await makeCertificates({ directory: this.file(''), nodes, clients: ['client'], days: 30 });
   }
 
-  /** The flags of a node or a client. */
+  /** Returns the TLS flags for a node or client. */
   tls(name: string): string[] {
     return [
       '--tls-ca',
@@ -53,7 +53,7 @@ class Cluster {
     ];
   }
 
-  /** Starts a node, or starts it again with other flags. Resolves when it follows a leader. */
+  /** Starts a node, or restarts it with different flags. */
   async start(id: string, flags: readonly string[]): Promise<void> {
     await this.#running.get(id)?.transferLeadership();
     await this.#running.get(id)?.close();
@@ -62,7 +62,7 @@ class Cluster {
     const storage = ['--storage', 'simplefile', '--data', join(this.#directory, id)];
     const quickly = ['--heartbeat-interval', '30', '--election-timeout', '300-600'];
     const given = await readFlags(program, [...own, ...storage, ...quickly, ...flags], {}, '0');
-    if (typeof given === 'string') throw new Error(`shown: ${given}`);
+    if (typeof given === 'string') throw new Error(`unexpected help or version output: ${given}`);
     const logger = (level: string, message: string): void => void this.log.push(`${id} ${level} ${message}`);
     const server = await startServer({ ...readOptions(given), version: '0', logger, onFatal: () => {} });
     this.#running.set(id, server);
@@ -79,13 +79,13 @@ class Cluster {
 }
 
 interface Load {
-  /** Resolves when writes that have begun since are done. */
+  /** Resolves once some writes that started after this call have completed. */
   progress(): Promise<void>;
   /** Resolves with the errors of all writes. */
   stop(): Promise<readonly string[]>;
 }
 
-/** Writes without a pause until `stop`. */
+/** Writes continuously until `stop` is called. */
 function load(client: KvClient): Load {
   const errors: string[] = [];
   const callers = 4;
@@ -99,7 +99,7 @@ function load(client: KvClient): Load {
   });
   return {
     async progress() {
-      // Each caller may have had one on its way.
+      // Each caller may already have one write in flight.
       const enough = writes + 2 * callers;
       await eventually(() => writes >= enough, 'writes are done');
     },
@@ -134,7 +134,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     return new KvClient({ peers: cluster.addresses, connector, timeoutMs: 20_000 });
   }
 
-  test('moves to TLS node by node, and no request fails', async () => {
+  test('migrates to TLS one node at a time without a failed request', async () => {
     await Promise.all(ids.map(async (id) => cluster.start(id, [])));
     const plain = load(await client(false));
     for (const id of ids) {
@@ -152,18 +152,18 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
       await secure.progress();
     }
     expect([...before, ...(await secure.stop())]).toEqual([]);
-    // Whatever was plain has gone before the last step.
+    // All plaintext connections were gone before the last step.
     expect(cluster.log.filter((line) => line.includes('accepted a connection without TLS'))).toEqual([]);
 
     const late = await client(false);
     await expect(late.set('key', 'value', { timeoutMs: 300 })).rejects.toThrow(/not done within 300 ms/);
-    // The client's time may be over before a server has read its first bytes.
-    const refusal = /warn refused a connection .*: it does not speak TLS/;
+    // The client may time out before a server has read its first bytes.
+    const refusal = /warn refused a connection .*: it is not using TLS/;
     await eventually(() => cluster.log.some((line) => refusal.test(line)), String(refusal), 10_000);
     late.close();
   });
 
-  test('gets new certificates under load, and no request fails', async () => {
+  test('rotates certificates under load without a failed request', async () => {
     await Promise.all(ids.map(async (id) => cluster.start(id, cluster.tls(`node-${id}`))));
     const writers = load(await client(true));
     await cluster.ready();
@@ -181,7 +181,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     expect(cluster.log.filter((line) => line.includes('lost the connection'))).toEqual([]);
   });
 
-  /** The certificate that a server shows to a new connection, as PEM. */
+  /** Returns the certificate that a server presents to a new connection, as PEM. */
   async function presented(address: string): Promise<string> {
     const [host, port] = address.split(':');
     const [ca, cert, key] = await Promise.all(

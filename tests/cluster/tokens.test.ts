@@ -14,8 +14,8 @@ import { eventually } from './support/eventually.js';
 import { startNode } from './support/node.js';
 import type { TestServer } from './support/node.js';
 
-// Those without a certificate that the cluster accepts are in the tests of TLS. A Hello of another protocol version is in the handshake
-// tests of both transports, as no transport of ours can send one.
+// The TLS tests cover untrusted certificates. Each transport's handshake tests cover other protocol versions, because
+// the real transports cannot send such a Hello.
 
 const transports = { tcp: tcpTransport, grpc: grpcTransport };
 const connectors: Readonly<Record<keyof typeof transports, () => Connector>> = {
@@ -32,7 +32,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
   let address: string;
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'raft-strangers-'));
+    directory = mkdtempSync(join(tmpdir(), 'raft-tokens-'));
     const tokens = join(directory, 'tokens');
     const lines = Object.entries(clientTokens).map(
       ([role, token]) => `${role}er ${role} ${createHash('sha256').update(token).digest('hex')}`,
@@ -53,18 +53,18 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     eventually(() => server.log.some((line) => pattern.test(line)), `${pattern} in:\n${server.log.join('\n')}`, 10_000);
 
   test.each<[string, { clusterId?: string; token?: string | undefined; target?: string }, string]>([
-    ['of another cluster', { clusterId: 'other' }, 'cluster "other" is another one: this is cluster "raft"'],
-    ['with another cluster token', { token: 'a guess' }, 'its cluster token is another one than here'],
+    ['from another cluster', { clusterId: 'other' }, 'wrong cluster: expected "other", but this is cluster "raft"'],
+    ['with another cluster token', { token: 'a guess' }, 'the cluster token does not match'],
     [
       'without a cluster token',
       { token: undefined },
-      'it has sent no cluster token: start it with the one of this cluster',
+      'the peer sent no cluster token; start it with the token of this cluster',
     ],
-    ['that looks for another node', { target: '9' }, 'node "9" is not here: this is node "1"'],
-  ])('a peer %s stays out', async (_, stranger, reason) => {
+    ['that expects another node', { target: '9' }, 'wrong node: expected "9", but this is node "1"'],
+  ])('rejects a peer %s', async (_, remote, reason) => {
     const log: string[] = [];
-    const { clusterId = 'raft', target = '1' } = stranger;
-    const token = 'token' in stranger ? stranger.token : clusterToken.tokens[0];
+    const { clusterId = 'raft', target = '1' } = remote;
+    const token = 'token' in remote ? remote.token : clusterToken.tokens[0];
     const transport: Transport = transports[kind]({
       nodeId: '2',
       clusterId,
@@ -78,7 +78,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
       await says(new RegExp(`^warn refused peer "2" from 127\\.0\\.0\\.1:\\d+: ${reason}`));
       await eventually(
         () => log.some((line) => line.includes(`refused by peer ${target}`) && line.includes(reason)),
-        'it is told',
+        'the peer logs the reason',
       );
     } finally {
       await transport.close();
@@ -89,15 +89,15 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     ['no token', undefined, 'RAFT_UNAUTHENTICATED', 'no token was sent, and writing needs one with the role write'],
     ['a wrong token', 'a-guess', 'RAFT_UNAUTHENTICATED', 'the token is unknown here'],
     [
-      'a token for reading',
+      'a read-only token',
       clientTokens.read,
       'RAFT_PERMISSION_DENIED',
       'the token "reader" has the role read, and writing needs write',
     ],
-  ])('a client with %s writes nothing', async (_, token, code, reason) => {
+  ])('a client with %s cannot write', async (_, token, code, reason) => {
     const client = new KvClient({ peers: [address], connector: connectors[kind](), token, sessions: false });
     try {
-      await expect(client.set('key', 'stranger')).rejects.toMatchObject({
+      await expect(client.set('key', 'unauthorized')).rejects.toMatchObject({
         code,
         message: expect.stringContaining(reason),
       });
@@ -107,7 +107,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     }
   });
 
-  test('a long request is read only with a valid token', async () => {
+  test('a large request is read only with a valid token', async () => {
     for (const [token, code] of [
       [clientTokens.read, 'RAFT_PERMISSION_DENIED'],
       ['a-guess', 'RAFT_UNKNOWN_OUTCOME'],
@@ -134,7 +134,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     ['STATUS.test', 200],
     ['127.0.0.1', 200],
     ['evil.test', 403],
-  ])('the status page is there by the name %s: %i', async (host, code) => {
+  ])('responds to a status request for the host %s with %i', async (host, code) => {
     const headers = { host, authorization: `Bearer ${clientTokens.read}` };
     const { statusCode } = await new Promise<IncomingMessage>((resolve, reject) => {
       get(`http://${server.http}/status`, { headers, agent: false }, resolve).on('error', reject);
@@ -142,7 +142,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     expect(statusCode).toBe(code);
   });
 
-  test('no secret is in the log', () => {
+  test('no secret appears in the log', () => {
     const log = server.log.join('\n');
     expect(log).toContain('refused');
     for (const secret of [...clusterToken.tokens, ...Object.values(clientTokens), 'a-guess', 'a guess']) {

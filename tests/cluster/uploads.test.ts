@@ -11,11 +11,11 @@ const megabyte = new Uint8Array(1_000_000);
 describe.each([
   ['tcp', tcpTransport, tcpConnector],
   ['grpc', grpcTransport, grpcConnector],
-] as const)('a long request over %s', (_, makeTransport, makeConnector) => {
-  async function connect(maxAnsweredBytes = Infinity) {
+] as const)('a large request over %s', (_, makeTransport, makeConnector) => {
+  async function connect(maxServedBytes = Infinity) {
     const listen = `127.0.0.1:${await freeBasePort()}`;
     const onCall = (call: Call): void => {
-      if (call.payload.length <= maxAnsweredBytes) call.respond(call.payload.subarray(0, 1));
+      if (call.payload.length <= maxServedBytes) call.respond(call.payload.subarray(0, 1));
     };
     const transport = makeTransport({ nodeId: '1', clusterId: 'raft', listen, limits, onCall });
     await transport.start();
@@ -30,23 +30,23 @@ describe.each([
     return { channel, link };
   }
 
-  test('has all its time while the server reports that it arrives, and so has a request after it', async () => {
+  test('gets an extended deadline while the server reports progress, as does the request queued behind it', async () => {
     const { channel } = await connect();
     const options = { timeoutMs: 1200, receivingTimeoutMs: 30_000 };
-    const answers = [channel.request(megabyte, options), channel.request(Uint8Array.of(7), options)];
-    expect((await Promise.all(answers)).map(([first]) => first)).toEqual([0, 7]);
+    const responses = [channel.request(megabyte, options), channel.request(Uint8Array.of(7), options)];
+    expect((await Promise.all(responses)).map(([first]) => first)).toEqual([0, 7]);
   });
 
-  test('ends once any link would have carried it, when the server is alive and does not answer', async () => {
+  test('times out after the slowest plausible upload time if the server is alive but does not respond', async () => {
     const { channel } = await connect(1);
-    const answer = channel.request(new Uint8Array(33_000), { timeoutMs: 800, receivingTimeoutMs: 3_600_000 });
-    await expect(answer).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+    const response = channel.request(new Uint8Array(33_000), { timeoutMs: 800, receivingTimeoutMs: 3_600_000 });
+    await expect(response).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
   }, 8000);
 
-  test('ends at its first deadline when the server is silent', async () => {
+  test('times out at its initial deadline if the server is silent', async () => {
     const { channel, link } = await connect();
     link.set({ roundTripMs: 60_000, bitsPerSecond: 5_000_000 });
-    const answer = channel.request(megabyte, { timeoutMs: 100, receivingTimeoutMs: 30_000 });
-    await expect(answer).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+    const response = channel.request(megabyte, { timeoutMs: 100, receivingTimeoutMs: 30_000 });
+    await expect(response).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
   });
 });

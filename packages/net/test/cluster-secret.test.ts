@@ -7,13 +7,13 @@ import { acceptingReply, validateReply } from '../src/security/handshake.js';
 
 const secret = new ClusterSecret({ tokens: ['a long random text'] });
 const hello: Hello = { kind: 'peer', clusterId: 'c', nodeId: '2', targetId: '1', address: 'h:2' };
-const unproven = 'its cluster token is another one than here';
+const unproven = 'the cluster token does not match';
 
-describe('the proof of a cluster token', () => {
-  test('holds after the way over the wire, and for what it was made', () => {
+describe('the cluster token proof', () => {
+  test('survives encoding, and is valid only for the Hello it was created for', () => {
     const received = decodeHello(encodeHello(secret.prove(hello)));
     expect(secret.validate(received)).toBeUndefined();
-    // The second connection of a peer has the same.
+    // A peer's bulk connection uses the same proof.
     expect(secret.validate({ ...received, bulk: true })).toBeUndefined();
     const changes: Partial<Hello>[] = [
       ...[{ kind: 'client' as const }, { clusterId: 'd' }, { nodeId: '3' }, { targetId: '3' }],
@@ -23,15 +23,17 @@ describe('the proof of a cluster token', () => {
       expect([change, secret.validate({ ...received, ...change })]).toEqual([change, unproven]);
   });
 
-  test('is given by the other side too, anew each time', () => {
+  test('is also required in the reply, and cannot be reused for another handshake', () => {
     const self = { clusterId: 'c', nodeId: '1', secret };
     const [first, second] = [secret.prove(hello), secret.prove(hello)];
     expect(validateReply(first, acceptingReply(self, first))).toBeUndefined();
-    expect(validateReply(second, acceptingReply(self, first))).toMatch(/^it does not know the token of this cluster/);
-    expect(validateReply(first, acceptingReply({ ...self, secret: undefined }, first))).toMatch(/^it does not know/);
+    expect(validateReply(second, acceptingReply(self, first))).toMatch(
+      /^it did not prove that it has the cluster token/,
+    );
+    expect(validateReply(first, acceptingReply({ ...self, secret: undefined }, first))).toMatch(/^it did not prove/);
   });
 
-  test('shows the token nowhere', () => {
+  test('never reveals the token when inspected or serialized', () => {
     const shown = inspect([secret, secret.prove(hello)], { depth: 9, showHidden: true }) + JSON.stringify(secret);
     expect(shown).not.toContain('random');
   });

@@ -14,20 +14,20 @@ function refusal(theirs: Record<string, string> | undefined, ours: Record<string
   );
 }
 
-describe('a peer of a cluster of the same name', () => {
+describe('a peer with the same cluster name', () => {
   test.each<[string, Record<string, string> | undefined, Record<string, string>]>([
-    ['an older one that does not tell', undefined, { g: 'a' }],
-    ['one whose cluster has just begun', { g: '' }, { g: 'a' }],
-    ['one of the same cluster', { g: 'a' }, { g: 'a' }],
-    ['one that has other groups', { h: 'b' }, { g: 'a' }],
-    ['one of whose many groups one is of another cluster', { g: 'a', h: 'b' }, { g: 'a', h: 'x' }],
+    ['it sends no identities', undefined, { g: 'a' }],
+    ['its cluster has no UUID yet', { g: '' }, { g: 'a' }],
+    ['it has the same cluster UUID', { g: 'a' }, { g: 'a' }],
+    ['it shares no groups with this node', { h: 'b' }, { g: 'a' }],
+    ['only one of its groups belongs to another cluster', { g: 'a', h: 'b' }, { g: 'a', h: 'x' }],
   ])('is accepted: %s', (_, theirs, ours) => {
     expect(refusal(theirs, ours)).toBeUndefined();
   });
 
-  test('is refused when it is another cluster, and told how a node changes clusters', () => {
+  test('is rejected if its cluster UUID differs, with advice on how to join another cluster', () => {
     expect(refusal({ g: 'b' }, { g: 'a' })).toBe(
-      'node "2" belongs to the cluster b, and node "1" to the cluster a, in group "g": a node joins another cluster with an empty data directory',
+      'node "2" belongs to cluster b, but node "1" belongs to cluster a, in group "g"; a node needs an empty data directory to join a different cluster',
     );
   });
 });

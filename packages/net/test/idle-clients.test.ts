@@ -12,7 +12,7 @@ const clientsOf = (idleMs: readonly number[], looked: () => void = () => {}) =>
     })),
   );
 
-test('the clients that have been idle for longest make room, each once, and none that is gone or busy', () => {
+test('returns each idle client once, longest idle first, and skips busy and disconnected clients', () => {
   const clients = clientsOf([50, 1000, 0, 3000, 2000, 999]);
   const [, second, , fourth, fifth] = clients;
   const idle = new IdleClients(1000, { ...systemClock(), now: () => 7 });
@@ -22,7 +22,7 @@ test('the clients that have been idle for longest make room, each once, and none
   expect(idle.next(clients)).toBeUndefined();
 });
 
-test('a crowd of newcomers costs one scan of all clients, whether there are idle ones or not', () => {
+test('scans the clients only once for a burst of new connections, whether or not any are idle', () => {
   const clock = { ...systemClock(), now: () => 7 };
   for (const idleMs of [0, 5000]) {
     let looks = 0;
@@ -30,7 +30,7 @@ test('a crowd of newcomers costs one scan of all clients, whether there are idle
     const idle = new IdleClients(1000, clock);
     const found = Array.from({ length: 900 }, () => idle.next(clients));
     expect(found.filter(Boolean)).toHaveLength(idleMs === 0 ? 0 : 900);
-    // Sorting looks at each some ten times.
+    // Sorting reads each client's idle time about ten times.
     expect(looks).toBeLessThan(30_000);
   }
 });

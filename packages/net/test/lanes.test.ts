@@ -15,7 +15,7 @@ interface Lane {
   readonly events: LaneEvents;
   source: EnvelopeSource | undefined;
   ended: string | undefined;
-  /** The other side accepts it. */
+  /** Simulates the other side accepting the connection. */
   open(takesBulk: boolean): void;
 }
 
@@ -31,10 +31,10 @@ function newQueue(context = {}) {
   return new EnvelopeQueue('2', { limits, logger: silent, log: throttledLog(silent, clock), ...context });
 }
 
-function dialled() {
+function dialed() {
   const queue = newQueue();
   const lanes: Lane[] = [];
-  const told: string[] = [];
+  const reported: string[] = [];
   const dial = inLanes((_, hello, events) => {
     const writer: PeerWriter = { unsentBytes: 0, wake() {}, flush() {}, drain: (done) => done(), stop() {} };
     const end = (reason: string): void => {
@@ -58,47 +58,47 @@ function dialled() {
   });
   const hello: Hello = { kind: 'peer', clusterId: 'c', nodeId: '1', targetId: '2', address: '' };
   const link = dial('2:1', hello, queue, {
-    opened: () => void told.push('opened'),
-    closed: ({ reason, opened }) => void told.push(`closed: ${reason}, ${opened ? 'was open' : 'never open'}`),
+    opened: () => void reported.push('opened'),
+    closed: ({ reason, opened }) => void reported.push(`closed: ${reason}, ${opened ? 'was open' : 'never open'}`),
   });
-  return { queue, lanes, told, link };
+  return { queue, lanes, reported, link };
 }
 
 const ids = { from: '1', to: '2', term: 1 } as const;
 const small: Message = { type: 'timeoutNow', ...ids };
 const large: Message = { type: 'propose', ...ids, id: 1, commands: [] };
 
-test('a peer that takes two connections gets what is small on one, and what may be large on the other', () => {
-  const { queue, lanes, told, link } = dialled();
+test('sends small and bulk messages on separate connections if the peer accepts two', () => {
+  const { queue, lanes, reported, link } = dialed();
   lanes[0]!.open(true);
-  expect([told, lanes[1]!.hello.bulk]).toEqual([[], true]);
+  expect([reported, lanes[1]!.hello.bulk]).toEqual([[], true]);
   lanes[1]!.open(true);
-  expect(told).toEqual(['opened']);
+  expect(reported).toEqual(['opened']);
   for (const message of [large, small]) queue.add('g', message, 0);
   expect(lanes.map(({ source }) => source!.bytes)).toEqual([64, 64]);
   link.finish('enough');
-  expect(told).toEqual(['opened', 'closed: enough, was open']);
+  expect(reported).toEqual(['opened', 'closed: enough, was open']);
 });
 
-test('a peer of an earlier release gets all on one, in order', () => {
-  const { queue, lanes, told } = dialled();
+test('sends all messages in order on one connection if the peer accepts only one', () => {
+  const { queue, lanes, reported } = dialed();
   lanes[0]!.open(false);
   for (const message of [large, small]) queue.add('g', message, 0);
-  expect([lanes.length, lanes[0]!.source!.bytes, told]).toEqual([1, 128, ['opened']]);
+  expect([lanes.length, lanes[0]!.source!.bytes, reported]).toEqual([1, 128, ['opened']]);
 });
 
-test('the connections end together, and that is told once', () => {
-  const { lanes, told } = dialled();
+test('closes both connections when one breaks, and reports it once', () => {
+  const { lanes, reported } = dialed();
   for (const each of [0, 1]) lanes[each]!.open(true);
   lanes[1]!.ended = 'broken';
   lanes[1]!.events.closed({ reason: 'broken', opened: true, refused: false });
   expect(lanes[0]!.ended).toBe('broken');
-  expect(told).toEqual(['opened', 'closed: broken, was open']);
+  expect(reported).toEqual(['opened', 'closed: broken, was open']);
 });
 
 test.each([
-  ['have memory of their own, as a pipe may hand it on', {}, 0],
-  ['that their connection copies share memory', { copiesEnvelopes: true }, 2],
+  ['get their own buffers, because a pipe may transfer them', {}, 0],
+  ['use pooled memory if the connection copies them', { copiesEnvelopes: true }, 2],
 ])('small envelopes %s', (_, context, shared) => {
   const queue = newQueue(context);
   const envelopes = ['g', 'h'].map((group) => {

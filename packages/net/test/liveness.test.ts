@@ -18,7 +18,7 @@ const clock: Clock = {
   defer: (task) => task(),
 };
 
-/** Lets time pass as it does in a process that is never late. */
+/** Advances the clock and fires each timer exactly on time. */
 function advance(ms: number, each: () => void = () => {}): void {
   const end = now + ms;
   while (timer !== undefined && timer.at <= end) {
@@ -67,7 +67,7 @@ describe('a peer', () => {
     expect(dead).toBeGreaterThan(diedAt + 500);
   });
 
-  test('is not disconnected because this process was suspended: its timeout starts again', () => {
+  test('gets a fresh timeout after this process was suspended', () => {
     liveness(true);
     advance(250);
     expect(pings).toEqual([250]);
@@ -79,7 +79,7 @@ describe('a peer', () => {
     expect(dead).toBeGreaterThanOrEqual(8750);
   });
 
-  test('that reads a long queue slowly is alive; one that reads nothing is not', () => {
+  test('stays connected while it slowly reads a long queue, and is disconnected once it stops reading', () => {
     liveness(true);
     socket.unsentBytes = 1000;
     advance(5000, () => void (socket.progress += 1));
@@ -90,17 +90,17 @@ describe('a peer', () => {
 });
 
 describe('a client', () => {
-  test('is pinged only after something was sent, and not when it is idle again', () => {
-    const life = liveness(false);
+  test('is pinged only after a write, and not while idle', () => {
+    const monitor = liveness(false);
     advance(5000);
     expect([pings, timer]).toEqual([[], undefined]);
-    life.wrote();
+    monitor.wrote();
     advance(300);
     expect(pings).toEqual([5250]);
     receive();
     advance(5000);
     expect([pings.length, timer, dead]).toEqual([1, undefined, undefined]);
-    life.wrote();
+    monitor.wrote();
     advance(1000);
     expect(dead).toBe(11_300);
   });

@@ -6,7 +6,7 @@ const addressOf = (name: string) => [{ address: `10.0.0.${name.length}`, family:
 const never = new Promise<never>(() => {});
 const nowhere = async (): Promise<never> => Promise.reject(new Error('no name server'));
 
-/** Ten times as fast as the real one. */
+/** The test clock runs ten times faster than real time. */
 const real = systemClock();
 const clock = {
   ...real,
@@ -14,7 +14,7 @@ const clock = {
   setTimer: (at: number, task: () => void) => real.setTimer(at / 10, task),
 };
 
-test('names whose look-ups hang take no more than two threads, and delay no other name', async () => {
+test('hanging lookups occupy at most two threads and do not delay other names', async () => {
   const asked: string[] = [];
   const hosts = new HostLookup({
     clock,
@@ -30,7 +30,7 @@ test('names whose look-ups hang take no more than two threads, and delay no othe
   expect(asked).toEqual(['dead-1', 'dead-2']);
 });
 
-test('the last good address serves while the name servers are silent, or say that they cannot tell', async () => {
+test('uses the cached address when the lookup hangs or fails temporarily', async () => {
   let answer = async (name: string): Promise<ReturnType<typeof addressOf>> => addressOf(name);
   const hosts = new HostLookup({ clock, system: (name) => answer(name), servers: nowhere });
   expect(await hosts.find('node')).toEqual(addressOf('node'));
@@ -42,7 +42,7 @@ test('the last good address serves while the name servers are silent, or say tha
   expect(await hosts.find('node')).toEqual(addressOf('node'));
 });
 
-test('an address from the name servers counts as the last good one, and follows a host that moves', async () => {
+test('caches addresses from the name servers, and updates them when the host moves', async () => {
   let servers = async (): Promise<ReturnType<typeof addressOf>> => addressOf('here');
   const hosts = new HostLookup({ clock, system: () => never, servers: () => servers() });
   expect(await hosts.find('node')).toEqual(addressOf('here'));
@@ -52,7 +52,7 @@ test('an address from the name servers counts as the last good one, and follows 
   expect(await hosts.find('node')).toEqual(addressOf('elsewhere'));
 });
 
-test("a late answer of the name servers does not replace the system's", async () => {
+test('a late name server response does not replace the result of the system resolver', async () => {
   const after = (ms: number, name: string): Promise<ReturnType<typeof addressOf>> =>
     new Promise((resolve) => void clock.setTimer(clock.now() + ms, () => resolve(addressOf(name))));
   const system = after(600, 'system');
@@ -63,7 +63,7 @@ test("a late answer of the name servers does not replace the system's", async ()
   expect(await hosts.find('node')).toEqual(addressOf('system'));
 });
 
-test('a late answer of the name servers counts when the system has given up', async () => {
+test('uses a late name server response if the system resolver has failed', async () => {
   const after = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(clock.now() + ms, resolve));
   let system = async (): Promise<ReturnType<typeof addressOf>> => addressOf('old');
   let servers: typeof system = nowhere;
@@ -80,7 +80,7 @@ test('a late answer of the name servers counts when the system has given up', as
   expect(await hosts.find('node')).toEqual(addressOf('moved'));
 });
 
-test('a look-up that takes long counts when no name server knows the name', async () => {
+test('waits for a slow system lookup if the name servers cannot resolve the name', async () => {
   const system = async (name: string): Promise<ReturnType<typeof addressOf>> =>
     new Promise((resolve) => void clock.setTimer(clock.now() + 1000, () => resolve(addressOf(name))));
   const hosts = new HostLookup({ clock, system, servers: nowhere });

@@ -13,10 +13,10 @@ interface Link {
   readonly hello: Hello;
   readonly events: PeerLinkEvents;
   readonly queue: EnvelopeQueue;
-  /** How this side has closed it. */
+  /** The reason with which this side closed the connection. */
   closed: string | undefined;
   open(): void;
-  /** The terms of what was sent since the last call. */
+  /** Returns the terms of the messages sent since the last call. */
   sent(): number[];
 }
 
@@ -106,29 +106,29 @@ beforeEach(() => {
   });
 });
 
-describe('a peer that comes and goes', () => {
+describe('a flapping peer', () => {
   const flap = (times: number, openMs: number): void => {
     for (let i = 0; i < times; i++) {
       const link = links.at(-1) as Link;
       link.open();
       advance(openMs);
-      link.events.closed({ reason: 'the peer connected anew', opened: true, refused: false });
+      link.events.closed({ reason: 'the peer reconnected', opened: true, refused: false });
       advance(1000);
     }
   };
 
-  test('is told of some times, then ever more seldom', () => {
+  test('is logged the first few times, then at increasing intervals', () => {
     peers.setPeers('g', at(['2', 'two:2']));
     flap(100, 500);
     expect(links.length).toBe(101);
     expect(lines.slice(0, 2)).toEqual([
       'connected to peer 2 at two:2',
-      'lost the connection to peer 2 at two:2: the peer connected anew; trying again',
+      'lost the connection to peer 2 at two:2: the peer reconnected; retrying',
     ]);
     expect(lines.length).toBeLessThan(25);
   });
 
-  test('between two places is told of seldom, too', () => {
+  test('is also logged less often when it alternates between two addresses', () => {
     for (let i = 0; i < 100; i++) {
       peers.setPeers('g', at(['2', i % 2 === 0 ? 'two:2' : 'two:3']));
       links.at(-1)!.open();
@@ -138,15 +138,15 @@ describe('a peer that comes and goes', () => {
     expect(lines.length).toBeLessThan(20);
   });
 
-  test('now and then is told of each time', () => {
+  test('is logged every time if its connections are long-lived', () => {
     peers.setPeers('g', at(['2', 'two:2']));
     flap(5, 30_000);
     expect(lines.length).toBe(10);
   });
 });
 
-describe('a peer that no group names', () => {
-  test('is dialled where it says it is, once something is to be said to it', () => {
+describe('a peer that is not a member of any group', () => {
+  test('is dialed at its advertised address when there is a message for it', () => {
     peers.send('g', [to('2', 1)]);
     peers.connected('2', 'two:2');
     expect(links).toEqual([]);
@@ -161,7 +161,7 @@ describe('a peer that no group names', () => {
     expect(links).toHaveLength(1);
   });
 
-  test('is let go when its own connection ends, and nothing is sent to it afterwards', () => {
+  test('is removed when its inbound connection closes, and gets no further messages', () => {
     peers.connected('2', 'two:2');
     peers.send('g', [to('2', 1)]);
     links[0]!.open();
@@ -174,7 +174,7 @@ describe('a peer that no group names', () => {
     expect(timers).toEqual([]);
   });
 
-  test('that connects anew from elsewhere is followed', () => {
+  test('is dialed at its new address when it reconnects from there', () => {
     peers.connected('2', 'two:2');
     peers.send('g', [to('2', 1)]);
     links[0]!.open();
@@ -183,7 +183,7 @@ describe('a peer that no group names', () => {
     expect(down).toEqual([]);
   });
 
-  test('and is not spoken to any more is let go after a while', () => {
+  test('is disconnected after a period without messages', () => {
     peers.connected('2', 'two:2');
     peers.send('g', [to('2', 1)]);
     links[0]!.open();
@@ -199,7 +199,7 @@ describe('a peer that no group names', () => {
     expect(open().map(({ address }) => address)).toEqual(['two:2']);
   });
 
-  test.each(['', 'nonsense', 'host:99999'])('and says that it is at %j is not answered', (address) => {
+  test.each(['', 'nonsense', 'host:99999'])('is not dialed if it advertises the address %j', (address) => {
     peers.connected('2', address);
     peers.send('g', [to('2', 1)]);
     expect(links).toEqual([]);
@@ -207,8 +207,8 @@ describe('a peer that no group names', () => {
   });
 });
 
-describe('a peer that a group names', () => {
-  test('is reached there, whatever it says itself', () => {
+describe('a peer that is a group member', () => {
+  test('is dialed at its configured address, regardless of the one it advertises', () => {
     peers.connected('2', 'two:2');
     peers.send('g', [to('2', 1)]);
     peers.setPeers('g', at(['2', 'real:2']));
@@ -219,7 +219,7 @@ describe('a peer that a group names', () => {
     expect(open()).toHaveLength(1);
   });
 
-  test('and then not any more is let go, but answered while it is connected', () => {
+  test('is disconnected when removed, but still gets responses while its inbound connection is open', () => {
     peers.setPeers('g', at(['2', 'real:2']));
     links[0]!.open();
     peers.connected('2', 'two:2');
@@ -230,13 +230,13 @@ describe('a peer that a group names', () => {
     expect(open().map(({ address }) => address)).toEqual(['two:2']);
   });
 
-  test('is dialled at once at a new address: the old connection is closed, what waits is kept, and nobody is told', () => {
+  test('switches to a new address immediately, keeps its queue, and is not reported as down', () => {
     peers.setPeers('g', at(['2', 'old:2']));
     links[0]!.open();
     peers.send('g', [to('2', 1)]);
     peers.setPeers('g', at(['2', 'new:2']));
     expect(links.map(({ address, closed }) => [address, closed])).toEqual([
-      ['old:2', 'it moved'],
+      ['old:2', 'the peer address changed'],
       ['new:2', undefined],
     ]);
     links[1]!.open();
@@ -244,14 +244,14 @@ describe('a peer that a group names', () => {
     expect(down).toEqual([]);
   });
 
-  test('is dialled at once at a new address also within a pause', () => {
+  test('is dialed at a new address immediately, even during backoff', () => {
     peers.setPeers('g', at(['2', 'old:2']));
     links[0]!.events.closed({ reason: 'away', opened: false, refused: false });
     peers.setPeers('g', at(['2', 'new:2']));
     expect(links.map(({ address }) => address)).toEqual(['old:2', 'new:2']);
   });
 
-  test('is told of when it is connected and when its connection ends, not when it never was there', () => {
+  test('is reported as up when it connects and down when it disconnects, but not after a failed attempt', () => {
     peers.setPeers('g', at(['2', 'two:2']));
     links[0]!.events.closed({ reason: 'away', opened: false, refused: false });
     expect([down, up]).toEqual([[], []]);
@@ -266,7 +266,7 @@ describe('a peer that a group names', () => {
   });
 });
 
-describe('a peer that may be elsewhere', () => {
+describe('a peer with fallback addresses', () => {
   const others = (...addresses: string[]): Map<string, string[]> => new Map([['2', addresses]]);
   const fail = (link: Link, reason = 'nobody'): void => {
     link.closed = reason;
@@ -274,13 +274,13 @@ describe('a peer that may be elsewhere', () => {
   };
   const tried = (): string[] => links.map(({ address }) => address);
 
-  test('is looked for there, and where it says it is, while it does not answer where it should be; then comes a pause', () => {
+  test('is tried at its configured, fallback and advertised addresses before backing off', () => {
     peers.setPeers('g', at(['2', 'log:2']), others('flag:2', 'log:2'));
     peers.connected('2', 'own:2');
     for (let i = 0; i < 3; i += 1) fail(links.at(-1)!);
     expect(tried()).toEqual(['log:2', 'flag:2', 'own:2']);
     expect(lines).toEqual([
-      'cannot reach peer 2 at log:2 (nobody) nor at flag:2 (nobody) nor at own:2 (nobody); trying again; if it has moved, enter its new address (in raft-client: members move 2=HOST:PORT)',
+      'cannot reach peer 2 at log:2 (nobody) or at flag:2 (nobody) or at own:2 (nobody); retrying; if it has moved, update its address (raft-client members move 2=HOST:PORT)',
     ]);
     advance(20);
     for (let i = 0; i < 3; i += 1) fail(links.at(-1)!);
@@ -288,30 +288,30 @@ describe('a peer that may be elsewhere', () => {
     expect(lines).toHaveLength(1);
   });
 
-  test('is told where it was found, and stays there once that is where it should be', () => {
+  test('is told the address it was reached at, and stays connected when that becomes its configured address', () => {
     peers.setPeers('g', at(['2', 'log:2']), others('flag:2'));
     fail(links[0]!);
     expect(links.map(({ hello }) => hello.foundAt)).toEqual([undefined, 'flag:2']);
     expect(peers.reachedAt('2')).toBeUndefined();
     links[1]!.open();
     expect(peers.reachedAt('2')).toBe('flag:2');
-    expect(lines).toEqual(['connected to peer 2 at flag:2: it is not at log:2, where it should be']);
+    expect(lines).toEqual(['connected to peer 2 at flag:2 instead of its configured address log:2']);
     peers.setPeers('g', at(['2', 'flag:2']), others('log:2'));
     expect(open().map(({ address }) => address)).toEqual(['flag:2']);
     expect(tried()).toHaveLength(2);
   });
 
-  test('is reached again where it was when nobody answers at its new address', () => {
+  test('is reconnected at its previous address if the new one is unreachable', () => {
     peers.setPeers('g', at(['2', 'right:2']), others());
     links[0]!.open();
     peers.setPeers('g', at(['2', 'wrong:2']), others());
-    expect(links[0]!.closed).toBe('it moved');
+    expect(links[0]!.closed).toBe('the peer address changed');
     fail(links[1]!);
     links[2]!.open();
     expect([tried(), peers.reachedAt('2')]).toEqual([['right:2', 'wrong:2', 'right:2'], 'right:2']);
   });
 
-  test('is not called back by a group that has not learned of its move yet', () => {
+  test('is not moved back by a group that still has its old address', () => {
     peers.setPeers('g', at(['2', 'old:2']), others());
     links[0]!.open();
     peers.setPeers('g', at(['2', 'new:2']), others());
@@ -321,7 +321,7 @@ describe('a peer that may be elsewhere', () => {
     expect(open().map(({ address }) => address)).toEqual(['new:2', 'three:3']);
   });
 
-  test('is reached where it should be once somebody says so, though it was answered where it says it is', () => {
+  test('switches from its advertised address to its configured one when it becomes a member', () => {
     peers.connected('2', 'own:2');
     peers.send('g', [to('2', 1)]);
     links[0]!.open();
@@ -329,16 +329,16 @@ describe('a peer that may be elsewhere', () => {
     expect(open().map(({ address }) => address)).toEqual(['log:2']);
   });
 
-  test('has malformed addresses passed over', () => {
+  test('skips malformed addresses', () => {
     peers.setPeers('g', at(['2', 'A:1,5=B:2']), others('flag:2'));
     expect(tried()).toEqual(['flag:2']);
     expect(lines).toHaveLength(1);
   });
 });
 
-test('a node has moved when all members that are connected have found it elsewhere', () => {
+test('a node counts as moved only if all connected members reached it at another address', () => {
   peers.setPeers('g', at(['2', 'two:2'], ['3', 'three:3']));
-  peers.connected('stranger', 'four:4');
+  peers.connected('nonmember', 'four:4');
   expect(peers.reachedAt('1')).toBeUndefined();
   peers.connected('2', 'two:2', 'moved:1');
   expect(peers.reachedAt('1')).toBe('moved:1');
@@ -348,7 +348,7 @@ test('a node has moved when all members that are connected have found it elsewhe
   expect(peers.reachedAt('1')).toBe('moved:1');
 });
 
-test('the close ends every connection and every timer, whatever is told afterwards', async () => {
+test('close ends all connections and timers, and later calls have no effect', async () => {
   peers.setPeers('g', at(['2', 'two:2'], ['3', 'three:3']));
   links[0]!.open();
   peers.connected('4', 'four:4');

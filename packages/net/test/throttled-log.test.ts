@@ -22,7 +22,7 @@ function start(): ThrottledLog {
   );
 }
 
-test('a topic has so many lines a second, and the next one tells how many were left out', () => {
+test('limits the lines per second for a topic, and reports the omitted count in the next line', () => {
   const log = start();
   for (let i = 0; i < 5; i++) log('a', 2, 'warn', `a${i}`);
   now = 1000;
@@ -34,26 +34,26 @@ test('a topic has so many lines a second, and the next one tells how many were l
   ]);
 });
 
-test('what goes on and on is told at once, then ever more seldom, with how often it was', () => {
+test('logs a recurring event immediately, then at increasing intervals with the omitted count', () => {
   const log = start();
   for (; now < 3_600_000; now += 500) log('refused 3', 'seldom', 'warn', 'refused');
   expect(lines.map(({ atMs }) => atMs / 1000)).toEqual([0, 10, 30, 70, 150, 310, 630, 1230, 1830, 2430, 3030]);
   expect(lines.slice(0, 4).map(({ omitted }) => omitted)).toEqual([undefined, 19, 39, 79]);
 });
 
-test('what comes again after a while is news, and so is what comes from elsewhere', () => {
+test('logs immediately for a new topic, and for one that recurs after a quiet period', () => {
   const log = start();
   log('a', 'seldom', 'warn', 'a');
   now = 5000;
   log('a', 'seldom', 'warn', 'a again');
   log('b', 'seldom', 'warn', 'b');
   now = 100_000;
-  log('a', 'seldom', 'warn', 'a anew');
-  expect(lines.map(({ message }) => message)).toEqual(['a', 'b', 'a anew']);
+  log('a', 'seldom', 'warn', 'a later');
+  expect(lines.map(({ message }) => message)).toEqual(['a', 'b', 'a later']);
 });
 
-test('a crowd, each with a topic of its own, fills neither the log nor the memory', () => {
+test('applies a shared rate limit when there are many distinct topics', () => {
   const log = start();
-  for (let i = 0; i < 5000; i++) log(`stranger ${i}`, 'seldom', 'warn', 'refused');
+  for (let i = 0; i < 5000; i++) log(`client ${i}`, 'seldom', 'warn', 'refused');
   expect(lines.length).toBe(10);
 });

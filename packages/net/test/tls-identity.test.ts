@@ -3,7 +3,7 @@ import type { MutualTls } from '@raft/net';
 import { expect, test } from 'vitest';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 
-test('an object with getters renews certificates, and the earlier ones stay while it has none', () => {
+test('rotates certificates through getters, and keeps the previous ones if the new ones cannot be loaded', () => {
   const authority = makeAuthority('ours');
   const [old, renewed] = [authority.issue('1'), authority.issue('1')];
   let now: () => MutualTls = () => old;
@@ -26,13 +26,13 @@ test('an object with getters renews certificates, and the earlier ones stay whil
   now = () => ({ ...renewed, key: old.key });
   expect([identity.material, identity.material]).toEqual([first, first]);
   expect(log.splice(0)).toEqual([
-    expect.stringMatching(/^error new certificates cannot be used, the earlier ones stay: .*key values mismatch/),
+    expect.stringMatching(/^error cannot load the new certificates, keeping the previous ones: .*key values mismatch/),
   ]);
   now = () => {
     throw new Error('no such file');
   };
   expect(identity.material).toBe(first);
-  expect(log).toEqual(['error new certificates cannot be used, the earlier ones stay: no such file']);
+  expect(log).toEqual(['error cannot load the new certificates, keeping the previous ones: no such file']);
 
   now = () => renewed;
   expect(identity.material).not.toBe(first);

@@ -3,7 +3,7 @@ import type { Call } from '@raft/core';
 import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
-import { openChannel, quick, startNode, turn, until } from './support/nodes.js';
+import { openChannel, quick, startNode, tick, until } from './support/nodes.js';
 import type { Node } from './support/nodes.js';
 import { callPath, hello, rawClient, rawStream } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
@@ -20,31 +20,30 @@ async function startHolding(options: Parameters<typeof startNode>[0] = {}): Prom
 
 describe('the pipelined stream of a node', () => {
   test.each([
-    ['nonsense', Buffer.from('0affffff', 'hex'), /truncated/],
-    [
-      'a call that is under way already',
-      encodeCalls([{ id: 1, payload: bytes('again') }]),
-      /call 1 is in flight already/,
-    ],
-  ])('is closed by %s, with a log line; its calls are cancelled and other clients served', async (_, batch, reason) => {
-    const { node, calls } = await startHolding();
-    const { stream, status: ended } = rawStream(rawClient(node.address), callPath, clientHello);
-    stream.write(encodeCalls([{ id: 1, payload: bytes('held') }]));
-    await until(() => calls.length === 1, 'the call arrives');
-    let cancelled = 0;
-    calls[0]!.oncancel = () => (cancelled += 1);
-    const other = openChannel(node.address).request(bytes('other'));
-    await until(() => calls.length === 2, 'the other call arrives');
-    stream.write(batch);
-    expect(await ended).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringMatching(reason) });
-    expect(node.log).toEqual([expect.stringMatching(/^warn closed the stream of a client from 127\.0\.0\.1:\d+: /)]);
-    expect(cancelled).toBe(1);
-    calls[0]!.respond(bytes('too late'));
-    calls[1]!.respond(bytes('answer'));
-    expect(text(await other)).toBe('answer');
-  });
+    ['a malformed batch', Buffer.from('0affffff', 'hex'), /truncated/],
+    ['a duplicate call ID', encodeCalls([{ id: 1, payload: bytes('again') }]), /call 1 is already in flight/],
+  ])(
+    'is closed and logged after %s, which cancels its calls but does not affect other clients',
+    async (_, batch, reason) => {
+      const { node, calls } = await startHolding();
+      const { stream, status: ended } = rawStream(rawClient(node.address), callPath, clientHello);
+      stream.write(encodeCalls([{ id: 1, payload: bytes('held') }]));
+      await until(() => calls.length === 1, 'the call arrives');
+      let cancelled = 0;
+      calls[0]!.oncancel = () => (cancelled += 1);
+      const other = openChannel(node.address).request(bytes('other'));
+      await until(() => calls.length === 2, 'the other call arrives');
+      stream.write(batch);
+      expect(await ended).toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringMatching(reason) });
+      expect(node.log).toEqual([expect.stringMatching(/^warn closed the stream of a client from 127\.0\.0\.1:\d+: /)]);
+      expect(cancelled).toBe(1);
+      calls[0]!.respond(bytes('too late'));
+      calls[1]!.respond(bytes('answer'));
+      expect(text(await other)).toBe('answer');
+    },
+  );
 
-  test('needs no handshake, so that any gRPC tool can use it, and ends once all calls are answered', async () => {
+  test('works without a handshake for generic gRPC tools, and ends after the last response', async () => {
     const { node, calls } = await startHolding();
     const { stream, status: ended, messages } = rawStream(rawClient(node.address), callPath);
     stream.write(
@@ -55,9 +54,9 @@ describe('the pipelined stream of a node', () => {
     );
     stream.end();
     await until(() => calls.length === 2, 'the calls arrive');
-    await turn();
+    await tick();
     calls[1]!.respond(bytes('B'));
-    await turn();
+    await tick();
     calls[0]!.fail('no');
     expect((await ended).code).toBe(status.OK);
     expect(messages.flatMap((message) => decodeReplies(message))).toEqual([
@@ -67,7 +66,7 @@ describe('the pipelined stream of a node', () => {
     expect(node.transport.stats()).toMatchObject({ clients: 0, requests: 0 });
   });
 
-  test('delivers payloads that hold little more memory than their own size', async () => {
+  test('delivers payloads that retain little more memory than their own size', async () => {
     const { node, calls } = await startHolding();
     const request = openChannel(node.address)
       .request(bytes('small'))
@@ -78,13 +77,13 @@ describe('the pipelined stream of a node', () => {
     await request;
   });
 
-  test('responses of one turn are sent in one gRPC message', async () => {
+  test('sends the responses of one event-loop iteration in one gRPC message', async () => {
     const { node, calls } = await startHolding();
     const { stream, messages } = rawStream(rawClient(node.address), callPath, clientHello);
     stream.write(encodeCalls(Array.from({ length: 500 }, (_, id) => ({ id, payload: bytes('x') }))));
     await until(() => calls.length === 500, 'the calls arrive');
     for (const call of calls) call.respond(call.payload);
-    await until(() => messages.length > 0, 'the answers arrive');
+    await until(() => messages.length > 0, 'the responses arrive');
     expect(messages.map((message) => decodeReplies(message).length)).toEqual([500]);
   });
 
@@ -93,22 +92,22 @@ describe('the pipelined stream of a node', () => {
     const { stream, messages } = rawStream(rawClient(node.address), callPath, clientHello);
     for (let id = 0; id < 100; id += 1) stream.write(encodeCalls([{ id, payload: bytes('x') }]));
     await until(() => calls.length >= 10, 'some calls arrive');
-    for (let i = 0; i < 20; i += 1) await turn();
+    for (let i = 0; i < 20; i += 1) await tick();
     expect(calls).toHaveLength(10);
     expect(node.transport.stats()).toMatchObject({ clients: 1, requests: 10 });
     for (let done = 0; done < 100; done += 1) {
       await until(() => calls.length > done, 'the next call arrives');
       calls[done]!.respond(bytes('y'));
     }
-    await until(() => messages.flatMap((message) => decodeReplies(message)).length === 100, 'all are answered');
+    await until(() => messages.flatMap((message) => decodeReplies(message)).length === 100, 'all responses arrive');
   });
 
-  test('is not read while too many bytes of calls are in progress', async () => {
+  test('is not read while too many request bytes are in flight', async () => {
     const { node, calls } = await startHolding({ limits: { ...quick, maxClientRequestBytes: 10_000 } });
     const { stream } = rawStream(rawClient(node.address), callPath, clientHello);
     for (let id = 0; id < 30; id += 1) stream.write(encodeCalls([{ id, payload: new Uint8Array(1000) }]));
     await until(() => calls.length >= 10, 'some calls arrive');
-    for (let i = 0; i < 20; i += 1) await turn();
+    for (let i = 0; i < 20; i += 1) await tick();
     expect(calls).toHaveLength(10);
     for (let done = 0; done < 30; done += 1) {
       await until(() => calls.length > done, 'the next call arrives');
@@ -116,9 +115,9 @@ describe('the pipelined stream of a node', () => {
     }
   });
 
-  test('is closed when the client reads no responses at all, however few they are', async () => {
+  test('is closed when the client stops reading, even if the responses are within the size limit', async () => {
     const node = await startNode({
-      // Longer than a busy machine stands still, or the other client would seem silent as well.
+      // Must exceed any pause on a busy machine, or the other client would time out too.
       limits: { ...quick, silenceTimeoutMs: 500 },
       onCall: (call) => call.respond(new Uint8Array(1_000_000)),
     });
@@ -126,18 +125,18 @@ describe('the pipelined stream of a node', () => {
     await idle.request(bytes('x'));
     const { stream, status: ended } = rawStream(rawClient(node.address), callPath, clientHello);
     stream.pause();
-    // The client takes 16 messages, of two answers each, into its buffers.
+    // The client buffers 16 messages with two responses each.
     stream.write(encodeCalls(Array.from({ length: 60 }, (_, id) => ({ id, payload: bytes('x') }))));
-    await until(() => node.log.length > 0, 'a line');
+    await until(() => node.log.length > 0, 'a log line');
     expect(node.log).toEqual([
-      expect.stringMatching(/^warn closed the stream of a client .*does not read its answers: \d+ bytes wait/),
+      expect.stringMatching(/^warn closed the stream of a client .*is not reading its responses \(\d+ bytes pending\)/),
     ]);
     stream.resume();
     expect((await ended).code).toBe(status.UNAVAILABLE);
     expect(await idle.request(bytes('x'))).toHaveLength(1_000_000);
   });
 
-  test('is closed when too many bytes of responses wait for a client that does not read, and others are served', async () => {
+  test('is closed when unread responses exceed the limit, and other clients are still served', async () => {
     const { node, calls } = await startHolding({ limits: { ...quick, maxClientReplyBytes: 2_000_000 } });
     const { stream, status: ended } = rawStream(rawClient(node.address), callPath, clientHello);
     stream.pause();
@@ -145,16 +144,16 @@ describe('the pipelined stream of a node', () => {
     await until(() => calls.length === 400, 'the calls arrive');
     let cancelled = 0;
     for (const call of calls) call.oncancel = () => (cancelled += 1);
-    let answered = 0;
-    for (; cancelled === 0 && answered < 400; answered += 1) {
-      calls[answered]!.respond(new Uint8Array(100_000));
-      await turn();
+    let responded = 0;
+    for (; cancelled === 0 && responded < 400; responded += 1) {
+      calls[responded]!.respond(new Uint8Array(100_000));
+      await tick();
     }
-    expect(answered).toBeGreaterThan(15);
-    expect(answered).toBeLessThan(300);
-    expect(cancelled).toBe(400 - answered);
+    expect(responded).toBeGreaterThan(15);
+    expect(responded).toBeLessThan(300);
+    expect(cancelled).toBe(400 - responded);
     expect(node.log).toEqual([
-      expect.stringMatching(/^warn closed the stream of a client .*does not read its answers: \d+ bytes wait/),
+      expect.stringMatching(/^warn closed the stream of a client .*is not reading its responses \(\d+ bytes pending\)/),
     ]);
     stream.resume();
     expect((await ended).code).toBe(status.UNAVAILABLE);
@@ -179,7 +178,7 @@ describe('the pipelined stream of a node', () => {
 });
 
 describe('a channel', () => {
-  test('sends the requests of one turn in one gRPC message, those of later turns while it is busy in the next', async () => {
+  test('batches the requests of one event-loop iteration, and those made during a write, into one gRPC message', async () => {
     const { address, streams } = await startRawServer(callPath);
     const channel = openChannel(address);
     const requests = Array.from({ length: 100 }, () => channel.request(bytes('x')));
@@ -217,13 +216,13 @@ describe('a channel', () => {
     await expect(other).rejects.toMatchObject({ code: 'RAFT_ABORTED', delivered: 'no' });
     const last = channel.request(bytes('z'), { timeoutMs: 10_000 });
     accept(streams[0]!, '1');
-    await until(() => received.length === 1, 'what is left arrives');
+    await until(() => received.length === 1, 'the remaining request arrives');
     expect(decodeCalls(received[0]!).map((call) => text(call.payload))).toEqual(['z']);
     streams[0]!.write(encodeReplies([{ id: 3, payload: bytes('Z'), error: undefined }]));
     expect(text(await last)).toBe('Z');
   });
 
-  test('rejects requests while too many bytes wait to be sent, or too many requests wait for a response', async () => {
+  test('rejects requests while too many bytes are queued or too many requests are in flight', async () => {
     const { address, streams } = await startRawServer(callPath);
     const channel = openChannel(address, { limits: { ...quick, maxQueuedBytes: 10_000 }, maxRequests: 12 });
     const ends = Array.from({ length: 9 }, () => channel.request(new Uint8Array(1000)).catch(() => {}));
@@ -241,7 +240,7 @@ describe('a channel', () => {
     await Promise.all(ends);
   });
 
-  test('accepts requests again when unsent ones end', async () => {
+  test('accepts requests again after queued ones time out', async () => {
     const { address, streams } = await startRawServer(callPath);
     const channel = openChannel(address, { limits: { ...quick, maxQueuedBytes: 10_000 } });
     const end = channel.request(new Uint8Array(9000), { timeoutMs: 30 });
@@ -292,7 +291,7 @@ describe('a channel', () => {
     await expect(request).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST', delivered: 'maybe' });
   });
 
-  test('rejects requests during the pause after a failed attempt, and connects after it', async () => {
+  test('rejects requests during the backoff after a failed attempt, and reconnects afterward', async () => {
     const { node } = await startHolding({ onCall: (call) => call.respond(call.payload) });
     await node.transport.close();
     const channel = openChannel(node.address, { limits: { minBackoffMs: 300, maxBackoffMs: 300 }, random: () => 1 });
@@ -307,13 +306,13 @@ describe('a channel', () => {
       delivered: 'no',
       message: expect.stringContaining('ECONNREFUSED'),
     });
-    let answer: Uint8Array | undefined;
+    let response: Uint8Array | undefined;
     await until(() => {
       void channel.request(bytes('x')).then(
-        (value) => (answer = value),
+        (value) => (response = value),
         () => {},
       );
-      return answer !== undefined;
+      return response !== undefined;
     }, 'it connects');
     expect(performance.now() - from).toBeGreaterThan(200);
   });

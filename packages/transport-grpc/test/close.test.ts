@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { expect, test } from 'vitest';
 import { grpcConnector, grpcTransport } from '../src/index.js';
 import { withinTimers } from '../../../tests/support/timers.js';
-import { numbered, openChannel, quick, startNode, turn, until, withData } from './support/nodes.js';
+import { numbered, openChannel, quick, startNode, tick, until, withData } from './support/nodes.js';
 import { startProxy } from './support/proxy.js';
 
 /** Sockets, servers and timers that keep this process alive. */
@@ -11,18 +11,18 @@ function handles(): string[] {
   return process.getActiveResourcesInfo().filter((name) => /TCP|Timeout|GetAddrInfo/.test(name));
 }
 
-/** Fails unless `run` leaves nothing open that would keep the process alive. */
+/** Fails if `run` leaves a handle open that would keep the process alive. */
 async function leavesNothing(run: () => Promise<void>): Promise<void> {
   const before = handles().length;
   await run();
-  // Sockets end within a few turns; what a timer closes does not.
-  for (let i = 0; i < 300 && handles().length > before; i += 1) await turn();
+  // Sockets close within a few event-loop iterations. A handle that waits for a timeout takes longer.
+  for (let i = 0; i < 300 && handles().length > before; i += 1) await tick();
   if (handles().length > before) throw new Error(`something is left open: ${handles().join(', ')}`);
 }
 
 const bytes = new Uint8Array(10);
 
-test('a close with peers, clients and calls in progress leaves nothing open', async () => {
+test('close leaves no handles open, even with peers, clients and calls in flight', async () => {
   await leavesNothing(async () => {
     const held = (id: string): ReturnType<typeof startNode> =>
       startNode({ nodeId: id, reflection: [], onCall: () => {} });
@@ -42,7 +42,7 @@ test('a close with peers, clients and calls in progress leaves nothing open', as
     );
     await until(
       () => a.transport.stats().requests === 1 && b.transport.stats().requests === 1,
-      'the calls are under way',
+      'the calls are in flight',
     );
     for (let i = 1; i <= 100; i += 1) a.transport.send('g', [withData('1', '2', i, 10_000), numbered('1', '3', i)]);
     channels[0]!.close();
@@ -52,7 +52,7 @@ test('a close with peers, clients and calls in progress leaves nothing open', as
   });
 });
 
-test('a close is prompt and complete when the remote sides do not respond', async () => {
+test('close finishes promptly and leaves no handles open when the remote sides do not respond', async () => {
   const b = await startNode({ nodeId: '2', onCall: () => {} });
   const toPeer = await startProxy(b.address);
   await leavesNothing(async () => {
@@ -67,9 +67,9 @@ test('a close is prompt and complete when the remote sides do not respond', asyn
     );
     toPeer.freeze();
     toNode.freeze();
-    // More than the buffers between us take.
+    // Send more than the socket buffers can hold.
     for (let i = 1; i <= 40; i += 1) a.transport.send('g', [withData('1', '2', i, 1_000_000)]);
-    await turn();
+    await tick();
     await withinTimers(1500, () => a.transport.close());
     channel.close();
     expect(await end).toBe('RAFT_CHANNEL_LOST');
@@ -78,7 +78,7 @@ test('a close is prompt and complete when the remote sides do not respond', asyn
   });
 });
 
-test('a close is prompt while connections are being established', async () => {
+test('close finishes promptly while connections are being established', async () => {
   const b = await startNode({ nodeId: '2' });
   const silent = await startProxy(b.address);
   silent.freeze();
@@ -93,7 +93,7 @@ test('a close is prompt while connections are being established', async () => {
     );
     const channel = openChannel(silent.address, { limits: { handshakeTimeoutMs: 60_000 } });
     const end = channel.request(bytes).catch((error: { delivered: string }) => error.delivered);
-    await until(() => silent.connections >= 2, 'they are on their way');
+    await until(() => silent.connections >= 2, 'the connection attempts have started');
     await withinTimers(300, () => a.transport.close());
     channel.close();
     expect(await end).toBe('no');
@@ -101,7 +101,7 @@ test('a close is prompt while connections are being established', async () => {
   });
 });
 
-test('a transport can be started only once, and closed without a start', async () => {
+test('a transport can be started only once, and can be closed without being started', async () => {
   const node = await startNode();
   await expect(node.transport.start()).rejects.toMatchObject({ code: 'RAFT_TRANSPORT' });
   await node.transport.close();
@@ -111,11 +111,11 @@ test('a transport can be started only once, and closed without a start', async (
 });
 
 test.each([
-  [{ nodeId: '' }, /nodeId is empty/],
-  [{ clusterId: '' }, /clusterId is empty/],
-  [{ callPath: 'kv' }, /"kv" is no method/],
-  [{ limits: { maxQueuedBytes: 0 } }, /maxQueuedBytes is 0: give a positive number/],
-  [{ limits: { maxMessageBytes: 2 ** 32 } }, /maxMessageBytes is beyond 2 GiB/],
+  [{ nodeId: '' }, /nodeId must not be empty/],
+  [{ clusterId: '' }, /clusterId must not be empty/],
+  [{ callPath: 'kv' }, /invalid method path "kv"/],
+  [{ limits: { maxQueuedBytes: 0 } }, /maxQueuedBytes must be a positive number, got 0/],
+  [{ limits: { maxMessageBytes: 2 ** 32 } }, /maxMessageBytes must be less than 2 GiB/],
 ])('the invalid option %j is rejected', (options, reason) => {
   const make = (): unknown =>
     grpcTransport({ nodeId: '1', clusterId: 'c', listen: '127.0.0.1:0', onCall: () => {}, ...options });
@@ -124,15 +124,17 @@ test.each([
 });
 
 test('a connector rejects invalid options', () => {
-  expect(() => grpcConnector({ callPath: '/x' })).toThrow(/"\/x" is no method/);
-  expect(() => grpcConnector({ limits: { maxBackoffMs: -1 } })).toThrow(/maxBackoffMs is -1/);
+  expect(() => grpcConnector({ callPath: '/x' })).toThrow(/invalid method path "\/x"/);
+  expect(() => grpcConnector({ limits: { maxBackoffMs: -1 } })).toThrow(
+    /maxBackoffMs must be a positive number, got -1/,
+  );
 });
 
-test('a client that resets its connection causes no log line', async () => {
+test('a connection reset by a client is logged only at debug level', async () => {
   const node = await startNode();
   const at = node.address.lastIndexOf(':');
   const socket = connect(Number(node.address.slice(at + 1)), node.address.slice(0, at));
-  // The server's answer shows that it has the connection.
+  // Wait for the server's response, which shows that it has accepted the connection.
   socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
   await once(socket, 'data');
   socket.resetAndDestroy();

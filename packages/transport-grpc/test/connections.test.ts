@@ -24,7 +24,7 @@ const checkPath = '/grpc.health.v1.Health/Check';
 const watchPath = '/grpc.health.v1.Health/Watch';
 const reflectionPath = '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo';
 
-/** A client of plain HTTP/2, which answers pings and closes nothing by itself. */
+/** Opens a plain HTTP/2 session, which responds to pings and never closes anything on its own. */
 function openSession(address: string): ClientHttp2Session {
   const session = connect(`http://${address}`).on('error', () => {});
   onTestFinished(() => session.destroy());
@@ -43,7 +43,7 @@ function message(payload: Uint8Array): Buffer {
   return bytes;
 }
 
-test('the bytes of an incomplete message are known wherever the chunks end', () => {
+test('tracks the size of a partial message regardless of chunk boundaries', () => {
   const bytes = Buffer.concat([300, 0, 1].map((length) => message(Buffer.alloc(length, 0xff))));
   for (let step = 1; step <= bytes.length; step++) {
     const progress = new RequestProgress();
@@ -55,7 +55,7 @@ test('the bytes of an incomplete message are known wherever the chunks end', () 
   }
 });
 
-test('a client that stops within a request is disconnected; an idle one stays and gets no ping', async () => {
+test('disconnects a client that stalls mid-request, but neither disconnects nor pings an idle one', async () => {
   const node = await startNode({ limits, onCall: () => {} });
   const [idle, half] = [openSession(node.address), openSession(node.address)];
   let pings = 0;
@@ -63,13 +63,13 @@ test('a client that stops within a request is disconnected; an idle one stays an
   const later = open(idle, callPath);
   open(half, callPath).write(oneCall.subarray(0, -1));
   await until(() => half.destroyed, 'it is disconnected');
-  expect(node.log).toEqual([expect.stringContaining('the rest of a request did not come within 200 ms')]);
+  expect(node.log).toEqual([expect.stringContaining('the rest of a request did not arrive within 200 ms')]);
   expect({ pings, isClosed: idle.destroyed }).toEqual({ pings: 0, isClosed: false });
   later.write(oneCall);
   await until(() => pings > 0, 'it is pinged while its request is in flight');
 });
 
-test('a connection gets no session of HTTP/2 until its first frames are complete', async () => {
+test('does not create an HTTP/2 session until the first frames are complete', async () => {
   const node = await startNode({
     limits: { handshakeTimeoutMs: 60_000 },
     onCall: (call) => call.respond(call.payload),
@@ -88,7 +88,7 @@ test('a connection gets no session of HTTP/2 until its first frames are complete
   await until(() => Buffer.concat(received).includes(settings(1)), 'its settings are acknowledged');
 });
 
-test('a rejected stream loses its connection, unless that has other streams', async () => {
+test('closes the connection of a rejected stream, unless it has other streams', async () => {
   const node = await startNode({ limits, onCall: () => {} });
   const [shared, alone] = [openSession(node.address), openSession(node.address)];
   open(shared, callPath);
@@ -98,16 +98,16 @@ test('a rejected stream loses its connection, unless that has other streams', as
   expect(shared.closed).toBe(false);
 });
 
-test('idle connections that are no pipelining clients make room too', async () => {
+test('also evicts idle connections that have no pipelined stream', async () => {
   const small = { ...limits, maxClients: 1, maxHandshakes: 8, idleTimeoutMs: 1 };
   const node = await startNode({ limits: small, onCall: (call) => call.respond(call.payload) });
   for (let count = 0; count < 1 + 8 + 1024; count++)
     await once(open(openSession(node.address), '/no/Such'), 'response');
   expect([...(await openChannel(node.address).request(Uint8Array.of(7)))]).toEqual([7]);
-  expect(node.log[0]).toContain('another connection needs its place');
+  expect(node.log[0]).toContain('evicted while idle to admit another connection');
 });
 
-test('connections with anonymous calls alone make room at once', async () => {
+test('evicts connections with only anonymous calls without waiting for the idle timeout', async () => {
   const node = await startNode({
     limits: { maxClients: 1, maxHandshakes: 8, idleTimeoutMs: 60_000 },
     onCall: (call) => call.respond(call.payload),
@@ -144,14 +144,14 @@ describe('compressed requests', () => {
   test.each([
     [8, status.OK],
     [9, status.RESOURCE_EXHAUSTED],
-  ])('an anonymous stream with %i ends in status %i', async (count, expected) => {
+  ])('an anonymous stream with %i compressed messages ends in status %i', async (count, expected) => {
     const node = await startNode({ reflection: [] });
     const stream = open(openSession(node.address), reflectionPath, gzip);
     expect(await statusOf(stream.end(Buffer.concat(Array(count).fill(compressed(10)))))).toBe(expected);
   });
 });
 
-test('anonymous calls that send much and read nothing are ended, and the others of their connection are not', async () => {
+test('resets anonymous calls that buffer too much data, without affecting other calls on the connection', async () => {
   const node = await startNode({
     limits: { peerTimeoutMs: 200, silenceTimeoutMs: 60_000 },
     reflection: [],
@@ -170,31 +170,33 @@ test('anonymous calls that send much and read nothing are ended, and the others 
 test('a message with too many calls ends its stream', async () => {
   const node = await startNode({ onCall: (call) => call.respond(call.payload) });
   open(openSession(node.address), callPath).write(message(Buffer.alloc(2 * 131_073, Uint8Array.of(0x0a, 0))));
-  await until(() => node.log.length > 0, 'a line');
+  await until(() => node.log.length > 0, 'a log line');
   expect(node.log).toEqual([expect.stringContaining('a batch has more than 131072 calls')]);
 });
 
-test('a client that sends without a pause lets the event loop turn', async () => {
-  let [served, inTurn, most] = [0, 0, 0];
+test('yields to the event loop while a client sends continuously', async () => {
+  let [served, inIteration, most] = [0, 0, 0];
   const node = await startNode({
     onCall() {
       served++;
-      if (inTurn === 0) setImmediate(() => (inTurn = 0));
-      most = Math.max(most, ++inTurn);
+      if (inIteration === 0) setImmediate(() => (inIteration = 0));
+      most = Math.max(most, ++inIteration);
     },
   });
   const stream = open(openSession(node.address), callPath);
   for (let id = 0; id < 100; id++) stream.write(message(encodeCalls([{ id, payload: new Uint8Array(65_536) }])));
   await until(() => served === 100, 'all arrive');
-  // A turn as it is counted here may span two of the server's.
+  // One iteration as counted here may span two of the server's.
   expect(most).toBeLessThanOrEqual(8);
 });
 
-test('the unary requests of a connection share a limit of bytes', async () => {
-  const answers: ((answer: Uint8Array) => void)[] = [];
+test('the unary requests on a connection share one byte limit', async () => {
+  const responses: ((response: Uint8Array) => void)[] = [];
   const node = await startNode({
     limits: { maxMessageBytes: 1500, maxClientRequestBytes: 1000 },
-    services: [{ name: 'test.Service', methods: { Run: () => new Promise((resolve) => void answers.push(resolve)) } }],
+    services: [
+      { name: 'test.Service', methods: { Run: () => new Promise((resolve) => void responses.push(resolve)) } },
+    ],
   });
   const session = openSession(node.address);
   const call = (): ClientHttp2Stream =>
@@ -204,30 +206,30 @@ test('the unary requests of a connection share a limit of bytes', async () => {
   const [first, , third] = [call(), call(), call()];
   await until(() => third.closed, 'the third is refused');
   expect(third.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
-  expect(answers).toHaveLength(2);
-  answers[0]!(new Uint8Array(1));
+  expect(responses).toHaveLength(2);
+  responses[0]!(new Uint8Array(1));
   await once(first, 'close');
   call();
-  await until(() => answers.length === 3, 'there is room again');
+  await until(() => responses.length === 3, 'another request is accepted');
 });
 
-test('unary answers that are not read are bounded, and their client is disconnected', async () => {
+test('limits unread unary responses, and disconnects their client', async () => {
   const node = await startNode({
     limits: { ...limits, maxClientReplyBytes: 1_500_000 },
     services: [{ name: 'test.Service', methods: { Run: () => Promise.resolve(new Uint8Array(1_000_000)) } }],
   });
   const session = openSession(node.address);
   for (let count = 0; count < 10; count++) open(session, unaryPath).end(oneCall);
-  await until(() => node.log.length > 0, 'a line');
-  expect(node.log).toEqual([expect.stringContaining('does not read its answers: 2000010 bytes wait')]);
+  await until(() => node.log.length > 0, 'a log line');
+  expect(node.log).toEqual([expect.stringContaining('is not reading its responses (2000010 bytes pending)')]);
 });
 
-test.each([callPath, unaryPath])('a client of %s that pings and reads nothing is disconnected', async (path) => {
-  const answer = new Uint8Array(1_000_000);
+test.each([callPath, unaryPath])('disconnects a client of %s that sends pings but does not read', async (path) => {
+  const response = new Uint8Array(1_000_000);
   const node = await startNode({
     limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: 200, frameTimeoutMs: 300 },
-    onCall: (call) => call.respond(answer),
-    services: [{ name: 'test.Service', methods: { Run: () => Promise.resolve(answer) } }],
+    onCall: (call) => call.respond(response),
+    services: [{ name: 'test.Service', methods: { Run: () => Promise.resolve(response) } }],
   });
   const session = openSession(node.address);
   await once(session, 'connect');
@@ -239,7 +241,7 @@ test.each([callPath, unaryPath])('a client of %s that pings and reads nothing is
     return session.destroyed;
   }, 'it is disconnected');
   expect(node.log).toEqual([
-    expect.stringContaining(path === callPath ? 'does not read its answers' : 'not complete within 300 ms'),
+    expect.stringContaining(path === callPath ? 'is not reading its responses' : 'not complete within 300 ms'),
   ]);
 });
 
@@ -260,34 +262,34 @@ describe('a stream that ends in an error', () => {
     return { node, session, stream, statuses };
   }
 
-  test('gives its status after the earlier answers, and leaves the other streams of its connection alone', async () => {
+  test('sends its status after the earlier responses, without affecting other streams on the connection', async () => {
     const { session, stream, statuses } = await start();
     const other = open(session, callPath).resume();
     stream.write(oneCall);
-    await until(() => stream.readableLength > 1000, 'the answer has begun');
+    await until(() => stream.readableLength > 1000, 'the response starts to arrive');
     await new Promise((resolve) => void stream.write(malformed, resolve));
-    // The answer to a ping shows that the server has what was sent before it.
+    // The ping acknowledgment shows that the server has received everything sent before it.
     await new Promise((resolve) => void session.ping(resolve));
     stream.resume();
     await until(() => statuses.length > 0 || session.destroyed, 'the end');
     expect([statuses, other.closed]).toEqual([[status.INVALID_ARGUMENT], false]);
   });
 
-  test('is cut off if its answer is not read, and the first fault is logged', async () => {
+  test('is disconnected if its response is not read, and only the first error is logged', async () => {
     const { node, session, stream } = await start(callPath, {}, 200);
     stream.write(Buffer.concat([oneCall, malformed]));
     await until(() => session.destroyed, 'it is disconnected');
     expect(node.log).toEqual([expect.stringContaining('truncated')]);
   });
 
-  test('keeps no whole request that could not be unpacked', async () => {
+  test('does not retain a request that could not be decompressed', async () => {
     const { session, stream, statuses } = await start(callPath, { 'grpc-encoding': 'gzip' });
     stream.resume().write(message(Buffer.alloc(1000, 7)).fill(1, 0, 1));
     await until(() => stream.closed, 'the stream is closed');
     expect([statuses, session.destroyed]).toEqual([[status.INTERNAL], false]);
   });
 
-  test('is reset if it asks with HEAD, whose answer ends before it has headers', async () => {
+  test('is reset if it is a HEAD request, whose response ends before headers are sent', async () => {
     const { session } = await start();
     const headers = { ':method': 'HEAD', ':path': unaryPath, 'content-type': 'application/grpc' };
     const stream = session.request(headers, { endStream: false }).on('error', () => {});
@@ -295,17 +297,17 @@ describe('a stream that ends in an error', () => {
     expect(session.destroyed).toBe(false);
   });
 
-  test('keeps no unread answer once grpc-js has ended it', async () => {
+  test('does not retain an unread response after grpc-js has ended the stream', async () => {
     const { node, session, stream } = await start();
     stream.write(oneCall);
-    await until(() => stream.readableLength > 1000, 'the answer has begun');
+    await until(() => stream.readableLength > 1000, 'the response starts to arrive');
     stream.write(tooLong);
     await until(() => stream.closed, 'the stream is reset');
     expect([stream.rstCode, session.destroyed]).toEqual([constants.NGHTTP2_CANCEL, false]);
-    expect(node.log).toContainEqual(expect.stringMatching(/reset a stream .* bytes of answers unread/));
+    expect(node.log).toContainEqual(expect.stringMatching(/reset a stream .* bytes of unread responses/));
   });
 
-  test.each([callPath, unaryPath])('keeps no half request of %s after its deadline', async (path) => {
+  test.each([callPath, unaryPath])('does not retain a partial request to %s after its deadline', async (path) => {
     const opened = vi.spyOn(AcceptedConnection.prototype, 'opened');
     onTestFinished(() => opened.mockRestore());
     const { session, stream, statuses } = await start(path, { 'grpc-timeout': '300m' });
@@ -313,16 +315,16 @@ describe('a stream that ends in an error', () => {
     await until(() => stream.closed, 'the stream is closed');
     expect([statuses, session.destroyed]).toEqual([[status.DEADLINE_EXCEEDED], false]);
     if (path === unaryPath) return;
-    // It would keep the call of grpc-js, and with it the request, for as long as the connection lasts.
+    // A leftover reference would keep the grpc-js call and its request in memory until the connection closes.
     const connection = opened.mock.contexts[0] as AcceptedConnection;
     await until(() => connection.reportStream === undefined, 'the connection has forgotten the stream');
   });
 });
 
-describe('a stream that this side ends while its client keeps it open', () => {
+describe('a stream that the server ends while the client keeps it open', () => {
   const stepMs = 1000;
 
-  /** A server that checks only by `clock.advance`, and a client whose streams begin with this window of flow control. */
+  /** Starts a server whose checks run only on `clock.advance`, and a client with the given flow-control window. */
   async function start(initialWindowSize: number, headers = {}) {
     const clock = virtualClock();
     const node = await startNode({
@@ -340,7 +342,7 @@ describe('a stream that this side ends while its client keeps it open', () => {
     await once(stream, 'response');
     const send = async (bytes: Uint8Array): Promise<void> => {
       await new Promise((resolve) => void stream.write(bytes, resolve));
-      // The answer to a ping shows that the server has what was sent before it.
+      // The ping acknowledgment shows that the server has received everything sent before it.
       await new Promise((resolve) => void session.ping(resolve));
     };
     return { clock, node, session, stream, statuses, send };
@@ -351,7 +353,7 @@ describe('a stream that this side ends while its client keeps it open', () => {
     onTestFinished(() => timers.mockRestore());
     const { clock, session, stream, statuses } = await start(65_535, { 'grpc-timeout': '1H' });
     clock.advance(2 * stepMs);
-    // grpc-js keeps deadlines by the real time.
+    // grpc-js uses real timers for deadlines, so fire its timer directly.
     const [reachDeadline] = timers.mock.calls.find(([, ms]) => ms === 3_600_000)!;
     reachDeadline();
     await until(() => statuses.length > 0, 'the status');
@@ -360,7 +362,7 @@ describe('a stream that this side ends while its client keeps it open', () => {
     expect([statuses, session.destroyed]).toEqual([[status.DEADLINE_EXCEEDED], false]);
   });
 
-  test('gives its answer and status to a client that reads them before the second check', async () => {
+  test('delivers its response and status if the client reads them before the second check', async () => {
     const { clock, node, session, stream, statuses, send } = await start(0);
     await send(oneCall);
     await send(tooLong);
@@ -371,8 +373,8 @@ describe('a stream that this side ends while its client keeps it open', () => {
   });
 
   test.each([
-    ['gives a status that flow control holds back', 59_000, [status.INVALID_ARGUMENT]],
-    ['is reset if flow control holds its status back for too long', 63_000, []],
+    ['delivers a status that is delayed by flow control', 59_000, [status.INVALID_ARGUMENT]],
+    ['is reset if flow control delays its status for too long', 63_000, []],
   ])('%s', async (_, ms, expected) => {
     const { clock, node, session, stream, statuses, send } = await start(0);
     await send(malformed);
@@ -385,11 +387,11 @@ describe('a stream that this side ends while its client keeps it open', () => {
     expect([statuses, session.destroyed]).toEqual([expected, false]);
   });
 
-  test('gives the status of its fault though another client takes its place meanwhile', async () => {
+  test('reports its original error even if it is evicted in the meantime', async () => {
     const { node, session, stream, statuses, send } = await start(0);
     await send(Buffer.concat([oneCall, malformed]));
     expect(node.transport.stats().clients).toBe(1);
-    // A stranger has to make room at once, however busy it is.
+    // An unauthenticated client is evicted immediately, even if it is busy.
     await once(open(session, callPath, { authorization: 'Bearer valid' }), 'response');
     expect(node.transport.stats().clients).toBe(2);
     session.settings({ initialWindowSize: 65_535 });
@@ -397,14 +399,14 @@ describe('a stream that this side ends while its client keeps it open', () => {
     expect(statuses).toEqual([status.INVALID_ARGUMENT]);
   });
 
-  test('makes room for one client only, however long its answers stay unread', async () => {
+  test('frees only one client slot when evicted, however long its responses stay unread', async () => {
     const { clock, node, session, stream, statuses, send } = await start(0);
     await send(oneCall);
     const counts: number[] = [];
     for (let newcomer = 0; newcomer < 4; newcomer++) {
       await once(open(session, callPath, { authorization: 'Bearer valid' }), 'response');
       counts.push(node.transport.stats().clients);
-      // Long enough for another search for idle clients, and too short for a newcomer to become one.
+      // Long enough to trigger another scan for idle clients, but too short for a new client to count as idle.
       clock.advance(stepMs);
     }
     expect(counts).toEqual([2, 2, 2, 2]);
@@ -429,22 +431,22 @@ test('grpc-js reads one message ahead for a client that has too many requests in
   stream.write(requests);
   await until(() => takenBytes + served.readableLength === requests.length, 'all have arrived');
   await new Promise((resolve) => void session.ping(resolve));
-  // The one in flight, and the next. The others stay where flow control counts them.
+  // Only the request in flight and the next one are read. The rest stay buffered, subject to flow control.
   expect(Math.floor(takenBytes / payload.length)).toBe(2);
 });
 
-describe('the time for a message begins anew', () => {
-  const answer = new Uint8Array(1_000_000);
+describe('the message timeout restarts', () => {
+  const response = new Uint8Array(1_000_000);
 
-  /** A server whose time passes only by `advance`, and a stream of which the test reads so much as it says. */
+  /** Starts a server with a virtual clock, and opens a stream that is read only on demand. */
   async function start(path: string) {
     const clock = virtualClock();
-    let answered = 0;
-    const made = (): Uint8Array => (answered++, answer);
+    let responded = 0;
+    const made = (): Uint8Array => (responded++, response);
     const node = await startNode({
       clock,
       limits: { silenceTimeoutMs: 60_000, peerTimeoutMs: 200, frameTimeoutMs: 1000 },
-      onCall: (call) => call.whenRoom!(answer.length, () => call.respond(made())),
+      onCall: (call) => call.whenRoom!(response.length, () => call.respond(made())),
       services: [{ name: 'test.Service', methods: { Run: () => Promise.resolve(made()) } }],
     });
     const session = openSession(node.address);
@@ -455,17 +457,17 @@ describe('the time for a message begins anew', () => {
       const goal = readBytes + bytes;
       await until(() => (readBytes += (stream.read() as Buffer | null)?.length ?? 0) >= goal, `${bytes} bytes`);
     };
-    return { clock, log: node.log, session, stream, read, answered: () => answered };
+    return { clock, log: node.log, session, stream, read, responded: () => responded };
   }
 
-  test('with the answer to a unary request', async () => {
-    const { clock, log, session, stream, read, answered } = await start(unaryPath);
+  test('for the response to a unary request', async () => {
+    const { clock, log, session, stream, read, responded } = await start(unaryPath);
     await new Promise((resolve) => void stream.write(oneCall.subarray(0, 6), resolve));
-    // The answer to a ping shows that the server has what was sent before it.
+    // The ping acknowledgment shows that the server has received everything sent before it.
     await new Promise((resolve) => void session.ping(resolve));
     clock.advance(700);
     stream.end(oneCall.subarray(6));
-    await until(() => answered() === 1, 'the answer is made');
+    await until(() => responded() === 1, 'the response is created');
     await read(1);
     clock.advance(700);
     expect(log).toEqual([]);
@@ -473,11 +475,11 @@ describe('the time for a message begins anew', () => {
     expect(log).toEqual([expect.stringContaining('not complete within 1000 ms')]);
   });
 
-  test('with each answer that a client reads, though more always wait', async () => {
+  test('for each response that the client reads, even if more are always pending', async () => {
     const { clock, log, stream, read } = await start(callPath);
     stream.write(message(encodeCalls(Array.from({ length: 50 }, (_, id) => ({ id, payload: Uint8Array.of(1) })))));
     for (let round = 0; round < 4; round++) {
-      await read(2.5 * answer.length);
+      await read(2.5 * response.length);
       clock.advance(700);
       expect(log).toEqual([]);
     }

@@ -3,7 +3,7 @@ import { ChannelError } from '@raft/core';
 import { encodeEnvelope, raftV1 } from '@raft/proto';
 import type { Hello } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
-import { fastClock, numbered, openChannel, quick, startNode, turn, until } from './support/nodes.js';
+import { fastClock, numbered, openChannel, quick, startNode, tick, until } from './support/nodes.js';
 import { startOtherServer } from './support/other-server.js';
 import { callPath, hello, peerPath, rawClient, rawStream } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
@@ -13,12 +13,12 @@ function withVersion(version: number): (bytes: Uint8Array) => Uint8Array {
 }
 
 const refusals: [what: string, hello: Partial<Hello>, reason: RegExp][] = [
-  ['of another cluster', { clusterId: 'other' }, /cluster "other" is another one: this is cluster "c"/],
-  ['that looks for another node', { targetId: '9' }, /node "9" is not here: this is node "1"/],
-  ['that does not say whom it looks for', { targetId: '' }, /node "" is not here/],
-  ['without an id', { nodeId: '' }, /a peer has to tell its node id/],
-  ["with this node's id", { nodeId: '1' }, /node id "1" is this node's own/],
-  ['that says it is a client', { kind: 'client' }, /a client does not call this method/],
+  ['from another cluster', { clusterId: 'other' }, /wrong cluster: expected "other", but this is cluster "c"/],
+  ['that expects another node', { targetId: '9' }, /wrong node: expected "9", but this is node "1"/],
+  ['without a target node ID', { targetId: '' }, /wrong node: expected ""/],
+  ['without an id', { nodeId: '' }, /a peer must send its node ID/],
+  ["with this node's id", { nodeId: '1' }, /duplicate node ID "1"/],
+  ['that identifies as a client', { kind: 'client' }, /a client cannot call this method/],
 ];
 
 describe('a node', () => {
@@ -36,11 +36,13 @@ describe('a node', () => {
   test('rejects a peer with another protocol version', async () => {
     const node = await startNode();
     const { status: ended } = rawStream(rawClient(node.address), peerPath, hello({}, withVersion(99)));
-    expect((await ended).details).toMatch(/protocol version 99 is not spoken here, only 1/);
-    expect(node.log).toEqual([expect.stringMatching(/^warn refused peer "2" from 127.0.0.1:\d+: protocol version 99/)]);
+    expect((await ended).details).toMatch(/unsupported protocol version 99: this node supports only version 1/);
+    expect(node.log).toEqual([
+      expect.stringMatching(/^warn refused peer "2" from 127.0.0.1:\d+: unsupported protocol version 99/),
+    ]);
   });
 
-  test('logs a repeatedly rejected peer once, whatever its port', async () => {
+  test('logs a repeatedly rejected peer only once, even if its port changes', async () => {
     const node = await startNode();
     for (let i = 0; i < 3; i++) {
       const { status: ended } = rawStream(rawClient(node.address), peerPath, hello({ clusterId: 'other' }));
@@ -52,7 +54,7 @@ describe('a node', () => {
   test('rejects a peer with a missing or malformed handshake', async () => {
     const node = await startNode();
     const client = rawClient(node.address);
-    expect((await rawStream(client, peerPath).status).details).toMatch(/a peer has to say who it is/);
+    expect((await rawStream(client, peerPath).status).details).toMatch(/a peer must send handshake metadata/);
     const nonsense = new Metadata();
     nonsense.set('raft-hello-bin', Buffer.from('ffffff', 'hex'));
     expect((await rawStream(client, peerPath, nonsense).status).details).toMatch(/malformed hello/);
@@ -64,9 +66,9 @@ describe('a node', () => {
     const client = rawClient(node.address);
     const details = async (fields: Partial<Hello>): Promise<string> =>
       (await rawStream(client, callPath, hello({ kind: 'client', nodeId: '', ...fields })).status).details;
-    expect(await details({ clusterId: 'other' })).toMatch(/cluster "other" is another one/);
-    expect(await details({ targetId: '9' })).toMatch(/node "9" is not here/);
-    expect(await details({ kind: 'peer', nodeId: '2' })).toMatch(/a peer does not call this method/);
+    expect(await details({ clusterId: 'other' })).toMatch(/wrong cluster: expected "other"/);
+    expect(await details({ targetId: '9' })).toMatch(/wrong node: expected "9"/);
+    expect(await details({ kind: 'peer', nodeId: '2' })).toMatch(/a peer cannot call this method/);
   });
 
   test('limits the number of clients', async () => {
@@ -94,19 +96,19 @@ describe('a node', () => {
 });
 
 describe('the connecting side', () => {
-  test('names the node that rejects it', async () => {
+  test('logs which node rejected it', async () => {
     const a = await startNode({ nodeId: '1', clusterId: 'one' });
     const b = await startNode({ nodeId: '2', clusterId: 'two' });
     a.transport.setPeers('g', new Map([['2', b.address]]));
-    await until(() => b.log.length > 0 && a.log.length > 0, 'both tell');
+    await until(() => b.log.length > 0 && a.log.length > 0, 'both sides log it');
     expect(a.log[0]).toMatch(
-      /^warn refused by peer 2 at 127\.0\.0\.1:\d+: cluster "one" is another one: this is cluster "two"/,
+      /^warn refused by peer 2 at 127\.0\.0\.1:\d+: wrong cluster: expected "one", but this is cluster "two"/,
     );
-    expect(b.log[0]).toMatch(/^warn refused peer "1" from .*: cluster "one" is another one/);
+    expect(b.log[0]).toMatch(/^warn refused peer "1" from .*: wrong cluster: expected "one"/);
   });
 
-  test('logs each outage once, however long it takes', async () => {
-    // Repeated lines would be held back for a second of this clock.
+  test('logs each outage once, however long it lasts', async () => {
+    // Speed up the clock, because the rate limit would hide repeated lines within one second.
     const clock = fastClock(200);
     const limits = { minBackoffMs: 500, maxBackoffMs: 500, handshakeTimeoutMs: 1_000_000 };
     const other = await startOtherServer('220 hello\r\n');
@@ -119,15 +121,15 @@ describe('the connecting side', () => {
       ]),
     );
     const until20s = clock.now() + 20_000;
-    await until(() => clock.now() > until20s, 'many attempts are over');
+    await until(() => clock.now() > until20s, 'many attempts have failed');
     const about = (peer: string): string[] => a.log.filter((line) => line.includes(`peer ${peer}`));
-    expect(about('2')).toEqual([expect.stringMatching(/^warn cannot reach peer 2 at .*Protocol error; trying again$/)]);
-    expect(about('3')).toEqual([expect.stringMatching(/^warn cannot reach peer 3 at .*ECONNREFUSED.*; trying again$/)]);
+    expect(about('2')).toEqual([expect.stringMatching(/^warn cannot reach peer 2 at .*Protocol error; retrying$/)]);
+    expect(about('3')).toEqual([expect.stringMatching(/^warn cannot reach peer 3 at .*ECONNREFUSED.*; retrying$/)]);
   });
 
   test.each([
     ['node', '3', 'c', /it is node "3", not "2"/],
-    ['cluster', '2', 'other', /it is of cluster "other", not "c"/],
+    ['cluster', '2', 'other', /it belongs to cluster "other", not "c"/],
   ])('rejects a peer of another %s, even if that peer accepts the connection', async (_, nodeId, clusterId, reason) => {
     const { address, streams } = await startRawServer(peerPath);
     const a = await startNode();
@@ -137,19 +139,19 @@ describe('the connecting side', () => {
     streams[0]!.on('data', (bytes: Uint8Array) => void received.push(bytes));
     a.transport.send('g', [numbered('1', '2', 1)]);
     accept(streams[0]!, nodeId, clusterId);
-    await until(() => a.log.some((line) => line.startsWith('warn refused by peer 2')), 'it tells');
+    await until(() => a.log.some((line) => line.startsWith('warn refused by peer 2')), 'it is logged');
     expect(a.log.join('\n')).toMatch(reason);
-    await turn();
+    await tick();
     expect(received).toEqual([]);
   });
 
-  test('rejects a server without the handshake as a peer', async () => {
+  test('rejects a peer that does not reply to the handshake as a Raft node', async () => {
     const { address, streams } = await startRawServer(peerPath);
     const a = await startNode();
     a.transport.setPeers('g', new Map([['2', address]]));
     await until(() => streams.length === 1, 'it connects');
     streams[0]!.sendMetadata(new Metadata());
-    await until(() => a.log.length > 0, 'it tells');
+    await until(() => a.log.length > 0, 'it is logged');
     expect(a.log[0]).toMatch(/^warn refused by peer 2 .*it is not a Raft node/);
   });
 
@@ -161,7 +163,7 @@ describe('the connecting side', () => {
     for (let attempts = 0; attempts < 8; attempts += 1) {
       const dropped = (): number => a.transport.stats().peers['2']?.droppedMessages ?? 0;
       const before = dropped();
-      // Each attempt that fails drops what waits for it.
+      // Each failed attempt drops the queued messages.
       a.transport.send('g', [numbered('1', '2', 1)]);
       await until(() => dropped() > before, 'another attempt fails');
       most = Math.max(most, await silent.connections());
@@ -169,13 +171,13 @@ describe('the connecting side', () => {
     expect(most).toBeLessThan(4);
   });
 
-  test('a channel rejects servers of another cluster, and another node', async () => {
+  test('a channel rejects a server with the wrong cluster or node ID', async () => {
     const node = await startNode({ onCall: (call) => call.respond(call.payload) });
     const wrongCluster = openChannel(node.address, { clusterId: 'other' }).request(new Uint8Array(1));
     await expect(wrongCluster).rejects.toMatchObject({
       code: 'RAFT_CHANNEL_REFUSED',
       delivered: 'no',
-      message: expect.stringContaining('cluster "other" is another one'),
+      message: expect.stringContaining('wrong cluster: expected "other"'),
     });
     const wrongNode = openChannel(node.address, { nodeId: '7' }).request(new Uint8Array(1));
     await expect(wrongNode).rejects.toMatchObject({ code: 'RAFT_CHANNEL_REFUSED', delivered: 'no' });
@@ -195,6 +197,9 @@ describe('the connecting side', () => {
     await expect(noGrpc).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST', delivered: 'no' });
     const malformed = openChannel('nowhere').request(new Uint8Array(1));
     await expect(malformed).rejects.toBeInstanceOf(ChannelError);
-    await expect(malformed).rejects.toMatchObject({ delivered: 'no', message: expect.stringContaining('malformed') });
+    await expect(malformed).rejects.toMatchObject({
+      delivered: 'no',
+      message: expect.stringContaining('invalid address'),
+    });
   });
 });

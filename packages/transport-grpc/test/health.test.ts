@@ -6,7 +6,7 @@ import { Health } from '../src/services/health.js';
 import { startNode, until } from './support/nodes.js';
 import { rawClient, rawUnary } from './support/raw.js';
 
-// Messages of grpc.health.v1, written by hand: string service = 1, status = 1.
+// Manually encoded grpc.health.v1 messages. The request's `service` and the response's `status` are both field 1.
 const request = (service: string): Uint8Array =>
   service === '' ? new Uint8Array(0) : Buffer.concat([Buffer.of(10, service.length), Buffer.from(service)]);
 const serving = Buffer.of(8, 1);
@@ -16,7 +16,7 @@ const serviceUnknown = Buffer.of(8, 3);
 const check = (client: Client, service: string): Promise<Uint8Array> =>
   rawUnary(client, '/grpc.health.v1.Health/Check', request(service));
 
-function watch(client: Client, service: string): { told: Uint8Array[]; ended: Promise<StatusObject> } {
+function watch(client: Client, service: string): { reported: Uint8Array[]; ended: Promise<StatusObject> } {
   const path = '/grpc.health.v1.Health/Watch';
   const stream = client.makeServerStreamRequest(
     path,
@@ -25,13 +25,13 @@ function watch(client: Client, service: string): { told: Uint8Array[]; ended: Pr
     request(service),
     new Metadata(),
   );
-  const told: Uint8Array[] = [];
-  stream.on('data', (bytes: Uint8Array) => void told.push(bytes));
+  const reported: Uint8Array[] = [];
+  stream.on('data', (bytes: Uint8Array) => void reported.push(bytes));
   stream.on('error', () => {});
-  return { told, ended: new Promise((resolve) => stream.on('status', resolve)) };
+  return { reported, ended: new Promise((resolve) => stream.on('status', resolve)) };
 }
 
-test('reports the health of the server and of each service, and unknown services as such', async () => {
+test('reports the health of the server and of each service, and NOT_FOUND for an unknown service', async () => {
   const services = [{ name: 'test.v1.Test', methods: { Run: async () => Uint8Array.of(1) } }];
   const node = await startNode({ services, onCall: (call) => call.respond(call.payload) });
   const client = rawClient(node.address);
@@ -45,35 +45,35 @@ test('reports the health of the server and of each service, and unknown services
   expect(await check(client, 'raft.v1.Peer')).toEqual(serving);
 });
 
-test('reports no client service where none is served', async () => {
+test('does not report the client service if there is no call handler', async () => {
   const node = await startNode();
   await expect(check(rawClient(node.address), 'kv.v1.KV')).rejects.toMatchObject({ code: status.NOT_FOUND });
 });
 
-test('notifies watchers of each change, and of the close', async () => {
+test('notifies watchers of each status change and of shutdown', async () => {
   const node = await startNode();
   const client = rawClient(node.address);
   const server = watch(client, '');
   const later = watch(client, 'later');
-  await until(() => server.told.length === 1 && later.told.length === 1, 'the state now is told');
+  await until(() => server.reported.length === 1 && later.reported.length === 1, 'the initial status arrives');
   node.transport.setServing(true);
   node.transport.setServing(true, 'later');
-  await until(() => later.told.length === 2, 'the change is told');
+  await until(() => later.reported.length === 2, 'the change arrives');
   node.transport.setServing(false);
-  await until(() => server.told.length === 2, 'the change is told');
-  expect(server.told).toEqual([serving, notServing]);
+  await until(() => server.reported.length === 2, 'the change arrives');
+  expect(server.reported).toEqual([serving, notServing]);
   await node.transport.close();
   expect(await later.ended).toMatchObject({ code: status.UNAVAILABLE });
-  expect(later.told).toEqual([serviceUnknown, serving, notServing]);
+  expect(later.reported).toEqual([serviceUnknown, serving, notServing]);
 });
 
 test('sends the latest state to a watcher that reads slowly', async () => {
   const node = await startNode();
-  const { told } = watch(rawClient(node.address), '');
-  await until(() => told.length === 1, 'the state now is told');
+  const { reported } = watch(rawClient(node.address), '');
+  await until(() => reported.length === 1, 'the initial status arrives');
   for (const serving of [false, true, false, true]) node.transport.setServing(serving);
-  await until(() => told.length === 3, 'the changes are told');
-  expect(told).toEqual([serving, notServing, serving]);
+  await until(() => reported.length === 3, 'the changes arrive');
+  expect(reported).toEqual([serving, notServing, serving]);
 });
 
 test('removes a watcher that disconnects', () => {

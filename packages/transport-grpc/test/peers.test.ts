@@ -4,7 +4,7 @@ import type { Message } from '@raft/core';
 import { decodeEnvelope, encodeEnvelope } from '@raft/proto';
 import { describe, expect, test } from 'vitest';
 import { virtualClock } from '../../transport-memory/test/support/virtual-clock.js';
-import { numbered, quick, startNode, turn, until, withData } from './support/nodes.js';
+import { numbered, quick, startNode, tick, until, withData } from './support/nodes.js';
 import type { Node } from './support/nodes.js';
 import { startProxy } from './support/proxy.js';
 import { hello, peerPath, rawClient, rawStream } from './support/raw.js';
@@ -22,21 +22,21 @@ async function startPair(): Promise<[Node, Node]> {
 
 const numbers = (messages: readonly Message[]): number[] => messages.map((message) => message.term);
 
-describe('a stream of a peer', () => {
+describe('a peer stream', () => {
   test.each([
-    ['nonsense', Buffer.from('ffffffff', 'hex'), /malformed envelope/],
-    ['another version', Buffer.from('0863', 'hex'), /protocol version 99 is not spoken here/],
+    ['a malformed envelope', Buffer.from('ffffffff', 'hex'), /malformed envelope/],
+    ['an unsupported protocol version', Buffer.from('0863', 'hex'), /protocol version 99/],
     [
-      "a message in another's name",
+      'a message with the wrong sender',
       encodeEnvelope('g', [numbered('3', '1', 1)]),
-      /a message from 3 to 1 came from 2 to 1/,
+      /addressed from 3 to 1, but was sent by 2 to 1/,
     ],
     [
       'a message for another node',
       encodeEnvelope('g', [numbered('2', '3', 1)]),
-      /a message from 2 to 3 came from 2 to 1/,
+      /addressed from 2 to 3, but was sent by 2 to 1/,
     ],
-  ])('is closed by %s, with a log line, and no other connection is affected', async (_, bytes, reason) => {
+  ])('is closed and logged after %s, without affecting other connections', async (_, bytes, reason) => {
     const node = await startNode();
     const client = rawClient(node.address);
     const good = rawStream(client, peerPath, hello({ nodeId: '3' }));
@@ -51,18 +51,18 @@ describe('a stream of a peer', () => {
     expect(node.log.at(-1)).toMatch(/^warn closed the stream of peer 2 from 127\.0\.0\.1:\d+: /);
     expect(node.log.at(-1)).toMatch(reason);
     good.stream.write(encodeEnvelope('g', [numbered('3', '1', 4)]));
-    await until(() => numbers(node.received).includes(4), 'the other stream goes on');
+    await until(() => numbers(node.received).includes(4), 'the other stream still works');
     expect(numbers(node.received)).not.toContain(3);
   });
 
-  test('is closed by a message beyond the limit', async () => {
+  test('is closed by a message that exceeds the size limit', async () => {
     const node = await startNode({ limits: { ...quick, maxMessageBytes: 10_000 } });
     const { stream, status: ended } = rawStream(rawClient(node.address), peerPath, hello());
     stream.write(new Uint8Array(10_001));
     expect((await ended).code).toBe(status.RESOURCE_EXHAUSTED);
   });
 
-  test('ends when the peer opens another; later messages on it are not delivered', async () => {
+  test('ends when the peer opens a new one, and its later messages are not delivered', async () => {
     const node = await startNode();
     const first = rawStream(rawClient(node.address), peerPath, hello());
     first.stream.write(encodeEnvelope('g', [numbered('2', '1', 1)]));
@@ -70,10 +70,10 @@ describe('a stream of a peer', () => {
     const second = rawStream(rawClient(node.address), peerPath, hello());
     second.stream.write(encodeEnvelope('g', [numbered('2', '1', 2)]));
     first.stream.write(encodeEnvelope('g', [numbered('2', '1', 3)]));
-    expect(await first.status).toMatchObject({ code: status.UNAVAILABLE, details: 'the peer connected anew' });
+    expect(await first.status).toMatchObject({ code: status.UNAVAILABLE, details: 'the peer reconnected' });
     second.stream.write(encodeEnvelope('g', [numbered('2', '1', 4)]));
     await until(() => numbers(node.received).includes(4), 'the second stream is used');
-    // The third may have come before the second stream was opened, but never after its messages.
+    // Message 3 may arrive before the second stream opens, but never after that stream's messages.
     expect(numbers(node.received).filter((term) => term !== 3)).toEqual([1, 2, 4]);
     expect(numbers(node.received).indexOf(3)).toBeLessThan(2);
   });
@@ -90,7 +90,7 @@ describe('a stream of a peer', () => {
 });
 
 describe('messages to a peer', () => {
-  test('sent in one turn travel in one gRPC message', async () => {
+  test('are batched into one gRPC message per event-loop iteration', async () => {
     const [a, b] = await startPair();
     for (let i = 1; i <= 1000; i += 1) a.transport.send('g', [numbered('1', '2', i)]);
     await until(() => b.received.length === 1000, 'all arrive');
@@ -98,7 +98,7 @@ describe('messages to a peer', () => {
     expect(b.transport.stats().peers['1']).toMatchObject({ receivedMessages: 1000 });
   });
 
-  test('arrive in order and share gRPC messages when there are many, large and small, in both directions', async () => {
+  test('are batched and arrive in order under bidirectional load with mixed sizes', async () => {
     const seed = Math.floor(Math.random() * 2 ** 32);
     const random = seededRandom(seed);
     const [a, b] = await startPair();
@@ -107,7 +107,7 @@ describe('messages to a peer', () => {
       const bytes = random() < 0.01 ? Math.floor(random() * 400_000) : Math.floor(random() * 2000);
       a.transport.send('g', [withData('1', '2', i, bytes)]);
       b.transport.send('g', [withData('2', '1', i, Math.floor(random() * 100))]);
-      if (random() < 0.05) await turn();
+      if (random() < 0.05) await tick();
     }
     await until(() => a.received.length === count && b.received.length === count, `all arrive (seed ${seed})`);
     for (const { received } of [a, b]) {
@@ -118,25 +118,27 @@ describe('messages to a peer', () => {
     expect(sentEnvelopes, `seed ${seed}`).toBeLessThan(count / 4);
   });
 
-  test('beyond the limit are dropped while it is unreachable, the newest first', async () => {
+  test('are dropped once the queue is full while the peer is unreachable, keeping the oldest', async () => {
     const { address, streams } = await startRawServer(peerPath);
     const node = await startNode({ limits: { ...quick, handshakeTimeoutMs: 60_000, maxQueuedBytes: 100_000 } });
     node.transport.setPeers('g', new Map([['2', address]]));
     for (let i = 1; i <= 1000; i += 1) node.transport.send('g', [withData('1', '2', i, 1000)]);
-    await until(() => streams.length === 1, 'the peer is there');
+    await until(() => streams.length === 1, 'the peer gets a stream');
     const { queuedBytes, droppedMessages } = node.transport.stats().peers['2']!;
     expect(queuedBytes).toBeLessThanOrEqual(100_000);
     expect(queuedBytes).toBeGreaterThan(90_000);
     expect(droppedMessages).toBeGreaterThan(800);
-    expect(node.log[0]).toMatch(/^warn dropped messages to peer 2: \d+ bytes wait already, at most 100000 may/);
+    expect(node.log[0]).toMatch(
+      /^warn dropped messages to peer 2: the send queue is full \(\d+ bytes queued, limit 100000\)/,
+    );
     const received: Message[] = [];
     accept(streams[0]!, '2');
     streams[0]!.on('data', (bytes: Uint8Array) => void received.push(...decodeEnvelope(bytes).messages));
-    await until(() => received.length === 1000 - droppedMessages, 'what was kept arrives');
+    await until(() => received.length === 1000 - droppedMessages, 'the queued messages arrive');
     expect(received.at(-1)).toMatchObject({ prevLogIndex: received.length - 1 });
   });
 
-  test('are limited while it does not read, and do not delay those to others', async () => {
+  test('are bounded while the peer does not read, and do not delay messages to other peers', async () => {
     const { address, streams } = await startRawServer(peerPath);
     const limits = { ...quick, maxQueuedBytes: 8_000_000 };
     const [a, b] = [await startNode({ limits }), await startNode({ nodeId: '2' })];
@@ -147,7 +149,7 @@ describe('messages to a peer', () => {
         ['3', address],
       ]),
     );
-    await until(() => streams.length === 1, 'the slow peer is there');
+    await until(() => streams.length === 1, 'the slow peer gets a stream');
     accept(streams[0]!, '3');
     const slow = (): { connected: boolean; queuedBytes: number; droppedMessages: number } =>
       a.transport.stats().peers['3']!;
@@ -162,12 +164,12 @@ describe('messages to a peer', () => {
     await until(() => b.received.length === sent, 'the other peer has everything');
     const received: Message[] = [];
     streams[0]!.on('data', (bytes: Uint8Array) => void received.push(...decodeEnvelope(bytes).messages));
-    await until(() => received.length === sent - slow().droppedMessages, 'what was kept arrives once it reads');
+    await until(() => received.length === sent - slow().droppedMessages, 'the queued messages arrive once it reads');
     const indices = received.map((message) => message.type === 'appendEntries' && message.prevLogIndex);
     expect(indices).toEqual(Array.from(indices, (_, i) => i));
   });
 
-  test('larger than a gRPC message are dropped, and the others arrive', async () => {
+  test('are dropped if they exceed the gRPC message size, and later ones still arrive', async () => {
     const a = await startNode({ limits: { ...quick, maxMessageBytes: 50_000 } });
     const b = await startNode({ nodeId: '2' });
     a.transport.setPeers('g', new Map([['2', b.address]]));
@@ -177,11 +179,11 @@ describe('messages to a peer', () => {
     a.transport.send('g', [numbered('1', '2', 2)]);
     await until(() => b.received.length === 1, 'the next one arrives');
     expect(a.log.at(-1)).toMatch(
-      /dropped messages to peer 2: \d+ bytes are more than one may have; raise maxMessageBytes/,
+      /dropped messages to peer 2: an envelope of \d+ bytes is too large; raise maxMessageBytes/,
     );
   });
 
-  test('that cannot be encoded are dropped, and the others arrive', async () => {
+  test('are dropped if they cannot be encoded, and later ones still arrive', async () => {
     const [a, b] = await startPair();
     a.transport.send('g', [numbered('1', '2', -1)]);
     await until(() => a.transport.stats().peers['2']?.droppedMessages === 1, 'it is dropped');
@@ -198,7 +200,7 @@ describe('messages to a peer', () => {
     expect(message?.type === 'appendEntries' && message.entries[0]?.data.buffer.byteLength).toBeLessThan(300);
   });
 
-  test('sent just before the close arrive', async () => {
+  test('still arrive if sent just before close', async () => {
     const [a, b] = await startPair();
     for (let i = 1; i <= 20; i += 1) a.transport.send('g', [withData('1', '2', i, 100_000)]);
     await a.transport.close();
@@ -207,8 +209,8 @@ describe('messages to a peer', () => {
 });
 
 describe('a peer', () => {
-  test('that restarts is reachable at once, because it connects', async () => {
-    // Without the sign of life the next attempt would be a minute away.
+  test('that restarts and connects to this node is redialed immediately', async () => {
+    // Without the inbound connection, the next attempt would be a minute away.
     const a = await startNode({ limits: { minBackoffMs: 60_000, maxBackoffMs: 60_000 } });
     const b = await startNode({ nodeId: '2' });
     a.transport.setPeers('g', new Map([['2', b.address]]));
@@ -221,7 +223,7 @@ describe('a peer', () => {
     expect(a.log.filter((line) => line.startsWith('info connected to peer 2'))).toHaveLength(2);
   });
 
-  test('that restarts is reachable soon, also when it does not connect', async () => {
+  test('that restarts is redialed soon, even if it does not connect to this node', async () => {
     const clock = virtualClock();
     const a = await startNode({ limits: {}, clock });
     const b = await startNode({ nodeId: '2' });
@@ -236,7 +238,7 @@ describe('a peer', () => {
     };
     await until(
       inTime(() => a.log.some((line) => line.includes('ECONNREFUSED'))),
-      'it is away',
+      'it is unreachable',
     );
     await startNode({ nodeId: '2', listen: b.address });
     const from = clock.now();
@@ -251,13 +253,13 @@ describe('a peer', () => {
     const b = await startNode({ nodeId: '2' });
     const proxy = await startProxy(b.address);
     const a = await startNode({ limits: { ...quick, peerTimeoutMs: 200 } });
-    const told: string[] = [];
-    a.transport.attach('quiet', { receive() {}, peerDown: (id) => void told.push(id) });
+    const reported: string[] = [];
+    a.transport.attach('quiet', { receive() {}, peerDown: (id) => void reported.push(id) });
     a.transport.setPeers('g', new Map([['2', proxy.address]]));
     await until(() => a.transport.stats().peers['2']?.connected === true, 'it is connected');
     proxy.freeze();
     await until(() => a.transport.stats().peers['2']?.connected === false, 'the silence is noticed');
-    expect(told).toEqual(['2']);
+    expect(reported).toEqual(['2']);
     expect(a.log.at(-1)).toMatch(/^warn lost the connection to peer 2/);
     proxy.thaw();
     await until(() => a.transport.stats().peers['2']?.connected === true, 'it is reached again');
@@ -269,7 +271,7 @@ describe('a peer', () => {
     proxy.freeze();
     const a = await startNode({ limits: { ...quick, handshakeTimeoutMs: 50 } });
     a.transport.setPeers('g', new Map([['2', proxy.address]]));
-    await until(() => a.log.some((line) => line.includes('no handshake within 50 ms')), 'it is given up');
+    await until(() => a.log.some((line) => line.includes('no handshake within 50 ms')), 'the handshake times out');
     const before = proxy.connections;
     await until(() => proxy.connections > before + 2, 'it is tried again');
     expect(a.log.filter((line) => line.includes('no handshake'))).toHaveLength(1);
@@ -299,6 +301,6 @@ describe('a peer', () => {
     const a = await startNode();
     a.transport.setPeers('g', new Map([['2', 'nowhere']]));
     a.transport.send('g', [numbered('1', '2', 1)]);
-    expect(a.log).toEqual([expect.stringMatching(/^error cannot reach peer 2: address "nowhere" is malformed/)]);
+    expect(a.log).toEqual([expect.stringMatching(/^error cannot reach peer 2: invalid address "nowhere"/)]);
   });
 });

@@ -3,10 +3,10 @@ import type { Client } from '@grpc/grpc-js';
 import { fileDescriptors } from '@raft/proto/descriptors';
 import protobuf from 'protobufjs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { startNode, turn, until } from './support/nodes.js';
+import { startNode, tick, until } from './support/nodes.js';
 import { rawClient, rawStream } from './support/raw.js';
 
-// A reflection client made from the .proto files, as a tool would make it.
+// These tests build a reflection client from the .proto files, as a gRPC tool would.
 
 interface Response {
   originalRequest: Record<string, unknown>;
@@ -73,7 +73,7 @@ describe.each(versions)('reflection %s', (version) => {
     expect(bytes).toBe(Buffer.from(fileDescriptors.get(file)!.bytes).toString('base64'));
   });
 
-  test('answers each request in order, and reports unknown names', async () => {
+  test('responds to each request in order, and reports unknown names', async () => {
     const node = await startNode({ reflection: [] });
     const responses = await ask(
       rawClient(node.address),
@@ -85,12 +85,12 @@ describe.each(versions)('reflection %s', (version) => {
       { fileContainingExtension: { containingType: 'kv.v1.GetRequest', extensionNumber: 1 } },
       {},
     );
-    const told = responses.map(
+    const reported = responses.map(
       (each) => each.errorResponse?.errorCode ?? each.allExtensionNumbersResponse?.baseTypeName,
     );
     const { NOT_FOUND, INVALID_ARGUMENT } = status;
-    expect(told).toEqual([NOT_FOUND, NOT_FOUND, 'kv.v1.GetRequest', NOT_FOUND, NOT_FOUND, INVALID_ARGUMENT]);
-    expect(responses[0]?.errorResponse?.errorMessage).toBe('file nowhere.proto is not known here');
+    expect(reported).toEqual([NOT_FOUND, NOT_FOUND, 'kv.v1.GetRequest', NOT_FOUND, NOT_FOUND, INVALID_ARGUMENT]);
+    expect(responses[0]?.errorResponse?.errorMessage).toBe('unknown file nowhere.proto');
   });
 });
 
@@ -120,28 +120,28 @@ test('reads no further requests while the client does not read the responses', a
   const node = await startNode({ reflection: [] });
   const { stream } = rawStream(rawClient(node.address), '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo');
   stream.pause();
-  // The answer repeats the request.
+  // The response echoes the request, so it is large too.
   const { request } = types.get('v1')!;
   const large = request.encode(request.fromObject({ fileByFilename: 'x'.repeat(100_000) })).finish();
   let taken = 0;
   for (let i = 0; i < 300; i += 1) stream.write(large, () => (taken += 1));
-  // Until nothing moves any more.
+  // Wait until no more writes complete.
   for (let still = 0, before = -1; still < 50; still = taken === before ? still + 1 : 0) {
     before = taken;
-    await turn();
+    await tick();
   }
   expect(taken).toBeGreaterThan(0);
   expect(taken).toBeLessThan(200);
 });
 
-test('closes a stream with a malformed request, and no other', async () => {
+test('closes only the stream that sent a malformed request', async () => {
   const node = await startNode({ reflection: [] });
   const client = rawClient(node.address);
   const { stream, status: ended } = rawStream(client, '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo');
   stream.write(Buffer.from('ffffff', 'hex'));
   expect((await ended).code).toBe(status.INVALID_ARGUMENT);
   const [response] = await ask(client, 'v1', { listServices: '' });
-  await until(() => response?.listServicesResponse !== undefined, 'another stream is answered');
+  await until(() => response?.listServicesResponse !== undefined, 'another stream gets a response');
 });
 
 test('is served only if it is enabled', async () => {

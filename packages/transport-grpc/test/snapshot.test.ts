@@ -2,7 +2,7 @@ import type { Message } from '@raft/core';
 import { decodeEnvelope } from '@raft/proto';
 import { expect, test } from 'vitest';
 import { pattern, piece } from '../../testkit/src/transport-suite/world.js';
-import { numbered, quick, startNode, turn, until, withData } from './support/nodes.js';
+import { numbered, quick, startNode, tick, until, withData } from './support/nodes.js';
 import { peerPath } from './support/raw.js';
 import { accept, startRawServer } from './support/raw-server.js';
 
@@ -16,13 +16,13 @@ test('during a snapshot transfer heartbeats and entries wait for at most one chu
   const messages: Message[] = [];
   accept(streams[0]!, '2');
   await until(() => transport.stats().peers['2']?.connected === true, 'it is accepted');
-  // Nobody reads: what is written fills the windows and the system's buffers.
+  // The peer is not reading, so writes fill the flow-control windows and the socket buffers.
   let offset = 0;
   let before = -1;
   while (before !== transport.stats().peers['2']?.sentBytes || offset < 40) {
     before = transport.stats().peers['2']?.sentBytes ?? 0;
     for (let i = 0; i < 8; i += 1) transport.send('h', [piece('1', '2', (offset += 1), pattern(chunkBytes, offset))]);
-    for (let i = 0; i < 20; i += 1) await turn();
+    for (let i = 0; i < 20; i += 1) await tick();
   }
   const { sentBytes = 0, queuedBytes = 0, droppedMessages = 0 } = transport.stats().peers['2'] ?? {};
   expect(queuedBytes).toBeGreaterThan(8 * chunkBytes);

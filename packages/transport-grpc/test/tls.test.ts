@@ -34,14 +34,14 @@ describe('mutual TLS', () => {
     onTestFinished(() => client.close());
     // The health service reports: status = SERVING.
     expect(await rawUnary(client, '/grpc.health.v1.Health/Check', new Uint8Array(0))).toEqual(Buffer.of(8, 1));
-    const stranger = new Client(a.address, credentials.createSsl(ca), options);
-    onTestFinished(() => stranger.close());
-    await expect(rawUnary(stranger, '/grpc.health.v1.Health/Check', new Uint8Array(0))).rejects.toMatchObject({
+    const remote = new Client(a.address, credentials.createSsl(ca), options);
+    onTestFinished(() => remote.close());
+    await expect(rawUnary(remote, '/grpc.health.v1.Health/Check', new Uint8Array(0))).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
   });
 
-  test('finds the servers by the name in their certificates', async () => {
+  test('verifies the server name against its certificate', async () => {
     const a = await startNode({ tls: named, onCall });
     const wrong = openChannel(a.address, { tls: named }).request(Uint8Array.of(5));
     await expect(wrong).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST', delivered: 'no' });
@@ -49,7 +49,7 @@ describe('mutual TLS', () => {
     expect(await right).toEqual(Uint8Array.of(5));
   });
 
-  test('rejects a client without a certificate of the cluster', async () => {
+  test('rejects a client without a certificate signed by the cluster CA', async () => {
     const a = await startNode({ tls: ours, onCall });
     const half = { ...theirs, ca: ours.ca };
     for (const options of [{}, { tls: theirs }, { tls: half }]) {
@@ -58,7 +58,7 @@ describe('mutual TLS', () => {
     }
     const b = await startNode({ nodeId: '2', tls: half });
     b.transport.setPeers('g', new Map([['1', a.address]]));
-    await until(() => b.log.some((line) => line.startsWith('warn cannot reach peer 1')), 'it does not get in');
+    await until(() => b.log.some((line) => line.startsWith('warn cannot reach peer 1')), 'it is rejected');
   });
 
   test('with node ids in the certificates, no node can impersonate another', async () => {
@@ -66,40 +66,40 @@ describe('mutual TLS', () => {
     const [one, two] = [as('1'), as('2')];
     const a = await startNode({ tls: one, onCall });
     const b = await startNode({ nodeId: '2', tls: two });
-    // Says it is node 3, and listens as such.
+    // This node claims to be node 3 but has node 2's certificate.
     const c = await startNode({ nodeId: '3', tls: two });
     for (const { transport } of [b, c]) transport.setPeers('g', new Map([['1', a.address]]));
     a.transport.setPeers('g', new Map([['3', c.address]]));
     await until(() => {
       b.transport.send('g', [numbered('2', '1', 5)]);
       return a.received.length > 0;
-    }, 'the real one gets in');
-    const refused = /its certificate does not name node "3" but "2"/;
+    }, 'the real node 2 connects');
+    const refused = /its certificate is not valid for node "3" \(names: "2"\)/;
     await until(
       () => a.log.some((line) => line.startsWith('warn refused peer "3"') && refused.test(line)),
-      'refused here',
+      'node 1 rejects the impostor',
     );
     await until(
       () => c.log.some((line) => line.startsWith('warn refused by peer 1') && refused.test(line)),
-      'and told',
+      'the impostor logs the rejection',
     );
     await until(
       () => a.log.some((line) => line.startsWith('warn cannot reach peer 3') && refused.test(line)),
-      'not reached',
+      'node 1 refuses to connect to the impostor',
     );
     const wrong = openChannel(a.address, { tls: two, nodeId: '2' }).request(Uint8Array.of(5));
     await expect(wrong).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST', delivered: 'no' });
     expect(await openChannel(a.address, { tls: two, nodeId: '1' }).request(Uint8Array.of(5))).toEqual(Uint8Array.of(5));
   });
 
-  test('an invalid certificate is rejected at once', () => {
+  test('rejects an invalid certificate at construction', () => {
     const tls = { ...ours, cert: 'nonsense' };
     const listen = '127.0.0.1:0';
     expect(() => grpcTransport({ nodeId: '1', clusterId: 'c', listen, tls })).toThrow(InvalidArgumentError);
-    expect(() => grpcConnector({ tls })).toThrow(/tls cannot be used/);
+    expect(() => grpcConnector({ tls })).toThrow(/invalid tls option/);
   });
 
-  test('closes at once, also during a handshake that never ends', async () => {
+  test('closes promptly, even during a stalled TLS handshake', async () => {
     const a = await startNode({ tls: ours, onCall });
     const [host = '', port = ''] = a.address.split(':');
     const socket = connect(Number(port), host);

@@ -32,7 +32,7 @@ async function failure(call: Promise<unknown>): Promise<ServiceError> {
 }
 
 describe('a unary method', () => {
-  test('receives the request and returns the response, also empty ones', async () => {
+  test('receives the request and returns the response, including empty ones', async () => {
     const node = await serve(async (payload) => payload);
     const client = rawClient(node.address);
     for (const bytes of [0, 1, 1_000_000])
@@ -64,13 +64,13 @@ describe('a unary method', () => {
   test.each([
     [new ResultForgottenError(5, 1, 'not kept'), status.ALREADY_EXISTS],
     [new TypeError('oops'), status.INTERNAL],
-  ])('that rejects with %s reports that the request may be done', async (error, code) => {
+  ])('that rejects with %s reports that the request may have been applied', async (error, code) => {
     const node = await serve(() => Promise.reject(error));
     const ended = await failure(rawUnary(rawClient(node.address), run, Uint8Array.of(1)));
     expect([ended.code, ended.metadata.get('raft-maybe-done')]).toEqual([code, ['true']]);
   });
 
-  test('on a follower names the leader', async () => {
+  test('on a follower returns the leader ID and address', async () => {
     const node = await serve(() => Promise.reject(new NotLeaderError('nödé', '[::1]:7')));
     const ended = await failure(rawUnary(rawClient(node.address), run, Uint8Array.of(1)));
     expect(ended).toMatchObject({
@@ -81,7 +81,7 @@ describe('a unary method', () => {
     expect(ended.metadata.get('raft-leader-address')).toEqual(['[::1]:7']);
   });
 
-  test('that throws something else ends with INTERNAL, whatever the message', async () => {
+  test('that throws any other error ends with INTERNAL, even if the message is oversized or invalid Unicode', async () => {
     const node = await serve(() => Promise.reject(new TypeError(`half of a pair: \ud800 ${'x'.repeat(100_000)}`)));
     const ended = await failure(rawUnary(rawClient(node.address), run, Uint8Array.of(1)));
     expect(ended.code).toBe(status.INTERNAL);
@@ -95,7 +95,7 @@ describe('a unary method', () => {
       return new Promise(() => {});
     });
     const client = rawClient(node.address);
-    // Connected first, so that the call arrives well before its deadline.
+    // Connect first, so that the call arrives well before its deadline.
     await rawUnary(client, '/test.v1.Test/Other', Uint8Array.of(1));
     const late = await failure(rawUnary(client, run, Uint8Array.of(1), Date.now() + 500));
     expect(late.code).toBe(status.DEADLINE_EXCEEDED);
@@ -121,7 +121,7 @@ describe('a unary method', () => {
     expect(signals[0]?.aborted).toBe(false);
   });
 
-  test('in progress when the transport closes ends with UNAVAILABLE, at once', async () => {
+  test('ends immediately with UNAVAILABLE if the transport closes while it is running', async () => {
     let started = false;
     const node = await serve(() => {
       started = true;
@@ -132,11 +132,11 @@ describe('a unary method', () => {
     await withinTimers(1000, () => node.transport.close());
     const error = await call;
     expect(error).toMatchObject({ code: status.UNAVAILABLE, details: 'node 1 is stopping' });
-    // What it asked for may be in the log by then.
+    // The command may already be in the log.
     expect(error.metadata.get('raft-maybe-done')).toEqual(['true']);
   });
 
-  test('rejects a request beyond the limit', async () => {
+  test('rejects a request that exceeds the size limit', async () => {
     const limits = { ...quick, maxMessageBytes: 1000 };
     const node = await startNode({
       limits,

@@ -3,7 +3,7 @@ import type { TransportWorld } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { memoryNetwork } from '@raft/transport-memory';
 
-/** The nodes of a world share a network, which has as much room for each as the first one asks for. */
+/** All nodes in a world share one network, whose queue limit is set by the first node to start. */
 function open(): TransportWorld {
   let network: ReturnType<typeof memoryNetwork> | undefined;
   const names = new Map<string, string>();

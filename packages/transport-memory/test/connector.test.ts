@@ -7,10 +7,10 @@ import { virtualClock } from './support/virtual-clock.js';
 
 const echo = (call: Call): void => call.respond(call.payload);
 
-/** How a request ended. */
-async function ending(request: Promise<Uint8Array>): Promise<string> {
+/** Describes the outcome of a request as a string. */
+async function outcomeOf(request: Promise<Uint8Array>): Promise<string> {
   return request.then(
-    (answer) => `answered ${answer.length}`,
+    (response) => `received ${response.length}`,
     (error: unknown) => (error instanceof ChannelError ? `${error.code} ${error.delivered}` : String(error)),
   );
 }
@@ -19,38 +19,38 @@ async function served(network: MemoryNetwork, onCall = echo): Promise<void> {
   await network.transport({ nodeId: '1', address: 'host:7001', onCall }).start();
 }
 
-describe('a channel within the process', () => {
+describe('an in-memory channel', () => {
   test('finds a node by its address and by its id', async () => {
     const network = memoryNetwork();
     await served(network);
     for (const address of ['host:7001', '1']) {
-      expect(await ending(network.connector().connect(address).request(new Uint8Array(3)))).toBe('answered 3');
+      expect(await outcomeOf(network.connector().connect(address).request(new Uint8Array(3)))).toBe('received 3');
     }
   });
 
-  test('brings the token of its client', async () => {
+  test('passes the client token to the handler', async () => {
     const network = memoryNetwork();
     await served(network, (call) => call.respond(Buffer.from(call.caller?.token ?? 'none')));
     const ask = async (token?: string): Promise<string> => {
-      const answer = await network.connector().connect('1', { token }).request(new Uint8Array(1));
-      return Buffer.from(answer).toString();
+      const response = await network.connector().connect('1', { token }).request(new Uint8Array(1));
+      return Buffer.from(response).toString();
     };
     expect([await ask('secret'), await ask()]).toEqual(['secret', 'none']);
   });
 
-  test('with requests blocked times out, and the node receives nothing', async () => {
+  test('times out if requests are blocked, and the node receives nothing', async () => {
     const clock = virtualClock();
     const network = memoryNetwork({ clock });
     const calls: Call[] = [];
     await served(network, (call) => void calls.push(call));
     network.cutOneWay('client', '1');
-    const request = ending(network.connector().connect('1').request(new Uint8Array(1), { timeoutMs: 100 }));
+    const request = outcomeOf(network.connector().connect('1').request(new Uint8Array(1), { timeoutMs: 100 }));
     clock.advance(101);
     expect(await request).toBe('RAFT_TIMEOUT maybe');
     expect(calls.length).toBe(0);
   });
 
-  test('with responses blocked times out, although the node has responded', async () => {
+  test('times out if responses are blocked, even though the node responded', async () => {
     const clock = virtualClock();
     const network = memoryNetwork({ clock });
     const calls: Call[] = [];
@@ -59,7 +59,7 @@ describe('a channel within the process', () => {
       echo(call);
     });
     network.cutOneWay('1', 'app');
-    const request = ending(
+    const request = outcomeOf(
       network.connector({ id: 'app' }).connect('1').request(new Uint8Array(1), { timeoutMs: 100 }),
     );
     clock.advance(101);
@@ -67,27 +67,27 @@ describe('a channel within the process', () => {
     expect(calls.length).toBe(1);
   });
 
-  test('reaches both sides of a partition between nodes, and an isolated node, unless the client is isolated itself', async () => {
+  test('reaches partitioned and isolated nodes, unless the partition includes the client', async () => {
     const network = memoryNetwork();
     await served(network);
     const channel = network.connector().connect('1');
     network.partition(['1'], ['2', '3']);
     network.isolate('1');
-    expect(await ending(channel.request(new Uint8Array(1)))).toBe('answered 1');
+    expect(await outcomeOf(channel.request(new Uint8Array(1)))).toBe('received 1');
     network.partition(['1'], ['2', '3', 'client']);
-    expect(await ending(channel.request(new Uint8Array(1), { timeoutMs: 20 }))).toBe('RAFT_TIMEOUT maybe');
+    expect(await outcomeOf(channel.request(new Uint8Array(1), { timeoutMs: 20 }))).toBe('RAFT_TIMEOUT maybe');
     network.partition(['1', 'client'], ['2', '3']);
-    expect(await ending(channel.request(new Uint8Array(1)))).toBe('answered 1');
+    expect(await outcomeOf(channel.request(new Uint8Array(1)))).toBe('received 1');
   });
 
-  test('holds a bounded number of bytes', async () => {
+  test('limits the bytes in flight', async () => {
     const network = memoryNetwork();
     await served(network);
     const channel = network.connector({ maxPendingBytes: 1000 }).connect('1');
-    const first = ending(channel.request(new Uint8Array(900)));
-    expect(await ending(channel.request(new Uint8Array(200)))).toBe('RAFT_CHANNEL_BUSY no');
-    expect(await first).toBe('answered 900');
-    expect(await ending(channel.request(new Uint8Array(2000)))).toBe('answered 2000');
+    const first = outcomeOf(channel.request(new Uint8Array(900)));
+    expect(await outcomeOf(channel.request(new Uint8Array(200)))).toBe('RAFT_CHANNEL_BUSY no');
+    expect(await first).toBe('received 900');
+    expect(await outcomeOf(channel.request(new Uint8Array(2000)))).toBe('received 2000');
   });
 
   test('leaves no timer behind', async () => {

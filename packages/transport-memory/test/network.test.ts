@@ -14,7 +14,7 @@ interface Setting {
   readonly nodes: Record<string, { readonly transport: Transport; readonly box: Inbox }>;
   /** Sends a numbered message. */
   send(from: string, to: string, number: number): void;
-  /** The numbers that a node got since the last call. */
+  /** Returns the message numbers that a node received since the last call. */
   received(node: string): number[];
 }
 
@@ -38,7 +38,7 @@ function setting(options: MemoryNetworkOptions = {}, count = 3): Setting {
   };
 }
 
-/** Which of the three hear which, as `from>to`. */
+/** Returns the pairs of nodes between which messages are delivered, as `from>to`. */
 function reach({ send, received, clock }: Setting): string[] {
   const pairs: string[] = [];
   for (const from of ['1', '2', '3']) {
@@ -54,7 +54,7 @@ function reach({ send, received, clock }: Setting): string[] {
 const all = ['1>2', '1>3', '2>1', '2>3', '3>1', '3>2'];
 
 describe('without faults', () => {
-  test('messages arrive after the turn in which they were sent, in order and as one batch', () => {
+  test('messages arrive in order as one batch, after the event-loop iteration in which they were sent', () => {
     const { clock, nodes, send, received } = setting();
     for (let i = 1; i <= 5; i += 1) send('1', '2', i);
     expect(nodes['2']?.box.calls.length).toBe(0);
@@ -63,7 +63,7 @@ describe('without faults', () => {
     expect(received('2')).toEqual([1, 2, 3, 4, 5]);
   });
 
-  test('holds a bounded number of bytes for each pair, and drops the newest', () => {
+  test('limits the queued bytes for each pair of nodes, and drops the newest messages', () => {
     const { clock, network, nodes, send, received } = setting({ maxQueuedBytes: 10_000 });
     for (let i = 1; i <= 10; i += 1) nodes['1']?.transport.send('g', [withData('1', '2', i, pattern(3000, i))]);
     send('1', '3', 5);
@@ -116,7 +116,7 @@ describe('partitions', () => {
     expect(reach(s)).toEqual(all);
   });
 
-  test('split the nodes into groups, with all unnamed nodes in one more; a new partition replaces the old', () => {
+  test('put unlisted nodes in one extra group, and replace the previous partition', () => {
     const s = setting();
     s.network.partition(['1', '2'], ['3']);
     expect(reach(s)).toEqual(['1>2', '2>1']);
@@ -150,7 +150,7 @@ describe('partitions', () => {
     expect(box.messages.map(({ term }) => term)).toEqual([3]);
   });
 
-  test('can block single messages', () => {
+  test('can block individual messages', () => {
     const { clock, network, send, received } = setting();
     const end = network.block((message: Message, group) => group === 'g' && message.term % 2 === 0);
     for (let i = 1; i <= 6; i += 1) send('1', '2', i);
@@ -171,7 +171,7 @@ describe('faults', () => {
     return s.received('2');
   };
 
-  test('a delay preserves the order, and is exact to the millisecond', () => {
+  test('delay every message by an amount within the configured range', () => {
     const s = setting({ faults: { delayMs: { min: 10, max: 50 } } });
     const arrivals: number[] = [];
     s.nodes['2']?.transport.detach('g');
@@ -211,7 +211,7 @@ describe('faults', () => {
     expect(burst(setting({ faults: { dropRate: 1 } }))).toEqual([]);
   });
 
-  test('repeat with the seed, and differ with another', () => {
+  test('are reproducible for the same seed, and differ between seeds', () => {
     const faults = { dropRate: 0.1, duplicateRate: 0.1, reorderRate: 0.3, delayMs: { min: 0, max: 30 } };
     const run = (seed: number): number[] => burst(setting({ random: seededRandom(seed), faults }));
     expect(run(7)).toEqual(run(7));
@@ -240,43 +240,43 @@ describe('faults', () => {
     [{ reorderRate: Number.NaN }, /reorderRate/],
     [{ delayMs: { min: 5, max: 1 } }, /delayMs/],
     [{ delayMs: { min: 0, max: Infinity } }, /delayMs/],
-  ])('with invalid values are rejected by name: %j', (faults, reason) => {
+  ])('with invalid values are rejected with the option name: %j', (faults, reason) => {
     expect(() => memoryNetwork({ faults })).toThrow(reason);
     expect(() => memoryNetwork().setFaults(faults)).toThrow(InvalidArgumentError);
   });
 });
 
 describe('a node that becomes unreachable', () => {
-  /** Who was told of whom since the last call, as `who:whom`. */
-  const told = ({ nodes, clock }: Setting): string[] => {
+  /** Returns the `peerDown` notifications since the last call, as `node:peer`. */
+  const reported = ({ nodes, clock }: Setting): string[] => {
     clock.advance(1);
     return Object.entries(nodes).flatMap(([id, { box }]) => box.down.splice(0).map((peer) => `${id}:${peer}`));
   };
 
-  test('is reported to the nodes that were connected to it, after the turn, whatever the cause', async () => {
+  test('is reported asynchronously to the nodes that were connected to it, whatever the cause', async () => {
     const world = setting();
     const { network, nodes } = world;
     network.cut('1', '2');
     expect(nodes['1']?.box.down).toEqual([]);
-    expect(told(world)).toEqual(['1:2', '2:1']);
+    expect(reported(world)).toEqual(['1:2', '2:1']);
     network.cutOneWay('1', '2');
-    expect(told(world)).toEqual([]);
+    expect(reported(world)).toEqual([]);
     network.heal();
     network.cutOneWay('1', '3');
-    expect(told(world)).toEqual(['1:3', '3:1']);
+    expect(reported(world)).toEqual(['1:3', '3:1']);
     network.isolate('3');
-    expect(told(world)).toEqual(['2:3', '3:2']);
+    expect(reported(world)).toEqual(['2:3', '3:2']);
     network.heal();
     network.partition(['1'], ['2']);
-    expect(told(world)).toEqual(['1:2', '1:3', '2:1', '2:3', '3:1', '3:2']);
+    expect(reported(world)).toEqual(['1:2', '1:3', '2:1', '2:3', '3:1', '3:2']);
     network.heal();
     network.cut('1', '2');
-    told(world);
+    reported(world);
     await nodes['1']?.transport.close();
-    expect(told(world)).toEqual(['3:1']);
+    expect(reported(world)).toEqual(['3:1']);
   });
 
-  test('is reported again after it was reachable in between', async () => {
+  test('is reported as up when it becomes reachable again', async () => {
     const world = setting();
     const { network, nodes } = world;
     const back = (): string[] => {
@@ -305,7 +305,7 @@ describe('a node that becomes unreachable', () => {
     world.nodes['1']?.transport.attach('other', { receive() {}, peerDown: (peer) => void other.push(peer) });
     world.nodes['1']?.transport.attach('silent', { receive() {} });
     world.network.isolate('2');
-    expect(told(world)).toEqual(['1:2', '2:1', '2:3', '3:2']);
+    expect(reported(world)).toEqual(['1:2', '2:1', '2:3', '3:2']);
     expect(other).toEqual(['2']);
   });
 });

@@ -12,7 +12,7 @@ function collector(maxFrameBytes = 1000): { reader: FrameReader; frames: Frame[]
   return { reader, frames };
 }
 
-/** The twin: joins everything first, then cuts. */
+/** A reference implementation that parses the whole stream from one buffer. */
 function naive(stream: Buffer): { kind: number; payload: string }[] {
   const frames = [];
   for (let at = 0; at + frameHeaderBytes <= stream.length;) {
@@ -30,7 +30,7 @@ const hex = ({ kind, payload }: Frame): { kind: number; payload: string } => ({
 });
 
 describe('frame reader', () => {
-  test('splits a stream into the same frames whatever the chunks are', () => {
+  test('produces the same frames regardless of chunk boundaries', () => {
     const frames = fc.array(fc.record({ kind: fc.nat(255), payload: fc.uint8Array({ maxLength: 60 }) }), {
       maxLength: 8,
     });
@@ -76,12 +76,12 @@ describe('frame reader', () => {
     expect(frames[0]?.payload.buffer.byteLength).toBe(payload.length);
   });
 
-  test('rejects a frame beyond the limit as soon as its length is known, in a whole header or a split one', () => {
+  test('rejects an oversized frame as soon as the header is complete, even if the header is split', () => {
     const header = frame(3, new Uint8Array(1001)).subarray(0, frameHeaderBytes);
     expect(() => collector().reader.push(header)).toThrow(FrameError);
     const { reader } = collector();
     reader.push(header.subarray(0, 5));
-    expect(() => reader.push(header.subarray(5))).toThrow(/1001 bytes is announced, at most 1000/);
+    expect(() => reader.push(header.subarray(5))).toThrow(/frame too large \(1001 bytes, limit 1000\)/);
     const { reader: enough, frames } = collector(1001);
     enough.push(frame(3, new Uint8Array(1001)));
     expect(frames.length).toBe(1);
@@ -98,7 +98,7 @@ describe('frame reader', () => {
     }
   });
 
-  test('delivers nothing after it was stopped, also within a chunk', () => {
+  test('delivers nothing after it is stopped, even from the current chunk', () => {
     const seen: number[] = [];
     const reader = new FrameReader(100, (kind) => {
       seen.push(kind);
@@ -128,14 +128,14 @@ test('returns payloads that share memory with no other frame', () => {
   const own = frames.map(({ payload }) => ownBytes(payload));
   expect(own.map((bytes) => Buffer.from(bytes).toString())).toEqual(['one', 'two']);
   for (const bytes of own) expect(bytes.buffer).not.toBe(chunk.buffer);
-  // Alone in its chunk it is not copied.
+  // A frame that fills its whole chunk is not copied.
   const alone = collector();
   const single = new Uint8Array(frame(3, Buffer.from('one')));
   alone.reader.push(single);
   expect(ownBytes(alone.frames[0]?.payload ?? single).buffer).toBe(single.buffer);
 });
 
-test('the checksum of an empty payload is its kind, wherever its memory is', () => {
+test('the checksum of an empty payload is the frame kind, however the payload was allocated', () => {
   const payloads = [new Uint8Array(0), new Uint8Array(new ArrayBuffer(0)), new Uint8Array(8).subarray(8)];
   expect(payloads.map((payload) => frameChecksum(6, payload))).toEqual([6, 6, 6]);
   for (const rest of payloads) {

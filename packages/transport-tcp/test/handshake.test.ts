@@ -25,22 +25,22 @@ describe('a node accepts', () => {
     ['a peer of its cluster', {}],
     ['a client of its cluster', { ...client }],
     ['a client of any cluster', { ...client, clusterId: '' }],
-    ['a client that looks for this node', { ...client, targetId: '1' }],
+    ['a client that expects this node', { ...client, targetId: '1' }],
   ])('%s', async (_, hello) => {
     const { address } = await world.start({ nodeId: '1', logger: log.logger });
-    const stranger = await rawConnect(address);
-    stranger.send(helloFrame(hello));
-    await until(() => stranger.frames.length === 1, 'an answer');
-    expect(stranger.frames[0]?.kind).toBe(FrameKind.helloReply);
-    const reply = decodeHelloReply(stranger.frames[0]!.payload);
+    const remote = await rawConnect(address);
+    remote.send(helloFrame(hello));
+    await until(() => remote.frames.length === 1, 'a reply');
+    expect(remote.frames[0]?.kind).toBe(FrameKind.helloReply);
+    const reply = decodeHelloReply(remote.frames[0]!.payload);
     const takesBulk = hello.kind === 'client' ? {} : { takesBulk: true };
     expect(reply).toEqual({ accepted: true, clusterId: 'test', nodeId: '1', reason: '', ...takesBulk });
     expect(log.lines).toEqual([]);
-    stranger.socket.destroy();
+    remote.socket.destroy();
   });
 });
 
-describe('a node rejects with a reason, and disconnects', () => {
+describe('a node rejects and disconnects', () => {
   const versioned = frame(
     FrameKind.hello,
     raftV1.Hello.encode({
@@ -54,23 +54,27 @@ describe('a node rejects with a reason, and disconnects', () => {
   // Version 1, kind 7.
   const kindless = frame(FrameKind.hello, Uint8Array.of(0x08, PROTOCOL_VERSION, 0x10, 7));
   test.each<[string, Buffer, RegExp]>([
-    ['another cluster', helloFrame({ clusterId: 'other' }), /cluster "other" is another one: this is cluster "test"/],
-    ['a peer without a cluster', helloFrame({ clusterId: '' }), /cluster "" is another one/],
-    ['another cluster (client)', helloFrame({ ...client, clusterId: 'other' }), /cluster "other" is another one/],
-    ['another target', helloFrame({ targetId: '2' }), /node "2" is not here: this is node "1"/],
-    ['a peer without a target', helloFrame({ targetId: '' }), /node "" is not here/],
-    ['another target (client)', helloFrame({ ...client, targetId: '2' }), /node "2" is not here/],
-    ['its own node id', helloFrame({ nodeId: '1' }), /node id "1" is this node's own/],
-    ['a peer without an id', helloFrame({ nodeId: '' }), /has to tell its node id/],
-    ['another protocol version', versioned, /protocol version 99 is not spoken here, only 1/],
+    [
+      'another cluster',
+      helloFrame({ clusterId: 'other' }),
+      /wrong cluster: expected "other", but this is cluster "test"/,
+    ],
+    ['a peer without a cluster', helloFrame({ clusterId: '' }), /wrong cluster: expected ""/],
+    ['another cluster (client)', helloFrame({ ...client, clusterId: 'other' }), /wrong cluster: expected "other"/],
+    ['another target', helloFrame({ targetId: '2' }), /wrong node: expected "2", but this is node "1"/],
+    ['a peer without a target', helloFrame({ targetId: '' }), /wrong node: expected ""/],
+    ['another target (client)', helloFrame({ ...client, targetId: '2' }), /wrong node: expected "2"/],
+    ['its own node id', helloFrame({ nodeId: '1' }), /duplicate node ID "1"/],
+    ['a peer without an id', helloFrame({ nodeId: '' }), /must send its node ID/],
+    ['another protocol version', versioned, /unsupported protocol version 99: this node supports only version 1/],
     ['an unknown kind', kindless, /kind 7/],
     ['a malformed hello', frame(FrameKind.hello, Buffer.from('\u0008')), /malformed hello/],
   ])('%s', async (_, hello, reason) => {
     const { address } = await world.start({ nodeId: '1', logger: log.logger });
-    const stranger = await rawConnect(address);
-    stranger.send(hello);
-    await stranger.closed;
-    const reply = decodeHelloReply(stranger.frames[0]!.payload);
+    const remote = await rawConnect(address);
+    remote.send(hello);
+    await remote.closed;
+    const reply = decodeHelloReply(remote.frames[0]!.payload);
     expect(reply.accepted).toBe(false);
     expect(reply.reason).toMatch(reason);
     expect(log.lines.length).toBe(1);
@@ -82,9 +86,9 @@ describe('a node rejects with a reason, and disconnects', () => {
   test('a connection without a handshake, after the timeout', async () => {
     const limits = { handshakeTimeoutMs: 50 };
     const { address } = await world.start({ nodeId: '1', logger: log.logger, limits });
-    const stranger = await rawConnect(address);
-    await stranger.closed;
-    expect(stranger.frames).toEqual([]);
+    const remote = await rawConnect(address);
+    await remote.closed;
+    expect(remote.frames).toEqual([]);
     await until(() => log.at('warn').length > 0, 'a log line');
     expect(log.at('warn')).toEqual([
       expect.stringMatching(/an unidentified process from .*: no handshake within 50 ms/),
@@ -102,13 +106,13 @@ describe('a node rejects with a reason, and disconnects', () => {
     expect(decodeHelloReply(third.frames[0]!.payload).reason).toMatch(/2 clients are connected/);
     const peer = await rawConnect(address);
     peer.send(helloFrame({}));
-    await until(() => peer.frames.length === 1, 'the peer gets an answer');
+    await until(() => peer.frames.length === 1, 'the peer gets a reply');
     expect(decodeHelloReply(peer.frames[0]!.payload).accepted).toBe(true);
     connected[0]?.socket.destroy();
-    await until(() => (world.lastTransport?.stats().clients ?? 0) === 1, 'the first has gone');
+    await until(() => (world.lastTransport?.stats().clients ?? 0) === 1, 'the first client has disconnected');
     const fourth = await rawConnect(address);
     fourth.send(helloFrame(client));
-    await until(() => fourth.frames.length === 1, 'the fourth gets an answer');
+    await until(() => fourth.frames.length === 1, 'the fourth gets a reply');
     expect(decodeHelloReply(fourth.frames[0]!.payload).accepted).toBe(true);
     for (const each of [...connected, peer, fourth]) each.socket.destroy();
   });
@@ -116,17 +120,17 @@ describe('a node rejects with a reason, and disconnects', () => {
   test('connections beyond the limit, without a reason', async () => {
     const limits = { maxClients: 1, maxHandshakes: 2 };
     const { address } = await world.start({ nodeId: '1', logger: log.logger, limits });
-    // One for the client, two for handshakes and 256 for peers.
+    // The limit is one connection for the client, two for handshakes and 256 for peers.
     const crowd: Raw[] = [];
     for (let i = 0; i < 259; i++) {
       const peer = await rawConnect(address);
       peer.send(helloFrame({ nodeId: `peer-${i}` }));
-      await until(() => peer.frames.length === 1, 'it has shaken hands');
+      await until(() => peer.frames.length === 1, 'the handshake completes');
       crowd.push(peer);
     }
     const late = await rawConnect(address);
     await late.closed;
-    expect(log.at('warn')).toEqual(['refused a connection: 259 are open']);
+    expect(log.at('warn')).toEqual(['refused a connection: too many open connections (limit 259)']);
     for (const each of crowd) each.socket.destroy();
   });
 });
@@ -150,9 +154,9 @@ describe('the connecting side', () => {
   });
 
   test.each([
-    ['another cluster', { nodeId: '2', clusterId: 'other' }, /it is of cluster "other", not "test"/],
+    ['another cluster', { nodeId: '2', clusterId: 'other' }, /it belongs to cluster "other", not "test"/],
     ['another node', { nodeId: '3' }, /it is node "3", not "2"/],
-  ])('rejects a response of %s', async (_, options, reason) => {
+  ])('rejects a handshake reply from %s', async (_, options, reason) => {
     const server = await rawServer(options);
     const { transport } = await world.start({ nodeId: '1', logger: log.logger });
     transport.setPeers('g', new Map([['2', server.address]]));
@@ -173,7 +177,9 @@ describe('the connecting side', () => {
     await until(() => log.at('warn').length > 0, 'a log line');
     for (let i = 0; i < 100; i += 1) await turn();
     expect([log.at('warn').length, others.at('warn').length]).toEqual([1, 1]);
-    expect(log.at('warn')[0]).toMatch(/refused by peer 2 .*: cluster "test" is another one: this is cluster "other"/);
+    expect(log.at('warn')[0]).toMatch(
+      /refused by peer 2 .*: wrong cluster: expected "test", but this is cluster "other"/,
+    );
   });
 
   test('disconnects from a server that never responds, and tries again', async () => {
@@ -187,11 +193,11 @@ describe('the connecting side', () => {
   });
 });
 
-test('a channel to another cluster or node is rejected, with its requests certainly not delivered', async () => {
+test('a channel to the wrong cluster or node rejects its requests as not delivered', async () => {
   const { address } = await world.start({ nodeId: '1', onCall: (call) => call.respond(call.payload) });
   for (const [options, reason] of [
-    [{ clusterId: 'other' }, /cluster "other" is another one/],
-    [{ nodeId: '7' }, /node "7" is not here: this is node "1"/],
+    [{ clusterId: 'other' }, /wrong cluster: expected "other"/],
+    [{ nodeId: '7' }, /wrong node: expected "7", but this is node "1"/],
   ] as const) {
     const channel = world.connector(options).connect(address);
     const error = await channel.request(new Uint8Array(1)).catch((cause: unknown) => cause);
@@ -217,7 +223,7 @@ test('a peer that reconnects replaces its earlier connection, whose unread messa
   await until(() => second.frames.length === 1, 'the second is accepted');
   expect(second.socket.destroyed).toBe(false);
   second.socket.destroy();
-  // The id is free again for the peer itself.
+  // A real peer can now connect with the same ID.
   const peer = await world.start({ nodeId: '9' });
   const box = inbox();
   transport.attach('g', box);

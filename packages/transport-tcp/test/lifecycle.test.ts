@@ -23,30 +23,30 @@ beforeEach(() => {
 });
 afterEach(() => world.dispose());
 
-describe('the start', () => {
-  test('on a port in use fails with RAFT_ADDRESS_IN_USE, and names the remedy', async () => {
+describe('start', () => {
+  test('fails with RAFT_ADDRESS_IN_USE and suggests a fix if the port is in use', async () => {
     const { address } = await world.start({ nodeId: '1' });
     const error = await world.start({ nodeId: '2', address }).catch((cause: unknown) => cause);
     expect(error).toBeInstanceOf(TransportError);
     expect(error).toMatchObject({ code: 'RAFT_ADDRESS_IN_USE', cause: { code: 'EADDRINUSE' } });
     expect(String(error)).toContain(
-      `${address} is in use: stop the process that listens there, or choose another port`,
+      `${address} is already in use: stop the process that is listening on it, or choose another port`,
     );
   });
 
-  test('on an address that is not of this machine fails with RAFT_TRANSPORT', async () => {
+  test('fails with RAFT_TRANSPORT if the address is not local', async () => {
     const error = await world.start({ nodeId: '1', address: '192.0.2.1:7001' }).catch((cause: unknown) => cause);
     expect(error).toMatchObject({ code: 'RAFT_TRANSPORT', message: expect.stringContaining('192.0.2.1:7001') });
   });
 
-  test('is possible only once', async () => {
+  test('can be called only once', async () => {
     const { transport } = await world.start({ nodeId: '1' });
-    await expect(transport.start()).rejects.toThrow(/started already/);
+    await expect(transport.start()).rejects.toThrow(/already started/);
     await transport.close();
-    await expect(transport.start()).rejects.toThrow(/closed already/);
+    await expect(transport.start()).rejects.toThrow(/already closed/);
   });
 
-  test('reports the port that the system chose, also on IPv6', async () => {
+  test('reports the port that the operating system chose', async () => {
     const { transport } = await world.start({ nodeId: '1' });
     expect(transport.address).toMatch(/^127\.0\.0\.1:[1-9]\d*$/);
   });
@@ -57,15 +57,15 @@ describe('the start', () => {
     [{ listen: 'nonsense' }, /nonsense/],
     [{ advertise: 'nonsense' }, /nonsense/],
     [{ limits: { maxFrameBytes: -1 } }, /maxFrameBytes/],
-  ])('with invalid options is rejected: %j', (options, reason) => {
+  ])('rejects invalid options: %j', (options, reason) => {
     const make = (): unknown => tcpTransport({ nodeId: '1', clusterId: 'c', listen: '127.0.0.1:0', ...options });
     expect(make).toThrow(InvalidArgumentError);
     expect(make).toThrow(reason);
   });
 });
 
-describe('the close', () => {
-  test('with requests and messages in flight is prompt, and frees the port', async () => {
+describe('close', () => {
+  test('finishes promptly and frees the port, even with requests and messages in flight', async () => {
     const held: Call[] = [];
     const one = await world.start({ nodeId: '1', onCall: (call) => void held.push(call) });
     const two = await world.start({ nodeId: '2' });
@@ -95,16 +95,16 @@ describe('the close', () => {
     two.transport.attach('g', box);
     one.transport.setPeers('g', new Map([['2', two.address]]));
     const channel = world.connector().connect(one.address);
-    const answer = channel.request(Uint8Array.of(7));
+    const response = channel.request(Uint8Array.of(7));
     await until(() => held.length === 1 && one.transport.stats().peers['2']?.connected === true, 'all is connected');
     held[0]!.respond(Uint8Array.of(8));
     one.transport.send('g', [numbered('1', '2', 99)]);
     await one.transport.close();
-    expect(await answer).toEqual(Uint8Array.of(8));
+    expect(await response).toEqual(Uint8Array.of(8));
     await until(() => box.messages.length === 1, 'the message arrives');
   });
 
-  test('is prompt also with a client that is not read because of too many calls in progress', async () => {
+  test('finishes promptly, even if a client is paused by backpressure', async () => {
     const held: Call[] = [];
     const limits = { maxClientRequests: 1 };
     const { transport, address } = await world.start({ nodeId: '1', limits, onCall: (call) => void held.push(call) });
@@ -133,7 +133,7 @@ describe('the close', () => {
     await server.close();
   });
 
-  test('during the start takes precedence, and leaves nothing listening', async () => {
+  test('aborts a start in progress, and leaves nothing listening', async () => {
     const address = await world.unusedAddress();
     const transport = tcpTransport({ nodeId: '1', clusterId: 'test', listen: address });
     const started = transport.start().then(
@@ -141,7 +141,7 @@ describe('the close', () => {
       (error: unknown) => String(error),
     );
     await transport.close();
-    expect(await started).toMatch(/closed while it started/);
+    expect(await started).toMatch(/closed while it was starting/);
     const next = await world.start({ nodeId: '1', address });
     expect(next.address).toBe(address);
   });

@@ -36,7 +36,7 @@ afterEach(async () => {
 const envelopes = (raw: Raw): ReturnType<typeof decodeEnvelope>[] =>
   raw.frames.filter(({ kind }) => kind === FrameKind.envelope).map(({ payload }) => decodeEnvelope(payload));
 
-/** A node `1`, connected to a hand-made node `2`; its time stands still until `clock` moves it. */
+/** Starts node `1` with the virtual `clock`, and connects it to a raw server that acts as node `2`. */
 async function connected(limits = {}): Promise<{ node: Awaited<ReturnType<TcpWorld['start']>>; peer: Raw }> {
   server = await rawServer({ nodeId: '2' });
   const node = await world.start({ nodeId: '1', logger: log.logger, limits, clock });
@@ -47,7 +47,7 @@ async function connected(limits = {}): Promise<{ node: Awaited<ReturnType<TcpWor
 }
 
 describe('a message', () => {
-  test('is sent with the others of its turn, promises included, in one envelope per group, in order', async () => {
+  test('is batched with others from the same event-loop iteration, in order and in one envelope per group', async () => {
     const { node, peer } = await connected();
     for (let i = 1; i <= 3; i += 1) node.transport.send('g', [numbered('1', '2', i)]);
     node.transport.send('h', [numbered('1', '2', 10)]);
@@ -61,7 +61,7 @@ describe('a message', () => {
     ]);
   });
 
-  test('sent before there is a connection waits for it', async () => {
+  test('is queued until the connection opens', async () => {
     server = await rawServer({ nodeId: '2' });
     const { transport } = await world.start({ nodeId: '1' });
     transport.setPeers('g', new Map([['2', server.address]]));
@@ -80,10 +80,10 @@ describe('a message', () => {
     expect(envelopes(peer)[0]?.messages[0]?.term).toBe(5);
   });
 
-  test('that does not fit a frame is dropped, and the log names the remedy', async () => {
+  test('that does not fit in a frame is dropped, and the log suggests a fix', async () => {
     const { node, peer } = await connected({ maxFrameBytes: 10_000 });
     node.transport.send('g', [withData('1', '2', 1, pattern(10_001, 1))]);
-    await until(() => log.at('warn').length === 1, 'a line');
+    await until(() => log.at('warn').length === 1, 'a log line');
     expect(log.at('warn')[0]).toMatch(/raise maxFrameBytes/);
     node.transport.send('g', [numbered('1', '2', 5)]);
     await until(() => envelopes(peer).length === 1, 'the next arrives');
@@ -92,7 +92,7 @@ describe('a message', () => {
 });
 
 describe('an unreachable peer', () => {
-  test('costs a bounded queue, attempts with growing pauses, and one line in the log', async () => {
+  test('has a bounded queue, is retried with backoff, and is logged once', async () => {
     const limits = { maxQueuedBytes: 1_000_000, minBackoffMs: 5, maxBackoffMs: 40 };
     const { transport } = await world.start({ nodeId: '1', logger: log.logger, limits });
     transport.setPeers('g', new Map([['2', await world.unusedAddress()]]));
@@ -107,13 +107,13 @@ describe('an unreachable peer', () => {
     expect(most).toBeLessThanOrEqual(1_000_000);
     expect(transport.stats().peers['2']?.droppedMessages).toBeGreaterThan(2000);
     const complaints = log.at('warn').filter((line) => !line.startsWith('dropped'));
-    expect(complaints).toEqual([expect.stringMatching(/^cannot reach peer 2 at .*ECONNREFUSED.*; trying again$/)]);
+    expect(complaints).toEqual([expect.stringMatching(/^cannot reach peer 2 at .*ECONNREFUSED.*; retrying$/)]);
     const drops = log.at('warn').filter((line) => line.startsWith('dropped'));
-    expect(drops[0]).toMatch(/dropped messages to peer 2: \d+ bytes wait already, at most 1000000 may/);
+    expect(drops[0]).toMatch(/dropped messages to peer 2: the send queue is full \(\d+ bytes queued, limit 1000000\)/);
     expect(drops.length).toBeLessThan(5);
   });
 
-  test('loses the messages queued for a failed attempt: at the next one they would be stale', async () => {
+  test('loses the messages queued during a failed attempt, because they would be stale', async () => {
     const limits = { minBackoffMs: 300, maxBackoffMs: 300 };
     const { transport } = await world.start({ nodeId: '1', limits });
     const address = await world.unusedAddress();
@@ -124,11 +124,11 @@ describe('an unreachable peer', () => {
     const box = inbox();
     const peer = await world.start({ nodeId: '2', address });
     peer.transport.attach('g', box);
-    await until(() => box.messages.length > 0, 'what waits for the next attempt arrives');
+    await until(() => box.messages.length > 0, 'the message queued for the next attempt arrives');
     expect(box.messages.map(({ term }) => term)).toEqual([2]);
   });
 
-  test('is connected at once when it connects to this node, without the rest of the pause', async () => {
+  test('is dialed immediately when it connects to this node, skipping the backoff', async () => {
     const limits = { minBackoffMs: 60_000, maxBackoffMs: 60_000 };
     const one = await world.start({ nodeId: '1', limits });
     const address = await world.unusedAddress();
@@ -137,10 +137,10 @@ describe('an unreachable peer', () => {
     await turn();
     const two = await world.start({ nodeId: '2', address });
     two.transport.setPeers('g', new Map([['1', one.address]]));
-    await until(() => one.transport.stats().peers['2']?.connected === true, 'it is dialled');
+    await until(() => one.transport.stats().peers['2']?.connected === true, 'it is dialed');
   });
 
-  test('is reconnected on its port after a restart, and the log says so', async () => {
+  test('is reconnected after a restart, and the reconnection is logged', async () => {
     const one = await world.start({ nodeId: '1', logger: log.logger });
     let two = await world.start({ nodeId: '2' });
     const { address } = two;
@@ -156,7 +156,7 @@ describe('an unreachable peer', () => {
     }
     expect(log.at('info').length).toBe(4);
     expect(log.at('warn').length).toBeGreaterThanOrEqual(3);
-    expect(log.at('warn')[0]).toMatch(/^lost the connection to peer 2 at .*; trying again$/);
+    expect(log.at('warn')[0]).toMatch(/^lost the connection to peer 2 at .*; retrying$/);
   });
 });
 
@@ -181,7 +181,7 @@ describe('a peer that does not read', () => {
       node.transport.send('g', [withData('1', '2', i, data), numbered('1', '3', i)]);
       await turn();
       most = Math.max(most, node.transport.stats().peers['2']?.queuedBytes ?? 0);
-      // While the slow one stands still.
+      // The other peer keeps receiving while the slow one is stalled.
       if (i % 100 === 0) await until(() => box.messages.length === i, 'the other gets all');
     }
     expect(most).toBeLessThanOrEqual(8_000_000);
@@ -201,9 +201,9 @@ describe('a peer that does not read', () => {
 });
 
 describe('a peer that vanished', () => {
-  test('is detected while data are sent to it, however little', async () => {
+  test('is detected even while small messages are being sent to it', async () => {
     const { node, peer } = await connected({ peerTimeoutMs: 100 });
-    // Its machine takes the bytes, but no answer to a question ever comes.
+    // The peer's operating system accepts the data, but the ping never gets a pong.
     for (let i = 1; i < 100; i += 1) {
       node.transport.send('g', [numbered('1', '2', i)]);
       await turn();
@@ -212,32 +212,32 @@ describe('a peer that vanished', () => {
     await turn();
     expect(node.transport.stats().peers['2']?.connected).toBe(true);
     clock.advance(1);
-    await until(() => node.transport.stats().peers['2']?.connected === false, 'the connection is given up');
-    expect(log.at('warn')[0]).toMatch(/^lost the connection to peer 2 at .*: no response for 100 ms; trying again$/);
+    await until(() => node.transport.stats().peers['2']?.connected === false, 'the connection is closed');
+    expect(log.at('warn')[0]).toMatch(/^lost the connection to peer 2 at .*: no response for 100 ms; retrying$/);
     expect(peer.frames.filter(({ kind }) => kind === FrameKind.ping).length).toBe(1);
   });
 
-  test('is detected also while nothing is sent, and every group is notified', async () => {
+  test('is detected while the connection is idle, and every group is notified', async () => {
     const { node, peer } = await connected({ peerTimeoutMs: 60 });
-    const told: string[] = [];
+    const reported: string[] = [];
     for (const group of ['g', 'i']) {
-      node.transport.attach(group, { receive() {}, peerDown: (id) => void told.push(`${group} ${id}`) });
+      node.transport.attach(group, { receive() {}, peerDown: (id) => void reported.push(`${group} ${id}`) });
     }
     clock.advance(59);
     await turn();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     clock.advance(1);
-    await until(() => told.length > 0, 'the groups are told');
-    expect(told).toEqual(['g 2', 'i 2']);
-    await until(() => peer.frames.length > 1, 'it was asked');
+    await until(() => reported.length > 0, 'the groups are notified');
+    expect(reported).toEqual(['g 2', 'i 2']);
+    await until(() => peer.frames.length > 1, 'it was pinged');
     expect(peer.frames.map(({ kind }) => kind)).toEqual([FrameKind.hello, FrameKind.ping]);
   });
 
-  test('is pinged once for all groups, however many there are, without further messages', async () => {
+  test('is pinged on one connection for all groups, with no other traffic', async () => {
     server = await rawServer({ nodeId: '2', pong: true });
     const { transport } = await world.start({ nodeId: '1', limits: { peerTimeoutMs: 400 } });
     for (let i = 0; i < 100; i += 1) transport.setPeers(`g${i}`, new Map([['2', server.address]]));
-    await until(() => (server?.connections[0]?.frames.length ?? 0) >= 4, 'signs of life are asked for');
+    await until(() => (server?.connections[0]?.frames.length ?? 0) >= 4, 'several pings arrive');
     expect(server.connections).toHaveLength(1);
     expect(server.connections[0]!.frames.slice(1).every(({ kind }) => kind === FrameKind.ping)).toBe(true);
     expect(transport.stats().peers['2']?.connected).toBe(true);
@@ -264,9 +264,9 @@ describe('a peer that vanished', () => {
     await until(() => one.transport.stats().peers['2']?.connected === true, 'it connects');
     const { socket, frames } = server.connections[0]!;
     const from = performance.now();
-    // One message, so one write: only how much of it was taken tells that there is progress.
+    // One message means one write, so the only sign of progress is how much of that write has been accepted.
     one.transport.send('g', [withData('1', '2', 1, pattern(40_000_000, 1))]);
-    // The last megabytes lie in the system's buffers, where nobody sees them move: those are read at once.
+    // Read the last megabytes without pausing. They sit in the socket buffers, where the sender cannot see progress.
     for (let read = 0; read < 25_000_000; read += 1_000_000) {
       socket.resume();
       await until(() => socket.bytesRead >= read, 'a megabyte arrives');
@@ -296,7 +296,7 @@ describe('the set of peers', () => {
 
   test('a group cannot send to a peer that only another group has', async () => {
     const { node, peer } = await connected();
-    node.transport.send('stranger', [numbered('1', '2', 1)]);
+    node.transport.send('other', [numbered('1', '2', 1)]);
     node.transport.send('g', [numbered('1', '2', 2)]);
     await until(() => envelopes(peer).length > 0, 'one arrives');
     expect(envelopes(peer).map(({ groupId }) => groupId)).toEqual(['g']);
@@ -314,15 +314,15 @@ describe('the set of peers', () => {
       ]),
     );
     await until(() => transport.stats().peers['2']?.connected === true, 'it connects');
-    expect(log.at('error')).toEqual([expect.stringMatching(/cannot reach peer 3: address "nonsense" is malformed/)]);
+    expect(log.at('error')).toEqual([expect.stringMatching(/cannot reach peer 3: invalid address "nonsense"/)]);
   });
 
   test('an unknown host is treated as unreachable', async () => {
-    // Where name servers do not answer, the attempt ends at its deadline.
+    // If the name servers do not respond, the attempt fails at the handshake timeout.
     const limits = { handshakeTimeoutMs: 1000 };
     const { transport } = await world.start({ nodeId: '1', logger: log.logger, limits });
     transport.setPeers('g', new Map([['2', 'no-such-host.invalid:7002']]));
-    await until(() => log.at('warn').length > 0, 'a line');
+    await until(() => log.at('warn').length > 0, 'a log line');
     expect(log.at('warn')[0]).toMatch(/^cannot reach peer 2 at no-such-host\.invalid:7002: /);
   });
 });

@@ -23,7 +23,7 @@ afterEach(async () => {
   await server.close();
 });
 
-/** What has arrived at the hand-made peer, in order. */
+/** Returns the messages that the raw peer has received, in order. */
 function arrived(peer: Raw): Message[] {
   const envelopes = peer.frames.filter(({ kind }) => kind === FrameKind.envelope);
   return envelopes.flatMap(({ payload }) => decodeEnvelope(payload).messages);
@@ -41,7 +41,7 @@ describe('during a snapshot transfer', () => {
     const { transport, peer } = await connected();
     peer.socket.pause();
     let offset = 0;
-    // Until the system takes no more.
+    // Send chunks until the socket buffers are full.
     for (let before = -1; before !== transport.stats().peers['2']?.sentBytes || offset < 40;) {
       before = transport.stats().peers['2']?.sentBytes ?? 0;
       for (let i = 0; i < 8; i += 1) transport.send('h', [piece('1', '2', (offset += 1), pattern(chunkBytes, offset))]);
@@ -64,7 +64,7 @@ describe('during a snapshot transfer', () => {
       ['requestVoteResponse', 702],
       ['requestVoteResponse', 703],
     ]);
-    // All pieces before the last of the others were written before any of them was sent.
+    // Only chunks that were already written to the socket may arrive ahead of the other messages.
     const overtaking = messages.slice(0, messages.indexOf(others.at(-1)!));
     const ahead = overtaking.flatMap((message) => (message.type === 'installSnapshot' ? [message.data.length] : []));
     expect(ahead.reduce((sum, bytes) => sum + bytes, 0)).toBeLessThanOrEqual(sentBytes);

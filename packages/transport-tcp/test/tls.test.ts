@@ -59,7 +59,7 @@ describe('mutual TLS', () => {
     }
   }, 120_000);
 
-  test('finds the servers by the name in their certificates', async () => {
+  test('verifies the server name against its certificate', async () => {
     const a = await start('1', { tls: named, onCall });
     const wrong = world.connector({ tls: named }).connect(a.address).request(Uint8Array.of(5));
     await expect(wrong).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST', delivered: 'no' });
@@ -67,7 +67,7 @@ describe('mutual TLS', () => {
     expect(await world.connector({ tls }).connect(a.address).request(Uint8Array.of(5))).toEqual(Uint8Array.of(5));
   });
 
-  test('rejects a client without a certificate of the cluster', async () => {
+  test('rejects a client without a certificate signed by the cluster CA', async () => {
     const a = await start('1', { tls: ours, onCall });
     const half = { ...theirs, ca: ours.ca };
     for (const options of [{}, { tls: theirs }, { tls: half }]) {
@@ -76,7 +76,7 @@ describe('mutual TLS', () => {
     }
     const b = await start('2', { tls: half });
     b.transport.setPeers('g', new Map([['1', a.address]]));
-    await until(() => b.log.some((line) => line.includes('peer 1')), 'it does not get in');
+    await until(() => b.log.some((line) => line.includes('peer 1')), 'it is rejected');
     b.transport.send('g', [numbered('2', '1', 1)]);
     for (let i = 0; i < 50; i += 1) await turn();
     expect(a.received).toEqual([]);
@@ -88,26 +88,26 @@ describe('mutual TLS', () => {
     const [one, two] = [as('1'), as('2')];
     const a = await start('1', { tls: one, onCall });
     const b = await start('2', { tls: two });
-    // Says it is node 3, and listens as such.
+    // This node claims to be node 3 but has node 2's certificate.
     const c = await start('3', { tls: two });
     for (const { transport } of [b, c]) transport.setPeers('g', new Map([['1', a.address]]));
     a.transport.setPeers('g', new Map([['3', c.address]]));
     await until(() => {
       b.transport.send('g', [numbered('2', '1', 5)]);
       return a.received.length > 0;
-    }, 'the real one gets in');
-    const refused = /its certificate does not name node "3" but "2"/;
+    }, 'the real node 2 connects');
+    const refused = /its certificate is not valid for node "3" \(names: "2"\)/;
     await until(
       () => a.log.some((line) => line.startsWith('warn refused peer "3"') && refused.test(line)),
-      'refused here',
+      'node 1 rejects the impostor',
     );
     await until(
       () => c.log.some((line) => line.startsWith('warn refused by peer 1') && refused.test(line)),
-      'and told',
+      'the impostor logs the rejection',
     );
     await until(
       () => a.log.some((line) => line.startsWith('warn cannot reach peer 3') && refused.test(line)),
-      'not reached',
+      'node 1 refuses to connect to the impostor',
     );
     const wrong = world.connector({ tls: two, nodeId: '2' }).connect(a.address).request(Uint8Array.of(5));
     await expect(wrong).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST', delivered: 'no' });
@@ -115,14 +115,14 @@ describe('mutual TLS', () => {
     expect(await right).toEqual(Uint8Array.of(5));
   });
 
-  test('closes at once, also during a handshake that never ends', async () => {
+  test('closes promptly, even during a stalled TLS handshake', async () => {
     const a = await start('1', { tls: ours });
     const silent = await rawConnect(a.address);
     await withinTimers(1500, () => a.transport.close());
     await silent.closed;
   });
 
-  test('ends a handshake that takes too long', async () => {
+  test('closes a connection whose TLS handshake times out', async () => {
     const a = await start('1', { tls: ours, limits: { handshakeTimeoutMs: 100 } });
     const silent = connect(Number(a.address.split(':')[1]), '127.0.0.1');
     silent.on('error', () => {});
@@ -130,10 +130,10 @@ describe('mutual TLS', () => {
     expect(a.log).toContainEqual(expect.stringMatching(/^warn refused a connection from /));
   });
 
-  test('an invalid certificate is rejected at once', () => {
+  test('rejects an invalid certificate at construction', () => {
     const tls = { ...ours, cert: 'nonsense' };
     const listen = '127.0.0.1:0';
     expect(() => tcpTransport({ nodeId: '1', clusterId: 'c', listen, tls })).toThrow(InvalidArgumentError);
-    expect(() => tcpConnector({ tls })).toThrow(/tls cannot be used/);
+    expect(() => tcpConnector({ tls })).toThrow(/invalid tls option/);
   });
 });

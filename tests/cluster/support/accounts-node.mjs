@@ -1,5 +1,5 @@
-// A node whose state machine, that of docs/state-machines.md, keeps its state on a disk. Its process is killed before write number `killAt` of
-// the database, or ends by itself. Each life verifies the state that the last one has left, and goes on from it.
+// Runs a node with the on-disk state machine from docs/state-machines.md. The process is killed before database write
+// number `killAt`, or exits normally. Each run verifies the state that the previous one left, and continues from it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -12,7 +12,7 @@ const { machine, directory, commands, killAt, killed, learners } = JSON.parse(pr
 const { Accounts } = await import(pathToFileURL(machine));
 
 let writes = 0;
-// A removal begins with the keys that it finds.
+// `keys` counts as a write too, because a deletion starts by listing the keys.
 for (const name of ['put', 'batch', 'clear', 'keys']) {
   const original = ClassicLevel.prototype[name];
   ClassicLevel.prototype[name] = function write(...args) {
@@ -50,7 +50,10 @@ async function start(id, options) {
   return node;
 }
 
-/** Command `i` adds `i` to one of the accounts, so the balances say which commands were applied. Returns their number. */
+/**
+ * Verifies the balances and returns the number of applied commands. Command `i` adds `i` to one account, so the
+ * balances show which commands were applied.
+ */
 async function verify(node, level) {
   const balances = await Promise.all(names.map((name) => node.read(name, { level })));
   const sum = balances.reduce((all, balance) => all + balance, 0);
@@ -64,7 +67,7 @@ async function verify(node, level) {
 const node = await start('leader', { bootstrap: { leader: 'leader' } });
 const found = await verify(node);
 console.log(`found ${found}`);
-// A busy machine may delay a turn by more than the timeout that makes the start quick, and a leader steps down then.
+// The short election timeout speeds up the start, but a stall on a busy machine would make the leader step down.
 node.configure({ electionTimeoutMs: { min: 2000, max: 4000 } });
 for (let i = found + 1; i <= found + commands; i += 3) {
   const batch = [i, i + 1, i + 2].map((amount) => ({ account: names[amount % names.length], amount }));

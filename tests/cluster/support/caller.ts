@@ -5,7 +5,7 @@ import type { KvAnswer, KvResult } from '@raft/kv';
 import type { Cluster, KvRaftNode } from './cluster.js';
 import { pause } from './eventually.js';
 
-/** What became of a command. `refused`: certainly not done. */
+/** The outcome of a command. `refused` means that it was definitely not applied. */
 export type Outcome =
   | { readonly end: 'done'; readonly result: KvResult }
   | { readonly end: 'refused' }
@@ -24,7 +24,7 @@ export async function outcomeOf(call: Promise<KvResult>): Promise<Outcome> {
 export const set = (node: KvRaftNode, key: string, value: string, options?: CallOptions): Promise<Outcome> =>
   outcomeOf(node.propose(encodeSet(key, value), options));
 
-/** `expected` undefined: the key is not there. */
+/** An `expected` of undefined requires the key to be absent. */
 export function compareAndSet(
   node: KvRaftNode,
   key: string,
@@ -36,7 +36,7 @@ export function compareAndSet(
   return outcomeOf(node.propose(encodeCompareAndSet(key, condition, value), options));
 }
 
-/** Rejects as the node does. */
+/** Reads a key. Rejects with the node's error. */
 export async function get(node: KvRaftNode, key: string, options?: CallOptions): Promise<string | undefined> {
   return textOf(await node.read({ type: 'get', key: Buffer.from(key) }, options));
 }
@@ -45,7 +45,7 @@ export function textOf(answer: KvAnswer): string | undefined {
   return answer.type === 'get' && answer.found !== undefined ? Buffer.from(answer.found.value).toString() : undefined;
 }
 
-/** A client of the cluster that finds the leader and repeats what was certainly not done. */
+/** A cluster client that finds the leader and retries commands that were definitely not applied. */
 export class Caller {
   readonly #cluster: Cluster;
 
@@ -53,12 +53,12 @@ export class Caller {
     this.#cluster = cluster;
   }
 
-  /** Sets a key; done, or unknown. */
+  /** Sets a key. The outcome is either `done` or `unknown`. */
   set(key: string, value: string): Promise<Outcome> {
     return this.#repeat((node) => set(node, key, value));
   }
 
-  /** Sets a key until it is done: only for values that nobody else writes. */
+  /** Sets a key, retrying even after an unknown outcome. Use it only for keys that no other caller writes. */
   async setSurely(key: string, value: string): Promise<void> {
     while ((await this.set(key, value)).end !== 'done');
   }
@@ -86,13 +86,13 @@ export class Caller {
     }
   }
 
-  /** Whoever leads, as far as can be told; else anyone. */
+  /** Returns the leader with the highest term, or any node if there is no leader. */
   #leader(): KvRaftNode {
-    const nodes = this.#cluster.lives.map((life) => life.node);
+    const nodes = this.#cluster.runningNodes.map((runningNode) => runningNode.node);
     const leaders = nodes.filter((node) => node.status().role === 'leader');
     const [best] = leaders.sort((a, b) => b.status().term - a.status().term);
     const node = best ?? nodes[0];
-    if (node === undefined) throw new Error('no node runs');
+    if (node === undefined) throw new Error('no node is running');
     return node;
   }
 }

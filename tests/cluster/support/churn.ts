@@ -8,7 +8,7 @@ import { History } from './history.js';
 import type { Seen } from './history.js';
 
 const callers = 6;
-const patience = { timeoutMs: 400 };
+const callOptions = { timeoutMs: 400 };
 /** A long history of one key is slow to check, so callers move on to new keys. */
 const keyLifeMs = 300;
 const keysAtATime = 3;
@@ -16,8 +16,8 @@ const enough = 100;
 const maxDurationMs = 60_000;
 
 /**
- * Callers read and write while links and nodes fail at random, for so long and until enough was done to speak of; gives what
- * they saw. In the end all is whole again.
+ * Runs concurrent reads and writes while links and nodes fail at random, for at least `durationMs` and until enough
+ * operations have completed. Heals the cluster and returns the history.
  */
 export async function churn(cluster: Cluster, seed: number, durationMs: number): Promise<History> {
   const history = new History();
@@ -26,13 +26,15 @@ export async function churn(cluster: Cluster, seed: number, durationMs: number):
     const elapsedMs = performance.now() - start;
     return (elapsedMs >= durationMs && history.counts.done >= enough) || elapsedMs > maxDurationMs;
   };
-  const lanes = Array.from({ length: callers }, (_, i) => lane(cluster, history, seed * callers + i, isOver));
-  await Promise.all([...lanes, trouble(cluster, seededRandom(seed), isOver)]);
+  const runningCallers = Array.from({ length: callers }, (_, i) =>
+    runCaller(cluster, history, seed * callers + i, isOver),
+  );
+  await Promise.all([...runningCallers, injectFaults(cluster, seededRandom(seed), isOver)]);
   return history;
 }
 
-/** One caller, who does one thing after the other. */
-async function lane(cluster: Cluster, history: History, seed: number, isOver: () => boolean): Promise<void> {
+/** Runs one caller, which issues one operation at a time. */
+async function runCaller(cluster: Cluster, history: History, seed: number, isOver: () => boolean): Promise<void> {
   const random = seededRandom(seed);
   let expected: { readonly key: string; readonly value: string | undefined } | undefined;
   for (let i = 0; !isOver(); i++) {
@@ -43,19 +45,19 @@ async function lane(cluster: Cluster, history: History, seed: number, isOver: ()
     const { notDone } = history.counts;
     if (node !== undefined) {
       await history.record(`caller ${seed}`, key, async () => {
-        if (kind < 0.3) return seenSet(await set(node, key, value, patience), value);
+        if (kind < 0.3) return seenSet(await set(node, key, value, callOptions), value);
         if (kind < 0.6) return swap(node, key, expected?.key === key ? expected.value : undefined, value);
         return read(node, key, (seen) => (expected = { key, value: seen }));
       });
     }
-    // Nobody leads, it seems: no reason to hurry.
+    // There is probably no leader, so back off briefly.
     if (node === undefined || history.counts.notDone > notDone) await pause(5);
   }
 }
 
-/** Mostly one that believes that it leads; sometimes any. */
+/** Usually picks a node that believes it is the leader, and occasionally any node. */
 function choose(cluster: Cluster, random: Random): KvRaftNode | undefined {
-  const nodes = cluster.lives.map((life) => life.node);
+  const nodes = cluster.runningNodes.map((runningNode) => runningNode.node);
   const leaders = nodes.filter((node) => node.status().role === 'leader');
   const among = leaders.length > 0 && random() < 0.9 ? leaders : nodes;
   return among[Math.floor(random() * among.length)];
@@ -71,12 +73,13 @@ async function swap(
   expected: string | undefined,
   value: string,
 ): Promise<Seen | undefined> {
-  const outcome = await compareAndSet(node, key, expected, value, patience);
+  const outcome = await compareAndSet(node, key, expected, value, callOptions);
   if (outcome.end === 'refused') return undefined;
   const asked = { op: 'cas', expected: expected ?? null, value } as const;
   if (outcome.end === 'unknown') return { ...asked, isCertain: false };
   const { result } = outcome;
-  if (result.type !== 'compareAndSet') throw new Error(`a compare-and-set gave a ${result.type}`);
+  if (result.type !== `a compare-and-set returned a result of type ${result.type}`)
+    throw new Error(`a compare-and-set gave a ${result.type}`);
   if (result.swapped) return { ...asked, ok: true, isCertain: true };
   const output = result.current === undefined ? null : Buffer.from(result.current.value).toString();
   return { ...asked, ok: false, output, isCertain: true };
@@ -88,7 +91,7 @@ async function read(
   tell: (value: string | undefined) => void,
 ): Promise<Seen | undefined> {
   try {
-    const value = await get(node, key, patience);
+    const value = await get(node, key, callOptions);
     tell(value);
     return { op: 'get', output: value ?? null, isCertain: true };
   } catch (error) {
@@ -97,7 +100,7 @@ async function read(
   }
 }
 
-async function trouble(cluster: Cluster, random: Random, isOver: () => boolean): Promise<void> {
+async function injectFaults(cluster: Cluster, random: Random, isOver: () => boolean): Promise<void> {
   const any = (): NodeId => cluster.ids[Math.floor(random() * cluster.ids.length)] ?? '1';
   const how = (): 'cut' | 'stalled' => (random() < 0.5 ? 'cut' : 'stalled');
   const kinds: (() => unknown)[] = [
@@ -123,5 +126,7 @@ async function trouble(cluster: Cluster, random: Random, isOver: () => boolean):
 }
 
 function leaders(cluster: Cluster): NodeId[] {
-  return cluster.lives.filter((life) => life.node.status().role === 'leader').map((life) => life.id);
+  return cluster.runningNodes
+    .filter((runningNode) => runningNode.node.status().role === 'leader')
+    .map((runningNode) => runningNode.id);
 }

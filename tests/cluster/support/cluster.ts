@@ -11,13 +11,13 @@ import type { Stores } from './stores.js';
 export type KvRaftNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 type Options = RaftNodeOptions<Uint8Array, KvResult, KvQuery, KvAnswer>;
 
-/** One life of a node: from its start to its stop. */
-export interface Life {
+/** One run of a node, from start to stop. */
+export interface RunningNode {
   readonly id: NodeId;
   readonly node: KvRaftNode;
   readonly machine: KvStateMachine;
   readonly transport: Transport;
-  /** Entries that were read back from the storage. */
+  /** The number of entries read from storage. */
   entriesRead: number;
 }
 
@@ -30,13 +30,13 @@ export interface ClusterOptions {
 const heartbeatIntervalMs = 25;
 const electionTimeoutMs = { min: 150, max: 300 };
 
-/** A cluster in this process. What goes wrong with a node by itself is found out by {@link Cluster.close}. */
+/** An in-process cluster. {@link Cluster.close} throws if any node had a fatal error. */
 export class Cluster {
   readonly ids: readonly NodeId[];
   readonly #network: Network;
   readonly #stores: Stores;
   readonly #options: Partial<Options>;
-  readonly #lives = new Map<NodeId, Life>();
+  readonly #runningNodes = new Map<NodeId, RunningNode>();
   readonly #failures: string[] = [];
 
   constructor(network: Network, stores: Stores, { size = 3, node = {} }: ClusterOptions = {}) {
@@ -46,20 +46,20 @@ export class Cluster {
     this.#options = node;
   }
 
-  /** The nodes that run. */
-  get lives(): Life[] {
-    return [...this.#lives.values()];
+  /** The running nodes. */
+  get runningNodes(): RunningNode[] {
+    return [...this.#runningNodes.values()];
   }
 
-  /** Why nodes have stopped themselves. */
+  /** The messages of the nodes' fatal errors. */
   get failures(): readonly string[] {
     return this.#failures;
   }
 
-  life(id: NodeId): Life {
-    const life = this.#lives.get(id);
-    if (life === undefined) throw new Error(`node ${id} does not run`);
-    return life;
+  runningNode(id: NodeId): RunningNode {
+    const runningNode = this.#runningNodes.get(id);
+    if (runningNode === undefined) throw new Error(`node ${id} is not running`);
+    return runningNode;
   }
 
   async start(...ids: NodeId[]): Promise<void> {
@@ -69,59 +69,61 @@ export class Cluster {
   async #startOne(id: NodeId): Promise<void> {
     const transport = await this.#network.transport(id);
     const machine = new KvStateMachine();
-    const life = { id, machine, transport, entriesRead: 0 } as Life & { node: KvRaftNode };
-    life.node = createNode({
+    const runningNode = { id, machine, transport, entriesRead: 0 } as RunningNode & { node: KvRaftNode };
+    runningNode.node = createNode({
       id,
       clusterId,
-      storage: countingReads(this.#stores.storage(id), life),
+      storage: countingReads(this.#stores.storage(id), runningNode),
       transport,
       stateMachine: machine,
-      // Every node the same; the network knows the way to each.
+      // These addresses are placeholders, because the test network routes by node ID.
       bootstrap: Object.fromEntries(this.ids.map((each) => [each, `node-${each}:1`])),
       heartbeatIntervalMs,
       electionTimeoutMs,
       ...this.#options,
     });
-    life.node.on('fatal', ({ error }) => this.#failures.push(error.message));
+    runningNode.node.on('fatal', ({ error }) => this.#failures.push(error.message));
     try {
-      await life.node.start();
+      await runningNode.node.start();
     } catch (error) {
       await transport.close();
       throw error;
     }
-    this.#lives.set(id, life);
+    this.#runningNodes.set(id, runningNode);
   }
 
-  /** Ends one life of each; what their storages hold is there for the next. */
+  /** Stops the nodes. Their storage is kept for the next start. */
   async stop(...ids: NodeId[]): Promise<void> {
     await Promise.all(
       ids.map(async (id) => {
-        const life = this.life(id);
-        this.#lives.delete(id);
-        await life.node.stop();
-        await life.transport.close();
+        const runningNode = this.runningNode(id);
+        this.#runningNodes.delete(id);
+        await runningNode.node.stop();
+        await runningNode.transport.close();
       }),
     );
   }
 
-  /** The node that leads in the latest term, once a quorum of those given (all that run) follows it. */
-  async leader(among: readonly NodeId[] = this.lives.map((life) => life.id)): Promise<Life> {
-    let found: Life | undefined;
+  /** Waits until a quorum follows one leader, and returns that leader. `among` defaults to all running nodes. */
+  async leader(
+    among: readonly NodeId[] = this.runningNodes.map((runningNode) => runningNode.id),
+  ): Promise<RunningNode> {
+    let found: RunningNode | undefined;
     await eventually(
       () => {
-        const statuses = among.map((id) => this.life(id).node.status());
+        const statuses = among.map((id) => this.runningNode(id).node.status());
         const leader = statuses.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term)[0];
         const followers = statuses.filter(({ leaderId, term }) => leaderId === leader?.id && term === leader?.term);
         if (leader === undefined || followers.length <= this.ids.length / 2) return false;
-        found = this.life(leader.id);
+        found = this.runningNode(leader.id);
         return true;
       },
       `a leader among ${among.join(', ')}`,
     );
-    return found as Life;
+    return found as RunningNode;
   }
 
-  /** Separates the nodes of the first group from all others. */
+  /** Separates the nodes in `group` from all others. */
   partition(group: readonly NodeId[], passage: Exclude<Passage, 'open'>): void {
     for (const from of this.ids) {
       for (const to of this.ids) {
@@ -143,11 +145,11 @@ export class Cluster {
     this.#network.setDelay(0);
   }
 
-  /** Waits until all nodes run one log to its end and hold the same map; gives that map. */
+  /** Waits until all nodes have applied the same log, checks that their states are equal, and returns that state. */
   async converge(limitMs?: number): Promise<Map<string, string>> {
     await eventually(
       () => {
-        const statuses = this.lives.map((life) => life.node.status());
+        const statuses = this.runningNodes.map((runningNode) => runningNode.node.status());
         const [first] = statuses;
         const same = statuses.every((s) => s.appliedIndex === first?.lastIndex && s.lastIndex === first.lastIndex);
         return statuses.length === this.ids.length && same && statuses.some(({ role }) => role === 'leader');
@@ -155,7 +157,7 @@ export class Cluster {
       'all nodes agree',
       limitMs,
     );
-    const maps = this.lives.map((life) => contentOf(life.machine));
+    const maps = this.runningNodes.map((runningNode) => contentOf(runningNode.machine));
     for (const map of maps) {
       const differs = map.size !== maps[0]?.size || [...map].some(([key, value]) => maps[0]?.get(key) !== value);
       if (differs) throw new Error('nodes that applied the same log hold different maps');
@@ -163,22 +165,22 @@ export class Cluster {
     return maps[0] ?? new Map<string, string>();
   }
 
-  /** Stops everything; throws when a node has stopped itself. */
+  /** Stops everything. Throws if any node had a fatal error. */
   async close(): Promise<void> {
-    await this.stop(...this.#lives.keys());
+    await this.stop(...this.#runningNodes.keys());
     await this.#network.close();
     await this.#stores.close();
     if (this.#failures.length > 0) throw new Error(this.#failures.join('\n'));
   }
 }
 
-function countingReads(storage: Storage, life: Life): Storage {
+function countingReads(storage: Storage, runningNode: RunningNode): Storage {
   return {
     open: (identity) => storage.open(identity),
     append: (batch) => storage.append(batch),
     async entries(from, to, maxBytes): Promise<Entry[]> {
       const entries = await storage.entries(from, to, maxBytes);
-      life.entriesRead += entries.length;
+      runningNode.entriesRead += entries.length;
       return entries;
     },
     compact: (through) => storage.compact(through),
@@ -188,13 +190,13 @@ function countingReads(storage: Storage, life: Life): Storage {
   };
 }
 
-/** All that a machine holds, keys and values as text. */
+/** Returns all keys and values of a state machine as strings. */
 function contentOf(machine: KvStateMachine): Map<string, string> {
   const content = new Map<string, string>();
   let after: Uint8Array | undefined;
   for (let more = true; more;) {
     const page = machine.query({ type: 'list', prefix: new Uint8Array(0), after });
-    if (page.type !== 'list') throw new Error('no listing');
+    if (page.type !== 'list') throw new Error('expected a list result');
     for (const { key, value } of page.items) content.set(Buffer.from(key).toString(), Buffer.from(value).toString());
     after = page.items.at(-1)?.key;
     more = page.more;

@@ -1,8 +1,8 @@
-/** Waits until `condition` holds; throws with `what` when it does not within `limitMs`. */
+/** Waits until `condition` holds. Throws an error that includes `what` after `limitMs`. */
 export async function eventually(condition: () => boolean, what: string, limitMs = 60_000): Promise<void> {
   const end = performance.now() + limitMs;
   while (!condition()) {
-    if (performance.now() > end) throw new Error(`not within ${limitMs} ms: ${what}`);
+    if (performance.now() > end) throw new Error(`timed out after ${limitMs} ms waiting for: ${what}`);
     await pause(5);
   }
 }

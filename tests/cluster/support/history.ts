@@ -1,17 +1,17 @@
 import { checkLinearizable } from '@raft/testkit';
 import type { Operation } from '@raft/testkit';
 
-/** What a call did, or may have done. */
+/** The observed effect of a call. `isCertain` is false if its outcome is unknown. */
 export interface Seen extends Pick<Operation, 'op' | 'value' | 'expected' | 'output' | 'ok'> {
   readonly isCertain: boolean;
 }
 
-/** The calls of many concurrent callers. */
+/** Records the operations of concurrent callers for a linearizability check. */
 export class History {
   readonly operations: Operation[] = [];
   readonly counts = { done: 0, unknown: 0, notDone: 0 };
 
-  /** Makes a call and records it; `call` gives undefined when it certainly did nothing, and saw nothing. */
+  /** Runs and records a call. `call` returns undefined if it definitely had no effect and read nothing. */
   async record(client: string, key: string, call: () => Promise<Seen | undefined>): Promise<void> {
     const calledAt = nanoseconds();
     const seen = await call();
@@ -28,7 +28,7 @@ export class History {
     return [...new Set(this.operations.map((operation) => operation.key))];
   }
 
-  /** The keys whose operations have no order that explains them, with a few that cannot be explained. */
+  /** Returns a report for each key whose operations are not linearizable. */
   problems(): string[] {
     return checkLinearizable(this.operations).map((anomaly) => anomaly.report);
   }

@@ -5,11 +5,11 @@ import { tcpTransport } from '@raft/transport-tcp';
 import { createProxy } from './proxy.js';
 import type { Passage, Proxy } from './proxy.js';
 
-/** Where the nodes of one test meet, and what can happen to it. */
+/** The network between the nodes of one test, with fault injection. */
 export interface Network {
-  /** A started transport for a node; made anew for each of its lives. */
+  /** Creates and starts a transport for a node. Each restart needs a new one. */
   transport(id: NodeId): Promise<Transport>;
-  /** What becomes of what `from` sends to `to`. In memory, stalled messages are lost. */
+  /** Sets the state of the link from `from` to `to`. The in-memory network drops messages on a stalled link. */
   set(from: NodeId, to: NodeId, passage: Passage): void;
   setDelay(delayMs: number): void;
   close(): Promise<void>;
@@ -40,7 +40,9 @@ interface SocketTransport extends Transport {
   readonly address: Address;
 }
 
-/** Nodes that give up and try again quickly, as a test has no time; but a gRPC connection in vain costs some milliseconds. */
+/**
+ * Short timeouts keep tests fast. The backoff is not lower because each failed gRPC attempt costs several milliseconds.
+ */
 const limits = { minBackoffMs: 10, maxBackoffMs: 200, handshakeTimeoutMs: 1000, peerTimeoutMs: 1000 };
 
 export const tcp = (): Network =>
@@ -49,7 +51,7 @@ export const tcp = (): Network =>
 export const grpc = (): Network =>
   proxied((nodeId) => grpcTransport({ nodeId, clusterId, listen: '127.0.0.1:0', limits }));
 
-/** Each node reaches each other through a proxy of its own, so that every direction can fail by itself. */
+/** Routes each direction between two nodes through a dedicated proxy, so that it can fail independently. */
 function proxied(make: (id: NodeId) => SocketTransport): Network {
   const transports = new Map<NodeId, SocketTransport>();
   const proxies = new Map<string, Promise<Proxy>>();

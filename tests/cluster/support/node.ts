@@ -5,17 +5,18 @@ import type { RunningServer } from '../../../apps/server/src/node/compose.js';
 import { program, readOptions } from '../../../apps/server/src/node/options.js';
 
 export interface TestServer extends RunningServer {
-  /** Its log lines, each with its level. */
+  /** The server's log lines, as `level message`. */
   readonly log: string[];
 }
 
-/** Starts what `raft-server` runs, in this process. */
+/** Starts the equivalent of `raft-server` in this process. */
 export async function startNode(
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
 ): Promise<TestServer> {
   const values = await readFlags(program, args, env, '');
-  if (typeof values === 'string') throw new Error('the command line asks only for a text');
+  if (typeof values === 'string')
+    throw new Error('the arguments request help or version output instead of starting a server');
   const log: string[] = [];
   const logger: Logger = (level, message) => void log.push(`${level} ${message}`);
   const server = await startServer({

@@ -3,8 +3,8 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Address } from '@raft/core';
 
 /**
- * What becomes of what is sent through a proxy. `cut`: connections break, and new ones break at once. `stalled`: bytes go
- * nowhere and nobody is told, as when a cable is pulled; what was sent before the end of it arrives late.
+ * The state of a proxy. `cut` closes existing and new connections immediately. `stalled` silently stops forwarding,
+ * like an unplugged cable, and delivers the buffered bytes when the proxy opens again.
  */
 export type Passage = 'open' | 'cut' | 'stalled';
 
@@ -12,7 +12,7 @@ export type Passage = 'open' | 'cut' | 'stalled';
 export interface Proxy {
   readonly address: Address;
   set(passage: Passage): void;
-  /** Milliseconds that bytes take, in both directions. */
+  /** Delays data in both directions by this many milliseconds. */
   setDelay(delayMs: number): void;
   close(): Promise<void>;
 }
@@ -21,23 +21,23 @@ export interface Proxy {
 interface Pair {
   readonly near: Socket;
   readonly far: Socket;
-  /** An end has closed while the passage was stalled: the other is not told before it is open. */
+  /** One end has closed. If the proxy is stalled, the other end is not closed until it opens again. */
   isOver: boolean;
 }
 
-/** `target` is asked for each connection; undefined: nobody listens there now. */
+/** `target` is called for each connection, and returns undefined if the server is down. */
 export async function createProxy(target: () => Address | undefined): Promise<Proxy> {
   const pairs = new Set<Pair>();
   let passage: Passage = 'open';
   let delayMs = 0;
 
   const server = createServer({ noDelay: true }, (near) => {
-    near.on('error', () => 'told by close');
+    near.on('error', () => {});
     const address = target();
     if (passage === 'cut' || address === undefined) return near.destroy();
     const port = Number(address.split(':').at(-1));
     const far = connect({ port, host: '127.0.0.1', noDelay: true });
-    far.on('error', () => 'told by close');
+    far.on('error', () => {});
     const pair: Pair = { near, far, isOver: false };
     pairs.add(pair);
     forward(near, far, pair);

@@ -6,7 +6,7 @@ import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 
-/** Where the nodes of one test keep what they know, from one life to the next. */
+/** Provides storage backends whose data survives node restarts within one test. */
 export interface Stores {
   storage(id: NodeId): Storage;
   close(): Promise<void>;
@@ -24,7 +24,7 @@ export async function memoryStores(): Promise<Stores> {
   };
 }
 
-/** Each node's life has a storage of its own on the node's folder. */
+/** Opens a new file storage on the node's directory for each start. */
 export async function fileStores(): Promise<Stores> {
   const folder = await mkdtemp(join(tmpdir(), 'raft-cluster-'));
   return {
@@ -34,7 +34,7 @@ export async function fileStores(): Promise<Stores> {
   };
 }
 
-/** As {@link fileStores}. */
+/** Like {@link fileStores}, but with LevelDB. */
 export async function levelStores(): Promise<Stores> {
   const folder = await mkdtemp(join(tmpdir(), 'raft-cluster-'));
   return {

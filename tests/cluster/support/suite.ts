@@ -15,15 +15,15 @@ export interface Parts {
 const churnMs = 1800;
 const seed = Number(process.env['RAFT_TEST_SEED'] ?? Math.floor(Math.random() * 1_000_000));
 
-/** A cluster that has a leader, and a client of it. */
+/** A cluster that has a leader, and a client for it. */
 interface World {
   readonly cluster: Cluster;
   readonly caller: Caller;
 }
 
-/** What a cluster must do whatever it is made of. */
+/** Defines the tests that every combination of transport and storage backend must pass. */
 export function clusterSuite(name: string, { network, stores }: Parts): void {
-  // Much of a test is waiting for elections: a few share the time.
+  // These tests mostly wait for elections, so run a few concurrently.
   vi.setConfig({ maxConcurrency: 3 });
 
   async function inCluster(options: ClusterOptions, run: (world: World) => Promise<void>): Promise<void> {
@@ -44,7 +44,9 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         const map = await cluster.converge();
         expect(map).toEqual(new Map(Array.from({ length: 50 }, (_, i) => [`k${i}`, `v${i}`])));
         const views = () =>
-          cluster.lives.map(({ node }) => node.status()).map(({ term, leaderId }) => leaderId && `${leaderId} ${term}`);
+          cluster.runningNodes
+            .map(({ node }) => node.status())
+            .map(({ term, leaderId }) => leaderId && `${leaderId} ${term}`);
         await eventually(
           () => views().every((view, _, [first]) => view !== undefined && view === first),
           'one leader and term',
@@ -52,10 +54,12 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
       }),
     );
 
-    test('a follower without forwarding names the leader', () =>
+    test('a follower with forwarding disabled returns the leader ID and address', () =>
       inCluster({ node: { forward: false } }, async ({ cluster }) => {
         const leader = await cluster.leader();
-        const follower = cluster.lives.find((life) => life !== leader && life.node.status().leaderId === leader.id);
+        const follower = cluster.runningNodes.find(
+          (runningNode) => runningNode !== leader && runningNode.node.status().leaderId === leader.id,
+        );
         const call = follower?.node.propose(Buffer.from('any'));
         await expect(call).rejects.toMatchObject({
           code: 'RAFT_NOT_LEADER',
@@ -64,7 +68,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         });
       }));
 
-    test('when the leader fails, twice, acknowledged writes survive and the cluster continues', () =>
+    test('acknowledged writes survive two leader failures, and the cluster stays available', () =>
       inCluster({}, async ({ cluster, caller }) => {
         for (const round of [1, 2]) {
           await Promise.all(Array.from({ length: 20 }, (_, i) => caller.setSurely(`k${round}-${i}`, `v${i}`)));
@@ -80,39 +84,44 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
       }));
 
     for (const passage of ['cut', 'stalled'] as const) {
-      test.each(passage === 'cut' ? [3] : [3, 5])(`a minority with its leader, ${passage}: of %i nodes`, (size) =>
-        inCluster({ size }, async ({ cluster, caller }) => {
-          await caller.setSurely('x', 'old');
-          const old = await cluster.leader();
-          const minority = [old.id, ...cluster.ids.filter((id) => id !== old.id).slice(0, (size - 3) / 2)];
-          const majority = cluster.ids.filter((id) => !minority.includes(id));
-          cluster.partition(minority, passage);
+      test.each(passage === 'cut' ? [3] : [3, 5])(
+        `a leader in a minority partition serves no reads or writes (${passage}, %i nodes)`,
+        (size) =>
+          inCluster({ size }, async ({ cluster, caller }) => {
+            await caller.setSurely('x', 'old');
+            const old = await cluster.leader();
+            const minority = [old.id, ...cluster.ids.filter((id) => id !== old.id).slice(0, (size - 3) / 2)];
+            const majority = cluster.ids.filter((id) => !minority.includes(id));
+            cluster.partition(minority, passage);
 
-          const writes = Array.from({ length: 5 }, (_, i) => set(old.node, 'x', `minority ${i}`, { timeoutMs: 1500 }));
-          const reads = Array.from({ length: 5 }, () => readOrCode(get(old.node, 'x', { timeoutMs: 1500 })));
-          await cluster.leader(majority);
-          await caller.setSurely('x', 'new');
-          writes.push(set(old.node, 'x', 'minority late', { timeoutMs: 300 }));
-          reads.push(readOrCode(get(old.node, 'x', { timeoutMs: 300 })));
+            const writes = Array.from({ length: 5 }, (_, i) =>
+              set(old.node, 'x', `minority ${i}`, { timeoutMs: 1500 }),
+            );
+            const reads = Array.from({ length: 5 }, () => readOrCode(get(old.node, 'x', { timeoutMs: 1500 })));
+            await cluster.leader(majority);
+            await caller.setSurely('x', 'new');
+            writes.push(set(old.node, 'x', 'minority late', { timeoutMs: 300 }));
+            reads.push(readOrCode(get(old.node, 'x', { timeoutMs: 300 })));
 
-          for (const outcome of await Promise.all(writes)) expect(['unknown', 'refused']).toContain(outcome.end);
-          for (const answer of await Promise.all(reads)) expect(['RAFT_NOT_LEADER', 'RAFT_TIMEOUT']).toContain(answer);
-          cluster.heal();
-          const map = await cluster.converge();
-          expect(map.get('x')).toBe('new');
-          expect(await caller.get('x')).toBe('new');
-        }),
+            for (const outcome of await Promise.all(writes)) expect(['unknown', 'refused']).toContain(outcome.end);
+            for (const answer of await Promise.all(reads))
+              expect(['RAFT_NOT_LEADER', 'RAFT_TIMEOUT']).toContain(answer);
+            cluster.heal();
+            const map = await cluster.converge();
+            expect(map.get('x')).toBe('new');
+            expect(await caller.get('x')).toBe('new');
+          }),
       );
     }
 
-    test('a deposed leader that has not noticed it answers no read', (context) =>
-      // Without check quorum nothing makes it step down by itself, but a pause of more than its election timeout.
+    test('a deposed leader that still believes it leads serves no reads', (context) =>
+      // Without checkQuorum, a leader steps down on its own only if it stalls for longer than its election timeout.
       inCluster({ node: { checkQuorum: false } }, async ({ cluster, caller }) => {
         await caller.setSurely('x', 'old');
         const old = await cluster.leader();
         old.node.configure({ electionTimeoutMs: { min: 10_000, max: 20_000 } });
         const stillLeads = (): void => {
-          if (old.node.status().role !== 'leader') context.skip('this machine is too busy: the leader has given up');
+          if (old.node.status().role !== 'leader') context.skip('the machine is too busy: the leader has stepped down');
         };
         cluster.partition([old.id], 'stalled');
         await cluster.leader(cluster.ids.filter((id) => id !== old.id));
@@ -125,7 +134,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         stillLeads();
         expect(answer).toBe('RAFT_TIMEOUT');
         cluster.heal();
-        // Had it been elected again meanwhile, it would know the new value.
+        // Even if it was reelected in the meantime, it must return the new value.
         expect(await waiting).toBe('new');
       }));
 
@@ -148,7 +157,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         if (swaps.every((outcome) => outcome.end === 'done')) expect(winners).toEqual([map.get('first')]);
       }));
 
-    test('a follower that was disconnected gets entries from the storage, since the cache is small', () =>
+    test('a follower that was down catches up from storage when the entries are no longer cached', () =>
       inCluster({ node: { cacheBytes: 10_000, maxMessageBytes: 20_000 } }, async ({ cluster, caller }) => {
         const leader = await cluster.leader();
         const away = cluster.ids.find((id) => id !== leader.id) ?? '';
@@ -160,8 +169,8 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         await cluster.start(away);
         const map = await cluster.converge();
         expect(map.size).toBe(2000);
-        const others = cluster.lives.filter((life) => life.id !== away);
-        expect(others.reduce((sum, life) => sum + life.entriesRead, 0)).toBeGreaterThan(1500);
+        const others = cluster.runningNodes.filter((runningNode) => runningNode.id !== away);
+        expect(others.reduce((sum, runningNode) => sum + runningNode.entriesRead, 0)).toBeGreaterThan(1500);
       }));
 
     test('after a restart of all nodes every acknowledged write is present, and writes continue', () =>
@@ -177,7 +186,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         expect(map.size).toBe(101);
       }));
 
-    test('nodes are restarted one after the other under load', () =>
+    test('writes continue during a rolling restart', () =>
       inCluster({}, async ({ cluster, caller }) => {
         let isOver = false;
         let written = 0;
@@ -193,7 +202,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
           const before = written;
           await cluster.stop(id);
           await cluster.start(id);
-          await eventually(() => written > before + 20, 'writes go on');
+          await eventually(() => written > before + 20, 'writes continue');
         }
         isOver = true;
         await load;
@@ -207,7 +216,7 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
         const map = await cluster.converge();
         const caller = new Caller(cluster);
         for (const key of history.keys) {
-          await history.record('at last', key, async () => {
+          await history.record('final read', key, async () => {
             const value = await caller.get(key);
             expect(value).toBe(map.get(key));
             return { op: 'get', output: value ?? null, isCertain: true };

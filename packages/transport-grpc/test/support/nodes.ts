@@ -4,7 +4,7 @@ import { onTestFinished } from 'vitest';
 import { grpcConnector, grpcTransport } from '../../src/index.js';
 import type { GrpcConnectorOptions, GrpcTransport, GrpcTransportOptions } from '../../src/index.js';
 
-/** Small pauses, so that tests of failures are quick. */
+/** Short backoffs and timeouts that keep failure tests fast. */
 export const quick = { minBackoffMs: 5, maxBackoffMs: 20, handshakeTimeoutMs: 1000 };
 
 export interface Node {
@@ -12,11 +12,11 @@ export interface Node {
   readonly address: string;
   /** Lines that were logged, as `level message`. */
   readonly log: string[];
-  /** What group `g` received. */
+  /** The messages that group `g` received. */
   readonly received: Message[];
 }
 
-/** A started node `1` of cluster `c`, unless told otherwise; closed when the test ends. */
+/** Starts a node, by default node `1` of cluster `c`, and closes it when the test ends. */
 export async function startNode(options: Partial<GrpcTransportOptions> = {}): Promise<Node> {
   const log: string[] = [];
   const received: Message[] = [];
@@ -35,7 +35,7 @@ export async function startNode(options: Partial<GrpcTransportOptions> = {}): Pr
   return { transport, address: transport.address, log, received };
 }
 
-/** A channel that is closed when the test ends. */
+/** Opens a channel and closes it when the test ends. */
 export function openChannel(
   address: string,
   options: GrpcConnectorOptions = {},
@@ -70,12 +70,12 @@ export function withData(from: string, to: string, index: number, bytes: number)
 export async function until(condition: () => boolean, what: string, withinMs = 20_000): Promise<void> {
   const end = performance.now() + withinMs;
   while (!condition()) {
-    if (performance.now() > end) throw new Error(`not within ${withinMs} ms: ${what}`);
-    await turn();
+    if (performance.now() > end) throw new Error(`timed out after ${withinMs} ms waiting for: ${what}`);
+    await tick();
   }
 }
 
-export function turn(): Promise<void> {
+export function tick(): Promise<void> {
   return new Promise((resolve) => {
     setTimeout(resolve, 1);
   });

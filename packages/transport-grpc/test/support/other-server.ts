@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
 
-/** A server that speaks something else, or nothing. */
+/** Starts a non-gRPC server that sends `greeting` and disconnects, or stays silent if there is none. */
 export async function startOtherServer(
   greeting?: string,
 ): Promise<{ address: string; connections(): Promise<number> }> {

@@ -2,14 +2,14 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 
-/** Passes connections on to `target`, and can stand still as a network does whose cable was pulled. */
+/** A TCP proxy that can silently stop forwarding, like a network with an unplugged cable. */
 export interface Proxy {
   readonly address: string;
-  /** Connections that were made so far. */
+  /** The number of connections accepted so far. */
   readonly connections: number;
-  /** Nothing passes any more, and nobody is told. */
+  /** Stops forwarding without closing any connection. */
   freeze(): void;
-  /** New connections pass again; the old ones stay dead. */
+  /** Forwards new connections again. Existing ones stay frozen. */
   thaw(): void;
   /** Closes everything. */
   destroy(): void;

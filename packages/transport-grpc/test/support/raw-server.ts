@@ -5,7 +5,7 @@ import { onTestFinished } from 'vitest';
 
 export type RawServerStream = ServerDuplexStream<Uint8Array, Uint8Array>;
 
-/** A plain gRPC server with one bidirectional method, whose streams are left to the test. */
+/** Starts a plain gRPC server with one bidirectional method. The test handles its streams. */
 export async function startRawServer(path: string): Promise<{ address: string; streams: RawServerStream[] }> {
   const server = new Server({ 'grpc.max_receive_message_length': -1 });
   const streams: RawServerStream[] = [];
@@ -25,7 +25,7 @@ export async function startRawServer(path: string): Promise<{ address: string; s
   return { address: `127.0.0.1:${port}`, streams };
 }
 
-/** Accepts the handshake as this node. */
+/** Accepts the handshake with the given node ID. */
 export function accept(stream: RawServerStream, nodeId: string, clusterId = 'c'): void {
   const metadata = new Metadata();
   const reply = encodeHelloReply({ accepted: true, clusterId, nodeId, reason: '' });

@@ -4,7 +4,7 @@ import { encodeHello } from '@raft/proto';
 import type { Hello } from '@raft/proto';
 import { onTestFinished } from 'vitest';
 
-// A plain gRPC client that knows nothing of this package.
+// Helpers for a plain gRPC client that does not use this package.
 
 export interface RawStream {
   readonly stream: ClientDuplexStream<Uint8Array, Uint8Array>;
@@ -38,8 +38,8 @@ export async function rawUnary(
   deadline?: number,
 ): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
-    const done = (error: Error | null, answer?: Uint8Array): void =>
-      error === null ? resolve(answer ?? new Uint8Array(0)) : reject(error);
+    const done = (error: Error | null, response?: Uint8Array): void =>
+      error === null ? resolve(response ?? new Uint8Array(0)) : reject(error);
     const options = deadline === undefined ? {} : { deadline };
     client.makeUnaryRequest(path, Buffer.from, (bytes): Uint8Array => bytes, request, new Metadata(), options, done);
   });

@@ -1,8 +1,8 @@
 import type { Clock } from '@raft/core';
 
-/** Time that passes only when told to; what is due runs in the order of its time, then of its making. */
+/** A clock that advances only on request. Tasks run in order of due time, then in order of creation. */
 export interface VirtualClock extends Clock {
-  /** Runs everything that is due until `ms` milliseconds later. */
+  /** Advances the clock by `ms` milliseconds and runs the tasks that become due. */
   advance(ms: number): void;
 }
 

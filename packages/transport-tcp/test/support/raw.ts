@@ -7,7 +7,7 @@ import { parseAddress } from '@raft/net';
 import { FrameKind, frameChecksum, frameHeaderBytes } from '../../src/frame.js';
 import { FrameReader } from '../../src/frame-reader.js';
 
-/** Both ends of the wire by hand, to say what the transport never would. */
+/** A frame of the raw client and server, which tests use to send data that the transport never would. */
 export interface Frame {
   readonly kind: number;
   readonly payload: Uint8Array;
@@ -17,7 +17,7 @@ export interface Raw {
   readonly socket: Socket;
   readonly frames: Frame[];
   send(...frames: Uint8Array[]): void;
-  /** Resolves when the connection has ended, however. */
+  /** Resolves when the connection has closed for any reason. */
   readonly closed: Promise<void>;
 }
 
@@ -39,7 +39,7 @@ export function raw(socket: Socket): Raw {
   const frames: Frame[] = [];
   const reader = new FrameReader(2 ** 31, (kind, payload) => frames.push({ kind, payload: new Uint8Array(payload) }));
   socket.on('data', (chunk: Buffer) => reader.push(chunk));
-  // A reset is one way to be closed.
+  // Treat a reset like any other close.
   socket.on('error', () => {});
   const closed = new Promise<void>((resolve) => {
     socket.on('close', () => resolve());
@@ -66,9 +66,9 @@ export interface RawServer {
 export interface RawServerOptions {
   readonly nodeId: string;
   readonly clusterId?: string;
-  /** Answers the Hello. Default true. */
+  /** Whether to reply to the Hello. Default true. */
   readonly reply?: boolean;
-  /** Gives signs of life. Default false. */
+  /** Whether to respond to pings. Default false. */
   readonly pong?: boolean;
 }
 
@@ -83,8 +83,8 @@ export async function rawServer(options: RawServerOptions): Promise<RawServer> {
     made.frames.push = (each) => {
       if (each.kind === FrameKind.hello) {
         hellos.push(decodeHello(each.payload));
-        const answer = { accepted: true, clusterId, nodeId, reason: '' };
-        if (reply) made.send(frame(FrameKind.helloReply, encodeHelloReply(answer)));
+        const response = { accepted: true, clusterId, nodeId, reason: '' };
+        if (reply) made.send(frame(FrameKind.helloReply, encodeHelloReply(response)));
       }
       if (each.kind === FrameKind.ping && pong) made.send(frame(FrameKind.pong, new Uint8Array(0)));
       return push.call(made.frames, each);
@@ -109,7 +109,7 @@ export async function rawServer(options: RawServerOptions): Promise<RawServer> {
 export interface LogBook {
   readonly logger: Logger;
   readonly lines: { readonly level: LogLevel; readonly message: string }[];
-  /** The messages of a level. */
+  /** Returns the messages logged at this level. */
   at(level: LogLevel): string[];
 }
 

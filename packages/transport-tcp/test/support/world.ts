@@ -5,12 +5,12 @@ import type { NodeOptions, StartedNode, TransportWorld } from '@raft/testkit';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { silencer } from '../../../../tests/support/silenceable.js';
 
-/** Real sockets on loopback, with whatever was opened closed in the end. */
+/** A test world on real loopback sockets. `dispose` closes everything that it opened. */
 export interface TcpWorld extends TransportWorld {
   start(options: Partial<TcpTransportOptions> & NodeOptions): Promise<{ transport: TcpTransport; address: string }>;
   silence(node: StartedNode): void;
   connector(options?: TcpConnectorOptions): Connector;
-  /** The one that was started last. */
+  /** The most recently started transport. */
   readonly lastTransport: TcpTransport | undefined;
 }
 
@@ -50,7 +50,7 @@ export function tcpWorld(): TcpWorld {
   };
 }
 
-/** Nobody listens there, and nobody else is given it meanwhile. */
+/** Returns an address that nothing listens on and that no other test will be given. */
 export async function unusedAddress(): Promise<string> {
   return `127.0.0.1:${await freeBasePort()}`;
 }

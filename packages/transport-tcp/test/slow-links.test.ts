@@ -8,7 +8,7 @@ import { tcpWorld } from './support/world.js';
 import type { TcpWorld } from './support/world.js';
 
 const megabyte = 1_000_000;
-/** Shorter than a megabyte takes. */
+/** These timeouts are shorter than the time it takes to transfer a megabyte. */
 const limits = { peerTimeoutMs: 600, silenceTimeoutMs: 600 };
 let world: TcpWorld;
 let log: LogBook;
@@ -22,7 +22,7 @@ afterEach(async () => {
   await link?.close();
 });
 
-test('slowly arriving data keep a connection alive, for peers and clients, in both directions', async () => {
+test('slowly arriving data keeps peer and client connections alive in both directions', async () => {
   const b = await world.start({ nodeId: '2', limits, onCall: (call) => call.respond(call.payload) });
   link = await startLink({ target: b.address, roundTripMs: 20, bitsPerSecond: 8_000_000 });
   const a = await world.start({ nodeId: '1', limits, logger: log.logger });
@@ -34,16 +34,16 @@ test('slowly arriving data keep a connection alive, for peers and clients, in bo
   const channel = world.connector({ limits }).connect(link.address);
   expect(await channel.request(pattern(megabyte, 2), { timeoutMs: 60_000 })).toHaveLength(megabyte);
   await until(() => box.messages.length === 2, 'both arrive');
-  // What is small has not waited for what is large.
+  // The small message was not delayed by the large one.
   expect(box.messages.map(({ type }) => type)).toEqual(['requestVoteResponse', 'appendEntries']);
   expect(log.at('warn')).toEqual([]);
 });
 
-test('a response that is arriving may take longer than one that has not begun', async () => {
+test('receivingTimeoutMs extends the deadline while a response is arriving', async () => {
   const b = await world.start({ nodeId: '2', onCall: (call) => call.respond(pattern(megabyte, 1)) });
   link = await startLink({ target: b.address, bitsPerSecond: 8_000_000 });
   const channel = world.connector().connect(link.address);
-  const answer = await channel.request(pattern(1, 1), { timeoutMs: 400, receivingTimeoutMs: 60_000 });
-  expect(answer).toHaveLength(megabyte);
+  const response = await channel.request(pattern(1, 1), { timeoutMs: 400, receivingTimeoutMs: 60_000 });
+  expect(response).toHaveLength(megabyte);
   await expect(channel.request(pattern(1, 1), { timeoutMs: 400 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
 });

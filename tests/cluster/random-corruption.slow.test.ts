@@ -10,22 +10,26 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { leaderOrNone } from './support/campaigns.js';
 import { Cluster } from './support/cluster.js';
-import { damage, damageKinds } from './support/damage.js';
+import { corrupt, corruptionKinds } from './support/corrupt.js';
 import { eventually, pause } from './support/eventually.js';
 import { memory } from './support/networks.js';
 
-// Of three nodes one lags: what was acknowledged last is on the other two alone. The directory of one of those is damaged. It is refused
-// by name, or starts, and then nothing that was acknowledged is missing in the cluster: not while it runs with the other one that knows
-// all, and not when it starts with the one that lags alone, of whom none may lead without it. What was refused is repaired, or removed
-// and made anew, and is held to the same.
+// One of three nodes lags, so the latest acknowledged writes are only on the other two. The data directory of one of
+// those two is corrupted. That node must either refuse to start with an error that names the directory, or start
+// without the cluster losing an acknowledged write. This must hold both when the other up-to-date node is running and
+// when only the lagging node is, in which case no node may become leader without all the writes. A directory that was
+// rejected is repaired or recreated, and then has to pass the same checks.
 
-/** RAFT_DAMAGES=N makes N of each kind, RAFT_SEED=N those of another seed. */
+/** RAFT_DAMAGES=N runs N cases for each kind of corruption, and RAFT_SEED=N selects another seed. */
 const each = Number(process.env['RAFT_DAMAGES'] ?? 3);
 const seed = Number(process.env['RAFT_SEED'] ?? 3);
 
 const endings = ['clean stop', 'killed'] as const;
 
-/** `running`: the other two serve meanwhile. `alone`: it starts with the one that lags, the third comes last. */
+/**
+ * `running`: the other two nodes are already up. `alone`: the node starts with only the lagging one, and the third
+ * starts last.
+ */
 const modes = ['running', 'alone'] as const;
 
 interface Kind {
@@ -38,12 +42,12 @@ const options = {
   retainedEntries: 15,
   logger: (level: LogLevel, message: string) => void log.push({ level, message }),
 };
-/** Whoever cannot lead is to show it soon. */
+/** Short timeouts, so that failed elections show up quickly. */
 const quick = { heartbeatIntervalMs: 10, electionTimeoutMs: { min: 50, max: 100 } };
 
 let folder: string;
 let cluster: Cluster | undefined;
-/** What nodes have told since a case began. */
+/** The messages that nodes have logged during the current case. */
 let log: { readonly level: LogLevel; readonly message: string }[] = [];
 
 beforeEach(() => {
@@ -51,7 +55,7 @@ beforeEach(() => {
 });
 
 afterEach(async () => {
-  await cluster?.close().catch(() => 'told by the test');
+  await cluster?.close().catch(() => undefined);
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -72,12 +76,12 @@ function clusterOf(kind: Kind, more: Partial<typeof quick> = {}): Cluster {
 
 interface Origin {
   readonly expected: ReadonlyMap<string, string>;
-  /** Both know all that was acknowledged; the first led. */
+  /** The two nodes that have every acknowledged write. The first was the leader. */
   readonly whole: readonly [NodeId, NodeId];
   readonly lagging: NodeId;
 }
 
-/** As a client that repeats what has an unknown outcome. */
+/** Sets a key, and retries like a client if the outcome is unknown. */
 async function set(made: Cluster, key: string, value: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     const { node } = await made.leader();
@@ -90,7 +94,7 @@ async function set(made: Cluster, key: string, value: string): Promise<void> {
   }
 }
 
-/** Two lives of a cluster, with copies of its directories as they were at the end. */
+/** Runs a cluster through one restart, and saves copies of its final data directories. */
 async function originOf(kind: Kind): Promise<Origin> {
   const made = clusterOf(kind);
   await made.start();
@@ -114,12 +118,12 @@ async function originOf(kind: Kind): Promise<Origin> {
   await write(50, 58);
   const whole = [leader, follower] as const;
   // An election may add an entry meanwhile.
-  const lastIndex = (): number => made.life(leader).node.status().lastIndex;
+  const lastIndex = (): number => made.runningNode(leader).node.status().lastIndex;
   await eventually(
-    () => whole.every((id) => made.life(id).node.status().appliedIndex === lastIndex()),
+    () => whole.every((id) => made.runningNode(id).node.status().appliedIndex === lastIndex()),
     'all on two nodes',
   );
-  // For what goes on in the background.
+  // Let background work finish.
   await pause(100);
   copyTo('killed', whole);
   await made.stop(...made.ids);
@@ -127,7 +131,7 @@ async function originOf(kind: Kind): Promise<Origin> {
   return { expected, whole, lagging };
 }
 
-/** All that a client finds. */
+/** Returns all the data that a client can read. */
 async function served(made: Cluster): Promise<Map<string, string>> {
   const { node } = await made.leader();
   const page = await node.read({ type: 'list', prefix: new Uint8Array(0) });
@@ -135,7 +139,7 @@ async function served(made: Cluster): Promise<Map<string, string>> {
   return new Map(page.items.map(({ key, value }) => [Buffer.from(key).toString(), Buffer.from(value).toString()]));
 }
 
-/** Tells of the keys that differ, not of all. */
+/** Compares two maps, and reports only the keys that differ. */
 function compare(found: ReadonlyMap<string, string>, expected: ReadonlyMap<string, string>, what: string): void {
   const keys = [...new Set([...found.keys(), ...expected.keys()])].filter(
     (key) => found.get(key) !== expected.get(key),
@@ -146,7 +150,7 @@ function compare(found: ReadonlyMap<string, string>, expected: ReadonlyMap<strin
   assert.deepEqual(differing, [], what);
 }
 
-/** Undefined: it runs. Otherwise what the refusal says, which must name the place. */
+/** Starts a node. Returns undefined on success, or the error message, which must name the data directory. */
 async function refusal(made: Cluster, id: NodeId, what: string): Promise<string | undefined> {
   try {
     await made.start(id);
@@ -158,7 +162,7 @@ async function refusal(made: Cluster, id: NodeId, what: string): Promise<string 
   }
 }
 
-/** False: there is nothing that could be repaired. */
+/** Repairs a data directory. Returns false if it cannot be repaired. */
 async function repaired(kind: Kind, directory: string): Promise<boolean> {
   try {
     const inspector = await kind.inspect({ directory });
@@ -175,23 +179,23 @@ async function repaired(kind: Kind, directory: string): Promise<boolean> {
 }
 
 interface Row {
-  'all there': number;
-  mended: number;
+  intact: number;
+  recovered: number;
   'snapshot fetched': number;
   refused: number;
   repaired: number;
-  'made anew': number;
-  'led with all': number;
-  'led by none': number;
+  recreated: number;
+  'leader elected': number;
+  'no leader': number;
 }
 
-function howStarted(): 'all there' | 'mended' | 'snapshot fetched' {
+function howStarted(): 'intact' | 'recovered' | 'snapshot fetched' {
   if (log.some(({ message }) => message.startsWith('the snapshot cannot be read'))) return 'snapshot fetched';
-  return log.some(({ level }) => level === 'warn') ? 'mended' : 'all there';
+  return log.some(({ level }) => level === 'warn') ? 'recovered' : 'intact';
 }
 
-/** Damages the node's directory; everything that must not be is an assertion that fails. */
-async function judge(
+/** Corrupts one node's directory, and asserts that the cluster recovers without losing data. */
+async function runCase(
   kind: Kind,
   origin: Origin,
   number: number,
@@ -202,39 +206,39 @@ async function judge(
   const { expected, whole, lagging } = origin;
   const ending = endings[number % 2]!;
   const mode = modes[(number >> 1) % 2]!;
-  const [damaged, other] = random() < 0.5 ? whole : ([whole[1], whole[0]] as const);
+  const [corrupted, other] = random() < 0.5 ? whole : ([whole[1], whole[0]] as const);
   rmSync(join(folder, 'data'), { recursive: true });
-  for (const id of [damaged, other, lagging]) {
-    cpSync(join(folder, id === damaged ? ending : 'clean stop', id), directoryOf(id), { recursive: true });
+  for (const id of [corrupted, other, lagging]) {
+    cpSync(join(folder, id === corrupted ? ending : 'clean stop', id), directoryOf(id), { recursive: true });
   }
-  const what = `seed ${seed}, ${number} after ${ending}, ${mode}, ${damage(directoryOf(damaged), name, random)}`;
+  const what = `seed ${seed}, ${number} after ${ending}, ${mode}, ${corrupt(directoryOf(corrupted), name, random)}`;
   const made = clusterOf(kind, quick);
   if (mode === 'running') {
     await made.start(other, lagging);
     compare(await served(made), expected, what);
   }
   log = [];
-  const told = await refusal(made, damaged, what);
-  row[told === undefined ? howStarted() : 'refused']++;
-  if (told !== undefined) {
+  const startError = await refusal(made, corrupted, what);
+  row[startError === undefined ? howStarted() : 'refused']++;
+  if (startError !== undefined) {
     if (mode === 'running') compare(await served(made), expected, what);
-    const isRepaired = random() < 0.7 && (await repaired(kind, directoryOf(damaged)));
-    row[isRepaired ? 'repaired' : 'made anew']++;
-    if (!isRepaired) rmSync(directoryOf(damaged), { recursive: true });
-    await made.start(damaged);
+    const isRepaired = random() < 0.7 && (await repaired(kind, directoryOf(corrupted)));
+    row[isRepaired ? 'repaired' : 'recreated']++;
+    if (!isRepaired) rmSync(directoryOf(corrupted), { recursive: true });
+    await made.start(corrupted);
   }
   if (mode === 'alone') {
     await made.start(lagging);
-    const leads = (await leaderOrNone(made, [damaged, lagging])) !== undefined;
+    const leads = (await leaderOrNone(made, [corrupted, lagging])) !== undefined;
     if (leads) compare(await served(made), expected, what);
-    row[leads ? 'led with all' : 'led by none']++;
+    row[leads ? 'leader elected' : 'no leader']++;
     await made.start(other);
   }
   compare(await served(made), expected, what);
   compare(await made.converge(), expected, what);
   assert.deepEqual(made.failures, [], what);
   await made.close();
-  rmSync(`${directoryOf(damaged)}-before`, { recursive: true, force: true });
+  rmSync(`${directoryOf(corrupted)}-before`, { recursive: true, force: true });
 }
 
 describe.each<[string, Kind]>([
@@ -243,29 +247,29 @@ describe.each<[string, Kind]>([
     { storage: (directory) => fileStorage({ directory, segmentBytes: 128 * 1024 }), inspect: inspectFileStorage },
   ],
   ['level', { storage: (directory) => levelStorage({ directory }), inspect: inspectLevelStorage }],
-])('random damage to one node of a cluster (%s)', (name, kind) => {
+])('random corruption on one node of a cluster (%s)', (name, kind) => {
   test(
-    'no acknowledged write is lost or wrong in the cluster',
+    'no acknowledged write is lost or corrupted',
     async () => {
       const origin = await originOf(kind);
       const random = seededRandom(seed);
       const table: Record<string, Row> = {};
       let number = 0;
-      for (const damageKind of damageKinds) {
+      for (const corruptionKind of corruptionKinds) {
         const row = {
-          'all there': 0,
-          mended: 0,
+          intact: 0,
+          recovered: 0,
           'snapshot fetched': 0,
           refused: 0,
           repaired: 0,
-          'made anew': 0,
-          'led with all': 0,
-          'led by none': 0,
+          recreated: 0,
+          'leader elected': 0,
+          'no leader': 0,
         };
-        table[damageKind] = row;
-        for (let i = 0; i < each; i++) await judge(kind, origin, number++, row, random, damageKind);
+        table[corruptionKind] = row;
+        for (let i = 0; i < each; i++) await runCase(kind, origin, number++, row, random, corruptionKind);
       }
-      console.log(`${name}: ${number} damages of a node in a cluster (seed ${seed})`);
+      console.log(`${name}: ${number} corruption cases on one node of a cluster (seed ${seed})`);
       console.table(table);
     },
     180_000 + each * 16_000,

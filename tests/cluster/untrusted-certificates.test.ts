@@ -43,9 +43,9 @@ async function start(kind: Kind, nodeId: string, tls: GrpcTls | undefined): Prom
   return { transport, log };
 }
 
-async function said({ log }: Started, pattern: RegExp): Promise<void> {
+async function expectLogged({ log }: Started, pattern: RegExp): Promise<void> {
   await eventually(() => log.some((line) => pattern.test(line)), String(pattern), 10_000).catch((error: unknown) => {
-    throw new Error(`the log has no such line:\n${log.join('\n')}`, { cause: error });
+    throw new Error(`no matching line in the log:\n${log.join('\n')}`, { cause: error });
   });
 }
 
@@ -59,16 +59,16 @@ async function refusedSocket({ transport }: Started, options: ConnectionOptions)
 }
 
 const authority = makeAuthority('ours');
-const strangers = makeAuthority('theirs');
+const otherAuthority = makeAuthority('theirs');
 const own = { ...authority.issue('1'), verifyNodeIds: true };
-/** Trusts this cluster's servers, and so learns that they do not trust it. */
+/** Adds this cluster's CA, so that the handshake fails on the server side rather than the client side. */
 const trusting = (certificate: GrpcTls): GrpcTls => ({ ...certificate, ca: authority.ca });
 
 interface Row {
   readonly who: string;
   readonly server?: GrpcTls | undefined;
-  readonly stranger: GrpcTls | undefined;
-  /** The server's line. */
+  readonly credentials: GrpcTls | undefined;
+  /** The line that the server is expected to log. */
   readonly log: RegExp;
 }
 
@@ -76,40 +76,40 @@ const refused = (reason: string): RegExp => new RegExp(`^warn refused a connecti
 
 const rows: readonly Row[] = [
   {
-    who: 'one of another authority',
-    stranger: trusting(strangers.issue('2')),
-    log: refused('its certificate is of no known authority'),
+    who: 'certificate from another CA',
+    credentials: trusting(otherAuthority.issue('2')),
+    log: refused('its certificate is not signed by a trusted CA'),
   },
   {
-    who: 'one whose certificate has expired',
-    stranger: authority.issue('2', undefined, { days: -1 }),
+    who: 'expired certificate',
+    credentials: authority.issue('2', undefined, { days: -1 }),
     log: refused('its certificate has expired'),
   },
-  { who: 'one that speaks no TLS, where the server does', stranger: undefined, log: refused('it does not speak TLS') },
+  { who: 'plaintext connection to a TLS server', credentials: undefined, log: refused('it is not using TLS') },
   {
-    who: 'one that speaks TLS, where the server does not',
+    who: 'TLS connection to a plaintext server',
     server: undefined,
-    stranger: authority.issue('2'),
+    credentials: authority.issue('2'),
     log: /^warn closed the connection .*from 127\.0\.0\.1:\d+: .*TLS/,
   },
 ];
 
 describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
-  test('nobody gets in without a certificate', async () => {
+  test('rejects a connection without a certificate', async () => {
     const server = await start(kind, '1', own);
     await refusedSocket(server, { ca: authority.ca });
-    await said(server, refused('it has no certificate'));
+    await expectLogged(server, refused('it sent no certificate'));
   });
 
-  test('nobody gets in with an old version of TLS', async () => {
+  test('rejects an outdated TLS version', async () => {
     const server = await start(kind, '1', own);
     const { ca, cert, key } = authority.issue('2');
     const old = { minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1', ciphers: 'ALL:@SECLEVEL=0' } as const;
     await refusedSocket(server, { ca, cert, key, ...old });
-    await said(server, refused('it speaks no TLS from 1.2 on'));
+    await expectLogged(server, refused('it does not support TLS 1.2 or later'));
   });
 
-  test('a connection that is reset before its first byte ends nothing else', async () => {
+  test('a connection that is reset before its first byte does not affect others', async () => {
     const server = await start(kind, '1', { ...own, optional: true });
     const [host, port] = server.transport.address.split(':');
     const socket = connectPlain({ host, port: Number(port) });
@@ -122,33 +122,33 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     expect(await channel.request(Uint8Array.of(2))).toEqual(Uint8Array.of(2));
   });
 
-  test.each(rows)('neither a client nor a peer gets in: $who', async (row) => {
+  test.each(rows)('rejects both clients and peers: $who', async (row) => {
     const server = await start(kind, '1', 'server' in row ? row.server : own);
     const { address } = server.transport;
-    const channel = connectors[kind](row.stranger ? { tls: row.stranger } : {}).connect(address);
+    const channel = connectors[kind](row.credentials ? { tls: row.credentials } : {}).connect(address);
     open.push(channel);
     await expect(channel.request(Uint8Array.of(1))).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST' });
-    await said(server, row.log);
+    await expectLogged(server, row.log);
 
     server.log.length = 0;
-    const peer = await start(kind, '2', row.stranger);
+    const peer = await start(kind, '2', row.credentials);
     peer.transport.setPeers('g', new Map([['1', address]]));
-    await said(peer, /^warn cannot reach peer 1 /);
-    await said(server, row.log);
+    await expectLogged(peer, /^warn cannot reach peer 1 /);
+    await expectLogged(server, row.log);
   });
 
   test.each([
-    ['names another node', authority.issue('3', ['3', '127.0.0.1']), 'does not name node "2" but "3"'],
-    ['is a client\u2019s', authority.issue('2', [], { kind: 'client' }), 'is for clients only, not for node "2"'],
-  ])('a peer does not get in whose certificate %s', async (_, certificate, reason) => {
+    ['is for another node', authority.issue('3', ['3', '127.0.0.1']), 'is not valid for node "2" \\(names: "3"'],
+    ['is client-only', authority.issue('2', [], { kind: 'client' }), 'is for clients only, not for node "2"'],
+  ])('rejects a peer whose certificate %s', async (_, certificate, reason) => {
     const server = await start(kind, '1', own);
     const peer = await start(kind, '2', certificate);
     peer.transport.setPeers('g', new Map([['1', server.transport.address]]));
     const line = new RegExp(`^warn refused peer "2" from 127\\.0\\.0\\.1:\\d+: its certificate ${reason}`);
-    await said(server, line);
-    await said(peer, new RegExp(`its certificate ${reason}`));
+    await expectLogged(server, line);
+    await expectLogged(peer, new RegExp(`its certificate ${reason}`));
 
-    // It is good enough for a client.
+    // The same certificate is valid for a client.
     const channel = connectors[kind]({ tls: certificate }).connect(server.transport.address);
     open.push(channel);
     expect(await channel.request(Uint8Array.of(1))).toEqual(Uint8Array.of(1));

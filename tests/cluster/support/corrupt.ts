@@ -35,10 +35,10 @@ const changes: Readonly<Record<string, Change>> = {
   },
 };
 
-export const damageKinds: readonly string[] = [...Object.keys(changes), 'file deleted', 'files swapped'];
+export const corruptionKinds: readonly string[] = [...Object.keys(changes), 'file deleted', 'files swapped'];
 
-/** Damages one file of a directory that nobody has open, or two; tells which. */
-export function damage(directory: string, kind: string, random: Random): string {
+/** Corrupts one or two files in a directory that is not in use, and returns a description of the change. */
+export function corrupt(directory: string, kind: string, random: Random): string {
   const below = (limit: number): number => Math.floor(random() * limit);
   const paths = filesOf(directory);
   const path = paths[below(paths.length)] as string;
@@ -57,7 +57,7 @@ export function damage(directory: string, kind: string, random: Random): string 
   return `${kind}: ${name}`;
 }
 
-/** In an order that does not depend on the machine. Locks, and the notes that LevelDB keeps for people, are nobody's data. */
+/** Lists the data files in a deterministic order, excluding lock files and LevelDB's info logs. */
 function filesOf(directory: string): string[] {
   return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && !/^(LOCK|LOG|LOG\.old)$/.test(entry.name))

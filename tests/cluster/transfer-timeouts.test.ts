@@ -8,7 +8,7 @@ import { virtualClock } from '../../packages/kv/test/support/clock.js';
 import { watch } from '../../packages/kv/test/support/outcome.js';
 
 const megabyte = new Uint8Array(1_000_000);
-const moving = 'bytes were still moving to or from a: raise the timeout';
+const moving = 'timed out while still transferring data to or from a: raise the timeout';
 
 interface Link {
   isReceiving: boolean;
@@ -16,7 +16,7 @@ interface Link {
   reports: number;
 }
 
-/** A client on the requests that both transports use, with a link and a clock that the test moves. */
+/** Creates a client on the `Requests` class that both transports use, with a fake link and a virtual clock. */
 function connect(options: Partial<KvClientOptions> = {}) {
   const clock = virtualClock();
   const link: Link = { isReceiving: false, bytes: 0, reports: 0 };
@@ -39,9 +39,9 @@ function connect(options: Partial<KvClientOptions> = {}) {
       connect: () => ({
         closed: false,
         request(payload, requestOptions = {}) {
-          const answer = requests.add(payload, requestOptions);
+          const response = requests.add(payload, requestOptions);
           requests.take();
-          return answer;
+          return response;
         },
         close: () => requests.failAll('RAFT_CHANNEL_LOST', 'closed'),
       }),
@@ -51,14 +51,14 @@ function connect(options: Partial<KvClientOptions> = {}) {
   return {
     client,
     clock,
-    /** Lets time pass, with `step` before each half of a second. */
+    /** Advances the clock by `ms`, calling `step` before each 500 ms. */
     async pass(ms: number, step: (state: Link) => void = () => {}): Promise<void> {
       for (let at = 0; at < ms; at += 500) {
         step(link);
         await clock.advance(500);
       }
     },
-    async answer(id: number, response: kvV1.Response.$Properties = { get: {} }): Promise<void> {
+    async respond(id: number, response: kvV1.Response.$Properties = { get: {} }): Promise<void> {
       requests.receive(id, kvV1.Response.encode(response).finish(), undefined);
       await clock.settle();
     },
@@ -69,30 +69,30 @@ const download = (link: Link): void => void Object.assign(link, { isReceiving: t
 const ping = (link: Link): void => void (link.bytes += 17);
 const upload = (link: Link): void => void Object.assign(link, { bytes: link.bytes + 17, reports: link.reports + 1 });
 
-describe('a call without a given timeout', () => {
-  test('waits for its long answer, also behind that of an earlier call', async () => {
-    const { client, pass, answer } = connect();
+describe('a call without an explicit timeout', () => {
+  test('waits for a large response, even behind the response to an earlier call', async () => {
+    const { client, pass, respond } = connect();
     const calls = [watch(client.get('k')), watch(client.changes({ prefix: '' }, 1))];
     await pass(8000, download);
-    await answer(1);
+    await respond(1);
     await pass(500, (link) => (link.isReceiving = false));
     await pass(8000, download);
-    await answer(2, { watch: {} });
+    await respond(2, { watch: {} });
     expect(calls.map(({ code }) => code)).toEqual(['done', 'done']);
   });
 
-  test('waits while its long request arrives, and then for the answer, which a later one may overtake', async () => {
-    const { client, pass, answer } = connect();
+  test('waits while its large request uploads, and then for its response, even if a later one arrives first', async () => {
+    const { client, pass, respond } = connect();
     const call = watch(client.set('k', megabyte));
     await pass(8000, upload);
     watch(client.get('k'));
-    await answer(2);
+    await respond(2);
     await pass(4000);
-    await answer(1, { set: { revision: 1 } });
+    await respond(1, { set: { revision: 1 } });
     expect(call.code).toBe('done');
   });
 
-  test('ends after a minute, whatever moves', async () => {
+  test('times out after one minute, even if data is still being transferred', async () => {
     const { client, pass } = connect();
     const call = watch(client.get('k'));
     await pass(59_500, download);
@@ -101,12 +101,12 @@ describe('a call without a given timeout', () => {
     expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `not done within 60000 ms: ${moving}`]);
   });
 
-  test('ends five seconds after its answer has stopped', async () => {
+  test('times out five seconds after its response stalls', async () => {
     const { client, pass } = connect();
     const call = watch(client.get('k'));
     await pass(8000, download);
     await pass(5500, ping);
-    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('gave no answer')]);
+    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('did not respond')]);
   });
 
   test('is not kept alive by pings', async () => {
@@ -114,28 +114,28 @@ describe('a call without a given timeout', () => {
     const calls = [watch(client.set('k', megabyte)), watch(client.get('k'))];
     await pass(5500, ping);
     expect(calls.map(({ code }) => code)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_TIMEOUT']);
-    expect(calls.map(({ message }) => message).join()).not.toContain('moving');
+    expect(calls.map(({ message }) => message).join()).not.toContain('transferring');
   });
 
-  test('is not kept alive by the long answers of later calls', async () => {
-    const { client, pass, answer } = connect();
+  test('is not kept alive by large responses to later calls', async () => {
+    const { client, pass, respond } = connect();
     const call = watch(client.get('unanswered'));
     for (let id = 2; id <= 12; id++) {
       watch(client.get('k'));
       await pass(500, download);
-      await answer(id, { get: { value: new Uint8Array(60_000) } });
+      await respond(id, { get: { value: new Uint8Array(60_000) } });
     }
-    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('gave no answer')]);
+    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', expect.stringContaining('did not respond')]);
   });
 
-  test('waits for its long answer though short ones overtake it', async () => {
-    const { client, pass, answer } = connect();
+  test('keeps waiting for a large response when small ones overtake it', async () => {
+    const { client, pass, respond } = connect();
     const call = watch(client.get('long'));
     await pass(3000, download);
     watch(client.get('short'));
-    await answer(2);
+    await respond(2);
     await pass(12_000, download);
-    await answer(1);
+    await respond(1);
     expect(call.code).toBe('done');
   });
 });
@@ -143,15 +143,15 @@ describe('a call without a given timeout', () => {
 test.each([
   ['the client', { timeoutMs: 5000 }, {}],
   ['the call', {}, { timeoutMs: 5000 }],
-])('a timeout that is given to %s is not extended, and its error says what moved', async (_, ofClient, ofCall) => {
+])('an explicit timeout on %s is not extended, and the error mentions the transfer', async (_, ofClient, ofCall) => {
   const { client, pass } = connect(ofClient);
   const call = watch(client.get('k', ofCall));
   await pass(5500, download);
   expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `not done within 5000 ms: ${moving}`]);
 });
 
-test('calls that share a signal cause no warning of too many listeners, in flight or in a pause', async () => {
-  const { client, clock, answer } = connect();
+test('calls that share a signal cause no MaxListenersExceededWarning, in flight or during backoff', async () => {
+  const { client, clock, respond } = connect();
   const warnings: string[] = [];
   const onWarning = ({ name }: Error): void => void warnings.push(name);
   process.on('warning', onWarning);
@@ -159,8 +159,8 @@ test('calls that share a signal cause no warning of too many listeners, in fligh
   const controller = new AbortController();
   const { signal } = controller;
   const calls = Array.from({ length: 40 }, () => watch(client.get('k', { signal })));
-  // An answer of the wrong type makes the call pause before its next attempt.
-  for (let id = 1; id <= 20; id++) await answer(id, { set: {} });
+  // A response of the wrong type makes the call back off before its next attempt.
+  for (let id = 1; id <= 20; id++) await respond(id, { set: {} });
   expect(clock.timers).toBe(21);
   expect(warnings).not.toContain('MaxListenersExceededWarning');
   expect(getEventListeners(signal, 'abort')).toHaveLength(1);

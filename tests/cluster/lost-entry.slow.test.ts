@@ -12,11 +12,12 @@ import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
 
-// X is acknowledged by 1 and 2 while 3 is cut off; all stop, or 2 is killed. What 2 knew of X is damaged, or its directory is gone; then 2
-// and 3 start alone. A node that leads without X was elected by forgetting.
+// Nodes 1 and 2 acknowledge entry X while node 3 is partitioned. Then all nodes stop, or node 2 is killed. Node 2's
+// copy of X is corrupted or its directory is deleted, and nodes 2 and 3 start without node 1. If either of them became
+// leader without X, an acknowledged write would be lost.
 
 const key = new TextEncoder().encode('x');
-const value = 'a value that stands in the files as it is';
+const value = 'a value that appears verbatim in the files';
 
 let folder: string;
 let cluster: Cluster | undefined;
@@ -26,8 +27,8 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  // Nodes that refuse to start, or stop for what they find, are what is tested here.
-  await cluster?.close().catch(() => 'told by the test');
+  // These tests expect nodes to fail on corrupt data, so ignore the errors that `close` reports.
+  await cluster?.close().catch(() => undefined);
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -38,22 +39,25 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
   cluster = made;
   await made.start();
   await made.leader();
-  // It writes through the current leader: a busy machine may change the leader at any time.
+  // Write through whichever node is leader, because a busy machine can cause an election at any time.
   const caller = new Caller(made);
   await caller.setSurely('x', 'before');
-  // All know by then with which storage each of them takes part: the leader has written it to the log.
+  // Wait until the leader has logged every member's storage ID and all nodes have applied it.
   const knowsAll = ({ stores = {}, membership, appliedIndex }: NodeStatus): boolean =>
     Object.values(stores).filter(Boolean).length === 3 && appliedIndex >= membership.index;
-  await eventually(() => made.lives.every(({ node }) => knowsAll(node.status())), 'the identities of all storages');
+  await eventually(
+    () => made.runningNodes.every(({ node }) => knowsAll(node.status())),
+    'the identities of all storages',
+  );
   made.partition(['3'], 'cut');
   const leader = await made.leader(['1', '2']);
   await caller.setSurely('x', value);
   await eventually(
-    () => ['1', '2'].every((id) => made.life(id).node.status().appliedIndex === leader.node.status().lastIndex),
+    () => ['1', '2'].every((id) => made.runningNode(id).node.status().appliedIndex === leader.node.status().lastIndex),
     'X on 1 and 2',
   );
   await made.stop('1', '3');
-  // Alone it writes nothing: this is what is left of a process that is killed now.
+  // Without a quorum node 2 writes nothing, so this copy is what a kill at this moment would leave on disk.
   if (end === 'killed') await cp(directoryOf('2'), directoryOf('2 killed'), { recursive: true });
   await made.stop('2');
   if (end === 'killed') {
@@ -64,8 +68,8 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
   return made;
 }
 
-/** Changes a bit of every copy of X's value; gives how many there were. */
-async function damageX(directory: string): Promise<number> {
+/** Flips a bit in every copy of X's value, and returns the number of copies. */
+async function corruptX(directory: string): Promise<number> {
   let found = 0;
   for (const entry of await readdir(directory, { withFileTypes: true, recursive: true })) {
     if (!entry.isFile()) continue;
@@ -93,10 +97,10 @@ const durable: [string, (id: NodeId) => Storage][] = [
 
 describe.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
   test.each(['stopped', 'killed'] as const)(
-    'a node that was %s and whose record of X is damaged does not start, and the node without X is not elected',
+    'a node that was %s and whose copy of X is corrupt does not start, and the node without X is not elected',
     async (end) => {
       const made = await acknowledgeX(storage, end);
-      expect(await damageX(directoryOf('2'))).toBeGreaterThan(0);
+      expect(await corruptX(directoryOf('2'))).toBeGreaterThan(0);
       await expect(made.start('2')).rejects.toMatchObject({ code: 'RAFT_STORAGE_CORRUPT' });
       await made.start('3');
       expect(await leaderOrNone(made, ['3'])).toBeUndefined();
@@ -118,7 +122,7 @@ describe.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
 
 describe('loss of an acknowledged entry X (inmemory)', () => {
   test('a restarted process does not help to elect the node without X, and does not vote with its old identity', async () => {
-    // As long as an object stays, its process has not ended.
+    // A memory storage stands for a running process. Deleting it from the map simulates a restart.
     const processes = new Map<NodeId, Storage>();
     const storage = (id: NodeId): Storage => {
       const found = processes.get(id) ?? memoryStorage();
@@ -131,17 +135,17 @@ describe('loss of an acknowledged entry X (inmemory)', () => {
     expect(await leaderOrNone(made, ['2', '3'])).toBeUndefined();
     await made.start('1');
     const votersSeen: string[] = [];
-    made.life('1').node.on('membership', ({ voters }) => void votersSeen.push(voters.join()));
+    made.runningNode('1').node.on('membership', ({ voters }) => void votersSeen.push(voters.join()));
     await leadsWithX(made);
-    // It is a new member: a learner first. Once admitted it has a vote again, and it and the former minority are enough.
-    await eventually(() => votersSeen.includes('1,3'), 'that 2 is a learner');
+    // Node 2 rejoins as a learner. Once it is promoted to voter, it forms a quorum with node 3.
+    await eventually(() => votersSeen.includes('1,3'), 'node 2 is a learner');
     await eventually(
       () =>
-        made.lives.every(({ node }) => {
+        made.runningNodes.every(({ node }) => {
           const { voters, outgoing } = node.status().membership;
           return voters.length === 3 && outgoing.length === 0;
         }),
-      'the admission of 2',
+      'node 2 is promoted',
     );
     await made.stop('1');
     await leadsWithX(made);

@@ -6,7 +6,7 @@ import { findNamesByLookupHostOnly } from '../../../tests/support/names.js';
 test.each([
   ['without TLS', {}],
   ['with TLS', { tls: makeAuthority('ours').issue('1', ['node.test']) }],
-])('a name is found by the look-up that all sockets share, %s', async (_, options) => {
+])('resolves host names with the shared lookup, %s', async (_, options) => {
   findNamesByLookupHostOnly();
   const server = tcpTransport({
     nodeId: '1',

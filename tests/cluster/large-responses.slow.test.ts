@@ -9,25 +9,25 @@ import { expect, onTestFinished, test } from 'vitest';
 const MiB = 1024 * 1024;
 const calls = 30;
 
-/** Counts the bytes of values that it gives out in one turn of the event loop. */
+/** Records the most value bytes returned in one event-loop iteration. */
 class Counting extends KvStateMachine {
   most = 0;
-  #turn = 0;
+  #bytesInIteration = 0;
 
   override query(query: KvQuery): KvAnswer {
-    if (this.#turn === 0) setImmediate(() => (this.#turn = 0));
-    const answer = super.query(
+    if (this.#bytesInIteration === 0) setImmediate(() => (this.#bytesInIteration = 0));
+    const result = super.query(
       query.type === 'get' && query.visit ? { ...query, visit: this.#counted(query.visit) } : query,
     );
-    if (answer.type === 'get') this.#turn += answer.found?.value.length ?? 0;
-    if (answer.type === 'list') for (const { value } of answer.items) this.#turn += value.length;
-    this.most = Math.max(this.most, this.#turn);
-    return answer;
+    if (result.type === 'get') this.#bytesInIteration += result.found?.value.length ?? 0;
+    if (result.type === 'list') for (const { value } of result.items) this.#bytesInIteration += value.length;
+    this.most = Math.max(this.most, this.#bytesInIteration);
+    return result;
   }
 
   #counted(visit: (value: string, revision: number) => void): typeof visit {
     return (value, revision) => {
-      this.#turn += value.length;
+      this.#bytesInIteration += value.length;
       visit(value, revision);
     };
   }
@@ -36,14 +36,14 @@ class Counting extends KvStateMachine {
 test.each([
   ['tcp', tcpTransport, tcpConnector],
   ['grpc', grpcTransport, grpcConnector],
-])('concurrent large responses arrive at the speed of the connection: %s', async (_, transportOf, connectorOf) => {
+])('concurrent large responses are paced by the connection: %s', async (_, transportOf, connectorOf) => {
   const stateMachine = new Counting();
   const log: string[] = [];
   const transport = transportOf({
     nodeId: '1',
     clusterId: 'large',
     listen: '127.0.0.1:0',
-    // A small part of what is asked for.
+    // This limit is a small fraction of the total requested.
     limits: { maxClientReplyBytes: 4 * MiB },
     logger: (level, message) => void log.push(`${level} ${message}`),
     onCall: (call) => serve(call),

@@ -17,7 +17,7 @@ function withData(index: number, bytes: number): Message {
   return { type: 'appendEntries', ...ids, prevLogIndex: index - 1, entries, ...rest };
 }
 
-function piece(offset: number, bytes = 1000): Message {
+function chunk(offset: number, bytes = 1000): Message {
   const configuration = { voters: [], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
   const snapshot = { index: 9, term: 1, configuration, configurationIndex: 1 };
   const rest = { round: 0, snapshot, streamId: 1, checksum: 0, done: false };
@@ -28,7 +28,7 @@ function add(outbox: Outbox, group: string, message: Message): void {
   outbox.add(group, message, messageBytes(message));
 }
 
-test('small messages of a group make one batch, and groups take turns', () => {
+test('batches small messages by group, and serves groups round-robin', () => {
   const outbox = new Outbox();
   for (let i = 1; i <= 3; i += 1) for (const group of ['a', 'b']) add(outbox, group, numbered(i));
   expect(outbox.take()).toMatchObject({ group: 'a', messages: [{ term: 1 }, { term: 2 }, { term: 3 }] });
@@ -36,7 +36,7 @@ test('small messages of a group make one batch, and groups take turns', () => {
   expect(outbox.take()).toBeUndefined();
 });
 
-test('a group with much to send is split, and does not hold up another', () => {
+test('splits a large backlog so that it does not block other groups', () => {
   const outbox = new Outbox();
   for (let i = 1; i <= 6; i += 1) {
     add(outbox, 'large', withData(i, targetEnvelopeBytes / 2));
@@ -53,38 +53,38 @@ test('a group with much to send is split, and does not hold up another', () => {
 });
 
 const kinds = (batch: Batch | undefined): unknown =>
-  batch?.messages.map((each) => (each.type === 'installSnapshot' ? `piece ${each.offset}` : each.term));
+  batch?.messages.map((each) => (each.type === 'installSnapshot' ? `chunk ${each.offset}` : each.term));
 
-test('a message waits for at most one piece of a snapshot, and pieces are not starved', () => {
+test('a message waits for at most one snapshot chunk, and chunks are not starved', () => {
   const outbox = new Outbox();
-  for (let offset = 1; offset <= 4; offset += 1) add(outbox, 'g', piece(offset));
+  for (let offset = 1; offset <= 4; offset += 1) add(outbox, 'g', chunk(offset));
   for (const group of ['a', 'b']) add(outbox, group, numbered(7));
   expect(kinds(outbox.next())).toEqual([7]);
   expect(kinds(outbox.next())).toEqual([7]);
-  expect(kinds(outbox.next())).toEqual(['piece 1']);
-  // Comes up while the piece is on its way, and goes before the next.
+  expect(kinds(outbox.next())).toEqual(['chunk 1']);
+  // A message queued while a chunk is being sent goes before the next chunk.
   add(outbox, 'a', numbered(8));
   expect(kinds(outbox.next())).toEqual([8]);
-  // Comes up when it is the pieces' turn.
+  // A message queued when a chunk is due has to wait for that chunk.
   add(outbox, 'a', numbered(9));
-  expect(kinds(outbox.next())).toEqual(['piece 2']);
+  expect(kinds(outbox.next())).toEqual(['chunk 2']);
   for (let more = 0; more < 3; more += 1) {
     add(outbox, 'a', numbered(10 + more));
     kinds(outbox.next());
   }
   expect(outbox.pieceBytes).toBeLessThanOrEqual(1064);
-  expect([kinds(outbox.next()), kinds(outbox.next())].flat()).toContain('piece 4');
+  expect([kinds(outbox.next()), kinds(outbox.next())].flat()).toContain('chunk 4');
   while (outbox.next() !== undefined);
   expect(outbox).toMatchObject({ bytes: 0, pieceBytes: 0, messages: 0 });
 });
 
-test('pieces go one by one, and are dropped with their group or alone', () => {
+test('takes chunks one at a time, and drops them by group or all together', () => {
   const outbox = new Outbox();
   for (const group of ['a', 'b']) {
     add(outbox, group, numbered(1));
-    for (let offset = 1; offset <= 3; offset += 1) add(outbox, group, piece(offset));
+    for (let offset = 1; offset <= 3; offset += 1) add(outbox, group, chunk(offset));
   }
-  expect(kinds(outbox.takePiece())).toEqual(['piece 1']);
+  expect(kinds(outbox.takePiece())).toEqual(['chunk 1']);
   expect(outbox.dropGroup('a')).toBe(3);
   expect(outbox).toMatchObject({ messages: 4, pieceBytes: 3 * 1064, bytes: 3 * 1064 + 64 });
   expect(outbox.dropPieces()).toBe(3);
@@ -92,7 +92,7 @@ test('pieces go one by one, and are dropped with their group or alone', () => {
   expect(outbox).toMatchObject({ bytes: 0, pieceBytes: 0, messages: 0 });
 });
 
-test('whatever is added and taken, each group keeps its order and the sums are right', () => {
+test('keeps each group in order and the counters correct under random operations', () => {
   const seed = Math.floor(Math.random() * 2 ** 32);
   const random = seededRandom(seed);
   const outbox = new Outbox();

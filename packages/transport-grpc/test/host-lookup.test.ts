@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { findNamesByLookupHostOnly } from '../../../tests/support/names.js';
 import { openChannel, startNode, until } from './support/nodes.js';
 
-test('peers and clients find a host by the look-up that all sockets share, even if its name ends in a number', async () => {
+test('peers and clients resolve host names with the shared lookup, even names that end in a number', async () => {
   findNamesByLookupHostOnly();
   const b = await startNode({ nodeId: '2', limits: {}, onCall: (call) => call.respond(call.payload) });
   const address = b.address.replace('127.0.0.1', 'node.1');

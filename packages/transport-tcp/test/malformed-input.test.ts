@@ -14,7 +14,7 @@ let world: TcpWorld;
 let log: LogBook;
 let address: string;
 let box: Inbox;
-/** A peer and a client that behave, to be harmed by nothing. */
+/** Checks that a well-behaved peer and client are unaffected. */
 let stillWorks: () => Promise<void>;
 
 beforeEach(async () => {
@@ -44,7 +44,7 @@ beforeEach(async () => {
 });
 afterEach(() => world.dispose());
 
-/** Connects, shakes hands as a peer or a client unless told otherwise, sends the bytes, and waits for the end. */
+/** Connects, completes the handshake if `greeting` is given, sends the bytes, and waits for the connection to close. */
 async function attack(greeting: Buffer | undefined, ...bytes: Uint8Array[]): Promise<Raw> {
   const attacker = await rawConnect(address);
   if (greeting !== undefined) {
@@ -66,45 +66,45 @@ describe('malformed input closes the connection with a log line, and affects no 
       'an HTTP request',
       undefined,
       Buffer.from('GET / HTTP/1.1\r\n\r\n'),
-      /an unidentified process.*bytes is announced, at most 4096/,
+      /an unidentified process.*frame too large \(\d+ bytes, limit 4096\)/,
     ],
-    ['a large frame before the handshake', undefined, frame(FrameKind.hello, new Uint8Array(5000)), /at most 4096/],
+    ['a large frame before the handshake', undefined, frame(FrameKind.hello, new Uint8Array(5000)), /limit 4096/],
     [
       'an envelope before the handshake',
       undefined,
       frame(FrameKind.envelope, envelope),
-      /kind 3 instead of a handshake/,
+      /expected a handshake, got a frame of kind 3/,
     ],
-    ['a second hello', asPeer, asPeer, /peer 9.*kind 1 does not belong here/],
+    ['a second hello', asPeer, asPeer, /peer 9.*unexpected frame of kind 1/],
     [
       'an oversized frame',
       asPeer,
       frame(FrameKind.envelope, new Uint8Array(100_001)),
-      /100001 bytes is announced, at most 100000/,
+      /frame too large \(100001 bytes, limit 100000\)/,
     ],
     ['a bad checksum', asPeer, frame(FrameKind.envelope, envelope, 1), /checksum/],
     ['garbage in an envelope', asPeer, frame(FrameKind.envelope, Buffer.from('ffffffff', 'hex')), /malformed envelope/],
-    ['an unknown kind', asPeer, frame(200, envelope), /kind 200 does not belong here/],
-    ['calls from a peer', asPeer, frame(FrameKind.calls, encodeCalls([])), /kind 4 does not belong here/],
+    ['an unknown kind', asPeer, frame(200, envelope), /unexpected frame of kind 200/],
+    ['calls from a peer', asPeer, frame(FrameKind.calls, encodeCalls([])), /unexpected frame of kind 4/],
     [
       'an envelope from a client',
       asClient,
       frame(FrameKind.envelope, envelope),
-      /a client.*kind 3 does not belong here/,
+      /a client.*unexpected frame of kind 3/,
     ],
-    ['replies from a client', asClient, frame(FrameKind.replies, encodeReplies([])), /kind 5 does not belong here/],
+    ['replies from a client', asClient, frame(FrameKind.replies, encodeReplies([])), /unexpected frame of kind 5/],
     ['garbage in calls', asClient, frame(FrameKind.calls, Buffer.from('0aff', 'hex')), /truncated/],
     [
       "another peer's message",
       asPeer,
       frame(FrameKind.envelope, encodeEnvelope('g', [numbered('2', '1', 1)])),
-      /a message from 2 to 1 came from 9 to 1/,
+      /addressed from 2 to 1, but was sent by 9 to 1/,
     ],
     [
       'a message to another node',
       asPeer,
       frame(FrameKind.envelope, encodeEnvelope('g', [numbered('9', '3', 1)])),
-      /a message from 9 to 3 came from 9 to 1/,
+      /addressed from 9 to 3, but was sent by 9 to 1/,
     ],
   ])('%s', async (_, greeting, bytes, reason) => {
     const before = box.messages.length;
@@ -124,10 +124,10 @@ describe('malformed input closes the connection with a log line, and affects no 
     const call = encodeCalls([{ id: 7, payload: Uint8Array.of(1) }]);
     attacker.send(frame(FrameKind.calls, call), frame(FrameKind.calls, call));
     await attacker.closed;
-    expect(log.at('warn')).toEqual([expect.stringMatching(/call 7 is in flight already/)]);
+    expect(log.at('warn')).toEqual([expect.stringMatching(/call 7 is already in flight/)]);
   });
 
-  test('nothing after the fault in the same chunk is delivered', async () => {
+  test('frames after the invalid one in the same chunk are not delivered', async () => {
     const before = box.messages.length;
     await attack(asPeer, frame(FrameKind.envelope, envelope), frame(99, envelope), frame(FrameKind.envelope, envelope));
     expect(box.messages.length).toBe(before + 1);
@@ -180,20 +180,20 @@ test('any payload with a matching checksum is either decoded or rejected', async
   await stillWorks();
 });
 
-test('many unknown clients cause at most ten log lines a second', async () => {
+test('a flood of unidentified connections causes at most ten log lines per second', async () => {
   await Promise.all(Array.from({ length: 40 }, () => attack(undefined, frame(99, new Uint8Array(1)))));
   expect(log.at('warn').length).toBeLessThanOrEqual(20);
   expect(log.at('warn').length).toBeGreaterThanOrEqual(10);
 });
 
-test('a flood of pings is answered with a few pongs', async () => {
+test('a flood of pings gets only a few pongs', async () => {
   const attacker = await rawConnect(address);
   attacker.send(asPeer);
   await until(() => attacker.frames.length === 1, 'the handshake');
   const pings = 50_000;
   const ping = frame(FrameKind.ping, new Uint8Array(0));
   attacker.send(Buffer.alloc(pings * ping.length, ping));
-  await until(() => attacker.frames.length > 1 && attacker.socket.writableLength === 0, 'an answer');
+  await until(() => attacker.frames.length > 1 && attacker.socket.writableLength === 0, 'a reply');
   await stillWorks();
   expect(attacker.frames.length).toBeLessThan(pings / 100);
   attacker.socket.destroy();

@@ -13,15 +13,15 @@ async function linkTo(target: string, shape: LinkShape): Promise<Link> {
   return link;
 }
 
-/** With HTTP/2's initial window of 64 KiB it would take 150 round trips. */
+/** With the default HTTP/2 window of 64 KiB, this much data would take 150 round trips. */
 const bytes = 10_000_000;
 const roundTripMs = 60;
 
 test('a link with high latency carries megabytes per round trip, in both directions', async () => {
-  const answer = new Uint8Array(bytes);
+  const response = new Uint8Array(bytes);
   const b = await startNode({
     nodeId: '2',
-    onCall: (call) => call.respond(call.payload.length === 1 ? answer : call.payload.subarray(0, 1)),
+    onCall: (call) => call.respond(call.payload.length === 1 ? response : call.payload.subarray(0, 1)),
   });
   const { address } = await linkTo(b.address, { roundTripMs });
   const a = await startNode();
@@ -43,47 +43,47 @@ test('a link with high latency carries megabytes per round trip, in both directi
   for (const roundTrips of [toPeer, toServer, toClient]) expect(roundTrips).toBeLessThan(75);
 });
 
-/** What is in flight on a link of 1 Gbit/s with a round trip of 100 ms. */
+/** The bandwidth-delay product of a 1 Gbit/s link with a 100 ms round trip. */
 const bytesInFlight = 12_500_000;
-const patient = { handshakeTimeoutMs: 60_000 };
+const longHandshake = { handshakeTimeoutMs: 60_000 };
 
-/** Checks the windows of flow control that the other side has advertised, once its first frames have arrived. */
+/** Checks the flow-control windows that the other side advertised in its first frames. */
 async function expectWideWindows(session: Http2Session): Promise<void> {
-  // The answer to the first ping may overtake frames that are sent along with it.
+  // Ping twice, because the first acknowledgment may overtake frames that are sent with it.
   for (let count = 0; count < 2; count++) await new Promise((resolve) => void session.ping(resolve));
-  expect(session.remoteSettings.initialWindowSize, 'of a stream').toBeGreaterThanOrEqual(bytesInFlight);
-  expect(session.state.remoteWindowSize, 'of the session').toBeGreaterThanOrEqual(bytesInFlight);
+  expect(session.remoteSettings.initialWindowSize, 'stream window').toBeGreaterThanOrEqual(bytesInFlight);
+  expect(session.state.remoteWindowSize, 'session window').toBeGreaterThanOrEqual(bytesInFlight);
 }
 
 test('a server advertises windows for 1 Gbit/s with a round trip of 100 ms', async () => {
-  const { address } = await startNode({ limits: patient });
+  const { address } = await startNode({ limits: longHandshake });
   const session = connect(`http://${address}`).on('error', () => {});
   onTestFinished(() => session.destroy());
   await once(session, 'remoteSettings');
   await expectWideWindows(session);
 });
 
-test.each(['peer', 'client'])('a %s that dials advertises such windows too', async (kind) => {
+test.each(['peer', 'client'])('a %s advertises equally large windows when it connects', async (kind) => {
   const server = createServer();
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const dialled = new Promise<Http2Session>((resolve) => {
+  const dialed = new Promise<Http2Session>((resolve) => {
     server.on('stream', (stream) => resolve(stream.on('error', () => {}).session!));
   });
-  if (kind === 'peer') (await startNode({ limits: patient })).transport.setPeers('g', new Map([['2', address]]));
+  if (kind === 'peer') (await startNode({ limits: longHandshake })).transport.setPeers('g', new Map([['2', address]]));
   else
-    openChannel(address, { limits: patient })
+    openChannel(address, { limits: longHandshake })
       .request(new Uint8Array(1))
       .catch(() => {});
-  await expectWideWindows(await dialled);
+  await expectWideWindows(await dialed);
 });
 
-test('slowly arriving data keep a connection alive, for peers and clients, in both directions', async () => {
+test('slowly arriving data keeps peer and client connections alive in both directions', async () => {
   const silent = { ...quick, peerTimeoutMs: 600, silenceTimeoutMs: 600 };
   const megabyte = new Uint8Array(1_000_000);
   const b = await startNode({ nodeId: '2', limits: silent, onCall: (call) => call.respond(call.payload) });
-  // A second for a megabyte, which the system's buffers take at once.
+  // A megabyte takes one second on this link, but fits in the socket buffers immediately.
   const { address } = await linkTo(b.address, { roundTripMs: 20, bitsPerSecond: 8_000_000 });
   const a = await startNode({ limits: silent });
   a.transport.setPeers('g', new Map([['2', address]]));
@@ -92,18 +92,18 @@ test('slowly arriving data keep a connection alive, for peers and clients, in bo
   a.transport.send('g', [withData('1', '2', 1, megabyte.length), numbered('1', '2', 2)]);
   expect(await channel.request(megabyte, { timeoutMs: 60_000 })).toHaveLength(megabyte.length);
   await until(() => b.received.length === 2, 'both arrive');
-  // What is small has not waited for what is large.
+  // The small message was not delayed by the large one.
   expect(b.received.map(({ type }) => type)).toEqual(['requestVoteResponse', 'appendEntries']);
   expect(a.log.filter((line) => line.startsWith('warn'))).toEqual([]);
 });
 
-test('a client keeps its connection while more answers wait than the buffers of the system take', async () => {
+test('a client stays connected while pending responses exceed the socket buffers', async () => {
   const silent = { ...quick, silenceTimeoutMs: 600 };
   const megabyte = new Uint8Array(1_000_000);
   const b = await startNode({ limits: silent, onCall: (call) => call.whenRoom!(1e6, () => call.respond(megabyte)) });
-  // A full buffer takes more about once a second.
+  // At this speed, a full send buffer accepts more data about once per second.
   const { address } = await linkTo(b.address, { roundTripMs: 20, bitsPerSecond: 8_000_000 });
   const channel = openChannel(address, { limits: silent });
-  const answers = Array.from({ length: 7 }, () => channel.request(new Uint8Array(1), { timeoutMs: 60_000 }));
-  expect((await Promise.all(answers)).map(({ length }) => length)).toEqual(Array(7).fill(1e6));
+  const responses = Array.from({ length: 7 }, () => channel.request(new Uint8Array(1), { timeoutMs: 60_000 }));
+  expect((await Promise.all(responses)).map(({ length }) => length)).toEqual(Array(7).fill(1e6));
 });

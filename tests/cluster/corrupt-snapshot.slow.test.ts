@@ -11,27 +11,27 @@ import { Cluster } from './support/cluster.js';
 import { eventually } from './support/eventually.js';
 import { memory } from './support/networks.js';
 
-// A bit of a snapshot flips: on the disk of the leader that is to send it, on that of the follower that is installing it, and on that of a
-// node that is down. No node stops for it, and none shows anything of it.
+// These tests flip a bit in a snapshot on a leader that is about to send it, on a follower that is installing it, and
+// on a stopped node. No node may stop because of it or expose corrupt data.
 
-/** What happens to the snapshots of one node's storage, from one life to the next. */
-interface Rot {
-  /** The present snapshot is damaged; to be forgotten when another is committed. */
+/** The corruption to inject into one node's snapshots. It persists across restarts. */
+interface Corruption {
+  /** The current snapshot is corrupt. Reset when another one is committed. */
   present: boolean;
-  /** The next one that is committed is damaged at once. */
+  /** Corrupt the next snapshot as soon as it is committed. */
   next: boolean;
 }
 
-type Damage = (id: NodeId) => Promise<void>;
+type Corrupt = (id: NodeId) => Promise<void>;
 
 let folder: string;
 let cluster: Cluster | undefined;
-let rots: Map<NodeId, Rot>;
+let corruptions: Map<NodeId, Corruption>;
 let log: { readonly level: LogLevel; readonly message: string }[];
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raft-damaged-snapshot-'));
-  rots = new Map(['1', '2', '3'].map((id) => [id, { present: false, next: false }]));
+  corruptions = new Map(['1', '2', '3'].map((id) => [id, { present: false, next: false }]));
   log = [];
 });
 
@@ -40,13 +40,13 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-const rotOf = (id: NodeId): Rot => rots.get(id) as Rot;
+const corruptionOf = (id: NodeId): Corruption => corruptions.get(id) as Corruption;
 const directoryOf = (id: NodeId): string => join(folder, id);
 
-/** Damages are made as they are read, where no file can be changed behind the storage's back. */
-const inReading: Damage = async (id) => void (rotOf(id).present = true);
+/** Corrupts the snapshot as it is read, for backends whose files cannot be edited directly. */
+const inReading: Corrupt = async (id) => void (corruptionOf(id).present = true);
 
-const inFile: Damage = async (id) => {
+const inFile: Corrupt = async (id) => {
   const names = (await readdir(directoryOf(id))).filter((name) => name.endsWith('.snapshot'));
   expect(names.length).toBeGreaterThan(0);
   for (const name of names) {
@@ -58,8 +58,8 @@ const inFile: Damage = async (id) => {
   }
 };
 
-function rotting(inner: Storage, id: NodeId, damage: Damage): Storage {
-  const rot = rotOf(id);
+function corruptible(inner: Storage, id: NodeId, corrupt: Corrupt): Storage {
+  const corruption = corruptionOf(id);
   return {
     open: (identity) => inner.open(identity),
     append: (batch) => inner.append(batch),
@@ -72,22 +72,22 @@ function rotting(inner: Storage, id: NodeId, damage: Damage): Storage {
         abort: () => writer.abort(),
         async commit() {
           await writer.commit();
-          rot.present = false;
-          if (rot.next) await damage(id);
-          rot.next = false;
+          corruption.present = false;
+          if (corruption.next) await corrupt(id);
+          corruption.next = false;
         },
       };
     },
     async openSnapshot() {
       const reader = await inner.openSnapshot();
-      return reader !== undefined && rot.present ? damagedReader(reader) : reader;
+      return reader !== undefined && corruption.present ? corruptReader(reader) : reader;
     },
     close: () => inner.close(),
   };
 }
 
-/** What only the checksum over all finds. */
-function damagedReader(reader: SnapshotReader): SnapshotReader {
+/** Flips one bit in the middle, which only the checksum of the whole snapshot detects. */
+function corruptReader(reader: SnapshotReader): SnapshotReader {
   return {
     meta: reader.meta,
     size: reader.size,
@@ -105,7 +105,7 @@ function damagedReader(reader: SnapshotReader): SnapshotReader {
 
 const valueOf = (i: number): string => `${i}: ${'x'.repeat(2000)}`;
 
-/** Through the current leader: a busy machine may change the leader at any time. */
+/** Writes through whichever node is leader, because a busy machine can cause an election at any time. */
 async function write(made: Cluster, from: number, to: number): Promise<void> {
   const caller = new Caller(made);
   for (let i = from; i < to; i++) await caller.setSurely(`key-${i}`, valueOf(i));
@@ -124,15 +124,15 @@ function memoryOf(id: NodeId): Storage {
   return found;
 }
 
-describe.each<[string, (id: NodeId) => Storage, Damage]>([
+describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
   ['memory', memoryOf, inReading],
   ['simplefile', (id) => fileStorage({ directory: directoryOf(id), segmentBytes: 128 * 1024 }), inFile],
   ['level', (id) => levelStorage({ directory: directoryOf(id) }), inReading],
-])('a damaged snapshot (%s)', (_, storage, damage) => {
+])('a corrupt snapshot (%s)', (_, storage, corrupt) => {
   async function start(): Promise<Cluster> {
     const made = new Cluster(
       memory(),
-      { storage: (id) => rotting(storage(id), id, damage), close: async () => {} },
+      { storage: (id) => corruptible(storage(id), id, corrupt), close: async () => {} },
       {
         node: {
           snapshotThresholdEntries: 10,
@@ -147,65 +147,71 @@ describe.each<[string, (id: NodeId) => Storage, Damage]>([
     return made;
   }
 
-  /** Cuts off a follower, which is given, until both others have compacted what it does not have: either may lead later. */
+  /**
+   * Partitions a follower until both other nodes have compacted the entries it lacks, since either may become leader.
+   * Returns the follower's ID.
+   */
   async function withLaggard(made: Cluster): Promise<NodeId> {
     await made.leader();
     await write(made, 0, 5);
     const before = await made.leader();
     const laggard = made.ids.find((id) => id !== before.id) as NodeId;
-    const { lastIndex } = made.life(laggard).node.status();
+    const { lastIndex } = made.runningNode(laggard).node.status();
     made.partition([laggard], 'cut');
     const others = made.ids.filter((id) => id !== laggard);
     await made.leader(others);
     await write(made, 5, 40);
     await eventually(
-      () => others.every((id) => made.life(id).node.status().firstIndex > lastIndex + 1),
+      () => others.every((id) => made.runningNode(id).node.status().firstIndex > lastIndex + 1),
       'the logs are compacted',
     );
     return laggard;
   }
 
-  test('of a leader is replaced with one of its current state, which the follower gets', async () => {
+  test('on the leader is replaced with a new snapshot, which the follower installs', async () => {
     const made = await start();
     const laggard = await withLaggard(made);
-    // A busy machine may change the leader before it sends one, so the other member's is damaged as well.
+    // On a busy machine the leader may change before it sends a snapshot, so corrupt both candidates.
     for (const id of made.ids.filter((each) => each !== laggard)) {
-      await made.life(id).node.snapshot();
-      await damage(id);
+      await made.runningNode(id).node.snapshot();
+      await corrupt(id);
     }
-    const { snapshotIndex } = made.life(laggard).node.status();
+    const { snapshotIndex } = made.runningNode(laggard).node.status();
     made.heal();
-    await eventually(() => made.life(laggard).node.status().snapshotIndex > snapshotIndex, 'a snapshot is installed');
+    await eventually(
+      () => made.runningNode(laggard).node.status().snapshotIndex > snapshotIndex,
+      'a snapshot is installed',
+    );
     expect(log.filter(({ level }) => level === 'error').map(({ message }) => message)).toContainEqual(
       expect.stringContaining(`the snapshot cannot be sent to ${laggard}, another is taken`),
     );
     await holds(made, 40);
   }, 180_000);
 
-  test('of a follower is requested again when it is damaged during installation', async () => {
+  test('on a follower is requested again if it is corrupted during installation', async () => {
     const made = await start();
     const laggard = await withLaggard(made);
-    rotOf(laggard).next = true;
+    corruptionOf(laggard).next = true;
     made.heal();
     await eventually(
       () => log.some(({ message }) => message.startsWith("the leader's snapshot cannot be read back")),
-      'the damage is found',
+      'the corruption is detected',
     );
     await holds(made, 40);
   }, 180_000);
 
-  test('of a starting node is replaced with that of another replica', async () => {
+  test('on a starting node is replaced with a snapshot from another replica', async () => {
     const made = await start();
     const leader = await made.leader();
     await write(made, 0, 40);
     const id = made.ids.find((each) => each !== leader.id) as NodeId;
     await eventually(
-      () => made.life(id).node.status().appliedIndex >= leader.node.status().lastIndex,
+      () => made.runningNode(id).node.status().appliedIndex >= leader.node.status().lastIndex,
       'all is applied',
     );
-    await made.life(id).node.snapshot();
+    await made.runningNode(id).node.snapshot();
     await made.stop(id);
-    await damage(id);
+    await corrupt(id);
     await made.start(id);
     expect(log.filter(({ level }) => level === 'error').map(({ message }) => message)).toContainEqual(
       expect.stringContaining('the snapshot cannot be read, and one is fetched from the leader'),

@@ -20,22 +20,25 @@ describe('addresses', () => {
   });
 
   test.each(['', 'host', 'host:', ':7001', 'host:65536', 'host:-1', '::1:7001', 'host:70x', 'a b:1'])(
-    '%j is refused with what to write',
+    'rejects %j and shows the expected format',
     (text) => {
       expect(() => parseAddress(text)).toThrow(InvalidArgumentError);
       expect(() => parseAddress(text)).toThrow(/host:port/);
     },
   );
 
-  test.each(['0.0.0.0:7001', '[::]:7001', '127.0.0.1:0'])('%s is to listen on, not to be dialled', (listening) => {
-    expect(advertised(undefined, listening)).toBe('');
-    expect(advertised('raft-1.example:7001', listening)).toBe('raft-1.example:7001');
-    expect(advertised(listening, '127.0.0.1:7002')).toBe('127.0.0.1:7002');
-    expect(advertised(listening, listening)).toBe('');
-  });
+  test.each(['never advertises the listen-only address %s', '[::]:7001', '127.0.0.1:0'])(
+    '%s is to listen on, not to be dialled',
+    (listening) => {
+      expect(advertised(undefined, listening)).toBe('');
+      expect(advertised('raft-1.example:7001', listening)).toBe('raft-1.example:7001');
+      expect(advertised(listening, '127.0.0.1:7002')).toBe('127.0.0.1:7002');
+      expect(advertised(listening, listening)).toBe('');
+    },
+  );
 });
 
-test('an answer that is late is passed on once, and not after its time', () => {
+test('delivers a late response once, and drops it after it expires', () => {
   const late = new LateAnswers();
   const got: string[] = [];
   const expectUntil = (id: number, until: number, now: number): void =>
@@ -44,7 +47,7 @@ test('an answer that is late is passed on once, and not after its time', () => {
   expectUntil(2, 200, 50);
   for (const id of [2, 2, 3]) late.receive(id, Uint8Array.of(id));
   expect(got).toEqual(['2: 2']);
-  // The next one makes room of those that have had no answer.
+  // Registering another request removes the expired entries.
   expectUntil(4, 200, 100);
   expectUntil(5, 100, 100);
   for (const id of [1, 5]) late.receive(id, Uint8Array.of(id));
@@ -53,7 +56,7 @@ test('an answer that is late is passed on once, and not after its time', () => {
   expect(got).toEqual(['2: 2']);
 });
 
-test('pauses double up to the limit, with jitter, and start anew', () => {
+test('backoff doubles up to the maximum, adds jitter, and can be reset', () => {
   const backoff = new Backoff(20, 1000, seededRandom(7));
   const pauses = Array.from({ length: 12 }, () => backoff.next());
   for (const [i, pause] of pauses.entries()) {
@@ -67,14 +70,16 @@ test('pauses double up to the limit, with jitter, and start anew', () => {
   expect(backoff.next()).toBeLessThanOrEqual(20);
 });
 
-test('limits that cannot be are refused by name', () => {
+test('rejects an invalid limit and names it in the error', () => {
   checkLimits({ maxClients: 3, minBackoffMs: 0.5 });
   for (const bad of [0, -1, Number.NaN, Infinity]) {
-    expect(() => checkLimits({ maxClients: 3, maxQueuedBytes: bad })).toThrow(`maxQueuedBytes is ${bad}`);
+    expect(() => checkLimits({ maxClients: 3, maxQueuedBytes: bad })).toThrow(
+      `maxQueuedBytes must be a positive number, got ${bad}`,
+    );
   }
 });
 
-test('a topic has so many lines a second; the next line tells how many were left out', () => {
+test('rate-limits each log topic, and reports the number of omitted lines in the next line', () => {
   let now = 0;
   const clock: Clock = { now: () => now, setTimer: () => ({ cancel() {} }), defer() {} };
   const lines: string[] = [];
@@ -92,22 +97,22 @@ test('a topic has so many lines a second; the next line tells how many were left
 });
 
 describe('a certificate', () => {
-  test('proves the node ids that it names: its common name and its DNS names', () => {
+  test('is valid for the node IDs in its common name and DNS names', () => {
     const certificate = { subject: { CN: '1' }, subjectaltname: 'DNS:2, IP Address:127.0.0.1, DNS:raft.example' };
     for (const id of ['1', '2', 'raft.example']) expect(refuseCertificate(certificate, id)).toBeUndefined();
     expect(refuseCertificate(certificate, '127.0.0.1')).toBe(
-      'its certificate does not name node "127.0.0.1" but "1", "2", "raft.example"',
+      'its certificate is not valid for node "127.0.0.1" (names: "1", "2", "raft.example")',
     );
   });
 
-  test('that names nobody, or is missing, proves nothing', () => {
-    expect(refuseCertificate({}, '1')).toBe('its certificate does not name node "1" but none');
-    expect(refuseCertificate(undefined, '1')).toMatch(/does not name node "1"/);
-    expect(refuseCertificate({ subjectaltname: 'DNS:"a, DNS:1", DNS:2' }, '1')).toMatch(/does not name node "1"/);
+  test('is not valid for any node if it is missing or has no matching name', () => {
+    expect(refuseCertificate({}, '1')).toBe('its certificate is not valid for node "1" (names: none)');
+    expect(refuseCertificate(undefined, '1')).toMatch(/is not valid for node "1"/);
+    expect(refuseCertificate({ subjectaltname: 'DNS:"a, DNS:1", DNS:2' }, '1')).toMatch(/is not valid for node "1"/);
   });
 });
 
-test('room for long answers is free again when a call ends or is cancelled, and grows with what the client accepts', () => {
+test('the response budget is released when a call ends or is canceled, and grows as the client reads', () => {
   const calls: Call[] = [];
   const ready: number[] = [];
   const served = new ServedCalls(

@@ -50,7 +50,7 @@ describe.each(['tcp', 'grpc'] as const)('three servers with tokens, over %s', (k
 
   const follower = (): number => servers.findIndex((server) => server.status().role === 'follower');
 
-  /** A client that reaches a follower only, which so has to hand everything on. */
+  /** Returns a client that can reach only one follower, which therefore has to forward every request. */
   function clientOfFollower(token: string): KvClient {
     const address = addresses[follower()]!;
     const inner = connectors[kind]();
@@ -62,7 +62,7 @@ describe.each(['tcp', 'grpc'] as const)('three servers with tokens, over %s', (k
     return client;
   }
 
-  test('a follower hands on the rights of its client, no more and no less', async () => {
+  test('a follower forwards requests with exactly the permissions of its client', async () => {
     const { index } = await clientOfFollower(tokens.read).members();
     const denied = { code: 'RAFT_PERMISSION_DENIED' };
     await expect(clientOfFollower(tokens.read).set('key', 'value')).rejects.toMatchObject(denied);
@@ -73,15 +73,15 @@ describe.each(['tcp', 'grpc'] as const)('three servers with tokens, over %s', (k
     expect(changed.learners).toEqual(['3']);
   });
 
-  test('the servers ask each other for their status without a token', async () => {
-    // They did so when they knew the members, to learn how much memory the others have.
+  test('servers request status from each other without a token', async () => {
+    // They already did so when they learned the membership, to find out how much memory the others have.
     const rejections = servers.flatMap(({ log }) => log.filter((line) => line.includes('no token was sent')));
     expect(rejections).toEqual([]);
   });
 
   if (kind !== 'grpc') return;
 
-  test('any gRPC client shows its token in the metadata', async () => {
+  test('a generic gRPC client can send its token in the metadata', async () => {
     const client = new GrpcClient(addresses[0]!, credentials.createInsecure());
     const get = async (authorization?: string): Promise<string> => {
       const metadata = new Metadata();
@@ -94,13 +94,13 @@ describe.each(['tcp', 'grpc'] as const)('three servers with tokens, over %s', (k
           { key: Buffer.from('key') },
           metadata,
           (error: ServiceError | null) =>
-            resolve(error === null ? 'an answer' : `${error.code} ${String(error.metadata.get('raft-code')[0])}`),
+            resolve(error === null ? 'ok' : `${error.code} ${String(error.metadata.get('raft-code')[0])}`),
         );
       });
     };
     expect(await get()).toBe('16 RAFT_UNAUTHENTICATED');
     expect(await get('Bearer guessed')).toBe('16 RAFT_UNAUTHENTICATED');
-    expect(await get(`Bearer ${tokens.read}`)).toBe('an answer');
+    expect(await get(`Bearer ${tokens.read}`)).toBe('ok');
     client.close();
   });
 });
@@ -108,8 +108,8 @@ describe.each(['tcp', 'grpc'] as const)('three servers with tokens, over %s', (k
 const makers = { tcp: tcpTransport, grpc: grpcTransport };
 type Token = { readonly tokens: readonly string[]; readonly optional?: boolean };
 
-describe.each(['tcp', 'grpc'] as const)("the cluster's token over %s", (kind) => {
-  /** Returns whether two nodes with these tokens connect, one way and the other. */
+describe.each(['tcp', 'grpc'] as const)('the cluster token over %s', (kind) => {
+  /** Returns, for each direction, whether two nodes with these tokens can connect. */
   async function connected(one: Token | undefined, two: Token | undefined): Promise<boolean[]> {
     const logs: string[][] = [[], []];
     const nodes = [one, two].map((clusterToken, at) =>
@@ -138,14 +138,14 @@ describe.each(['tcp', 'grpc'] as const)("the cluster's token over %s", (kind) =>
   const old = { tokens: ['old'] };
   test.each<[string, Token | undefined, Token | undefined, boolean]>([
     ['is the same', old, old, true],
-    ['is another', old, { tokens: ['new'] }, false],
+    ['differs', old, { tokens: ['new'] }, false],
     ['is missing on one side', old, undefined, false],
     ['is optional on one side, and missing on the other', { ...old, optional: true }, undefined, true],
-    ['is optional on one side, and demanded on the other', { ...old, optional: true }, old, true],
+    ['is optional on one side, and required on the other', { ...old, optional: true }, old, true],
     ['is optional on both sides, and differs', { ...old, optional: true }, { tokens: ['new'], optional: true }, false],
-    ['is being replaced: first step', old, { tokens: ['old', 'new'] }, true],
-    ['is being replaced: second step', { tokens: ['old', 'new'] }, { tokens: ['new', 'old'] }, true],
-    ['is being replaced: third step', { tokens: ['new', 'old'] }, { tokens: ['new'] }, true],
+    ['is being rotated: first step', old, { tokens: ['old', 'new'] }, true],
+    ['is being rotated: second step', { tokens: ['old', 'new'] }, { tokens: ['new', 'old'] }, true],
+    ['is being rotated: third step', { tokens: ['new', 'old'] }, { tokens: ['new'] }, true],
   ])('%s', async (_, one, two, outcome) => {
     expect(await connected(one, two)).toEqual([outcome, outcome]);
   });
