@@ -1,6 +1,6 @@
 // pnpm playground [LINK]
-// Opens the page in the browser of this machine, and says where it is for those who have none here. A link, such as
-// '#seed=8123', is the end of a copied address, or that the simulator has printed.
+// Opens the playground in the default browser, and prints its URL in case there is no browser. LINK is a URL fragment
+// such as '#seed=8123', copied from the address bar or printed by the simulator.
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,7 +10,7 @@ const file = pathToFileURL(resolve(import.meta.dirname, '../dist/index.html')).h
 const page = link === '' ? file : `${file}#${link.split('#').at(-1)}`;
 const [command, ...args] =
   process.platform === 'darwin' ? ['open'] : process.platform === 'win32' ? ['cmd', '/c', 'start', ''] : ['xdg-open'];
-console.log(`The page is ${page}`);
+console.log(`Playground: ${page}`);
 spawn(command, [...args, page], { stdio: 'ignore', detached: true })
-  .on('error', () => console.log('Open it in a browser.'))
+  .on('error', () => console.log('Could not launch a browser; open the URL manually.'))
   .unref();

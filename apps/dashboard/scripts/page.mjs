@@ -1,4 +1,4 @@
-// Makes the whole page in one file, which opens from a disk as well as from a server.
+// Builds the page as a single HTML file that works both from disk and from a server.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
@@ -8,13 +8,13 @@ const here = resolve(import.meta.dirname, '..');
 const scenarios = resolve(here, '../../packages/testkit/scenarios');
 
 /**
- * A script ends at the first `</script`, wherever it stands.
+ * Escapes code for an inline script, which would otherwise end at the first `</script`, even inside a string.
  * @param {string} text
  */
 const inline = (text) => text.replaceAll('</script', String.raw`<\/script`).replaceAll('<!--', String.raw`<\!--`);
 
 /**
- * Bundles a source with all that it imports into one classic script.
+ * Bundles a source file and its imports into one classic script.
  * @param {string} source
  * @param {{ plugins?: import('rolldown').Plugin[], keepNames?: boolean }} options
  */
@@ -32,12 +32,12 @@ export async function makeScript(source, { plugins = [], keepNames = false }) {
   });
   const { output } = await bundle.generate({ format: 'iife', minify: true, keepNames });
   const { code, imports } = output[0];
-  if (imports.length > 0) throw new Error(`a page has no ${imports.join(', ')}: see which source imports it`);
+  if (imports.length > 0) throw new Error(`cannot bundle ${imports.join(', ')} for the browser; remove the import`);
   return code;
 }
 
 /**
- * `plugins` of rolldown may change the sources: a test breaks a rule of the consensus with one.
+ * Returns the page's HTML. Tests pass rolldown `plugins` to inject a bug into the Raft core.
  * @param {import('rolldown').Plugin[]} plugins
  */
 export async function makePage(plugins = []) {

@@ -1,5 +1,5 @@
 // node apps/dashboard/scripts/picture.mjs [LINK]
-// Writes docs/page.svg, the picture in the README: the built page as Chromium lays it out, in shapes and text.
+// Writes docs/page.svg, the README's screenshot, by converting Chromium's layout of the built page to SVG.
 import { existsSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { chromium } from 'playwright-core';
@@ -8,7 +8,7 @@ const link = process.argv[2] ?? '#s=commit-figure-8&n=82';
 const places = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, 'chromium'));
 const executablePath = places.find((path) => existsSync(path));
 if (executablePath === undefined) {
-  console.error('there is no chromium on the PATH: install it');
+  console.error('chromium was not found on the PATH; install it and try again');
   process.exit(2);
 }
 
@@ -17,7 +17,7 @@ const browser = await chromium.launch({ executablePath, args });
 try {
   const page = await browser.newPage({ viewport: { width: 1200, height: 900 }, reducedMotion: 'reduce', locale: 'en' });
   await page.goto(new URL(`../dist/index.html${link}`, import.meta.url).href);
-  // Nearly every reader has one of these fonts, and their letters are equally wide.
+  // Almost every system has one of these fonts, and they all have the same metrics.
   await page.addStyleTag({ content: ":root { font-family: Helvetica, Arial, 'Liberation Sans', sans-serif }" });
   await page.locator('.fact').first().waitFor();
   writeFileSync(new URL('../../../docs/page.svg', import.meta.url), await page.evaluate(trace));
@@ -25,7 +25,7 @@ try {
   await browser.close();
 }
 
-/** Runs in the page. Leaves out the footer, whose slider only the browser can draw. */
+/** Converts the page to SVG. Runs in the browser. Omits the footer, whose native slider cannot be converted. */
 function trace() {
   const escape = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', "'");
   const show = (value) => (typeof value === 'number' ? Number(value.toFixed(1)) : escape(value));
@@ -58,7 +58,7 @@ function trace() {
     return fill === 'rgba(0, 0, 0, 0)' ? '' : rect({});
   }
 
-  /** SVG does not wrap, so each line is a text of its own. */
+  /** SVG does not wrap text, so each line becomes a separate `text` element. */
   function lines(node) {
     const style = getComputedStyle(node.parentElement);
     const words = [...node.data.matchAll(/\S+/g)].map(({ 0: word, index }) => {

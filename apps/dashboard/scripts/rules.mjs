@@ -1,10 +1,10 @@
-// The functions of the consensus that the page shows beside what they have just done, as they stand in its sources.
+// Extracts the source of the Raft core's functions, which the page shows next to the events that they cause.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const consensus = resolve(import.meta.dirname, '../../../packages/core/src/consensus');
 
-/** Every exported or private function at the top level of a file, with its comment: `{ campaign: { file, text } }`. */
+/** Returns every top-level function with its doc comment, by name: `{ campaign: { file, text } }`. */
 export function readRules() {
   /** @type {Record<string, { file: string, text: string }>} */
   const rules = {};

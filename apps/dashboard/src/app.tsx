@@ -12,25 +12,25 @@ import { useWidth } from './picture/width.js';
 import { Toolbox } from './toolbox.js';
 import { lessons } from './playground/lessons.js';
 import { readLink, writeLink } from './playground/link.js';
-import type { Place } from './playground/link.js';
-import { act, firstPlace, go, next, open, openQuestion, openRecording, previous } from './playground/show.js';
-import type { Show } from './playground/show.js';
+import type { PageState } from './playground/link.js';
+import { act, initialState, go, next, open, openQuestion, openRecording, previous } from './playground/show.js';
+import type { Playback } from './playground/show.js';
 import { loadSimulator, recordWholeNodes } from './playground/whole-nodes.js';
 import { PreferenceButtons, useLanguage } from './preferences.js';
 import { languages } from './words/language.js';
 
-/** Milliseconds between two events, by speed. */
-const PACES = [2600, 1100, 250, 40] as const;
+/** The delay between events at each playback speed, in milliseconds. */
+const STEP_DELAYS_MS = [2600, 1100, 250, 40] as const;
 
 interface AppProps {
   readonly data: PageData;
-  /** The page is from a server, whose cluster it can show too. */
+  /** Whether a server serves the page, in which case it also links to the live cluster view. */
   readonly isServed: boolean;
 }
 
 export function App({ data, isServed }: AppProps): JSX.Element {
   const [language, setLanguage] = useLanguage();
-  const [show, setShow] = useState<Show>(() => open(firstPlace, data) as Show);
+  const [show, setShow] = useState<Playback>(() => open(initialState, data) as Playback);
   const [selected, setSelected] = useState<Selection>();
   const [isPlaying, setPlaying] = useState(false);
   const [speed, setSpeed] = useState(1);
@@ -43,7 +43,7 @@ export function App({ data, isServed }: AppProps): JSX.Element {
   const words = languages[language];
   const { ui } = words;
 
-  const visit = (place: Place | undefined): void => {
+  const visit = (place: PageState | undefined): void => {
     visiting.current?.abort();
     const source = place?.source;
     if (place === undefined || source?.type !== 'seed' || source.isWhole !== true)
@@ -58,15 +58,15 @@ export function App({ data, isServed }: AppProps): JSX.Element {
       else arrive(openRecording(place, recording));
     });
   };
-  const arrive = (found: Show | undefined): void => {
+  const arrive = (found: Playback | undefined): void => {
     setNotice(undefined);
     setLinkBroken(found === undefined && location.hash !== '');
-    setShow(found ?? (open(firstPlace, data) as Show));
+    setShow(found ?? (open(initialState, data) as Playback));
     setSelected(undefined);
     setPlaying(false);
     setProblem('');
   };
-  const change = (how: (show: Show) => Show): void => {
+  const change = (how: (show: Playback) => Playback): void => {
     setProblem('');
     setLinkBroken(false);
     setShow(how);
@@ -75,7 +75,7 @@ export function App({ data, isServed }: AppProps): JSX.Element {
     try {
       const after = act(show, line);
       change(() => after);
-      // A message that has arrived, and a link that is cut, can be clicked no more.
+      // The action may have removed the selected message from the diagram.
       if (selected?.type === 'message') setSelected(undefined);
     } catch (error) {
       setProblem(ui.impossible(error instanceof Error ? error.message : String(error)));
@@ -88,12 +88,12 @@ export function App({ data, isServed }: AppProps): JSX.Element {
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, []);
-  useAddress(show);
+  useUrlSync(show);
   useKeys({ ArrowRight: () => change(next), ArrowLeft: () => change(previous), ' ': () => setPlaying(!isPlaying) });
   const question = openQuestion(show);
   useEffect(() => {
     if (!isPlaying || question !== undefined) return setPlaying(false);
-    const timer = setTimeout(() => change(next), PACES[speed]);
+    const timer = setTimeout(() => change(next), STEP_DELAYS_MS[speed]);
     return () => clearTimeout(timer);
   }, [isPlaying, question, show, speed]);
 
@@ -101,7 +101,7 @@ export function App({ data, isServed }: AppProps): JSX.Element {
   const now = track.frames[frame];
   const title = titleOf(show, words);
   useEffect(() => void (document.title = `${title} · ${ui.title}`), [title]);
-  if (now === undefined) return <Broken error={track.error} ui={ui} onReset={() => visit(firstPlace)} />;
+  if (now === undefined) return <Broken error={track.error} ui={ui} onReset={() => visit(initialState)} />;
   return (
     <div class="app">
       <header>
@@ -153,7 +153,7 @@ export function App({ data, isServed }: AppProps): JSX.Element {
               onAnswer={(answer) => change((show) => ({ ...show, answers: [...show.answers, answer] }))}
               onNext={() => {
                 const following = lessons[(lessons.indexOf(lesson) + 1) % lessons.length];
-                visit({ ...firstPlace, source: { type: 'lesson', name: following?.id ?? '' } });
+                visit({ ...initialState, source: { type: 'lesson', name: following?.id ?? '' } });
               }}
             />
           )}
@@ -190,13 +190,13 @@ export function App({ data, isServed }: AppProps): JSX.Element {
   );
 }
 
-function titleOf({ source, lesson }: Show, { ui, lessons: texts }: (typeof languages)['en']): string {
+function titleOf({ source, lesson }: Playback, { ui, lessons: texts }: (typeof languages)['en']): string {
   if (lesson !== undefined) return `${ui.lesson(lessons.indexOf(lesson) + 1)} · ${texts[lesson.id].title}`;
   if (source.type === 'seed') return ui.seedTitle(source.seed) + (source.isWhole === true ? ` · ${ui.wholeNodes}` : '');
   return source.type === 'scenario' ? source.name.replaceAll('-', ' ') : ui.ownTitle;
 }
 
-/** A script of one's own that fails before there is a cluster. */
+/** Shown when a custom script fails before it creates a cluster. */
 function Broken({
   error,
   ui,
@@ -218,11 +218,11 @@ function Broken({
   );
 }
 
-/** Keeps the address of the page in step with what it shows, without a new entry in the browser's history. */
-function useAddress({ source, track, frame }: Show): void {
+/** Keeps the URL in sync with the playback state without adding entries to the browser history. */
+function useUrlSync({ source, track, frame }: Playback): void {
   const isFirst = useRef(true);
   useEffect(() => {
-    // The address that the page was opened with is read first.
+    // Skip the first render, so that the initial URL is not overwritten before it is read.
     if (isFirst.current) return void (isFirst.current = false);
     let isLatest = true;
     void writeLink({ source, frame, interventions: track.interventions }).then((link) => {

@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
-import type { Show } from './playground/show.js';
+import type { Playback } from './playground/show.js';
 import type { UiWords } from './words/ui.en.js';
 
 interface ControlsProps {
-  readonly show: Show;
+  readonly show: Playback;
   readonly isPlaying: boolean;
   readonly speed: number;
-  /** Whether a question has to be answered first. */
+  /** Whether playback is blocked by an unanswered question. */
   readonly isWaiting: boolean;
   readonly words: UiWords;
   readonly onBack: () => void;
@@ -16,7 +16,7 @@ interface ControlsProps {
   readonly onSpeed: (speed: number) => void;
 }
 
-/** Time: back, play, next, and a line of all events. */
+/** The playback controls: back, next, play, a timeline slider and the speed. */
 export function Controls(props: ControlsProps): JSX.Element {
   const { show, isPlaying, speed, isWaiting, words, onBack, onNext, onGo, onPlay, onSpeed } = props;
   const { frame, track } = show;

@@ -1,8 +1,8 @@
-/** What the build has put into the page beside its code. */
+/** Data that the build embeds in the page. */
 export interface PageData {
   /** The scenario scripts of `packages/testkit/scenarios` by name. */
   readonly scenarios: Readonly<Record<string, string>>;
-  /** Functions of the consensus by name, as they stand in its sources. */
+  /** The source code of the Raft core's functions, by name. */
   readonly rules: Readonly<Record<string, { readonly file: string; readonly text: string }>>;
 }
 

@@ -1,24 +1,24 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { PageData } from './data.js';
-import type { Show } from './playground/show.js';
+import type { Playback } from './playground/show.js';
 import { storyAt } from './playground/story.js';
 import type { Fact } from './words/explain.js';
 import type { Words } from './words/language.js';
-import { promiseBehind } from './words/promises.js';
+import { guaranteeFor } from './words/guarantees.js';
 
 interface ExplanationProps {
-  readonly show: Show;
-  /** Whether a question is open, whose answer must not stand here. */
+  readonly show: Playback;
+  /** Whether a question is pending. The explanation is hidden then, because it would give away the answer. */
   readonly isAsking: boolean;
   readonly words: Words;
   readonly rules: PageData['rules'];
 }
 
-/** Events before the present one that stay readable. */
+/** The number of earlier events to list below the current one. */
 const EARLIER = 4;
 
-/** What just happened and why, with the section of the paper and the function that did it. */
+/** Explains the current event, citing the section of the Raft paper and the function responsible. */
 export function Explanation({ show, isAsking, words, rules }: ExplanationProps): JSX.Element {
   const { source, track, frame, lesson } = show;
   const { ui } = words;
@@ -34,7 +34,7 @@ export function Explanation({ show, isAsking, words, rules }: ExplanationProps):
         ? (translated ?? storyAt(track, frame))
         : '';
   const isAtEnd = track.scriptEnd === frame && track.interventions.length === 0 && frame > 0;
-  // A lesson has its own beginning.
+  // A lesson shows its own introduction on the first frame.
   const isSilent = isAsking || (lesson !== undefined && frame === 0);
   return (
     <section class="explanation">
@@ -63,7 +63,7 @@ export function Explanation({ show, isAsking, words, rules }: ExplanationProps):
   );
 }
 
-/** Why it does not go on. A check of the simulator names the promise of Raft that is broken. */
+/** Shows why playback stopped. For a failed simulator check, it also names the violated guarantee. */
 function Failure({
   text,
   isSeed,
@@ -75,16 +75,16 @@ function Failure({
         {ui.failed} <code>{text}</code>
       </p>
     );
-  const promise = promiseBehind(text, language);
+  const guarantee = guaranteeFor(text, language);
   return (
     <div role="alert" class="lesson failure">
       <h2>{ui.check}</h2>
       <p>
         <code>{text}</code>
       </p>
-      {promise !== undefined && (
+      {guarantee !== undefined && (
         <p>
-          {ui.promised} {promise}
+          {ui.promised} {guarantee}
         </p>
       )}
       <p>{ui.stepBack}</p>
@@ -92,7 +92,7 @@ function Failure({
   );
 }
 
-function earlierFrames({ track, frame }: Show): number[] {
+function earlierFrames({ track, frame }: Playback): number[] {
   const numbers: number[] = [];
   for (let number = frame; number > 0 && numbers.length < EARLIER;) {
     number = track.previous(number);
@@ -129,11 +129,11 @@ function FactText({
   );
 }
 
-/** All events so far, and a link to this one: what somebody needs who reports or repeats it. */
+/** A collapsible log of all events up to the current frame, for use in bug reports. */
 function Journal({ show, words }: Pick<ExplanationProps, 'show' | 'words'>): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const texts = show.track.frames.slice(0, show.frame + 1).map(({ text }) => text);
-  // Not every step of a seed has a line of its own.
+  // Some simulator steps log nothing.
   const lines = texts.filter((text) => text !== '');
   return (
     <details class="journal" onToggle={(event) => setOpen(event.currentTarget.open)}>

@@ -1,17 +1,17 @@
 import type { JSX } from 'preact';
-import type { Show } from './playground/show.js';
+import type { Playback } from './playground/show.js';
 import type { Words } from './words/language.js';
 
 interface LessonCardProps {
-  readonly show: Show;
-  /** The question that waits for an answer. */
+  readonly show: Playback;
+  /** The index of the pending question, if any. */
   readonly question: number | undefined;
   readonly words: Words;
   readonly onAnswer: (answer: number) => void;
   readonly onNext: () => void;
 }
 
-/** What a lesson says at this moment: how it begins, a question, its answer, or what to try at the end. */
+/** Shows the current part of a lesson: the introduction, a question, its answer, or the closing experiment. */
 export function LessonCard({ show, question, words, onAnswer, onNext }: LessonCardProps): JSX.Element | null {
   const { lesson, frame, questions, answers, track } = show;
   const { ui } = words;

@@ -4,7 +4,7 @@ import { readData } from './data.js';
 import { Live } from './live/live.js';
 
 const page = document.querySelector('#page');
-/** A server marks the page that it serves. */
+/** A server sets `data-live` on the root element when it serves the page. */
 const isServed = document.documentElement.dataset['live'] !== undefined;
 
 function show(): void {

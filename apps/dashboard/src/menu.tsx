@@ -2,19 +2,19 @@ import { scenarioPurpose } from '@raft/testkit';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { PageData } from './data.js';
-import { groupsIn, ownScript } from './playground/actions.js';
+import { groupsIn, customScript } from './playground/actions.js';
 import { lessons } from './playground/lessons.js';
-import type { Place } from './playground/link.js';
+import type { PageState } from './playground/link.js';
 import type { Words } from './words/language.js';
 
 interface MenuProps {
   readonly scenarios: PageData['scenarios'];
   readonly words: Words;
   readonly onClose: () => void;
-  readonly onChoose: (source: Place['source']) => void;
+  readonly onChoose: (source: PageState['source']) => void;
 }
 
-/** Everything that can be played: lessons, a cluster of one's own, and all scenarios. */
+/** The dialog for choosing a lesson, a custom cluster, a simulator seed or a scenario. */
 export function Menu({ scenarios, words, onClose, onChoose }: MenuProps): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
@@ -40,7 +40,7 @@ export function Menu({ scenarios, words, onClose, onChoose }: MenuProps): JSX.El
             </li>
           ))}
         </ol>
-        <OwnCluster words={words} onChoose={onChoose} />
+        <CustomCluster words={words} onChoose={onChoose} />
         <SeedForm words={words} onChoose={onChoose} />
         <h2>{ui.scenarios}</h2>
         <p class="hint">{ui.scenariosHint}</p>
@@ -59,7 +59,7 @@ export function Menu({ scenarios, words, onClose, onChoose }: MenuProps): JSX.El
   );
 }
 
-/** A run of the simulator: the reader's number, or another one each time. */
+/** The form that starts a simulation. The seed defaults to a random number. */
 function SeedForm({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onChoose'>): JSX.Element {
   const [seed, setSeed] = useState(() => Math.floor(Math.random() * 10_000));
   const [isWhole, setWhole] = useState(false);
@@ -93,7 +93,7 @@ function SeedForm({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onChoo
   );
 }
 
-function OwnCluster({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onChoose'>): JSX.Element {
+function CustomCluster({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onChoose'>): JSX.Element {
   const [groups, setGroups] = useState('5');
   const [script, setScript] = useState('voters 1 2 3\nelect 1\npropose 1 x\nsettle\n');
   return (
@@ -104,7 +104,7 @@ function OwnCluster({ words: { ui }, onChoose }: Pick<MenuProps, 'words' | 'onCh
           event.preventDefault();
           const sizes = groupsIn(groups);
           if (sizes !== undefined)
-            onChoose({ type: 'script', text: ownScript(sizes, 1 + Math.floor(Math.random() * 9999)) });
+            onChoose({ type: 'script', text: customScript(sizes, 1 + Math.floor(Math.random() * 9999)) });
         }}
       >
         <label>

@@ -5,8 +5,8 @@ import type { Language } from './words/language.js';
 
 type Theme = 'light' | 'dark';
 
-/** A choice that the browser remembers, where it may: a page from a file has no storage in some. */
-function useRemembered<T extends string>(name: string, first: () => T): [T, (value: T) => void] {
+/** State that is saved in `localStorage` if possible. Some browsers deny storage to `file:` pages. */
+function useStoredState<T extends string>(name: string, first: () => T): [T, (value: T) => void] {
   const [value, setValue] = useState<T>(() => {
     try {
       return (localStorage.getItem(name) as T | null) ?? first();
@@ -19,14 +19,14 @@ function useRemembered<T extends string>(name: string, first: () => T): [T, (val
     try {
       localStorage.setItem(name, next);
     } catch {
-      // It holds until the page is closed.
+      // Without storage, the value lasts until the page is closed.
     }
   };
   return [value, change];
 }
 
 export function useLanguage(): [Language, (language: Language) => void] {
-  const [language, setLanguage] = useRemembered<Language>('raft-language', () =>
+  const [language, setLanguage] = useStoredState<Language>('raft-language', () =>
     navigator.language.startsWith('zh') ? 'zh' : 'en',
   );
   useEffect(() => void (document.documentElement.lang = language === 'zh' ? 'zh-CN' : 'en'), [language]);
@@ -34,7 +34,7 @@ export function useLanguage(): [Language, (language: Language) => void] {
 }
 
 function useTheme(): [Theme, (theme: Theme) => void] {
-  const [theme, setTheme] = useRemembered<Theme>('raft-theme', () =>
+  const [theme, setTheme] = useStoredState<Theme>('raft-theme', () =>
     matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light',
   );
   useEffect(() => void (document.documentElement.dataset['theme'] = theme), [theme]);
@@ -47,7 +47,7 @@ interface PreferenceButtonsProps {
   readonly ui: UiWords;
 }
 
-/** Switches between dark and light, and between the languages. */
+/** The buttons that toggle the theme and the language. */
 export function PreferenceButtons({ language, setLanguage, ui }: PreferenceButtonsProps): JSX.Element {
   const [theme, setTheme] = useTheme();
   return (

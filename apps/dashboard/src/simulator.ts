@@ -1,4 +1,4 @@
-// The second script of the page: whole nodes with the map weigh too much for those who never play them.
+// A separate bundle, loaded on demand, because whole nodes with the key-value store are too large for the main page.
 import { simulate } from '@raft/testkit';
 
 const tasks: (() => void)[] = [];
@@ -7,8 +7,8 @@ port1.addEventListener('message', () => tasks.shift()?.());
 port1.start();
 
 /**
- * As in Node.js, promises settle between two tasks. Without it the map shares its turns with the simulator, and a seed
- * is another run from the first restored snapshot on.
+ * A polyfill that drains microtasks between tasks, as Node.js does. Without it, the key-value store would interleave
+ * differently with the simulator, and a seed would diverge from its Node.js run at the first snapshot restore.
  */
 function setImmediate(task: () => void): void {
   tasks.push(task);

@@ -9,16 +9,16 @@ import type { UiWords } from './words/ui.en.js';
 interface ToolboxProps {
   readonly view: ClusterView;
   readonly selected: Selection | undefined;
-  /** Why the last attempt has failed. */
+  /** The error from the last action, or an empty string. */
   readonly problem: string;
   readonly words: UiWords;
-  /** Without them, what a node does next is unknown. */
+  /** Whether the view includes timers, which are needed to predict what a node does next. */
   readonly knowsTimers: boolean;
-  /** Undefined where the reader can only watch. */
+  /** Undefined if playback is read-only. */
   readonly onAct: ((line: string) => void) | undefined;
 }
 
-/** What can be done with the part of the cluster that is selected, and what a node does next. */
+/** Shows the actions available for the selection and, for a node, what it will do next. */
 export function Toolbox({ view, selected, problem, words, knowsTimers, onAct }: ToolboxProps): JSX.Element {
   const actions = onAct === undefined ? [] : actionsFor(view, selected);
   const hint = onAct === undefined ? words.seedDecides : words.hint;
@@ -46,7 +46,7 @@ function nameOf(selected: Selection | undefined, view: ClusterView, words: UiWor
   return message && describeMessage(message, words);
 }
 
-/** What this node does next: about the oldest message for it, and by itself if no other comes. */
+/** Describes what a node will do next: the oldest message addressed to it, and what happens when its timer fires. */
 function nextOf(id: string, { nodes, messages, now }: ClusterView, words: UiWords): string {
   const node = nodes.find((one) => one.id === id);
   if (node === undefined) return '';

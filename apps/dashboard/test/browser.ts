@@ -6,18 +6,18 @@ import { chromium } from 'playwright-core';
 import type { Page } from 'playwright-core';
 
 const folders = (process.env['PATH'] ?? '').split(delimiter);
-/** Undefined on a machine without Chromium. */
+/** Undefined if Chromium is not installed. */
 export const chromiumPath = folders.map((folder) => join(folder, 'chromium')).find((path) => existsSync(path));
-if (chromiumPath === undefined) console.log('skipped: the page in a browser, as there is no chromium on the PATH');
+if (chromiumPath === undefined) console.log('skipped: browser tests, because chromium is not on the PATH');
 
 export interface Browser {
   readonly page: Page;
-  /** What the page has complained about. */
+  /** Uncaught exceptions and console errors from the page. */
   readonly problems: readonly string[];
   close(): Promise<void>;
 }
 
-/** Opens a window without what browsers do by themselves. */
+/** Launches Chromium with background networking, updates and sync disabled. */
 export async function openBrowser(): Promise<Browser> {
   const profile = mkdtempSync(join(tmpdir(), 'raft-page-'));
   const quiet = ['background-networking', 'component-update', 'sync', 'gpu', 'quic'].map((name) => `--disable-${name}`);
@@ -44,8 +44,8 @@ export async function openBrowser(): Promise<Browser> {
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-/** Names the elements that some readers cannot use. */
-export async function seriousBarriers(page: Page): Promise<string[]> {
+/** Runs axe and returns the serious and critical accessibility violations. */
+export async function accessibilityViolations(page: Page): Promise<string[]> {
   await page.evaluate(axe);
   const found = await page.evaluate<Violation[]>('axe.run().then(({ violations }) => violations)');
   const serious = found.filter(({ impact }) => impact === 'serious' || impact === 'critical');

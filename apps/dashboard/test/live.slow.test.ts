@@ -5,12 +5,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { run, start } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
-import { chromiumPath, openBrowser, seriousBarriers } from './browser.js';
+import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
 
 const quick = { timeout: 10_000 };
 
-describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => {
+describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
   let cwd: string;
   let program: RunningProgram;
   let browser: Browser;
@@ -27,7 +27,7 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
   const node = (name: string | RegExp) => browser.page.getByRole('button', { name });
   const says = async (text: string | RegExp): Promise<void> => browser.page.getByText(text).first().waitFor(quick);
 
-  it('kills the leader, shows the next one, and how the uncommitted entries of a partition vanish at healing', async () => {
+  it('shows a failover, and shows uncommitted entries being discarded when a partition heals', async () => {
     const { page, problems } = browser;
     const basePort = await freeBasePort();
     const flags = ['--base-port', String(basePort), '--transport', 'tcp'];
@@ -56,7 +56,7 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     const first = await leader();
     await press(first, 'Kill');
     await node(`Node ${first} down`).waitFor(quick);
-    await says(/A majority has elected \d: it leads in term/);
+    await says(/Node \d was elected leader for term/);
     const second = await leader();
     expect(second).not.toBe(first);
     await says(`${first} is down.`);
@@ -66,39 +66,39 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
       .waitFor(quick);
     for (const glyph of ['♥', '✓']) await page.locator('.flow', { hasText: glyph }).first().waitFor(quick);
 
-    await press(first, 'Start again');
-    await says('All 3 nodes are well.');
+    await press(first, 'Restart');
+    await says('All 3 nodes are healthy.');
 
-    // The leader is cut off under load: what it takes from then on is on no majority.
-    await page.getByLabel('Write to it').selectOption('20 a second');
-    // It has to lead until it has taken such writes, also when a process stands still for a while.
+    // Isolate the leader under load, so that it accepts writes that it cannot commit.
+    await page.getByLabel('Write load').selectOption('20 per second');
+    // A long election timeout keeps it the leader until it has accepted such writes, even if a process stalls.
     await setElectionTimeout('5000-6000');
     await expect.poll(async () => (await log(second))[1], quick).toBeGreaterThan(15);
     const cut = await leader();
-    await press(cut, 'Cut off');
-    await says(`${cut} is cut off from the other nodes.`);
+    await press(cut, 'Isolate');
+    await says(`Node ${cut} is isolated from its peers.`);
     expect(await page.locator('.link.cut-2').count()).toBe(2);
     const uncommitted = async (): Promise<number> => log(cut).then(([last = 0, committed = 0]) => last - committed);
-    // The first one or two may have reached the others before the cut.
+    // The first one or two entries may have reached the followers before the partition.
     await expect.poll(uncommitted, quick).toBeGreaterThan(3);
     await setElectionTimeout('500-1000');
-    await node(`Node ${cut} asks first`).waitFor(quick);
+    await node(`Node ${cut} pre-candidate`).waitFor(quick);
     const next = await leader();
     const [last = 0, committed = 0] = await log(cut);
     expect(last).toBeGreaterThan(committed);
-    // The majority commits other entries at the same indexes, and none of them reaches the node.
+    // The majority commits different entries at the same indexes, and none of them reach the isolated node.
     await expect.poll(async () => (await log(next))[1], quick).toBeGreaterThan(last);
     expect(await log(cut)).toEqual([last, committed]);
-    await page.getByLabel('Write to it').selectOption('nothing');
+    await page.getByLabel('Write load').selectOption('none');
     await press(cut, 'Reconnect');
-    await says(new RegExp(`${cut} drops entr.* ${last.toLocaleString('en')}: .* never committed`));
+    await says(new RegExp(`${cut} discarded entr.* ${last.toLocaleString('en')}: .* never committed`));
     await expect.poll(async () => String(await log(cut)) === String(await log(next)), quick).toBe(true);
     await press(cut, 'Pause');
-    await says(`${cut} stands still.`);
+    await says(`Node ${cut} is paused.`);
     await page.locator('.strip-line.down').waitFor(quick);
-    expect(await seriousBarriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await page.keyboard.press('Enter');
-    await says('All 3 nodes are well.');
+    await says('All 3 nodes are healthy.');
 
     for (const [width, button] of [
       [1400, 'Dark'],
@@ -106,14 +106,14 @@ describe.skipIf(chromiumPath === undefined)('the page of a real cluster', () => 
     ] as const) {
       await page.setViewportSize({ width, height: 844 });
       await node(button).click();
-      expect(await seriousBarriers(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
       await expect.poll(async () => page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
     }
     await page.getByText('全部 3 个节点状态良好。').waitFor(quick);
     expect(problems).toEqual([]);
   }, 60_000);
 
-  it('asks for a token where the server wants one, and changes nothing there', async () => {
+  it('prompts for a token if the server requires one, and is read-only on raft-server', async () => {
     const { page } = browser;
     const token = (await run('server', ['token', '--name', 'me', '--role', 'read', '--add-to', 'tokens'], { cwd }))
       .stdout;

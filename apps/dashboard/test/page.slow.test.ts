@@ -9,13 +9,13 @@ import { simulateCore } from '@raft/testkit/internal';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { makePage } from '../scripts/page.mjs';
-import { chromiumPath, openBrowser, seriousBarriers } from './browser.js';
+import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
 
 const here = join(import.meta.dirname, '..');
 const file = join(here, 'dist/index.html');
 
-it('weighs less than 150 kB, and loads nothing', () => {
+it('is under 150 kB gzipped and loads no external resources', () => {
   const page = readFileSync(file);
   expect(gzipSync(page).length).toBeLessThan(150_000);
   expect(page.toString()).not.toMatch(/<(script|link|img)[^>]*(src|href)="(?!data:)/);
@@ -44,47 +44,47 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
   const press = async (name: string | RegExp): Promise<void> => page.getByRole('button', { name }).first().click();
   const frame = async (): Promise<string> => page.locator('footer output').innerText();
 
-  it('plays a scenario to its end with the journal of the command line', async () => {
+  it('plays a scenario to the end with the same event log as the CLI', async () => {
     await visit('#s=commit-figure-8');
     const printed = execFileSync(process.execPath, ['packages/testkit/dist/scenario/main.js', 'commit-figure-8'], {
       cwd: join(here, '../..'),
       encoding: 'utf8',
     });
     await page.locator('footer input').press('End');
-    await page.getByText('All events, as').click();
+    await page.getByText('Full event log').click();
     const lines = await page.locator('.journal pre').innerText();
     expect(printed.trimEnd().endsWith(`\n\n${lines.trimEnd()}`)).toBe(true);
     expect(lines.split('\n').length).toBeGreaterThan(40);
   });
 
-  it('plays a seed as the simulator does in Node.js', async () => {
+  it('plays a core seed with the same log as in Node.js', async () => {
     await visit('#seed=5&nodes=3&n=99999');
-    await page.getByText('no check has found anything wrong').waitFor();
-    await page.getByText('All events, as').click();
+    await page.getByText('all checks passed').waitFor();
+    await page.getByText('Full event log').click();
     const lines = (await page.locator('.journal pre').innerText()).trimEnd().split('\n');
     const printed = simulateCore({ seed: 5, nodes: 3, log: true }).log;
     expect(lines.length).toBeGreaterThan(500);
     expect(lines).toEqual(printed.slice(0, lines.length));
   });
 
-  it('plays a seed of whole nodes with the log that it has in Node.js', async () => {
-    // This run restores snapshots, which takes turns of the event loop, and logs errors by their names.
+  it('plays a whole-node seed with the same log as in Node.js', async () => {
+    // This seed restores snapshots, which depends on event-loop ordering, and logs errors by class name.
     await visit('#simulate=6&n=99999');
-    await page.getByText('no check has found anything wrong').waitFor();
-    await page.getByText('All events, as').click();
+    await page.getByText('all checks passed').waitFor();
+    await page.getByText('Full event log').click();
     const lines = (await page.locator('.journal pre').innerText()).trimEnd().split('\n');
     expect(lines).toEqual((await simulate({ seed: 6, log: true })).log);
     await page.getByRole('button', { name: /^Node \d+ leader/ }).waitFor();
     expect(page.url()).toContain('#simulate=6&n=');
   }, 30_000);
 
-  it('stops where a check finds a broken rule, and goes back to the moment before', async () => {
+  it('stops at a failed check and can step back from it', async () => {
     const broken = join(folder, 'broken.html');
     writeFileSync(broken, await makePage([mutation('commit by counting an entry of an old term')]));
     await visit('#seed=2', broken);
     const alert = page.getByRole('alert');
     await expect.poll(async () => alert.innerText()).toMatch(/figure 8: the leader of term \d+ commits/);
-    expect(await alert.innerText()).toContain('A leader counts copies only of entries of its own term');
+    expect(await alert.innerText()).toContain('A leader counts replicas only for entries from its current term');
     const [at, last] = (await frame()).split(' / ');
     expect(at).toBe(last);
     await page.keyboard.press('ArrowLeft');
@@ -94,12 +94,12 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     await alert.waitFor();
   });
 
-  it('teaches figure 8, and goes back', async () => {
+  it('accepts an answer in the Figure 8 lesson and steps forward and back', async () => {
     await visit('#lesson=figure-8&n=12');
     const next = page.getByRole('button', { name: 'Next', exact: false }).first();
     while (await next.isEnabled()) await page.keyboard.press('ArrowRight');
     await press(/^No$/);
-    await expect.poll(async () => page.locator('.lesson').innerText()).toContain('Right.');
+    await expect.poll(async () => page.locator('.lesson').innerText()).toContain('Correct.');
     const asked = await frame();
     await page.keyboard.press('ArrowRight');
     expect(await frame()).not.toBe(asked);
@@ -107,7 +107,7 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     expect(await frame()).toBe(asked);
   });
 
-  it('lets a node crash, and a link repeats it', async () => {
+  it('crashes a node and reproduces the crash from the URL', async () => {
     await visit('#s=read-needs-a-round&n=9');
     await press(/^Node 1/);
     await press('Crash');
@@ -119,22 +119,25 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     await other.close();
   });
 
-  it.each(['#s=constructor', '#lesson=commit-figure-8', '#p=cut-short'])('says that %s leads nowhere', async (link) => {
-    await visit(link);
-    expect(await page.getByRole('alert').innerText()).toContain('This link is incomplete');
-  });
+  it.each(['#s=constructor', '#lesson=commit-figure-8', '#p=cut-short'])(
+    'reports %s as a broken link',
+    async (link) => {
+      await visit(link);
+      expect(await page.getByRole('alert').innerText()).toContain('This link is incomplete');
+    },
+  );
 
-  it('splits nine nodes from the menu, and says what one of them does next', async () => {
+  it('partitions nine nodes from the menu and shows what a node does next', async () => {
     await visit('');
     await press(/^Lesson 1/);
     await page.getByLabel(/^Nodes/).fill('3-3-3');
     await press('Start a cluster');
     await page.getByText('1 2 3 | 4 5 6 | 7 8 9').waitFor();
     await press(/^Node \d follower/);
-    await page.getByText(/If no leader is heard from within \d+ ms, it asks for votes/).waitFor();
+    await page.getByText(/Its election timeout expires in \d+ ms unless it hears from a leader/).waitFor();
   });
 
-  it('fits a phone, speaks Chinese, and has no serious barriers in light and dark', async () => {
+  it('fits a phone and has no serious accessibility violations in either theme or language', async () => {
     const views: [string, number, (RegExp | string)[]][] = [
       ['#lesson=figure-8&n=19', 1400, [/^Dark$/, /用中文显示/]],
       ['#seed=5&n=900', 390, [/^浅色$/, 'Show in English']],
@@ -145,7 +148,7 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
       await expect.poll(async () => page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
       for (const button of buttons) {
         await press(button);
-        expect(await seriousBarriers(page)).toEqual([]);
+        expect(await accessibilityViolations(page)).toEqual([]);
       }
     }
     expect(browser.problems).toEqual([]);
@@ -159,11 +162,11 @@ interface Mutant {
   readonly replace: string;
 }
 
-/** Breaks a rule of the consensus in the page, as `packages/core/test/mutants/mutants.json` says. */
+/** Returns a rolldown plugin that applies a mutant from `packages/core/test/mutants/mutants.json` to the Raft core. */
 function mutation(name: string): { readonly name: string; transform(code: string, id: string): string | undefined } {
   const list = readFileSync(join(here, '../../packages/core/test/mutants/mutants.json'), 'utf8');
   const mutant = (JSON.parse(list) as Mutant[]).find((one) => one.name === name);
-  if (mutant === undefined) throw new Error(`there is no mutant "${name}"`);
+  if (mutant === undefined) throw new Error(`unknown mutant "${name}"`);
   const { file: source, find, replace } = mutant;
   return {
     name: 'mutation',

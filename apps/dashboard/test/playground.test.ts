@@ -3,11 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { scenarioPurpose } from '@raft/testkit';
 import { describe, expect, it } from 'vitest';
-import { actionsFor, groupsIn, ownScript } from '../src/playground/actions.js';
+import { actionsFor, groupsIn, customScript } from '../src/playground/actions.js';
 import { lessons } from '../src/playground/lessons.js';
 import { readLink, writeLink } from '../src/playground/link.js';
 import { act, go, next, open, openQuestion, previous } from '../src/playground/show.js';
-import type { Show } from '../src/playground/show.js';
+import type { Playback } from '../src/playground/show.js';
 import { Track } from '../src/playground/track.js';
 import { languages } from '../src/words/language.js';
 import { readRules } from '../scripts/rules.mjs';
@@ -18,30 +18,30 @@ const scenarios = Object.fromEntries(
 );
 const data = { scenarios, rules: {} };
 
-function visit(source: Show['source'], frame = 0): Show {
+function visit(source: Playback['source'], frame = 0): Playback {
   const show = open({ source, frame, interventions: [] }, data);
-  if (show === undefined) throw new Error('there is no such thing to play');
+  if (show === undefined) throw new Error('unknown lesson or scenario');
   return show;
 }
 
 const rules = readRules();
 
-/** What is said about each event of a track, in both languages; an empty text for an event without words. */
+/** Returns the explanation of each event in both languages. An unexplained event yields an empty string. */
 function wordsOf({ frames }: Track): string[] {
   return frames.flatMap(({ facts }) => {
     for (const { rule } of facts)
       if (rule !== undefined && !(rule in rules))
-        throw new Error(`the consensus has no function ${rule}: rename it in src/words/explain.ts`);
+        throw new Error(`the Raft core has no function named ${rule}; update the name in src/words/explain.ts`);
     return Object.values(languages).map(({ events }) => facts.map(({ say }) => say(events)).join(' '));
   });
 }
 
 describe('every scenario', () => {
-  // One process plays them all.
+  // Run all scenarios in a single CLI process.
   const program = fileURLToPath(new URL('../../../packages/testkit/dist/scenario/main.js', import.meta.url));
   const printed = execFileSync(process.execPath, [program, ...Object.keys(scenarios)], { encoding: 'utf8' });
 
-  it.each(Object.entries(scenarios))('%s has the journal of the command line, and words for all', (_, script) => {
+  it.each(Object.entries(scenarios))('%s matches the CLI output and explains every event', (_, script) => {
     const track = new Track(script);
     track.playScript();
     expect(track.error).toBeUndefined();
@@ -52,7 +52,7 @@ describe('every scenario', () => {
 });
 
 describe('a lesson', () => {
-  it.each(lessons)('$id asks before it shows', ({ id, questions }) => {
+  it.each(lessons)('$id pauses at each question until it is answered', ({ id, questions }) => {
     for (const { lessons: texts } of Object.values(languages)) {
       expect(texts[id].questions.length).toBe(questions.length);
       for (const [place, { right }] of questions.entries())
@@ -68,23 +68,23 @@ describe('a lesson', () => {
     expect(next(show).frame).toBeGreaterThan(show.frame);
   });
 
-  it('of figure 8 asks when an old entry is on a majority, and shows how it is replaced', () => {
+  it('on Figure 8 asks its question when an old entry is on a majority, then shows it being overwritten', () => {
     const { track, questions } = visit({ type: 'lesson', name: 'figure-8' });
     const at = questions[0] ?? -1;
     const said = track.frames[at]?.facts.map(({ say }) => say(languages.en.events)) ?? [];
-    expect(said.join()).toContain('Entry 2 is on a majority now. But it is of term 2');
+    expect(said.join()).toContain('Entry 2 is now on a majority, but it is from term 2');
     const terms = track.frames[track.scriptEnd ?? 0]?.view.nodes.map(({ log }) =>
       log.map(({ term }) => term).join(' '),
     );
     expect(terms).toEqual(['1 3 5', '1 3 5', '1 3 5', '1 3 5', '1 3 5']);
-    // That the entry was on a majority is the point of the lesson.
-    expect(wordsOf(track).find((text) => text.includes('3 drops'))).toContain('never committed');
+    // The point of the lesson is that the entry was not committed, even though it was on a majority.
+    expect(wordsOf(track).find((text) => text.includes('3 discards'))).toContain('never committed');
   });
 });
 
-describe('a cluster of one’s own', () => {
-  it('elects a leader, takes writes, loses the leader and goes back in time', () => {
-    let show = visit({ type: 'script', text: ownScript([5], 7) });
+describe('a custom cluster', () => {
+  it('elects a leader, replicates a write, fails over and steps back', () => {
+    let show = visit({ type: 'script', text: customScript([5], 7) });
     const leader = (): string | undefined =>
       show.track.frame(show.frame)?.view.nodes.find(({ role }) => role === 'leader')?.id;
     const press = (name: string): void => {
@@ -106,18 +106,18 @@ describe('a cluster of one’s own', () => {
     expect(leader()).toBe(first);
   });
 
-  it('says so when nothing can happen any more', () => {
+  it('ends when no more events are pending', () => {
     let show = visit({ type: 'script', text: 'voters 1 2\nelect 1' }, 3);
     for (const line of ['crash 1', 'crash 2']) show = act(show, line);
-    // Messages that are still on their way get lost.
+    // Step past the remaining in-flight messages, which are all lost.
     for (let steps = 0; steps < 9; steps++) show = next(show);
     expect(next(show).frame).toBe(show.frame);
     expect(show.track.hasEnded).toBe(true);
     expect(act(show, 'restart 1').track.hasEnded).toBe(false);
   });
 
-  it('falls apart three by three, and nobody leads for long', () => {
-    let show = visit({ type: 'script', text: ownScript([7], 3) });
+  it('loses its leader when partitioned into three minorities', () => {
+    let show = visit({ type: 'script', text: customScript([7], 3) });
     for (let steps = 0; steps < 60; steps++) show = next(show);
     const split = actionsFor(show.track.frame(show.frame)?.view as never, undefined).find(
       ({ name }) => name === 'splitInThree',
@@ -127,15 +127,15 @@ describe('a cluster of one’s own', () => {
     expect(show.track.frame(show.frame)?.view.nodes.map(({ role }) => role)).not.toContain('leader');
   });
 
-  it('of nine nodes splits 3-3-3 as its reader wants, and no group can decide anything', () => {
+  it('has no leader in a 3-3-3 partition until a majority is reconnected', () => {
     expect(groupsIn('3-3-3')).toEqual([3, 3, 3]);
     for (const text of ['', '0', '5-5', '3-x', '2.5']) expect(groupsIn(text)).toBeUndefined();
-    const source = { type: 'script', text: ownScript([3, 3, 3], 7) } as const;
-    let show = open({ source, frame: undefined, interventions: [] }, data) as Show;
+    const source = { type: 'script', text: customScript([3, 3, 3], 7) } as const;
+    let show = open({ source, frame: undefined, interventions: [] }, data) as Playback;
     const frame = show.track.frame(show.frame);
     expect(frame?.view.nodes.map(({ role }) => role)).toContain('leader');
     expect(frame?.facts.map(({ say }) => say(languages.en.events)).join()).toContain(
-      '1 2 3 | 4 5 6 | 7 8 9. It takes 5 of the 9 voters to elect a leader or to commit anything: none',
+      '1 2 3 | 4 5 6 | 7 8 9. Electing a leader or committing an entry requires a quorum of 5 of the 9 voters: no partition',
     );
     for (let steps = 0; steps < 200; steps++) show = next(show);
     expect(show.track.frame(show.frame)?.view.nodes.map(({ role }) => role)).not.toContain('leader');
@@ -145,7 +145,7 @@ describe('a cluster of one’s own', () => {
     expect(Number(leader?.id)).toBeLessThan(6);
   });
 
-  it('can lose one message of several', () => {
+  it('drops only the selected message', () => {
     const track = new Track('voters 1 2 3\nelect 1\npropose 1 x\npropose 1 y\n');
     const view = track.frame(track.playScript() - 1)?.view;
     const chosen = view?.messages.find(
@@ -173,16 +173,16 @@ describe('a link', () => {
         { at: 8, line: 'mend' },
       ],
     },
-  ] as const)('holds what the page shows: $source', async (place) => {
+  ] as const)('round-trips the page state: $source', async (place) => {
     expect(await readLink(await writeLink(place))).toEqual(place);
   });
 
-  it('to a moment that is too far away shows the last one there is', () => {
+  it('to a frame past the end opens the last frame', () => {
     const { track, frame } = visit({ type: 'scenario', name: 'read-needs-a-round' }, 1e9);
     expect(frame).toBe(track.frames.length - 1);
   });
 
-  it('that says nothing is no place', async () => {
+  it('without a valid source is rejected', async () => {
     for (const hash of ['', '#', '#n=4', '#p=%%%', '#p=AAAA']) expect(await readLink(hash)).toBeUndefined();
   });
 });

@@ -3,18 +3,18 @@ import { describe, expect, it } from 'vitest';
 import { pageLink } from '../../../packages/testkit/src/simulator/batch/report.js';
 import { readLink, writeLink } from '../src/playground/link.js';
 import { next, open, previous } from '../src/playground/show.js';
-import type { Show } from '../src/playground/show.js';
+import type { Playback } from '../src/playground/show.js';
 import { languages } from '../src/words/language.js';
-import { promiseBehind } from '../src/words/promises.js';
+import { guaranteeFor } from '../src/words/guarantees.js';
 
-function visit(seed: number, nodes?: number, frame?: number): Show {
+function visit(seed: number, nodes?: number, frame?: number): Playback {
   const show = open({ source: { type: 'seed', seed, nodes }, frame, interventions: [] }, { scenarios: {}, rules: {} });
-  if (show === undefined) throw new Error('a seed can always be played');
+  if (show === undefined) throw new Error('failed to open the seed');
   return show;
 }
 
-describe('a seed of the simulator', () => {
-  it('has the journal of the command line, and words for every event', () => {
+describe('a simulator seed', () => {
+  it('matches the CLI output and explains every event', () => {
     const printed = simulateCore({ seed: 8123, nodes: 3, log: true }).log;
     const { frames, error } = visit(8123, 3).track;
     expect(error).toBeUndefined();
@@ -27,7 +27,7 @@ describe('a seed of the simulator', () => {
     }
   });
 
-  it('begins at the beginning, and goes both ways', () => {
+  it('starts at frame 0 and steps forward and back', () => {
     const first = visit(5);
     expect(first.frame).toBe(0);
     const second = next(first);
@@ -36,21 +36,21 @@ describe('a seed of the simulator', () => {
     expect(visit(5, undefined, 60).frame).toBe(60);
   });
 
-  it('is in a link with its nodes and the moment', async () => {
+  it('round-trips through a link with its node count and frame', async () => {
     for (const nodes of [undefined, 7]) {
       const place = { source: { type: 'seed', seed: 8123, nodes }, frame: 0, interventions: [] } as const;
       expect(await readLink(await writeLink(place))).toEqual(place);
     }
-    // What the command line prints when a seed fails says no moment: the page looks for that of the failure.
+    // The link that the CLI prints for a failed seed has no frame number, so the page opens it at the failure.
     const printed = pageLink({ level: 'core', seed: 8123, nodes: 5 }, [0, 3]);
     const source = { seed: 8123, nodes: 5, faults: [0, 3] };
     expect(await readLink(printed)).toMatchObject({ source, frame: undefined });
     expect(await readLink('#seed=x')).toBeUndefined();
   });
 
-  it('names the promise that a check guards', () => {
+  it('names the guarantee that a failed check protects', () => {
     const check = 'figure 8: the leader of term 9 commits 11:5 by itself';
-    expect(promiseBehind(check, 'en')).toContain('copies only of entries of its own term');
-    expect(promiseBehind('2 votes for 1 and 3 in term 4', 'zh')).toContain('只有一票');
+    expect(guaranteeFor(check, 'en')).toContain('replicas only for entries from its current term');
+    expect(guaranteeFor('2 votes for 1 and 3 in term 4', 'zh')).toContain('只有一票');
   });
 });

@@ -18,7 +18,7 @@ function actionsFor(id: string, { local }: LiveReport): readonly (keyof LiveWord
   return actions[local.processes[id] ?? 'running'];
 }
 
-/** More about the selected node. Under `raft-cluster` also what can be done to it, and writes for the cluster. */
+/** Shows details of the selected node. Under `raft-cluster`, it also offers fault injection and a write load. */
 export function Controls({ report, selected, ui, words }: ControlsProps): JSX.Element {
   const { nodes, local } = report;
   const status = nodes.find(({ id }) => id === selected)?.status;
@@ -32,7 +32,7 @@ export function Controls({ report, selected, ui, words }: ControlsProps): JSX.El
           <span class="name">{ui.node(selected)}</span>
           {address !== undefined && <span class="hint">{words.details(address, words.ms(status?.writeMs ?? 0))}</span>}
           {actionsFor(selected, report).map((action, place) => (
-            // A button that turns into its opposite keeps the focus of the keyboard.
+            // Key by index, so that a button keeps keyboard focus when it toggles, such as from Pause to Resume.
             <button type="button" key={place} onClick={() => post(`node?id=${selected}&action=${action}`)}>
               {words.actions[action]}
             </button>
@@ -55,7 +55,7 @@ export function Controls({ report, selected, ui, words }: ControlsProps): JSX.El
   );
 }
 
-/** The next report shows what came of it; a server that does not answer is named on the page anyway. */
+/** Ignores failures: the next report shows the result, and the page already indicates an unreachable server. */
 function post(route: string): void {
   fetch(route, { method: 'POST' }).catch(() => undefined);
 }

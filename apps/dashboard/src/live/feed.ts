@@ -7,12 +7,12 @@ export interface Feed {
   readonly setToken: (token: string) => void;
 }
 
-/** Milliseconds without an event after which the connection counts as lost, and until it is tried again. */
+/** The connection is considered lost after this many milliseconds without an event. */
 const silenceMs = 5000;
 const retryMs = 1000;
 const tokenName = 'raft-token';
 
-/** Follows `events` of the server that the page is from. `EventSource` could not send a token. */
+/** Subscribes to the server's `events` stream. It uses `fetch` because `EventSource` cannot send a bearer token. */
 export function useFeed(onReport: (report: LiveReport) => void): Feed {
   const [report, setReport] = useState<LiveReport>();
   const [state, setState] = useState<Feed['state']>('connecting');
@@ -22,7 +22,7 @@ export function useFeed(onReport: (report: LiveReport) => void): Feed {
     const follow = async (): Promise<void> => {
       while (!left.signal.aborted) {
         const needsToken = await read(token, left.signal, (next) => {
-          // The server has just begun to ask the others.
+          // Skip reports until the server has finished its first poll of every node.
           if (next.nodes.some((node) => node.status === undefined && !node.isSilent && node.unavailable === undefined))
             return;
           onReport(next);
@@ -49,7 +49,7 @@ export function useFeed(onReport: (report: LiveReport) => void): Feed {
   };
 }
 
-/** Resolves when the stream has ended for any reason: with true if the server wants another token. */
+/** Reads the event stream until it ends for any reason. Returns true if the server requires a different token. */
 async function read(token: string, left: AbortSignal, onReport: (report: LiveReport) => void): Promise<boolean> {
   const silent = new AbortController();
   let timer = setTimeout(() => silent.abort(), silenceMs);
@@ -72,7 +72,7 @@ async function read(token: string, left: AbortSignal, onReport: (report: LiveRep
       for (const event of events) onReport(JSON.parse(event.replace(/^data: /, '')) as LiveReport);
     }
   } catch {
-    // Whatever ended it, the page says that the server does not answer, and tries again.
+    // All errors are handled alike: the caller marks the connection as lost and retries.
     return false;
   } finally {
     clearTimeout(timer);

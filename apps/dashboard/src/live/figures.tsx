@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { Sample } from './history.js';
 import type { LiveWords } from './words.en.js';
 
-/** The three figures that matter, each above its last ten minutes. */
+/** Shows throughput, latency and follower lag, each with a sparkline of up to ten minutes. */
 export function Figures({
   history,
   words,
@@ -40,7 +40,7 @@ function Figure({ name, history, words, read, show }: FigureProps): JSX.Element 
   const value = last && read(last);
   const most = Math.max(...history.map((sample) => read(sample) ?? 0), 0);
   const end = last?.at ?? 0;
-  // The line fills its place from the first minute on, until it shows ten.
+  // The time axis starts at one minute and grows a minute at a time, up to ten.
   const minutes = Math.ceil(Math.max(1, end - (history[0]?.at ?? 0)) / 60_000);
   const runs: string[][] = [[]];
   for (const sample of history) {

@@ -1,6 +1,6 @@
 import type { LiveReport } from './report.js';
 
-/** Messages of one kind that a node has lately sent to another. They may not have arrived. */
+/** Messages of one type that a node recently sent to a peer, whether or not they arrived. */
 export interface Flow {
   readonly key: string;
   readonly from: string;
@@ -9,15 +9,15 @@ export interface Flow {
   readonly at: number;
 }
 
-/** Milliseconds that a flow is shown after its last message: as long as a mark takes to cross. */
+/** How long a flow stays visible after its last message. This matches the duration of the marker's animation. */
 const shownMs = 1000;
 
-/** Adds the flows whose counts have risen between two reports, and drops those that have ended. */
+/** Adds the flows whose message counts increased between two reports, and removes expired flows. */
 export function follow(flows: readonly Flow[], before: LiveReport | undefined, report: LiveReport, at: number): Flow[] {
   const next = new Map(flows.filter((flow) => flow.at > at - shownMs).map((flow) => [flow.key, flow]));
   for (const { id: from, status } of report.nodes) {
     const earlier = before?.nodes.find(({ id }) => id === from)?.status;
-    // The first counts may be old, if another viewer was there before.
+    // The first report is only a baseline, because its counts may have accumulated for an earlier viewer.
     if (earlier === undefined) continue;
     for (const { to, kind, count } of status?.sent ?? []) {
       const key = JSON.stringify([from, to, kind]);

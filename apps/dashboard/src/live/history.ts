@@ -1,7 +1,7 @@
 import { lagOf, leaderOf } from './report.js';
 import type { LiveReport } from './report.js';
 
-/** The three figures at one moment. Undefined where it is unknown. */
+/** Throughput, latency and lag at one point in time. Unknown values are undefined. */
 export interface Sample {
   readonly at: number;
   readonly commitIndex: number;
@@ -14,13 +14,13 @@ const historyMs = 600_000;
 /** Milliseconds between two samples. */
 const everyMs = 1000;
 
-/** Adds a sample a second, and drops what is older than ten minutes. */
-export function remember(history: readonly Sample[], report: LiveReport, at: number): readonly Sample[] {
+/** Adds at most one sample per second, and drops samples older than ten minutes. */
+export function addSample(history: readonly Sample[], report: LiveReport, at: number): readonly Sample[] {
   const last = history.at(-1);
   if (last !== undefined && at < last.at + everyMs) return history;
   const known = report.nodes.flatMap(({ status }) => (status === undefined ? [] : [status]));
   const commitIndex = Math.max(last?.commitIndex ?? 0, ...known.map((status) => status.commitIndex));
-  // After a gap in the connection it is unknown when the writes were made.
+  // Throughput is unknown after a connection gap, because the writes could have happened at any time during it.
   const isNext = last !== undefined && last.commitIndex > 0 && at < last.at + 5 * everyMs;
   const leader = leaderOf(report);
   const sample: Sample = {

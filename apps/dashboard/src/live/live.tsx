@@ -11,10 +11,10 @@ import type { Feed } from './feed.js';
 import { Figures } from './figures.js';
 import { follow } from './flows.js';
 import type { Flow } from './flows.js';
-import { remember } from './history.js';
+import { addSample } from './history.js';
 import type { Sample } from './history.js';
 import { Marks } from './marks.js';
-import { changes, complaints } from './news.js';
+import { changes, findProblems } from './news.js';
 import type { Say } from './news.js';
 import type { LiveReport } from './report.js';
 import { Strips } from './strips.js';
@@ -23,7 +23,7 @@ import { words as en } from './words.en.js';
 import type { LiveWords } from './words.en.js';
 import { words as zh } from './words.zh.js';
 
-/** Changes that stay readable. */
+/** The number of recent events to list. */
 const maxNews = 12;
 
 interface News {
@@ -31,7 +31,7 @@ interface News {
   readonly say: Say;
 }
 
-/** The cluster of the server that the page is from. */
+/** The live view of the cluster that serves this page. */
 export function Live(): JSX.Element {
   const [language, setLanguage] = useLanguage();
   const [selected, setSelected] = useState<string>();
@@ -61,7 +61,7 @@ export function Live(): JSX.Element {
           {report !== undefined && width > 0 && (
             <Ring
               view={viewOf(report)}
-              words={{ ...ui, down: report.local === undefined ? words.noAnswer : ui.down }}
+              words={{ ...ui, down: report.local === undefined ? words.unreachable : ui.down }}
               selected={selected === undefined ? undefined : { type: 'node', id: selected }}
               onSelect={select}
               width={width}
@@ -100,7 +100,7 @@ interface Seen {
   readonly report: LiveReport | undefined;
   readonly history: readonly Sample[];
   readonly flows: readonly Flow[];
-  /** The latest first. */
+  /** Newest first. */
   readonly news: readonly News[];
 }
 
@@ -109,19 +109,19 @@ function see({ report: before, history, news, flows }: Seen, report: LiveReport)
   const latest = before === undefined ? [] : changes(before, report).map((say) => ({ at, say }));
   return {
     report,
-    history: remember(history, report, performance.now()),
+    history: addSample(history, report, performance.now()),
     flows: follow(flows, before, report, performance.now()),
     news: [...latest.toReversed(), ...news].slice(0, maxNews),
   };
 }
 
-/** What is wrong, or that nothing is. */
+/** Lists the cluster's current problems, or reports that it is healthy. */
 function Health({ report, words }: { readonly report: LiveReport; readonly words: LiveWords }): JSX.Element {
-  const wrong = complaints(report);
+  const wrong = findProblems(report);
   return (
     <div class={`health ${wrong.length === 0 ? 'well' : 'unwell'}`} role="status" aria-label={words.health}>
       {wrong.length === 0 ? (
-        <p>{words.well(report.nodes.length)}</p>
+        <p>{words.healthy(report.nodes.length)}</p>
       ) : (
         wrong.map((say) => <p key={say(words)}>{say(words)}</p>)
       )}
@@ -129,7 +129,7 @@ function Health({ report, words }: { readonly report: LiveReport; readonly words
   );
 }
 
-/** Says why nothing new is shown, and asks for a token where the server wants one. */
+/** Shows the connection state while disconnected, and prompts for a token if the server requires one. */
 function Connection({ feed, words }: { readonly feed: Feed; readonly words: LiveWords }): JSX.Element | null {
   const { state, setToken } = feed;
   if (state === 'open') return null;

@@ -5,7 +5,7 @@ import type { Layout } from '../picture/layout.js';
 import { colorOf } from '../picture/terms.js';
 import type { Flow } from './flows.js';
 
-/** As in the playground. A kind that a later server may report is not drawn. */
+/** The same glyphs as in the playground. Unknown message types, such as from a newer server, are not drawn. */
 const glyphs: Readonly<Record<string, string>> = {
   heartbeat: '♥',
   appendEntries: '+',
@@ -29,7 +29,7 @@ interface MarksProps {
   readonly layout: Layout;
 }
 
-/** A moving mark for each flow, in the colour of its sender. On a link that is cut it ends half-way. */
+/** Draws a moving marker for each flow, colored by the sender's term. On a disconnected link, it stops halfway. */
 export function Marks({ flows, view, layout }: MarksProps): JSX.Element {
   const shown = flows.filter(({ from, to, kind }) => layout.nodes.has(from) && layout.nodes.has(to) && kind in glyphs);
   return (
@@ -38,7 +38,7 @@ export function Marks({ flows, view, layout }: MarksProps): JSX.Element {
         const { key, from, to, kind } = flow;
         const link = shown.filter((one) => one.from === from && one.to === to);
         const reach = view.cuts.includes(`${from}->${to}`) ? 0.5 : 1;
-        // The flows of a link each have a stretch of it, so that none hides another.
+        // Give each flow its own segment of the link, so that markers do not overlap.
         const at = (part: number): string => {
           const { x, y } = between(layout, from, to, (reach * (link.indexOf(flow) + part)) / link.length);
           return `${x}px, ${y}px`;

@@ -2,10 +2,10 @@ import { lagOf, leaderOf, membershipOf, reportedLeaderTerm } from './report.js';
 import type { LiveNode, LiveReport } from './report.js';
 import type { LiveWords } from './words.en.js';
 
-/** Says something in the language of the reader. */
+/** Renders a message in the given language. */
 export type Say = (words: LiveWords) => string;
 
-/** Lists what has happened between two reports. */
+/** Lists the events that occurred between two reports. */
 export function changes(before: LiveReport, after: LiveReport): Say[] {
   const [old, leader] = [leaderOf(before), leaderOf(after)];
   const news = after.nodes.flatMap((node) => {
@@ -44,7 +44,7 @@ function changesOf(before: LiveNode, { id, status, isSilent }: LiveNode, [was, i
   const old = before.status;
   if (old === undefined || status === undefined) return news;
   if (status.role.endsWith('andidate') && !old.role.endsWith('andidate'))
-    // A pre-vote is about the next term.
+    // A pre-candidate requests votes for the next term without incrementing its own.
     news.push((say) => say.campaigns(id, status.term + Number(status.role === 'preCandidate')));
   if (status.snapshotIndex > old.snapshotIndex)
     news.push((say) =>
@@ -62,7 +62,10 @@ function linkChanges(id: string, before: LiveReport, after: LiveReport): Say[] {
   return [(say) => (isIsolated(id, after) ? say.isolated(id) : say.reconnected(id))];
 }
 
-/** The nodes of `raft-cluster` report what they drop. Of other servers it is known only when a log becomes shorter. */
+/**
+ * Detects discarded log entries. `raft-cluster` reports them directly. For other servers, they can only be inferred
+ * from a log that has become shorter.
+ */
 function drops({ status: old }: LiveNode, { id, status }: LiveNode, before: LiveReport, after: LiveReport): Say[] {
   if (after.local !== undefined) {
     const [was, is] = [before.local?.dropped[id], after.local.dropped[id]];
@@ -71,18 +74,18 @@ function drops({ status: old }: LiveNode, { id, status }: LiveNode, before: Live
       : [(say) => say.drops(id, is.from, is.to)];
   }
   if (old === undefined || status === undefined) return [];
-  // A process that starts again reads its log first.
+  // A restarting node also reports a shorter log until it has loaded it from disk.
   const isShorter = status.lastIndex < old.lastIndex && status.term > 0 && old.commitIndex <= status.lastIndex;
   return isShorter ? [(say) => say.drops(id, status.lastIndex + 1, old.lastIndex)] : [];
 }
 
-/** Entries that a busy and healthy node may lack, or may have to apply. */
-const usualLag = 2000;
-/** Milliseconds that a healthy disk takes for a synced write. */
-const usualWriteMs = 100;
+/** The largest replication or apply lag, in entries, that is normal for a healthy node under load. */
+const maxHealthyLag = 2000;
+/** The longest that a synced write takes on a healthy disk, in milliseconds. */
+const maxHealthyWriteMs = 100;
 
-/** Says what is wrong at present; empty if all is well. */
-export function complaints(report: LiveReport): Say[] {
+/** Lists the cluster's current problems. Returns an empty array if it is healthy. */
+export function findProblems(report: LiveReport): Say[] {
   const leader = leaderOf(report);
   const { voters = [], outgoing = [] } = membershipOf(report) ?? {};
   const isDown = ({ id, isSilent }: LiveNode): boolean =>
@@ -91,7 +94,7 @@ export function complaints(report: LiveReport): Say[] {
     report.nodes.filter(
       (node) => group.includes(node.id) && (isDown(node) || (group.length > 1 && isIsolated(node.id, report))),
     ).length;
-  // While the members change, each of both groups needs its majority.
+  // During joint consensus, both the old and the new voters need a majority.
   const stuck = [voters, outgoing].find((group) => group.length > 0 && downIn(group) * 2 >= group.length);
   const all: Say[] = [];
   const isKnown = report.nodes.some(({ status }) => status !== undefined);
@@ -99,10 +102,10 @@ export function complaints(report: LiveReport): Say[] {
   if (isKnown && voters.length === 0) all.push((say) => say.noCluster());
   else if (stuck !== undefined) all.push((say) => say.noMajority(downIn(stuck), stuck.length));
   else if (isKnown && !hasLeader) all.push((say) => say.noLeader());
-  return [...all, ...report.nodes.flatMap((node) => complaintsOf(node, report, isDown(node), leader))];
+  return [...all, ...report.nodes.flatMap((node) => problemsOf(node, report, isDown(node), leader))];
 }
 
-function complaintsOf(node: LiveNode, { local }: LiveReport, isDown: boolean, leader: LiveNode | undefined): Say[] {
+function problemsOf(node: LiveNode, { local }: LiveReport, isDown: boolean, leader: LiveNode | undefined): Say[] {
   const { id, status, unavailable } = node;
   const all: Say[] = [];
   if (unavailable !== undefined && !isDown) all.push((say) => say.unavailable(id, unavailable));
@@ -114,13 +117,14 @@ function complaintsOf(node: LiveNode, { local }: LiveReport, isDown: boolean, le
   if (local?.isolated.includes(id) === true) all.push((say) => say.isIsolated(id));
   const lag = lagOf(node, leader);
   const getsSnapshot = leader?.status?.peers.some((peer) => peer.id === id && peer.state === 'snapshot') === true;
-  if (lag > usualLag || (getsSnapshot && !isDown)) all.push((say) => say.isBehind(id, lag, getsSnapshot && !isDown));
+  if (lag > maxHealthyLag || (getsSnapshot && !isDown))
+    all.push((say) => say.isBehind(id, lag, getsSnapshot && !isDown));
   if (isDown || status === undefined) return all;
   const { writeMs = 0, commitIndex, appliedIndex } = status;
   if (status.removed) all.push((say) => say.isRemoved(id));
   if (status.diskFull) all.push((say) => say.diskFull(id));
-  else if (writeMs > usualWriteMs) all.push((say) => say.slowDisk(id, Math.round(writeMs)));
+  else if (writeMs > maxHealthyWriteMs) all.push((say) => say.slowDisk(id, Math.round(writeMs)));
   else if (!status.healthy) all.push((say) => say.unhealthy(id));
-  if (commitIndex - appliedIndex > usualLag) all.push((say) => say.applies(id, commitIndex - appliedIndex));
+  if (commitIndex - appliedIndex > maxHealthyLag) all.push((say) => say.applies(id, commitIndex - appliedIndex));
   return all;
 }

@@ -1,34 +1,34 @@
 import type { KvStatus } from '@raft/kv';
 
-/** An event of `/events`, as `packages/monitor/src/live/report.ts` describes it. */
+/** One event from `/events`. This mirrors the type in `packages/monitor/src/live/report.ts`. */
 export interface LiveReport {
   readonly clusterId: string;
-  /** The node that serves the page; absent if `raft-cluster` does. */
+  /** The node that serves the page. Absent if `raft-cluster` serves it. */
   readonly self?: string;
   readonly nodes: readonly LiveNode[];
-  /** Only under `raft-cluster`, whose page can also change the cluster. */
+  /** Present only under `raft-cluster`, whose page can also control the cluster. */
   readonly local?: {
     readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;
-    /** The nodes that are cut off from their peers. */
+    /** The nodes that are isolated from their peers. */
     readonly isolated: readonly string[];
-    /** The entries that a leader has last replaced in each node's log. */
+    /** For each node, the range of entries that a leader most recently overwrote. */
     readonly dropped: Readonly<Record<string, { readonly from: number; readonly to: number } | undefined>>;
-    /** Writes a second that the program makes. */
+    /** The generated write load, in writes per second. */
     readonly load: number;
   };
 }
 
 export interface LiveNode {
   readonly id: string;
-  /** The last that it has answered; absent before that. */
+  /** The node's most recent status. Absent until it first responds. */
   readonly status?: Omit<KvStatus, 'id' | 'clusterId' | 'storeId' | 'version'>;
-  /** Whether the last request had no answer in time. */
+  /** Whether the last status request timed out. */
   readonly isSilent: boolean;
-  /** Why the status cannot be fetched from a node that may well be running, such as one without a service. */
+  /** Why the status cannot be fetched even though the node may be running, for example because it has no service. */
   readonly unavailable?: string;
 }
 
-/** The term of a leader whose own status is unavailable, according to the nodes in the latest term. */
+/** If a node's status is unavailable but a peer in the latest term names it as the leader, returns that term. */
 export function reportedLeaderTerm({ id, unavailable }: LiveNode, { nodes }: LiveReport): number | undefined {
   if (unavailable === undefined) return undefined;
   const latest = Math.max(...nodes.map(({ status }) => status?.term ?? 0));
@@ -36,22 +36,22 @@ export function reportedLeaderTerm({ id, unavailable }: LiveNode, { nodes }: Liv
   return isNamed ? latest : undefined;
 }
 
-/** The node that leads, as far as the others' terms show. */
+/** Returns the leader of the highest term that any node reports, if that leader is responding. */
 export function leaderOf({ nodes }: LiveReport): LiveNode | undefined {
   const leaders = nodes.filter(({ status, isSilent }) => status?.role === 'leader' && !isSilent);
   const latest = Math.max(...nodes.map(({ status }) => status?.term ?? 0));
   return leaders.find(({ status }) => status?.term === latest);
 }
 
-/** How many entries of the leader's log a node lacks. */
+/** Returns how many entries a node is behind the leader. */
 export function lagOf({ id, status }: LiveNode, leader: LiveNode | undefined): number {
   if (leader?.status === undefined || leader.id === id) return 0;
-  // A new leader knows nothing of a silent follower, which had what it knew to be committed.
+  // A new leader has no match index for an unreachable follower, so use its last commit index as a lower bound.
   const match = leader.status.peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
   return Math.max(0, leader.status.lastIndex - Math.max(match, status?.commitIndex ?? 0));
 }
 
-/** The members in force: those of the latest configuration that any node knows. */
+/** Returns the most recent configuration that any node reports. */
 export function membershipOf({ nodes }: LiveReport): KvStatus['membership'] | undefined {
   const known = nodes.flatMap(({ status }) => (status === undefined ? [] : [status.membership]));
   return known.toSorted((a, b) => b.index - a.index)[0];

@@ -10,7 +10,7 @@ interface StripsProps {
   readonly words: LiveWords;
 }
 
-/** The end of each node's log as a strip, aligned by index. */
+/** Draws the tail of each node's log as a horizontal bar, aligned by index. */
 export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   const known = report.nodes.flatMap(({ status }) => (status === undefined ? [] : [status]));
   const last = Math.max(1, ...known.map(({ lastIndex }) => lastIndex));
@@ -37,7 +37,7 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   );
 }
 
-/** Enough entries for the differences between the logs to show, in steps that change seldom. */
+/** Returns how many entries to show so that the logs' differences fit. It grows by factors of 4 to rescale rarely. */
 function spanFor(difference: number): number {
   return 200 * 4 ** Math.max(0, Math.ceil(Math.log(difference / 100) / Math.log(4)));
 }
@@ -58,7 +58,7 @@ function Strip({ node: { id, status, isSilent }, last, span, words }: StripProps
     return { left: `${(begin / span) * 100}%`, width: `${(Math.max(0, to - start - begin) / span) * 100}%` };
   };
   const terms = status?.terms ?? [];
-  // Entries whose term the node has not reported have the colour of no term.
+  // Entries whose term the node did not report get the neutral color of term 0.
   const runs = [{ index: firstIndex, term: 0 }, ...terms]
     .map((run, place) => ({ term: run.term, from: run.index - 1, to: (terms[place]?.index ?? lastIndex + 1) - 1 }))
     .filter(({ from, to }) => to > Math.max(from, start));
@@ -87,7 +87,7 @@ function Strip({ node: { id, status, isSilent }, last, span, words }: StripProps
         )}
       </div>
       <span class="reach">
-        {status === undefined ? (isSilent ? words.noAnswer : words.unknown) : words.count(lastIndex)}
+        {status === undefined ? (isSilent ? words.unreachable : words.unknown) : words.count(lastIndex)}
         {appliedIndex < commitIndex && <small> {words.applied(appliedIndex)}</small>}
       </span>
     </div>

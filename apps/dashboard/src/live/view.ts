@@ -2,7 +2,7 @@ import type { ClusterView, NodeView } from '@raft/testkit';
 import { membershipOf, reportedLeaderTerm } from './report.js';
 import type { LiveNode, LiveReport } from './report.js';
 
-/** The cluster as the pictures of the playground show one. Its messages are too many to show singly: see `flows.ts`. */
+/** Converts a report to the playground's `ClusterView`. Messages are too many to draw, so `flows.ts` groups them. */
 export function viewOf(report: LiveReport): ClusterView {
   const { voters = [], outgoing = [], learners = [] } = membershipOf(report) ?? {};
   const cuts = (report.local?.isolated ?? []).flatMap((one) =>

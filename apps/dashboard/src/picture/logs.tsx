@@ -6,18 +6,18 @@ import { colorOf } from './terms.js';
 
 interface LogsProps {
   readonly view: ClusterView;
-  /** The view before, whose lost entries fall out of their logs. */
+  /** The previous view, used to animate the entries that have since been discarded. */
   readonly before: ClusterView | undefined;
   readonly words: UiWords;
 }
 
-/** Entries that are shown of longer logs: the latest. */
-const MOST_ENTRIES = 40;
+/** Longer logs show only this many of their latest entries. */
+const MAX_ENTRIES = 40;
 
-/** The log of each node as a strip, aligned by index. The latest entries stay in sight. */
+/** Draws each node's log as a row, aligned by index, and scrolls to keep the latest entries visible. */
 export function Logs({ view, before, words }: LogsProps): JSX.Element {
   const last = Math.max(...view.nodes.map(lastIndexOf));
-  const folded = Math.max(last - MOST_ENTRIES, Math.min(...view.nodes.map(({ compactedTo }) => compactedTo)));
+  const folded = Math.max(last - MAX_ENTRIES, Math.min(...view.nodes.map(({ compactedTo }) => compactedTo)));
   const columns = Array.from({ length: last - folded }, (_, place) => folded + place + 1);
   const logs = useRef<HTMLDivElement>(null);
   useEffect(() => void logs.current?.scrollTo({ left: logs.current.scrollWidth }), [last]);
@@ -53,7 +53,7 @@ export function Logs({ view, before, words }: LogsProps): JSX.Element {
 interface StripProps {
   readonly node: NodeView;
   readonly before: NodeView | undefined;
-  /** Entries up to this one are shown nowhere. */
+  /** Entries up to and including this index are hidden. */
   readonly folded: number;
   readonly words: UiWords;
 }
@@ -116,7 +116,7 @@ function Entry({
   readonly class: string;
 }): JSX.Element {
   const { term, type, text } = entry;
-  // What a script writes into the logs at the start has no name but its index and term, such as `2:3`.
+  // Entries that a script preloads have a placeholder text of index and term, such as `2:3`. Do not show it.
   const isNamed = text !== '' && text !== `${entry.index}:${term}`;
   return (
     <span class={`entry ${state}`} style={{ ...colorOf(term), gridColumn: column }}>

@@ -1,7 +1,7 @@
 import type { UiWords } from '../words/ui.en.js';
 import type { Message } from './layout.js';
 
-/** A message in at most three letters. */
+/** Returns the short symbol that represents a message in the diagram. */
 export function glyphOf({ kind, message }: Message): string {
   switch (message.type) {
     case 'requestVote':
@@ -27,7 +27,7 @@ export function glyphOf({ kind, message }: Message): string {
   }
 }
 
-/** The same in words: *entries 5–7, from 1 to 2*. */
+/** Describes a message in words, such as "entries 5–7, from 1 to 2". */
 export function describeMessage(envelope: Message, words: UiWords): string {
   const { kind, message } = envelope;
   return words.message(contentOf(kind, message, words), message.from, message.to);

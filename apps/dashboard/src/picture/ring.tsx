@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { arrivals } from '../playground/step.js';
 import type { Frame } from '../playground/track.js';
 import type { UiWords } from '../words/ui.en.js';
-import { between, configurationOf, hasWordsAbove, layOut, progress } from './layout.js';
+import { between, configurationOf, hasLabelAbove, layOut, progress } from './layout.js';
 import type { Layout, Message, Point } from './layout.js';
 import { describeMessage, glyphOf } from './messages.js';
 import type { Selection } from './selection.js';
@@ -11,19 +11,19 @@ import { colorOf } from './terms.js';
 
 interface RingProps {
   readonly view: ClusterView;
-  /** The event that led to this view; undefined on a picture of a live cluster. */
+  /** The event that produced this view. Undefined for a live cluster. */
   readonly event?: Frame['event'] | undefined;
-  /** The time that a full ring around a node stands for: the longest election timeout. */
+  /** The maximum election timeout, which a full ring around a node represents. */
   readonly electionMs: number;
   readonly width: number;
   readonly selected: Selection | undefined;
   readonly onSelect: (selection: Selection | undefined) => void;
   readonly words: UiWords;
-  /** Draws more on top. */
+  /** Renders additional elements on top of the diagram. */
   readonly overlay?: (layout: Layout) => JSX.Element;
 }
 
-/** The nodes, the links between them, and the messages on their way. */
+/** The cluster diagram: nodes, links and in-flight messages. */
 export function Ring({ view, event, electionMs, width, selected, onSelect, words, overlay }: RingProps): JSX.Element {
   const layout = layOut(
     view.nodes.map(({ id }) => id),
@@ -121,11 +121,11 @@ interface LinksProps {
   readonly configuration: NodeView['configuration'];
   readonly selected: Selection | undefined;
   readonly words: UiWords;
-  /** Undefined where the reader cannot cut a link. */
+  /** Undefined if the user cannot select links. */
   readonly onSelect: ((link: Selection) => void) | undefined;
 }
 
-/** A line between any two nodes, and while members change the old and the new voters each in a band of their own. */
+/** Draws a link between each pair of nodes and, during joint consensus, outlines the old and the new voters. */
 function Links({ view, layout, configuration, selected, words, onSelect }: LinksProps): JSX.Element {
   const { nodes } = layout;
   const ids = [...nodes.keys()];
@@ -145,7 +145,7 @@ function Links({ view, layout, configuration, selected, words, onSelect }: Links
         const [from, to] = [nodes.get(a) as Point, nodes.get(b) as Point];
         const cuts = [`${a}->${b}`, `${b}->${a}`].filter((link) => view.cuts.includes(link)).length;
         const isSelected = selected?.type === 'link' && selected.a === a && selected.b === b;
-        // By keyboard, the links of the selected node follow: all at once would be too many stops.
+        // Only the selected node's links are focusable. Including every link would create too many tab stops.
         const isNear = isSelected || (selected?.type === 'node' && (selected.id === a || selected.id === b));
         const press = (): void => onSelect?.({ type: 'link', a, b });
         const line = { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
@@ -173,7 +173,7 @@ interface NodeProps {
   readonly layout: Layout;
   readonly membership: Membership;
   readonly isSelected: boolean;
-  /** Whether the event happened here. */
+  /** Whether the current event happened on this node. */
   readonly isActive: boolean;
   readonly onSelect: () => void;
   readonly words: UiWords;
@@ -191,11 +191,11 @@ function Node({
   words,
 }: NodeProps): JSX.Element {
   const { x, y } = layout.nodes.get(node.id) as Point;
-  const isAbove = hasWordsAbove(layout, { x, y });
+  const isAbove = hasLabelAbove(layout, { x, y });
   const isLeader = node.role === 'leader' && node.state !== 'down';
   const size = layout.radius * (isLeader ? 1.3 : membership === 'none' || membership === 'learner' ? 0.8 : 1);
   const role = roleOf(node, membership, words);
-  // A node that has never been a member knows of no term.
+  // A node that has never been a member has no term to show.
   const title = node.term === 0 ? role : `${role} · ${words.term(node.term)}`;
   const vote = node.votedFor === undefined || isLeader || node.state === 'down' ? [] : words.voted(node.votedFor);
   const notes = [vote, node.disk === 'works' ? [] : words.disks[node.disk]].flat().join(' · ');
@@ -266,19 +266,19 @@ interface MarkProps {
   readonly onSelect?: () => void;
 }
 
-/** A message. It comes from its sender and moves on as others before it arrive. */
+/** Draws a message marker. It starts at the sender and advances as the messages ahead of it are delivered. */
 function Mark({ envelope, layout, part, class: state, label, onSelect }: MarkProps): JSX.Element {
   const { from, to, term } = envelope.message;
   const { x, y } = between(layout, from, to, part);
   const start = between(layout, from, to, 0);
-  const isAnswer = envelope.message.type.endsWith('Response');
+  const isResponse = envelope.message.type.endsWith('Response');
   const glyph = glyphOf(envelope);
-  // Those who steer by voice say what they see.
+  // Include the visible text in the accessible name, so that voice control users can refer to it.
   const name = glyph.startsWith('+') ? `${glyph}: ${label}` : label;
   return (
     <g
       {...(onSelect === undefined ? { 'aria-hidden': true } : { ...asButton(onSelect), 'aria-label': name })}
-      class={`message ${isAnswer ? 'answer' : 'request'} ${state}`}
+      class={`message ${isResponse ? 'answer' : 'request'} ${state}`}
       style={{ ...colorOf(term), transform: `translate(${x}px, ${y}px)`, '--from': `${start.x}px, ${start.y}px` }}
     >
       <circle class="touch" r="14" />
@@ -290,7 +290,7 @@ function Mark({ envelope, layout, part, class: state, label, onSelect }: MarkPro
   );
 }
 
-/** What makes a shape a button for keyboards and screen readers. */
+/** Returns the attributes that make an SVG shape act as a button for keyboards and screen readers. */
 function asButton(press: () => void): JSX.IntrinsicElements['g'] {
   return {
     role: 'button',

@@ -1,4 +1,4 @@
-/** What somebody has clicked on. */
+/** The part of the diagram that the user has selected. */
 export type Selection =
   | { readonly type: 'node'; readonly id: string }
   | { readonly type: 'link'; readonly a: string; readonly b: string }

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-/** The width of an element in pixels, which it has to be given as `ref`. */
+/** Tracks an element's width. Returns the `ref` to attach to the element, and its width in pixels. */
 export function useWidth(): [{ readonly current: HTMLElement | null }, number] {
   const ref = useRef<HTMLElement>(null);
   const [width, setWidth] = useState(0);

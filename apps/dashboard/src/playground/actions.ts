@@ -4,13 +4,13 @@ import type { Selection } from '../picture/selection.js';
 import { MAX_NODES } from './link.js';
 import type { UiWords } from '../words/ui.en.js';
 
-/** Something that one can do to the cluster: a line of a scenario script, and the name of the button. */
+/** An action that the user can take: the key of its button label, and the scenario script line that performs it. */
 export interface Action {
   readonly name: keyof UiWords['actions'];
   readonly line: string;
 }
 
-/** What can be done with the selected part of the cluster. */
+/** Returns the actions available for the current selection. */
 export function actionsFor(view: ClusterView, selection: Selection | undefined): Action[] {
   if (selection === undefined) return forAll(view);
   if (selection.type === 'node') return forNode(view, selection.id);
@@ -21,9 +21,9 @@ export function actionsFor(view: ClusterView, selection: Selection | undefined):
   return [isCut ? { name: 'mend', line: `mend ${links}` } : { name: 'cut', line: `cut ${links}` }];
 }
 
-/** The network falls apart into neighbours on the ring, and comes together again. */
+/** Returns the cluster-wide actions: partition the network into groups of adjacent nodes, or heal it. */
 function forAll({ nodes, cuts }: ClusterView): Action[] {
-  if (cuts.length > 0) return [{ name: 'mendAll', line: 'mend' }];
+  if (cuts.length > 0) return [{ name: 'healAll', line: 'mend' }];
   const ids = nodes.map(({ id }) => id);
   const split = (parts: number): string => {
     const ends = Array.from({ length: parts + 1 }, (_, part) => Math.ceil((part * ids.length) / parts));
@@ -53,7 +53,7 @@ function forNode(view: ClusterView, id: string): Action[] {
   const { voters, learners, outgoing } = configurationOf(view.nodes);
   const isMember = [...voters, ...learners, ...outgoing].includes(id);
   return [
-    // A follower hands the command on, if it knows a leader.
+    // A follower that knows the leader forwards the command to it.
     ...(node.role === 'leader' || node.leaderId === undefined
       ? [{ name: 'write', line: `propose ${id} ${nextCommand(view)}` } as const]
       : [{ name: 'write', line: `forward ${id} ${nextCommand(view)}` } as const]),
@@ -73,7 +73,7 @@ function forNode(view: ClusterView, id: string): Action[] {
   ];
 }
 
-/** Scripts name a message by its link and kind, and by its place if there are several such messages. */
+/** Scripts identify a message by its link, its kind, and its position among the messages that match both. */
 function forMessage({ messages, parked }: ClusterView, id: number): Action[] {
   const line = (among: ClusterView['messages'], verb: string): string => {
     const found = among.find((one) => one.id === id);
@@ -99,20 +99,20 @@ function latestLeader({ nodes }: ClusterView): string | undefined {
   return leaders.toSorted((a, b) => b.term - a.term)[0]?.id;
 }
 
-/** A letter that no log has yet; after them, numbers. */
+/** Picks a name for a new command: a letter that is in no log yet, or a number once the letters run out. */
 function nextCommand({ nodes }: ClusterView): string {
   const used = new Set(nodes.flatMap(({ log }) => log.map(({ text }) => text)));
   const letters = 'abcdefghijklmnopqrstuvwxyz'.split('');
   return letters.find((letter) => !used.has(letter)) ?? String(Math.max(...nodes.map(({ log }) => log.length)));
 }
 
-/** Groups of neighbours on the ring, of these sizes. */
+/** Returns a `split` line that partitions adjacent nodes into groups of the given sizes. */
 function splitLine(ids: readonly string[], sizes: readonly number[]): string {
   let next = 0;
   return `split ${sizes.map((size) => ids.slice(next, (next += size)).join(',')).join(' ')}`;
 }
 
-/** The sizes of the groups in `3-3-3`, or of the only one in `5`; undefined if that is no cluster for the page. */
+/** Parses group sizes such as `3-3-3` or `5`. Returns undefined if the text is invalid or has too many nodes. */
 export function groupsIn(text: string): number[] | undefined {
   const sizes = text
     .trim()
@@ -123,10 +123,10 @@ export function groupsIn(text: string): number[] | undefined {
 }
 
 /**
- * The script of a cluster of one's own. Up to two more nodes wait to be added. With several groups, the network falls
- * apart into them once there is a leader.
+ * Builds the script for a custom cluster. A single group gets up to two spare nodes that can be added later. With
+ * several groups, the script elects a leader and then partitions the network.
  */
-export function ownScript(groups: readonly number[], seed: number): string {
+export function customScript(groups: readonly number[], seed: number): string {
   const nodes = groups.reduce((sum, size) => sum + size, 0);
   const ids = Array.from({ length: Math.min(nodes + 2, MAX_NODES) }, (_, place) => String(place + 1));
   const setup = [`seed ${seed}`, `voters ${ids.slice(0, nodes).join(' ')}`];

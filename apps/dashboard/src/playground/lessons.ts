@@ -1,4 +1,4 @@
-/** A lesson plays a scenario and stops to ask. What it says is in `words/lessons.*.ts`, by its id. */
+/** A lesson plays a scenario and pauses to ask questions. Its text is in `words/lessons.*.ts`, keyed by id. */
 export interface Lesson {
   readonly id: LessonId;
   readonly scenario: string;
@@ -6,9 +6,9 @@ export interface Lesson {
 }
 
 export interface Question {
-  /** The line of the script after which the question comes; empty: before anything happens. */
+  /** The script line after which the question is asked. If empty, it is asked before the first event. */
   readonly after: string;
-  /** The place of the right answer among those of the text. */
+  /** The index of the correct answer. */
   readonly right: number;
 }
 

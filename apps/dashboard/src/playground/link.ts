@@ -1,24 +1,24 @@
 import type { Seed } from './seed-player.js';
 import type { Intervention } from './track.js';
 
-/** What the page shows, as its address holds it. */
-export interface Place {
-  /** A scenario or a lesson by name, or a script of one's own. */
+/** The page state that is encoded in the URL. */
+export interface PageState {
+  /** What to play: a named lesson or scenario, a custom script, or a simulator seed. */
   readonly source:
     | { readonly type: 'lesson'; readonly name: string }
     | { readonly type: 'scenario'; readonly name: string }
     | { readonly type: 'script'; readonly text: string }
     | ({ readonly type: 'seed' } & Seed);
-  /** The number of the frame. Undefined: where a seed fails or a network falls apart, or else the beginning. */
+  /** The frame number. If undefined, the page opens at a seed's failure, at the first partition, or at the start. */
   readonly frame: number | undefined;
   readonly interventions: readonly Intervention[];
 }
 
-/** As many as the ring has room for. */
+/** The most nodes that fit in the diagram. */
 export const MAX_NODES = 9;
 
 /** `#s=commit-figure-8&n=42&do=17:crash+1~25:mend`, `#seed=8123&n=42`, `#simulate=7&faults=0,3` */
-export async function writeLink({ source, frame, interventions }: Place): Promise<string> {
+export async function writeLink({ source, frame, interventions }: PageState): Promise<string> {
   const fields = new URLSearchParams();
   if (source.type === 'script') fields.set('p', await compress(source.text));
   else if (source.type === 'seed') {
@@ -31,8 +31,8 @@ export async function writeLink({ source, frame, interventions }: Place): Promis
   return `#${fields.toString().replaceAll('%3A', ':').replaceAll('%3E', '>').replaceAll('%7E', '~')}`;
 }
 
-/** Undefined if the link says nothing that the page could show. */
-export async function readLink(hash: string): Promise<Place | undefined> {
+/** Parses a URL fragment. Returns undefined if it does not describe anything to play. */
+export async function readLink(hash: string): Promise<PageState | undefined> {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   const source = await readSource(fields);
   if (source === undefined) return undefined;
@@ -44,12 +44,12 @@ export async function readLink(hash: string): Promise<Place | undefined> {
   return { source, frame: number ?? (source.type === 'seed' ? undefined : 0), interventions };
 }
 
-/** Undefined if the text is none. */
+/** Parses a non-negative integer. Returns undefined for any other text. */
 function wholeNumber(text: string | null): number | undefined {
   return text !== null && /^\d{1,15}$/.test(text) ? Number(text) : undefined;
 }
 
-async function readSource(fields: URLSearchParams): Promise<Place['source'] | undefined> {
+async function readSource(fields: URLSearchParams): Promise<PageState['source'] | undefined> {
   const [lesson, scenario, script] = ['lesson', 's', 'p'].map((name) => fields.get(name) ?? '');
   if (lesson) return { type: 'lesson', name: lesson };
   if (scenario) return { type: 'scenario', name: scenario };

@@ -4,32 +4,32 @@ import { simulateCore, viewNode } from '@raft/testkit/internal';
 import type { Flight, Member, Spectator, Turn } from '@raft/testkit/internal';
 import type { Envelope, FaultEvent, Player, Step, TurnEvent } from './step.js';
 
-/** The numbers that begin a run of the simulator. */
+/** The parameters of a simulator run. */
 export interface Seed {
   readonly seed: number;
-  /** Undefined: as many as the seed says. */
+  /** The number of nodes. If undefined, it is derived from the seed. */
   readonly nodes: number | undefined;
   /** Whether the seed runs whole nodes instead of bare Raft cores. */
   readonly isWhole?: boolean;
-  /** The numbers of the faults to inject. Undefined: all. */
+  /** The indexes of the faults to inject. If undefined, all are injected. */
   readonly faults?: readonly number[] | undefined;
 }
 
-/** A run of a simulator, until a check failed or it was over. */
+/** The steps of a simulator run, up to its end or its first failed check. */
 export interface Recording {
   readonly steps: readonly Step[];
   readonly failure: Error | undefined;
   readonly electionMs: number;
 }
 
-/** Records what the simulator of the consensus does with a seed. */
+/** Runs the core simulator with a seed and records the result. */
 export function recordConsensus({ seed, nodes, faults }: Seed): Recording {
   const recorder = new Recorder();
   let failure: Error | undefined;
   try {
     ({ failure } = simulateCore({ seed, nodes, onlyFaults: faults, log: recorder.log, spectator: recorder }));
   } catch (error) {
-    // The link names a seed or a fault that does not exist.
+    // The URL specifies an invalid seed or fault.
     failure = error as Error;
   }
   recorder.end();
@@ -60,21 +60,21 @@ export class SeedPlayer implements Player {
   }
 
   intervene(): never {
-    throw new Error('a seed decides everything in its run');
+    throw new Error('a simulator run is determined by its seed and cannot be changed');
   }
 }
 
-/** Keeps a view of the cluster after each event that changes it, with the lines of the journal that belong to it. */
+/** Records a view of the cluster after each event that changes it, along with the event's log lines. */
 class Recorder implements Spectator {
   readonly steps: Step[] = [];
   electionMs = 0;
   #cluster: Parameters<Spectator['started']>[0] | undefined;
   readonly #envelopes = new Map<Flight, Envelope>();
-  /** What a node's view depends on beside its turns. */
+  /** For each node, the values that can change its view without the node taking a step. */
   readonly #known = new Map<string, readonly unknown[]>();
   #sent = 0;
   readonly #flights = new Set<Flight>();
-  /** The lines of the log since the last step. */
+  /** The lines logged since the last recorded step. */
   readonly #lines: string[] = [];
 
   started(cluster: Parameters<Spectator['started']>[0]): void {
@@ -98,7 +98,7 @@ class Recorder implements Spectator {
     this.#keep({ type: 'turn', node: id, arrived, sent: effects.messages, commands: proposed.length });
   }
 
-  /** What happened before a failure that came in the middle of a turn. */
+  /** Records the remaining log lines, which are left over if a check fails in the middle of a step. */
   end(): void {
     if (this.#lines.length > 0) this.#keep({ type: 'fault', text: '' });
   }
@@ -107,7 +107,7 @@ class Recorder implements Spectator {
     if (this.#cluster === undefined) return;
     const before = this.steps.at(-1)?.view;
     const view = this.#view(before, event);
-    if (before !== undefined && event.type !== 'start' && !isNews(before, view, event)) return;
+    if (before !== undefined && event.type !== 'start' && !isNoteworthy(before, view, event)) return;
     this.steps.push({ line: undefined, event, view, text: this.#lines.splice(0).join('\n') });
   }
 
@@ -137,7 +137,7 @@ class Recorder implements Spectator {
     };
   }
 
-  /** Only its own turns and what the simulator does to it change a node. */
+  /** Reuses the previous view of a node unless the node took a step or the simulator changed its state. */
   #viewNode(member: Member, before: NodeView | undefined, event: Step['event']): NodeView {
     const { id, isUp, hasStalledDisk, disk, host } = member;
     const isPaused = !member.isRunning;
@@ -151,7 +151,7 @@ class Recorder implements Spectator {
   }
 
   #envelopeOf(flight: Flight): Envelope {
-    // At the core level, each message travels alone.
+    // The core simulator does not batch, so each flight carries exactly one message.
     const message = flight.messages[0] as Envelope['message'];
     const envelope = this.#envelopes.get(flight) ?? { id: ++this.#sent, message, kind: kindOf(message) };
     this.#envelopes.set(flight, envelope);
@@ -159,11 +159,14 @@ class Recorder implements Spectator {
   }
 }
 
-/** Faults that leave no trace in a view, and the end of them all. */
+/** Matches the events that are recorded even though they do not change the view, including the end of all faults. */
 const MARKED = /^(all faults have ended|bounce|wipe|$)/;
 
-/** Most turns only look after a timer or learn that a write is on the disk, and some faults act later. */
-function isNews(before: ClusterView, after: ClusterView, event: TurnEvent | FaultEvent): boolean {
+/**
+ * Returns whether an event is worth recording. Most steps only check a timer or handle a completed disk write, and some
+ * faults have no immediate effect.
+ */
+function isNoteworthy(before: ClusterView, after: ClusterView, event: TurnEvent | FaultEvent): boolean {
   return (
     (event.type === 'turn' ? event.arrived.length > 0 : MARKED.test(event.text)) ||
     String(before.cuts) !== String(after.cuts) ||

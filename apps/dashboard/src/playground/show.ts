@@ -1,77 +1,77 @@
 import type { PageData } from '../data.js';
 import { lessons } from './lessons.js';
 import type { Lesson } from './lessons.js';
-import type { Place } from './link.js';
+import type { PageState } from './link.js';
 import { recordConsensus, SeedPlayer } from './seed-player.js';
 import type { Recording } from './seed-player.js';
 import { questionFrames } from './story.js';
 import { Track } from './track.js';
 import type { Frame } from './track.js';
 
-/** What is played, and how far. Every change makes a new one. */
-export interface Show {
-  readonly source: Place['source'];
+/** The immutable playback state: what is being played, and the current position. */
+export interface Playback {
+  readonly source: PageState['source'];
   readonly track: Track;
   readonly frame: number;
   readonly lesson: Lesson | undefined;
-  /** The frames at which the lesson asks; empty once somebody has taken part. */
+  /** The frames at which the lesson asks a question. Empty once the user has intervened. */
   readonly questions: readonly number[];
-  /** The places of the answers that were chosen. */
+  /** The indexes of the answers that the user chose. */
   readonly answers: readonly number[];
 }
 
-export const firstPlace: Place = { source: { type: 'lesson', name: 'election' }, frame: 0, interventions: [] };
+export const initialState: PageState = { source: { type: 'lesson', name: 'election' }, frame: 0, interventions: [] };
 
-/** Undefined if there is no such lesson or scenario. */
-export function open(place: Place, { scenarios }: PageData): Show | undefined {
+/** Starts playback at `place`. Returns undefined if the lesson or scenario does not exist. */
+export function open(place: PageState, { scenarios }: PageData): Playback | undefined {
   const { source, interventions } = place;
   if (source.type === 'seed') return openRecording(place, recordConsensus(source));
   const lesson = source.type === 'lesson' ? lessons.find(({ id }) => id === source.name) : undefined;
   const script = source.type === 'script' ? source.text : scenarios[lesson?.scenario ?? source.name];
-  // A name such as `constructor` finds something in every object.
+  // Check the type, because a name such as `constructor` resolves to an inherited property.
   if (typeof script !== 'string' || (source.type === 'lesson' && lesson === undefined)) return undefined;
   const track = new Track(script, interventions);
   track.playScript();
   const frame = place.frame ?? Math.max(0, track.frames.findIndex(isSplit));
   const questions = lesson === undefined || interventions.length > 0 ? [] : questionFrames(track, lesson);
-  // A link to a later moment comes from a reader who has answered.
+  // When a link points past a question, treat that question as answered.
   const answers = questions.filter((at) => at < frame).map((_, place) => lesson?.questions[place]?.right ?? 0);
   return go({ source, track, frame, lesson, questions, answers }, frame);
 }
 
-export function openRecording({ source, frame }: Place, recording: Recording): Show {
+export function openRecording({ source, frame }: PageState, recording: Recording): Playback {
   const track = new Track('', [], new SeedPlayer(recording));
   const end = track.playScript();
   const show = { source, track, frame: 0, lesson: undefined, questions: [], answers: [] };
   return go(show, frame ?? (track.error === undefined ? 0 : end));
 }
 
-/** Where a cluster that falls apart does so. */
+/** Whether this frame partitions the network. */
 const isSplit = ({ event }: Frame): boolean => event.type === 'command' && event.line.startsWith('split');
 
-/** The question that waits for an answer at this frame. */
-export function openQuestion({ questions, answers, frame }: Show): number | undefined {
+/** Returns the index of the unanswered question at the current frame, if any. */
+export function openQuestion({ questions, answers, frame }: Playback): number | undefined {
   return questions[answers.length] === frame ? answers.length : undefined;
 }
 
-/** Goes to a frame, but not past a question that has no answer yet. */
-export function go(show: Show, frame: number): Show {
+/** Seeks to a frame, stopping at the first unanswered question. */
+export function go(show: Playback, frame: number): Playback {
   const limit = show.questions[show.answers.length] ?? Number.POSITIVE_INFINITY;
   const wanted = Math.max(0, Math.min(frame, limit));
   show.track.frame(wanted);
   return { ...show, frame: Math.min(wanted, show.track.frames.length - 1) };
 }
 
-export function next(show: Show): Show {
+export function next(show: Playback): Playback {
   return go(show, show.track.next(show.frame));
 }
 
-export function previous(show: Show): Show {
+export function previous(show: Playback): Playback {
   return go(show, show.track.previous(show.frame));
 }
 
-/** Does something to the cluster as it is at this frame. Throws an Error if that is impossible. */
-export function act(show: Show, line: string): Show {
+/** Runs a script line against the cluster at the current frame. Throws if the line cannot be run. */
+export function act(show: Playback, line: string): Playback {
   const track = show.track.intervene(show.frame, line);
   return { ...show, track, questions: [], answers: [], frame: show.frame + 1 };
 }

@@ -2,38 +2,38 @@ import type { ClusterView, PlayedStep } from '@raft/testkit';
 
 export type Envelope = ClusterView['messages'][number];
 
-/** What a node did in one turn of its event loop, and what it had to do it about. */
+/** The inputs and outputs of one step of a node's Raft core. */
 export interface TurnEvent {
   readonly type: 'turn';
   readonly node: string;
   readonly arrived: readonly Envelope[];
-  /** Also those that get lost at once. */
+  /** Includes messages that the network drops immediately. */
   readonly sent: readonly Envelope['message'][];
-  /** Commands of clients that have entered its log. */
+  /** The number of client commands appended to the node's log. */
   readonly commands: number;
 }
 
-/** Something that the simulator did to the cluster, as its journal says it. */
+/** A fault that the simulator injected, with the text from its log. */
 export interface FaultEvent {
   readonly type: 'fault';
   readonly text: string;
 }
 
-/** An event, and the cluster after it. */
+/** An event and the state of the cluster after it. */
 export interface Step extends Omit<PlayedStep, 'event'> {
-  /** A `change` is an event among whole nodes, of which only the view and the text are known. */
+  /** `change` events come from whole-node simulations, which provide only the view and the log text. */
   readonly event: PlayedStep['event'] | TurnEvent | FaultEvent | { readonly type: 'change' };
 }
 
-/** Where the events of a track come from. */
+/** The source of a track's events. */
 export interface Player {
-  /** The next event; undefined if nothing will happen by itself. Throws an Error when a check fails. */
+  /** Returns the next event, or undefined if none is pending. Throws if a check fails. */
   next(): Step | undefined;
-  /** Plays one line of a script. Throws an Error if that is impossible. */
+  /** Runs one script line. Throws if the line cannot be run. */
   intervene(line: string): Step;
-  /** The longest that a follower waits for a leader before it campaigns. */
+  /** The maximum election timeout. */
   readonly electionMs: number;
-  /** Whether all that was planned has happened. */
+  /** Whether the script or recording has been played to its end. */
   readonly isFree: boolean;
 }
 

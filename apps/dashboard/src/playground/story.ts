@@ -2,7 +2,7 @@ import { scenarioPurpose } from '@raft/testkit';
 import type { Lesson } from './lessons.js';
 import type { Track } from './track.js';
 
-/** What the script itself says at this frame: its purpose at the beginning, later the comment before its line. */
+/** Returns the script's commentary for a frame: its purpose at frame 0, otherwise the comment above the line. */
 export function storyAt({ script, frames }: Track, number: number): string {
   const line = frames[number]?.line;
   if (number === 0) return scenarioPurpose(script).replaceAll('\n', ' ');

@@ -5,37 +5,37 @@ import type { Fact } from '../words/explain.js';
 import { arrivals } from './step.js';
 import type { Player, Step } from './step.js';
 
-/** What somebody did to the cluster, as a line of a scenario script, after the event with this number. */
+/** A user action, expressed as a scenario script line that runs after frame `at`. */
 export interface Intervention {
   readonly at: number;
   readonly line: string;
 }
 
-/** An event, the cluster after it, and what has happened, to be said in any language. */
+/** A step, plus language-independent facts that explain it. */
 export interface Frame extends Step {
   readonly facts: readonly Fact[];
 }
 
 const isQuiet = ({ facts }: Frame): boolean => facts.every((fact) => fact.isQuiet === true);
 
-/** Events that are looked at to find the next one that is worth seeing. */
+/** How many frames to search for the next noteworthy event. */
 const HORIZON = 60;
 
-/** Frames that may follow the end of a script or a seed: each takes memory. */
+/** Limits the frames after the end of a script or seed, to bound memory use. */
 const MAX_FRAMES = 5000;
 
 /** The longest election timeout in scenarios. */
 const ELECTION_MS = 100;
 
 /**
- * Plays a script on the consensus as far as somebody looks. Frame 0 shows the cluster as the script begins; a step back
- * is only another number. The same script and interventions always give the same frames, so a link can hold them.
+ * Runs a script on the Raft core lazily and keeps every frame, so stepping back is just an array lookup. Frame 0 is the
+ * initial state. The same script and interventions always produce the same frames, so a URL can reproduce them.
  */
 export class Track {
   readonly script: string;
   readonly interventions: readonly Intervention[];
   readonly frames: Frame[] = [];
-  /** Why it does not go on: a line of the script fails, or the consensus has broken a promise. */
+  /** Why playback stopped: a script line failed, or the Raft core violated an invariant. */
   error: string | undefined;
   /** The number of the script's last frame, once it is known. */
   scriptEnd: number | undefined;
@@ -43,7 +43,7 @@ export class Track {
   readonly #player: Player;
   #isOver = false;
 
-  /** Without `player`, the script itself is played. */
+  /** Events come from `player` if it is given, and otherwise from `script`. */
   constructor(script: string, interventions: readonly Intervention[] = [], player?: Player) {
     this.script = script;
     this.interventions = interventions;
@@ -51,7 +51,7 @@ export class Track {
     this.electionMs = this.#player.electionMs;
   }
 
-  /** The frame with this number, or the last one there is. */
+  /** Returns the frame with this number, or the last frame if the track ends earlier. */
   frame(number: number): Frame | undefined {
     this.#playTo(number);
     return this.frames[Math.min(number, this.frames.length - 1)];
@@ -66,8 +66,8 @@ export class Track {
   }
 
   /**
-   * The next frame that is worth seeing, or the script's last. After that, heartbeats are skipped only if something else
-   * follows soon.
+   * Returns the number of the next noteworthy frame, stopping at the end of the script. Past that point, routine events
+   * such as heartbeats are skipped only if a noteworthy one follows within `HORIZON` frames.
    */
   next(from: number): number {
     const end = this.#isScript(from) ? (this.scriptEnd ?? 0) : from + HORIZON;
@@ -79,7 +79,7 @@ export class Track {
     return this.#isScript(from) ? end : from + 1;
   }
 
-  /** The same backwards. */
+  /** Like `next`, but searches backward. */
   previous(from: number): number {
     const end = this.#isScript(from - 1) ? 0 : from - HORIZON;
     for (let number = from - 1; number > end; number--) {
@@ -93,7 +93,7 @@ export class Track {
     return this.scriptEnd !== undefined && number < this.scriptEnd;
   }
 
-  /** Another track: the same up to frame `at`, where somebody does something. Throws an Error if that is impossible. */
+  /** Returns a new track that matches this one up to frame `at` and then runs `line`. Throws if the line fails. */
   intervene(at: number, line: string): Track {
     const track = new Track(this.script, [...this.interventions.filter((one) => one.at < at), { at, line }]);
     track.#playTo(at + 1);
@@ -101,7 +101,7 @@ export class Track {
     return track;
   }
 
-  /** Whether nothing happens by itself after the last frame. */
+  /** Whether the track can produce no more frames. */
   get hasEnded(): boolean {
     return this.#isOver || this.frames.length >= (this.scriptEnd ?? Number.POSITIVE_INFINITY) + MAX_FRAMES;
   }
@@ -126,7 +126,7 @@ export class Track {
     }
   }
 
-  /** Few frames are looked at, so each is explained when it is. */
+  /** Appends a frame. Its facts are computed lazily, because most frames are never displayed. */
   #keep(before: Step['view'] | undefined, step: Step): void {
     const at = this.frames.length;
     let facts: readonly Fact[] | undefined;
@@ -139,7 +139,7 @@ export class Track {
     });
   }
 
-  /** For how long this node had heard from no leader at frame `at`. */
+  /** Returns how long the node had gone without hearing from a leader at frame `at`, in milliseconds. */
   #silentMs(id: string, at: number): number {
     const now = this.frames[at]?.view.now ?? 0;
     const since = this.frames.findLast(
@@ -149,7 +149,7 @@ export class Track {
   }
 }
 
-/** Whether a leader's message came to this node, or the node started, in this frame. */
+/** Whether the node received a message from its leader, or restarted, in this frame. */
 function hearsLeader({ event, view }: Frame, before: Step['view'] | undefined, id: string): boolean {
   const isOf = (one: Step['view'] | undefined): NodeView | undefined => one?.nodes.find((node) => node.id === id);
   const [old, node] = [isOf(before), isOf(view)];

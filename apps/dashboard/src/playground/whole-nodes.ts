@@ -4,7 +4,10 @@ import type { Step } from './step.js';
 
 type Simulate = typeof simulate;
 
-/** Loads `simulator.ts` as a classic script, as a page from a file may load no module. Undefined if it is not there. */
+/**
+ * Loads `simulator.js` as a classic script, because `file:` pages cannot load modules. Returns undefined if the script
+ * is missing.
+ */
 export async function loadSimulator(): Promise<Simulate | undefined> {
   const scope = globalThis as { raftSimulate?: Simulate };
   if (scope.raftSimulate !== undefined) return scope.raftSimulate;
@@ -17,7 +20,7 @@ export async function loadSimulator(): Promise<Simulate | undefined> {
   return scope.raftSimulate;
 }
 
-/** Records the run of `pnpm simulate` with this seed. `signal` ends it early. */
+/** Records the run that `pnpm simulate` produces for this seed. `signal` aborts it. */
 export async function recordWholeNodes(
   run: Simulate,
   { seed, nodes, faults }: Seed,

@@ -1,174 +1,187 @@
 const refusals: Readonly<Record<string, string>> = {
-  notLeader: 'this node does not lead',
-  notReady: 'the leader has not committed an entry of its own term yet, so it may not know of the last change',
-  inProgress: 'another change is still in progress',
-  transferring: 'the leader is handing over to another node',
+  notLeader: 'this node is not the leader',
+  notReady: 'the leader has not yet committed an entry in its term, so it may be missing the last membership change',
+  inProgress: 'another membership change is in progress',
+  transferring: 'a leadership transfer is in progress',
   diskFull: 'the disk is full',
-  overloaded: 'too much is waiting already',
+  overloaded: 'too many requests are pending',
 };
 
-/** What happened, in a sentence or two that also say why. `node` and the like are ids; numbers are terms and indexes. */
+/**
+ * One or two sentences per event that say what happened and why. String parameters such as `node` and `leader` are node
+ * ids, and numbers are mostly terms and log indexes.
+ */
 export const events = {
-  starts: () => 'This is the cluster at the beginning. Nothing has happened yet.',
+  starts: () => 'This is the initial state of the cluster. Nothing has happened yet.',
 
   // Elections
-  asksFirst: (node: string, term: number, ms: number) =>
-    `${node} has heard from no leader for ${ms} ms. Before it starts term ${term}, it asks the others whether they would vote for it at all: a pre-vote.`,
+  startsPreVote: (node: string, term: number, ms: number) =>
+    `Node ${node}'s election timeout expires after ${ms} ms without a leader. Before starting term ${term}, it holds a pre-vote to check that it could win.`,
   campaigns: (node: string, term: number, ms: number) =>
-    `${node} has heard from no leader for ${ms} ms. It starts term ${term}, votes for itself and asks the others for their votes.`,
+    `Node ${node}'s election timeout expires after ${ms} ms without a leader. It becomes a candidate in term ${term}, votes for itself and sends RequestVote to its peers.`,
   campaignsNow: (node: string, term: number) =>
-    `A majority would vote for ${node}. So it starts term ${term} in earnest, votes for itself and asks for real votes.`,
+    `Node ${node} wins the pre-vote. It becomes a candidate in term ${term}, votes for itself and sends RequestVote to its peers.`,
   campaignsForTransfer: (node: string, leader: string) =>
-    `${leader} has asked ${node} to take over. It campaigns at once, without waiting for a timeout.`,
+    `Node ${leader} is transferring leadership to node ${node}, which starts an election without waiting for its election timeout.`,
   wouldVote: (voter: string, candidate: string) =>
-    `${voter} would vote for ${candidate}: it misses a leader too, and the log of ${candidate} lacks nothing that it has itself. This is no vote yet, so nothing is written down.`,
+    `Node ${voter} grants node ${candidate} a pre-vote: it has no leader either, and the candidate's log is at least as up to date as its own. A pre-vote is not binding, so nothing is written to disk.`,
   votes: (voter: string, candidate: string, term: number) =>
-    `${voter} votes for ${candidate}. It has one vote in term ${term}, and writes it to its disk before it answers: after a crash it must not vote again.`,
+    `Node ${voter} votes for node ${candidate}. It has only one vote in term ${term}, so it persists the vote before responding and cannot vote again after a crash.`,
   votedAlready: (voter: string, candidate: string, other: string, term: number) =>
-    `${voter} refuses ${candidate}: its one vote in term ${term} went to ${other}.`,
+    `Node ${voter} denies node ${candidate} its vote because it already voted for node ${other} in term ${term}.`,
   logIsBetter: (voter: string, candidate: string) =>
-    `${voter} refuses ${candidate}, whose log ends earlier than its own: in an older term, or in the same term with fewer entries. A leader must have everything that may be committed.`,
+    `Node ${voter} denies node ${candidate} its vote because the candidate's log is less up to date: it ends in an older term, or ends in the same term and is shorter. A leader must have every entry that might be committed.`,
   termIsOver: (voter: string, candidate: string, term: number, own: number) =>
-    `${voter} refuses ${candidate}, which wants to lead in term ${term}: ${voter} is in term ${own} already, and tells it so.`,
+    `Node ${voter} rejects node ${candidate}'s request for term ${term} and responds with its current term, ${own}.`,
   hasLeader: (voter: string, candidate: string) =>
-    `${voter} has just heard from a leader and ignores ${candidate}. A node that cannot hear the leader must not depose it.`,
-  refusesVote: (voter: string, candidate: string) => `${voter} does not vote for ${candidate}.`,
+    `Node ${voter} ignores node ${candidate} because it heard from a leader recently. This keeps a node that cannot reach the leader from disrupting the cluster.`,
+  refusesVote: (voter: string, candidate: string) => `Node ${voter} does not vote for node ${candidate}.`,
   countsVote: (candidate: string, voter: string) =>
-    `${candidate} counts the vote of ${voter}. It needs more than half.`,
+    `Node ${candidate} counts the vote from node ${voter}. It needs a quorum: more than half of the voters.`,
   countsPreVote: (candidate: string, voter: string) =>
-    `${candidate} learns that ${voter} would vote for it. It goes on once that holds for more than half.`,
-  countsRefusal: (candidate: string, voter: string) => `${candidate} learns that ${voter} does not vote for it.`,
-  isLate: (node: string, from: string) => `The answer of ${from} comes too late. ${node} has no use for it any more.`,
+    `Node ${candidate} counts the pre-vote from node ${voter}. It starts the election once it has a quorum of pre-votes.`,
+  countsRefusal: (candidate: string, voter: string) =>
+    `Node ${candidate} learns that node ${voter} denied its request.`,
+  isLate: (node: string, from: string) => `Node ${node} ignores a stale response from node ${from}.`,
   wins: (node: string, term: number) =>
-    `${node} has the votes of a majority and leads in term ${term}. Nobody else can have won this term, as a majority has no second vote. It begins with an empty entry, marked ∅.`,
-  givesUp: (node: string) => `${node} cannot win this election and waits as a follower again.`,
+    `Node ${node} has a quorum of votes and becomes the leader of term ${term}. Each node votes once per term, so no other node can win this term. The new leader appends a no-op entry, marked ∅.`,
+  givesUp: (node: string) => `Node ${node} cannot win this election and becomes a follower again.`,
   learnsOfTerm: (node: string, term: number, wasLeader: boolean) =>
-    `${node} sees the later term ${term}. ${wasLeader ? 'It has been replaced without noticing, and steps down' : 'It moves on to that term'} as a follower.`,
+    `Node ${node} sees the higher term ${term}. ${wasLeader ? 'Its own term is over, so it steps down' : 'It adopts that term'} and becomes a follower.`,
 
   // Leaders
-  beats: (node: string) => `${node} lets the others know that it still leads. Whoever hears it starts waiting anew.`,
+  beats: (node: string) => `Node ${node} sends a heartbeat. Each follower that receives it resets its election timer.`,
   losesQuorum: (node: string) =>
-    `${node} has heard from no majority for an election timeout. It steps down: it could not commit anything, and its clients should look elsewhere.`,
-  acts: (node: string) => `${node} has waited long enough, and looks after its other timers.`,
+    `Node ${node} has not heard from a quorum for an election timeout. It cannot commit anything, so it steps down to let its clients find another leader.`,
+  acts: (node: string) => `A timer fires on node ${node}.`,
 
   // Logs
-  follows: (node: string, leader: string, term: number) => `${node} accepts ${leader} as the leader of term ${term}.`,
-  hears: (node: string, leader: string) => `${node} hears that ${leader} still leads, and starts waiting anew.`,
+  follows: (node: string, leader: string, term: number) =>
+    `Node ${node} accepts node ${leader} as the leader of term ${term}.`,
+  hears: (node: string, leader: string) =>
+    `Node ${node} receives a heartbeat from node ${leader} and resets its election timer.`,
   refusesOldLeader: (node: string, leader: string, term: number) =>
-    `${node} is in term ${term} already. It refuses the old leader ${leader} and tells it so.`,
+    `Node ${node} rejects the message from the stale leader, node ${leader}, and responds with its current term, ${term}.`,
   lacksPrevious: (node: string, leader: string) =>
-    `${node} lacks the entry before those of ${leader}, or has another one there. It takes nothing and says where the two logs may still agree.`,
+    `The AppendEntries consistency check fails: node ${node} has no matching entry just before those that node ${leader} sent. It rejects them and reports where the two logs may still match.`,
   drops: (node: string, from: number, to: number) =>
-    `${node} drops ${from === to ? `entry ${from}` : `entries ${from} to ${to}`}, where the leader's log differs. ${from === to ? 'It was' : 'They were'} never committed, so no client was ever told of a success.`,
+    `Node ${node} discards ${from === to ? `entry ${from}, which conflicts` : `entries ${from} to ${to}, which conflict`} with the leader's log. ${from === to ? 'It was' : 'They were'} never committed, so no acknowledged write is lost.`,
   appends: (node: string, from: number, to: number) =>
-    `${node} has the entry before, so its log agrees with the leader's up to there. It writes ${from === to ? `entry ${from}` : `entries ${from} to ${to}`} to its disk and says so.`,
+    `The AppendEntries consistency check passes: node ${node} has the preceding entry, so its log matches the leader's up to that point. It writes ${from === to ? `entry ${from}` : `entries ${from} to ${to}`} to disk and sends an acknowledgment.`,
   learnsCommit: (node: string, index: number) =>
-    `${node} learns that everything up to entry ${index} is committed, and applies it.`,
-  waitsForDisk: (node: string) => `${node} says nothing yet: what it would promise is not on its disk.`,
+    `Node ${node} learns that the commit index is ${index} and applies the committed entries to its state machine.`,
+  waitsForDisk: (node: string) => `Node ${node} cannot respond until its disk write completes.`,
   commits: (leader: string, index: number, hasClient: boolean) =>
-    `Entry ${index} is on the disks of a majority, so ${leader} commits it, and with it all before. Whoever is elected from now on has it.${hasClient ? ' The client gets its answer.' : ''}`,
+    `Entry ${index} is on disk on a quorum, so node ${leader} commits it and all earlier entries. Every future leader will have it.${hasClient ? ' The client receives its response.' : ''}`,
   countsOldTerm: (leader: string, index: number, old: number, term: number) =>
-    `Entry ${index} is on a majority now. But it is of term ${old}, and ${leader} leads in term ${term}: it does not commit an old entry by counting copies. Another leader could still replace it.`,
+    `Entry ${index} is now on a majority, but it is from term ${old}, and node ${leader} is the leader of term ${term}. A leader never commits an entry from an earlier term by counting replicas, because another leader could still overwrite it.`,
   goesBack: (leader: string, node: string) =>
-    `${leader} learns that ${node} lacks earlier entries, and goes back to where both logs agree.`,
+    `Node ${leader} learns that node ${node} is missing earlier entries, and moves its next index back to where the logs match.`,
   counts: (leader: string, node: string, index: number) =>
-    `${leader} notes that ${node} has everything up to entry ${index} on its disk.`,
+    `Node ${leader} records that node ${node} has persisted the log up to index ${index} (its match index).`,
 
   // Snapshots
   getsSnapshot: (node: string) =>
-    `${node} gets a part of a snapshot, since the entries that it lacks are gone from the leader's log. Until the last part is there, it changes nothing.`,
+    `Node ${node} receives a snapshot chunk, because the leader has compacted the entries that it needs. Its state does not change until the last chunk arrives.`,
   restores: (node: string, index: number) =>
-    `${node} has the whole snapshot. It takes over that state, and goes on with the log after entry ${index}.`,
-  snapshotArrived: (leader: string, node: string) => `${leader} learns how much of its snapshot ${node} has.`,
+    `Node ${node} has received the whole snapshot and restores its state from it. Replication continues after index ${index}.`,
+  snapshotArrived: (leader: string, node: string) =>
+    `Node ${leader} learns how much of the snapshot node ${node} has received.`,
 
   // Reads and forwarded commands
   asksForIndex: (leader: string, node: string) =>
-    `${node} wants to answer a read. It asks ${leader} up to where it must have applied the log.`,
-  getsIndex: (node: string) => `${node} knows now up to where it must have applied the log before it answers the read.`,
+    `To serve a read, node ${node} asks node ${leader} for a read index: how far it must apply the log first.`,
+  getsIndex: (node: string) =>
+    `Node ${node} receives the read index. It can serve the read once it has applied the log that far.`,
   readAnswered: (name: string) =>
-    `The read ${name} may be answered: a majority has confirmed, after the read began, that this leader still leads.`,
-  readRefused: (name: string) => `The read ${name} gets an error instead of an old value.`,
-  takesForwarded: (leader: string, node: string) => `${leader} takes a command that a client gave to ${node}.`,
-  hearsOfForwarded: (node: string) => `${node} learns what became of the command that it handed on.`,
+    `Read ${name} can be served: after it began, a quorum confirmed that the leader is still current.`,
+  readRefused: (name: string) => `Read ${name} fails with an error instead of returning a stale value.`,
+  takesForwarded: (leader: string, node: string) => `Node ${leader} receives a command forwarded by node ${node}.`,
+  hearsOfForwarded: (node: string) => `Node ${node} learns the outcome of the command that it forwarded.`,
 
-  // Messages that get lost
-  lostToDead: (from: string, to: string) => `A message from ${from} does not arrive: ${to} is down.`,
-  lostOnLink: (from: string, to: string) => `A message from ${from} does not arrive: its link to ${to} is cut.`,
+  // Lost messages
+  lostToDead: (from: string, to: string) => `A message from node ${from} is lost because node ${to} is down.`,
+  lostOnLink: (from: string, to: string) =>
+    `A message from node ${from} is lost because its link to node ${to} is down.`,
 
-  // What only the simulator shows, where a turn has many causes and disks take their time
+  // Simulator only, where one step can handle several inputs and disk writes take time
   answersWithVote: (voter: string, candidate: string, term: number) =>
-    `The vote of ${voter} for ${candidate} in term ${term} is on its disk. Only then does it answer: after a crash it must not vote again.`,
+    `Node ${voter} has persisted its vote for node ${candidate} in term ${term} and can now respond. This keeps it from voting twice after a crash.`,
   takesCommands: (leader: string, count: number, last: number) =>
-    `${leader} takes ${count === 1 ? 'a command' : `${count} commands`} from clients into its log, up to entry ${last}, and sends ${count === 1 ? 'it' : 'them'} to the others.`,
+    `Node ${leader} appends ${count === 1 ? 'a client command' : `${count} client commands`} to its log, up to index ${last}, and replicates ${count === 1 ? 'it' : 'them'} to the followers.`,
   changesMembers: (leader: string, old: string, next: string) =>
-    `${leader} begins to change the members. Until that is done, both ${old} and ${next} have to agree to everything.`,
+    `Node ${leader} starts a membership change. During joint consensus, every decision needs a majority of ${old} and a majority of ${next}.`,
   hasMembers: (leader: string, voters: string) =>
-    `${leader} goes on with the members ${voters}. They alone decide now.`,
+    `Node ${leader} leaves joint consensus. The voters are now ${voters}.`,
   reportsCopies: (node: string, leader: string, index: number) =>
-    `${node} has everything up to entry ${index} on its disk, and lets ${leader} know.`,
+    `Node ${node} tells node ${leader} that it has persisted the log up to index ${index}.`,
   sendsEntries: (leader: string, to: string, from: number, last: number) =>
-    `${leader} sends ${from === last ? `entry ${from}` : `entries ${from} to ${last}`} to ${to}.`,
+    `Node ${leader} sends ${from === last ? `entry ${from}` : `entries ${from} to ${last}`} to node ${to}.`,
   asksLeader: (node: string, leader: string) =>
-    `A client reads from ${node}, which asks ${leader} up to where it must have applied the log.`,
-  handsOn: (node: string, leader: string) => `A client gives a command to ${node}, which hands it on to ${leader}.`,
-  restartsAtOnce: (node: string) =>
-    `${node} crashes and starts again at once. Only what was not on its disk yet is lost.`,
-  injects: (what: string) => `A fault begins: ${what}.`,
-  hasEnded: (id: string) => `The process of ${id} has ended.`,
+    `A client reads from node ${node}, which asks node ${leader} for a read index.`,
+  forwards: (node: string, leader: string) =>
+    `A client sends a command to node ${node}, which forwards it to node ${leader}.`,
+  restartsImmediately: (node: string) =>
+    `Node ${node} crashes and restarts immediately. It loses only what it had not written to disk.`,
+  injects: (what: string) => `The simulator injects a fault: ${what}.`,
+  hasEnded: (id: string) => `Node ${id} exits.`,
   hasRole: (id: string, role: 'leader' | 'follower' | 'candidate' | 'preCandidate', term: number) =>
     ({
-      leader: `${id} leads in term ${term}.`,
-      follower: `${id} is a follower in term ${term}.`,
-      candidate: `${id} campaigns in term ${term}.`,
-      preCandidate: `${id} starts a pre-vote for term ${term + 1}.`,
+      leader: `Node ${id} becomes the leader of term ${term}.`,
+      follower: `Node ${id} is a follower in term ${term}.`,
+      candidate: `Node ${id} becomes a candidate in term ${term}.`,
+      preCandidate: `Node ${id} starts a pre-vote for term ${term + 1}.`,
     })[role],
-  hasVoted: (id: string, candidate: string, term: number) => `${id} votes for ${candidate} in term ${term}.`,
-  logEnds: (id: string, index: number, term: number) =>
-    `The log of ${id} now ends with entry ${index} of term ${term}.`,
-  knowsCommitted: (id: string, index: number) => `${id} knows that the entries up to ${index} are committed.`,
-  isCompacted: (id: string, index: number) => `${id} has the entries up to ${index} only in its snapshot.`,
-  inFlight: (count: number) => `Messages on their way: ${count}.`,
-  calm: () => 'The storm is over. The faults end, and the nodes have to agree soon.',
-  getsLost: (from: string, to: string) => `A message from ${from} to ${to} gets lost.`,
-  works: (node: string) => `${node} looks after its timers.`,
-  cutLinks: (links: string) => `The network breaks: ${links} ${links.includes(',') ? 'carry' : 'carries'} nothing.`,
-  mendSome: () => 'Some links work again.',
+  hasVoted: (id: string, candidate: string, term: number) => `Node ${id} votes for node ${candidate} in term ${term}.`,
+  logEnds: (id: string, index: number, term: number) => `Node ${id}'s log now ends at index ${index}, term ${term}.`,
+  knowsCommitted: (id: string, index: number) => `Node ${id} advances its commit index to ${index}.`,
+  isCompacted: (id: string, index: number) => `Node ${id} has compacted its log up to index ${index}.`,
+  inFlight: (count: number) => `Messages in flight: ${count}.`,
+  faultsEnd: () => 'Fault injection ends. The nodes must now converge.',
+  getsLost: (from: string, to: string) => `A message from node ${from} to node ${to} is lost.`,
+  works: (node: string) => `Node ${node} checks its timers.`,
+  cutLinks: (links: string) => `${links.includes(',') ? `The links ${links} go` : `The link ${links} goes`} down.`,
+  healSome: () => 'Some links are restored.',
   stops: () => 'The run stops here.',
 
-  // What somebody does
-  crash: (node: string) => `${node} crashes. What is on its disk survives: term, vote and log.`,
-  restart: (node: string) => `${node} starts again, with the term, vote and log on its disk.`,
-  wipe: (node: string) => `${node} loses its disk, and with it its log and the memory of its votes.`,
-  pause: (node: string) => `The process of ${node} stands still. It does not notice.`,
-  wake: (node: string) => `${node} goes on, as if no time had passed.`,
-  freeze: (node: string) => `The disk of ${node} stalls: it takes writes and does not finish them.`,
-  thaw: (node: string) => `The disk of ${node} works again, and finishes what has waited.`,
-  sync: (node: string) => `The disk of ${node} finishes one write.`,
-  fill: (node: string) => `The disk of ${node} is full.`,
-  free: (node: string) => `The disk of ${node} has room again.`,
+  // Actions of a script or the user
+  crash: (node: string) => `Node ${node} crashes. Its persistent state (term, vote and log) survives on disk.`,
+  restart: (node: string) => `Node ${node} restarts and recovers its term, vote and log from disk.`,
+  wipe: (node: string) => `Node ${node} loses its disk, including its log and its vote.`,
+  pause: (node: string) => `Node ${node} is paused. A paused process cannot tell that time is passing.`,
+  wake: (node: string) => `Node ${node} resumes where it left off.`,
+  freeze: (node: string) => `Node ${node}'s disk stalls: it accepts writes but does not complete them.`,
+  thaw: (node: string) => `Node ${node}'s disk recovers and completes the pending writes.`,
+  sync: (node: string) => `Node ${node}'s disk completes one write.`,
+  fill: (node: string) => `Node ${node}'s disk is full.`,
+  free: (node: string) => `Node ${node}'s disk has free space again.`,
   propose: (node: string, text: string, from: number, to: number) =>
     from === to
-      ? `A client gives ${text} to ${node}, which puts it into its log as entry ${to} and sends it to the others. It is not committed yet, so the client waits.`
-      : `Clients give ${text.replaceAll(' ', ', ')} to ${node}, which puts them into its log as entries ${from} to ${to} and sends them to the others. They are not committed yet, so the clients wait.`,
-  refused: (why: string) => `This is refused: ${refusals[why] ?? why}.`,
-  forward: (node: string, text: string) => `A client gives ${text} to ${node}, which hands it on to its leader.`,
+      ? `A client proposes ${text} to node ${node}, which appends it to its log as entry ${to} and replicates it. The client waits until the entry is committed.`
+      : `Clients propose ${text.replaceAll(' ', ', ')} to node ${node}, which appends them to its log as entries ${from} to ${to} and replicates them. The clients wait until the entries are committed.`,
+  refused: (why: string) => `The request is rejected: ${refusals[why] ?? why}.`,
+  forward: (node: string, text: string) =>
+    `A client proposes ${text} to node ${node}, which forwards it to the leader.`,
   read: (node: string, name: string) =>
-    `A client reads from ${node}; we call the read ${name}. Before it answers, it has to know that its state is not out of date.`,
+    `A client sends read ${name} to node ${node}. For the read to be linearizable, the node must first confirm that its state is not stale.`,
   cut: (what: string) =>
-    `${what.includes('->') ? `The link ${what.replaceAll('->', ' → ')} is` : `All links of ${what} are`} cut.`,
-  fallsApart: () => 'The network falls apart. Each node reaches only some of the others.',
+    what.includes('->')
+      ? `The link ${what.replaceAll('->', ' → ')} goes down.`
+      : `All links to and from ${what} go down.`,
+  partitioned: () => 'The network is partitioned. Each node can reach only some of its peers.',
   split: (groups: readonly string[], voters: number, able: string | undefined) =>
-    `The network falls apart into ${groups.join(' | ')}. It takes ${(voters >> 1) + 1} of the ${voters} voters to elect a leader or to commit anything: ${able === undefined ? 'none of the groups has as many.' : `only ${able} can.`}`,
-  mend: () => 'The links work again.',
-  drop: () => 'Messages on their way get lost.',
-  park: () => 'Messages on their way are held back.',
-  copy: () => 'A copy of a message on its way is kept, to arrive later once more.',
+    `The network is partitioned into ${groups.join(' | ')}. Electing a leader or committing an entry requires a quorum of ${(voters >> 1) + 1} of the ${voters} voters: ${able === undefined ? 'no partition has one.' : `only the partition ${able} has one.`}`,
+  mend: () => 'The links are restored.',
+  drop: () => 'In-flight messages are dropped.',
+  park: () => 'In-flight messages are delayed.',
+  copy: () => 'An in-flight message is duplicated. The copy can be delivered later.',
   change: (node: string, what: string) =>
-    `${node} is asked to change the members: ${what}. Until that is done, old and new members both have to agree to everything.`,
-  transfer: (node: string) => `${node} is asked to hand the leadership over.`,
-  snapshot: (node: string) => `${node} keeps a snapshot of its state and drops the entries that led to it.`,
+    `Node ${node} starts a membership change: ${what}. During joint consensus, every decision needs a majority of both the old and the new voters.`,
+  transfer: (node: string) => `Node ${node} starts a leadership transfer.`,
+  snapshot: (node: string) =>
+    `Node ${node} takes a snapshot and compacts its log, deleting the entries that the snapshot covers.`,
   passes: () => 'Time passes.',
-  asExpected: (what: string) => `As the scenario expects: ${what}.`,
+  asExpected: (what: string) => `Assertion passed: ${what}.`,
 };
 
 export type EventWords = typeof events;

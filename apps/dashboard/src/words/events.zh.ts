@@ -6,7 +6,7 @@ const refusals: Readonly<Record<string, string>> = {
   notLeader: '这个节点不是领导者',
   notReady: '领导者还没有提交自己任期的条目，可能不知道上一次变更',
   inProgress: '另一次变更仍在进行',
-  transferring: '领导者正在移交领导权',
+  transferring: '领导权转移正在进行',
   diskFull: '磁盘已满',
   overloaded: '等待中的请求太多',
 };
@@ -14,15 +14,15 @@ const refusals: Readonly<Record<string, string>> = {
 export const events: EventWords = {
   starts: () => '这是集群最初的样子，还什么都没有发生。',
 
-  asksFirst: (node, term, ms) =>
-    `${node} 已有 ${ms} 毫秒没有收到领导者的消息。进入任期 ${term} 之前，它先问其他节点是否愿意投票给它：这叫预投票。`,
+  startsPreVote: (node, term, ms) =>
+    `${node} 已有 ${ms} 毫秒没有收到领导者的消息，选举超时。进入任期 ${term} 之前，它先发起预投票，确认自己能够当选。`,
   campaigns: (node, term, ms) =>
-    `${node} 已有 ${ms} 毫秒没有收到领导者的消息。它进入任期 ${term}，投票给自己，并请求其他节点投票。`,
+    `${node} 已有 ${ms} 毫秒没有收到领导者的消息，选举超时。它成为任期 ${term} 的候选者，投票给自己，并向其他节点发送 RequestVote。`,
   campaignsNow: (node, term) =>
-    `多数节点愿意投票给 ${node}。于是它正式进入任期 ${term}，投票给自己，并请求真正的选票。`,
-  campaignsForTransfer: (node, leader) => `${leader} 请 ${node} 接任领导者。它不等超时，立即发起选举。`,
+    `${node} 赢得预投票。它成为任期 ${term} 的候选者，投票给自己，并向其他节点发送 RequestVote。`,
+  campaignsForTransfer: (node, leader) => `${leader} 正把领导权转移给 ${node}，后者不等选举超时，立即发起选举。`,
   wouldVote: (voter, candidate) =>
-    `${voter} 愿意投票给 ${candidate}：它同样没有领导者，而且它有的条目 ${candidate} 都有。这还不是投票，所以什么也不用记下来。`,
+    `${voter} 同意 ${candidate} 的预投票：它同样没有领导者，而且候选者的日志至少和它的一样新。预投票没有约束力，所以不写入磁盘。`,
   votes: (voter, candidate, term) =>
     `${voter} 投票给 ${candidate}。它在任期 ${term} 只有一票，并且先把这一票写入磁盘再答复：崩溃之后也不能再投一次。`,
   votedAlready: (voter, candidate, other, term) =>
@@ -32,52 +32,53 @@ export const events: EventWords = {
   termIsOver: (voter, candidate, term, own) =>
     `${voter} 拒绝了想在任期 ${term} 当领导者的 ${candidate}：${voter} 已经在任期 ${own}，并把它告诉对方。`,
   hasLeader: (voter, candidate) =>
-    `${voter} 刚刚收到过领导者的消息，所以不理会 ${candidate}。一个听不到领导者的节点，不该把领导者赶下台。`,
+    `${voter} 最近收到过领导者的消息，所以忽略 ${candidate}。这样可以防止联系不到领导者的节点干扰集群。`,
   refusesVote: (voter, candidate) => `${voter} 不投票给 ${candidate}。`,
-  countsVote: (candidate, voter) => `${candidate} 记下 ${voter} 的一票。它需要超过半数。`,
-  countsPreVote: (candidate, voter) => `${candidate} 得知 ${voter} 愿意投票给它。超过半数愿意时，它才继续。`,
+  countsVote: (candidate, voter) => `${candidate} 记下 ${voter} 的一票。它需要达到法定人数，即超过半数的投票成员。`,
+  countsPreVote: (candidate, voter) => `${candidate} 记下 ${voter} 的预投票。达到法定人数后，它才发起正式选举。`,
   countsRefusal: (candidate, voter) => `${candidate} 得知 ${voter} 不投票给它。`,
-  isLate: (node, from) => `${from} 的答复来得太晚，对 ${node} 已经没有用处。`,
+  isLate: (node, from) => `${node} 忽略来自 ${from} 的过期响应。`,
   wins: (node, term) =>
-    `${node} 获得多数选票，成为任期 ${term} 的领导者。多数节点没有第二票可投，所以这个任期不会有别的领导者。它首先写入一个空条目，标记为 ∅。`,
+    `${node} 获得多数选票，成为任期 ${term} 的领导者。每个节点在一个任期只投一票，所以这个任期不会有别的领导者。它首先追加一个空操作（no-op）条目，标记为 ∅。`,
   givesUp: (node) => `${node} 赢不了这次选举，重新作为跟随者等待。`,
   learnsOfTerm: (node, term, wasLeader) =>
     `${node} 看到了更新的任期 ${term}。${wasLeader ? '它早已被取代却不知情，现在退位' : '它进入这个任期'}，成为跟随者。`,
 
-  beats: (node) => `${node} 告诉其他节点它仍是领导者。收到消息的节点重新开始计时。`,
+  beats: (node) => `${node} 发送心跳。收到心跳的跟随者重置选举计时器。`,
   losesQuorum: (node) =>
     `${node} 在选举超时时间内没有收到多数节点的答复，于是退位：它已无法提交任何条目，客户端应当另找领导者。`,
-  acts: (node) => `${node} 等待的时间到了，开始处理其他定时任务。`,
+  acts: (node) => `${node} 的一个定时器触发。`,
 
   follows: (node, leader, term) => `${node} 承认 ${leader} 是任期 ${term} 的领导者。`,
-  hears: (node, leader) => `${node} 得知 ${leader} 仍是领导者，重新开始计时。`,
+  hears: (node, leader) => `${node} 收到 ${leader} 的心跳，重置选举计时器。`,
   refusesOldLeader: (node, leader, term) =>
     `${node} 已经在任期 ${term}。它拒绝旧领导者 ${leader}，并把新任期告诉对方。`,
   lacksPrevious: (node, leader) =>
-    `${node} 没有 ${leader} 所发条目的前一个条目，或者那里是另一个条目。它什么也不接受，只答复两份日志可能在哪里一致。`,
+    `AppendEntries 一致性检查失败：在 ${leader} 所发条目的前一个位置，${node} 没有匹配的条目。它拒绝这些条目，并告知两份日志可能在哪里匹配。`,
   drops: (node, from, to) =>
-    `${node} 删除与领导者日志冲突的${entries(from, to)}。它们从未被提交，所以没有客户端被告知成功。`,
+    `${node} 删除与领导者日志冲突的${entries(from, to)}。它们从未提交，所以不会丢失任何已确认的写入。`,
   appends: (node, from, to) =>
-    `${node} 有前一个条目，因此到那里为止与领导者的日志一致。它把${entries(from, to)}写入磁盘，然后答复。`,
-  learnsCommit: (node, index) => `${node} 得知条目 ${index} 及之前的条目都已提交，并应用它们。`,
-  waitsForDisk: (node) => `${node} 暂不答复：它要承诺的内容还没有写入磁盘。`,
+    `AppendEntries 一致性检查通过：${node} 有前一个条目，因此到那里为止与领导者的日志一致。它把${entries(from, to)}写入磁盘，然后确认。`,
+  learnsCommit: (node, index) => `${node} 得知提交索引为 ${index}，并把已提交的条目应用到状态机。`,
+  waitsForDisk: (node) => `${node} 要等磁盘写入完成后才能响应。`,
   commits: (leader, index, hasClient) =>
     `条目 ${index} 已在多数节点的磁盘上，所以 ${leader} 提交它以及之前的所有条目。此后当选的领导者都一定有这个条目。${hasClient ? '客户端得到答复。' : ''}`,
   countsOldTerm: (leader, index, old, term) =>
     `条目 ${index} 现在已在多数节点上。但它属于任期 ${old}，而 ${leader} 是任期 ${term} 的领导者：它不会靠数副本来提交旧任期的条目，因为别的领导者仍可能把它替换掉。`,
-  goesBack: (leader, node) => `${leader} 得知 ${node} 缺少更早的条目，于是退回到两份日志一致的地方。`,
-  counts: (leader, node, index) => `${leader} 记下：${node} 的磁盘上已有条目 ${index} 及之前的全部条目。`,
+  goesBack: (leader, node) => `${leader} 得知 ${node} 缺少更早的条目，于是把 nextIndex 回退到两份日志匹配的位置。`,
+  counts: (leader, node, index) => `${leader} 记下：${node} 已把日志持久化到索引 ${index}（即 matchIndex）。`,
 
-  getsSnapshot: (node) => `${node} 收到快照的一部分，因为它缺少的条目已不在领导者的日志里。收齐之前，它什么也不改变。`,
-  restores: (node, index) => `${node} 收齐了快照。它采用快照中的状态，并从条目 ${index} 之后继续日志。`,
+  getsSnapshot: (node) => `${node} 收到一个快照分块，因为它需要的条目已被领导者压缩。收到最后一块之前，它的状态不变。`,
+  restores: (node, index) => `${node} 收齐快照，并从中恢复状态。日志复制从索引 ${index} 之后继续。`,
   snapshotArrived: (leader, node) => `${leader} 得知 ${node} 收到了多少快照。`,
 
-  asksForIndex: (leader, node) => `${node} 要答复一次读取，它问 ${leader} 必须先把日志应用到哪里。`,
-  getsIndex: (node) => `${node} 现在知道，答复这次读取之前必须把日志应用到哪里。`,
+  asksForIndex: (leader, node) =>
+    `为了处理读请求，${node} 向 ${leader} 请求读索引（ReadIndex），即必须先把日志应用到哪里。`,
+  getsIndex: (node) => `${node} 收到读索引。日志应用到该位置后，它就可以处理读请求。`,
   readAnswered: (name) => `读取 ${name} 可以答复了：在它开始之后，多数节点确认了这个领导者仍在任。`,
   readRefused: (name) => `读取 ${name} 得到一个错误，而不是过时的值。`,
-  takesForwarded: (leader, node) => `${leader} 接受了客户端交给 ${node} 的命令。`,
-  hearsOfForwarded: (node) => `${node} 得知它转交的命令结果如何。`,
+  takesForwarded: (leader, node) => `${leader} 收到 ${node} 转发的命令。`,
+  hearsOfForwarded: (node) => `${node} 得知它转发的命令的结果。`,
 
   lostToDead: (from, to) => `${from} 的一条消息没有送达：${to} 已停机。`,
   lostOnLink: (from, to) => `${from} 的一条消息没有送达：它到 ${to} 的链路已断开。`,
@@ -87,14 +88,14 @@ export const events: EventWords = {
   takesCommands: (leader, count, last) =>
     `${leader} 把客户端的 ${count} 条命令写入日志，直到条目 ${last}，并发给其他节点。`,
   changesMembers: (leader, old, next) =>
-    `${leader} 开始变更成员。变更完成之前，一切都要同时得到 ${old} 和 ${next} 两组的同意。`,
-  hasMembers: (leader, voters) => `${leader} 继续运行，成员是 ${voters}。从现在起只由它们决定。`,
+    `${leader} 开始成员变更。联合共识期间，每个决定都需要 ${old} 的多数和 ${next} 的多数。`,
+  hasMembers: (leader, voters) => `${leader} 退出联合共识。现在的投票成员是 ${voters}。`,
   reportsCopies: (node, leader, index) => `${node} 的磁盘上已有条目 ${index} 及之前的全部条目，它告诉 ${leader}。`,
   sendsEntries: (leader, to, from, last) => `${leader} 把${entries(from, last)}发给 ${to}。`,
-  asksLeader: (node, leader) => `客户端从 ${node} 读取，它问 ${leader} 必须先把日志应用到哪里。`,
-  handsOn: (node, leader) => `客户端把命令交给 ${node}，它转交给 ${leader}。`,
-  restartsAtOnce: (node) => `${node} 崩溃后立即重新启动，只丢失尚未写入磁盘的内容。`,
-  injects: (what) => `故障开始：${what}。`,
+  asksLeader: (node, leader) => `客户端从 ${node} 读取，该节点向 ${leader} 请求读索引。`,
+  forwards: (node, leader) => `客户端把命令发给 ${node}，该节点将其转发给 ${leader}。`,
+  restartsImmediately: (node) => `${node} 崩溃后立即重新启动，只丢失尚未写入磁盘的内容。`,
+  injects: (what) => `模拟器注入故障：${what}。`,
   hasEnded: (id) => `${id} 的进程已结束。`,
   hasRole: (id, role, term) =>
     ({
@@ -105,21 +106,21 @@ export const events: EventWords = {
     })[role],
   hasVoted: (id, candidate, term) => `${id} 在任期 ${term} 投票给 ${candidate}。`,
   logEnds: (id, index, term) => `${id} 的日志现在以任期 ${term} 的条目 ${index} 结尾。`,
-  knowsCommitted: (id, index) => `${id} 得知直到 ${index} 的条目都已提交。`,
-  isCompacted: (id, index) => `${id} 上直到 ${index} 的条目只保存在快照中。`,
+  knowsCommitted: (id, index) => `${id} 把提交索引推进到 ${index}。`,
+  isCompacted: (id, index) => `${id} 已把日志压缩到索引 ${index}。`,
   inFlight: (count) => `传输中的消息：${count} 条。`,
-  calm: () => '风暴结束了。故障停止，节点必须很快达成一致。',
+  faultsEnd: () => '故障注入结束，各节点必须达成一致。',
   getsLost: (from, to) => `${from} 发给 ${to} 的一条消息丢失了。`,
   works: (node) => `${node} 处理定时任务。`,
-  cutLinks: (links) => `网络中断：${links} 不再传送任何消息。`,
-  mendSome: () => '一部分链路恢复了。',
+  cutLinks: (links) => `链路 ${links} 断开。`,
+  healSome: () => '一部分链路恢复了。',
   stops: () => '运行在这里停止。',
 
   crash: (node) => `${node} 崩溃。磁盘上的内容仍在：任期、投票和日志。`,
   restart: (node) => `${node} 重新启动，沿用磁盘上的任期、投票和日志。`,
   wipe: (node) => `${node} 失去了磁盘，日志和投票记录也随之丢失。`,
-  pause: (node) => `${node} 的进程停住了，它自己并不知道。`,
-  wake: (node) => `${node} 继续运行，仿佛时间没有过去。`,
+  pause: (node) => `${node} 已暂停。暂停的进程察觉不到时间流逝。`,
+  wake: (node) => `${node} 从暂停处恢复运行。`,
   freeze: (node) => `${node} 的磁盘停滞：它接受写入，却迟迟不完成。`,
   thaw: (node) => `${node} 的磁盘恢复工作，完成了等待中的写入。`,
   sync: (node) => `${node} 的磁盘完成了一次写入。`,
@@ -128,19 +129,19 @@ export const events: EventWords = {
   propose: (node, text, from, to) =>
     `客户端把 ${text.replaceAll(' ', '、')} 交给 ${node}，它将其作为${entries(from, to)}写入日志并发给其他节点。这还没有提交，所以客户端还在等待。`,
   refused: (why) => `请求被拒绝：${refusals[why] ?? why}。`,
-  forward: (node, text) => `客户端把 ${text} 交给 ${node}，它转交给自己的领导者。`,
-  read: (node, name) => `客户端从 ${node} 读取，我们把这次读取叫做 ${name}。答复之前，它必须确认自己的状态没有过时。`,
+  forward: (node, text) => `客户端向 ${node} 提议 ${text}，该节点将其转发给领导者。`,
+  read: (node, name) => `客户端向 ${node} 发送读请求 ${name}。为保证线性一致性，该节点必须先确认自己的状态没有过时。`,
   cut: (what) => (what.includes('->') ? `链路 ${what.replaceAll('->', ' → ')} 已断开。` : `${what} 的所有链路已断开。`),
-  fallsApart: () => '网络分裂了，每个节点只能联系到一部分节点。',
+  partitioned: () => '发生网络分区，每个节点只能联系到一部分节点。',
   split: (groups, voters, able) =>
-    `网络分裂成 ${groups.join(' | ')}。选出领导者或提交条目需要 ${voters} 个投票者中的 ${(voters >> 1) + 1} 个：${able === undefined ? '没有一组有这么多。' : `只有 ${able} 可以。`}`,
+    `网络分区为 ${groups.join(' | ')}。选出领导者或提交条目需要法定人数，即 ${voters} 个投票成员中的 ${(voters >> 1) + 1} 个：${able === undefined ? '没有分区能达到。' : `只有分区 ${able} 能达到。`}`,
   mend: () => '链路恢复了。',
-  drop: () => '途中的消息丢失了。',
-  park: () => '途中的消息被扣住了。',
-  copy: () => '途中消息的一份副本被留下，以后会再送达一次。',
-  change: (node, what) => `${node} 收到变更成员的请求：${what}。变更完成之前，一切都要同时得到新旧两组成员的同意。`,
-  transfer: (node) => `${node} 收到移交领导权的请求。`,
-  snapshot: (node) => `${node} 为自己的状态保存快照，并删除形成该状态的日志条目。`,
+  drop: () => '传输中的消息被丢弃。',
+  park: () => '传输中的消息被延迟。',
+  copy: () => '一条传输中的消息被复制，副本可以稍后送达。',
+  change: (node, what) => `${node} 开始成员变更：${what}。联合共识期间，每个决定都需要新旧两组投票成员各自的多数。`,
+  transfer: (node) => `${node} 开始领导权转移。`,
+  snapshot: (node) => `${node} 创建快照并压缩日志，删除快照所覆盖的条目。`,
   passes: () => '时间在流逝。',
-  asExpected: (what) => `正如场景所预期：${what}。`,
+  asExpected: (what) => `断言通过：${what}。`,
 };

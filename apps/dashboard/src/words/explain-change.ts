@@ -3,7 +3,7 @@ import type { Step } from '../playground/step.js';
 import { fact, nodeOf, quiet } from './explain.js';
 import type { Fact } from './explain.js';
 
-/** What differs between two views of whole nodes. They do not show which message caused it, so no cause is named. */
+/** Describes the differences between two whole-node views. The views do not reveal which message caused them. */
 export function explainChange(before: ClusterView, { view, text }: Step): Fact[] {
   const faults = [...text.matchAll(/\*\* fault \d+: (.*)/g)].map(([, what = '']) => fact((say) => say.injects(what)));
   return [...faults, ...view.nodes.flatMap((node) => changesOf(nodeOf(before, node.id), node))];

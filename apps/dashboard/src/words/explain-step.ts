@@ -8,7 +8,7 @@ import type { Fact } from './explain.js';
 
 type SilentMs = (id: string) => number;
 
-/** What an event has changed, and why: one of a scenario, or one of the simulator. */
+/** Explains what a scenario or simulator event changed, and why. */
 export function explainStep(before: ClusterView | undefined, step: Step, silentMs: SilentMs): Fact[] {
   const { event, view } = step;
   if (event.type === 'change') return change(before ?? view, step);
@@ -25,7 +25,7 @@ export function explainStep(before: ClusterView | undefined, step: Step, silentM
     ...view.lost.map((envelope) => quiet(loss(envelope, view))),
   ];
   const news = facts.filter(({ isQuiet }) => isQuiet !== true);
-  if (facts.length > 0) return unique(news.length > 0 ? news : facts).slice(0, MOST_FACTS);
+  if (facts.length > 0) return unique(news.length > 0 ? news : facts).slice(0, MAX_FACTS);
   return [quiet((say) => (event.type === 'turn' ? say.works(event.node) : say.stops()))];
 }
 
@@ -33,33 +33,33 @@ function change(before: ClusterView, step: Step): Fact[] {
   const { view } = step;
   const facts = [
     ...explainChange(before, step),
-    // A whole node may also have stopped cleanly.
+    // A whole node can also shut down cleanly, so do not describe this as a crash.
     ...conditions(before, view, 'hasEnded'),
     ...links(before, view),
     ...view.nodes.flatMap((node) => members(nodeOf(before, node.id), node)),
   ];
-  return facts.length > 0 ? facts.slice(0, MOST_FACTS) : [quiet((say) => say.inFlight(view.messages.length))];
+  return facts.length > 0 ? facts.slice(0, MAX_FACTS) : [quiet((say) => say.inFlight(view.messages.length))];
 }
 
-/** A leader may handle the answers of many followers in one turn. */
-const MOST_FACTS = 5;
+/** Limits the explanation's length, since a leader may handle many responses in one step. */
+const MAX_FACTS = 5;
 
 const start = { type: 'start' } as const;
 
-/** Several messages of one turn may have had the same effect. */
+/** Removes duplicates, since several messages in one step can have the same effect. */
 const unique = (facts: readonly Fact[]): Fact[] => [...new Map(facts.map((one) => [one.say(events), one])).values()];
 
-/** What is over before anyone could see it, and the end of the storm. */
+/** Explains the events that a view cannot show: instantaneous faults, and the end of fault injection. */
 function suddenFault(text: string): Fact[] {
   const [name, node = ''] = text.split(' ');
-  if (text === 'all faults have ended') return [fact((say) => say.calm())];
-  if (name === 'bounce') return [fact((say) => say.restartsAtOnce(node))];
+  if (text === 'all faults have ended') return [fact((say) => say.faultsEnd())];
+  if (name === 'bounce') return [fact((say) => say.restartsImmediately(node))];
   return name === 'wipe' ? [fact((say) => say.wipe(node))] : [];
 }
 
 type Condition = 'crash' | 'hasEnded' | 'restart' | 'pause' | 'wake' | 'freeze' | 'thaw' | 'fill' | 'free';
 
-/** What has become of processes and disks. */
+/** Describes changes in the state of processes and disks. */
 function conditions(before: ClusterView, { nodes }: ClusterView, down: Condition = 'crash'): Fact[] {
   const found = nodes.flatMap((node): { id: string; what: Condition }[] => {
     const { state, disk } = nodeOf(before, node.id);
@@ -74,20 +74,22 @@ function conditions(before: ClusterView, { nodes }: ClusterView, down: Condition
   return found.map(({ id, what }) => fact((say: EventWords) => say[what](id)));
 }
 
-/** More links than this are not named one by one. */
-const MOST_NAMED = 4;
+/** If more links than this go down together, report a partition instead of listing them. */
+const MAX_NAMED_LINKS = 4;
 
 function links({ cuts: old }: ClusterView, { cuts }: ClusterView): Fact[] {
   const cut = cuts.filter((link) => !old.includes(link));
   const names = cut.map((link) => link.replace('->', ' → ')).join(', ');
-  const isMended = old.some((link) => !cuts.includes(link));
+  const isHealed = old.some((link) => !cuts.includes(link));
   return [
-    ...(cut.length === 0 ? [] : [fact((say) => (cut.length > MOST_NAMED ? say.fallsApart() : say.cutLinks(names)))]),
-    ...(isMended ? [fact((say) => (cuts.length === 0 ? say.mend() : say.mendSome()))] : []),
+    ...(cut.length === 0
+      ? []
+      : [fact((say) => (cut.length > MAX_NAMED_LINKS ? say.partitioned() : say.cutLinks(names)))]),
+    ...(isHealed ? [fact((say) => (cuts.length === 0 ? say.mend() : say.healSome()))] : []),
   ];
 }
 
-/** What a node did in a turn: about each message that arrived, and by itself. */
+/** Explains one step of a node: how it handled each incoming message, and what it initiated. */
 function turn(event: TurnEvent, before: ClusterView, view: ClusterView, silentMs: SilentMs): Fact[] {
   const { node: id, arrived, sent, commands } = event;
   const [old, node] = [nodeOf(before, id), nodeOf(view, id)];
@@ -95,7 +97,7 @@ function turn(event: TurnEvent, before: ClusterView, view: ClusterView, silentMs
   const last = node.log.at(-1)?.index ?? 0;
   if (commands > 0) facts.push(fact((say) => say.takesCommands(id, commands, last), '§5.3', 'appendEntry'));
   const isNewRole = node.role !== old.role && (arrived.length === 0 || node.role === 'preCandidate');
-  // Votes that arrive, or a request to take over, explain a campaign themselves.
+  // If messages arrived, such as pre-votes or TimeoutNow, their explanations already cover the new election.
   const isCampaign = arrived.length === 0 && sent.some(({ type }) => type === 'requestVote');
   if (isNewRole || isCampaign) facts.push(...deadline(old, node, silentMs));
   return [
@@ -106,16 +108,16 @@ function turn(event: TurnEvent, before: ClusterView, view: ClusterView, silentMs
   ];
 }
 
-/** What was decided in an earlier turn, and leaves once it is on the disk; or what answers no request. */
+/** Explains an outgoing message that is either a request or a response that was waiting for a disk write. */
 function sending(message: Envelope['message'], { arrived }: TurnEvent): Fact[] {
   const { from, to, term } = message;
-  const isAnswer = arrived.some((one) => one.message.from === to);
+  const isResponse = arrived.some((one) => one.message.from === to);
   switch (message.type) {
     case 'requestVoteResponse':
-      if (!message.granted || message.preVote || isAnswer) return [];
+      if (!message.granted || message.preVote || isResponse) return [];
       return [fact((say) => say.answersWithVote(from, to, term), '§5.2', 'takeMessages')];
     case 'appendEntriesResponse':
-      if (message.rejection !== undefined || isAnswer) return [];
+      if (message.rejection !== undefined || isResponse) return [];
       return [quiet((say) => say.reportsCopies(from, to, message.matchIndex), '§5.3', 'takeMessages')];
     case 'appendEntries': {
       const [first, last] = [message.entries[0]?.index, message.entries.at(-1)?.index];
@@ -126,13 +128,13 @@ function sending(message: Envelope['message'], { arrived }: TurnEvent): Fact[] {
     case 'readIndex':
       return [quiet((say) => say.asksLeader(from, to), 'T 6.4', 'read')];
     case 'propose':
-      return [quiet((say) => say.handsOn(from, to), undefined, 'forward')];
+      return [quiet((say) => say.forwards(from, to), undefined, 'forward')];
     default:
       return [];
   }
 }
 
-/** What the node's own disk has decided, or its state machine: no message did. */
+/** Explains commits and compactions caused by the node's own disk or state machine rather than by a message. */
 function commits(arrived: TurnEvent['arrived'], old: NodeView, node: NodeView): Fact[] {
   const { id, commitIndex, role, compactedTo, log } = node;
   const isCounted = arrived.some(

@@ -2,14 +2,14 @@ import type { ClusterView, NodeView, PlayedStep } from '@raft/testkit';
 import { configurationOf } from '../picture/layout.js';
 import type { EventWords } from './events.en.js';
 
-/** Something that happened: how to say it, the section that asks for it, and the function that did it. */
+/** One thing that happened, with its description, its section of the Raft paper and the function responsible. */
 export interface Fact {
   readonly say: (words: EventWords) => string;
-  /** A section of the paper, such as `§5.2`; of Ongaro's thesis with a `T` before it. */
+  /** A section of the paper, such as `§5.2`, or of Ongaro's thesis, such as `T 6.4`. */
   readonly section?: string;
-  /** A function of `packages/core/src/consensus`. */
+  /** The name of a function in `packages/core/src/consensus`. */
   readonly rule?: string;
-  /** Whether it happens all the time, as heartbeats do: *next* skips it. */
+  /** Whether this is a routine event, such as a heartbeat, that the Next button skips. */
   readonly isQuiet?: boolean;
 }
 
@@ -24,8 +24,8 @@ export const quiet = (...args: Parameters<typeof fact>): Fact => ({ ...fact(...a
 type Message = ClusterView['messages'][number];
 
 /**
- * Lists the changes that an event has made, the cause first, by comparing the cluster before and after it. `silentMs`:
- * for how long a node has heard from no leader.
+ * Compares the cluster before and after an event and lists the changes, cause first. `silentMs` returns how long a node
+ * has gone without hearing from a leader.
  */
 export function explain(
   before: ClusterView | undefined,
@@ -57,13 +57,13 @@ const newMessages = (before: ClusterView, { messages }: ClusterView): Message['m
 
 export function nodeOf({ nodes }: ClusterView, id: string): NodeView {
   const node = nodes.find((one) => one.id === id);
-  if (node === undefined) throw new Error(`there is no node ${id}`);
+  if (node === undefined) throw new Error(`unknown node ${id}`);
   return node;
 }
 
 export function deadline(before: NodeView, { id, role, term }: NodeView, silentMs: (id: string) => number): Fact[] {
   const ms = Math.round(silentMs(id));
-  if (role === 'preCandidate') return [fact((say) => say.asksFirst(id, term + 1, ms), 'T 9.6', 'startCampaign')];
+  if (role === 'preCandidate') return [fact((say) => say.startsPreVote(id, term + 1, ms), 'T 9.6', 'startCampaign')];
   if (role === 'candidate') return [fact((say) => say.campaigns(id, term, ms), '§5.2', 'startCampaign')];
   if (role === 'leader' && before.role !== 'leader') return [fact((say) => say.wins(id, term), '§5.2', 'becomeLeader')];
   if (role === 'leader') return [quiet((say) => say.beats(id), '§5.2', 'startHeartbeatRound')];
@@ -71,13 +71,13 @@ export function deadline(before: NodeView, { id, role, term }: NodeView, silentM
   return [fact((say) => say.acts(id), undefined, 'tick')];
 }
 
-/** Why a message did not arrive. */
+/** Explains why a message was lost. */
 export function loss({ message: { from, to } }: Message, view: ClusterView): Fact['say'] {
   if (nodeOf(view, to).state === 'down') return (say) => say.lostToDead(from, to);
   return (say) => (view.cuts.includes(`${from}->${to}`) ? say.lostOnLink(from, to) : say.getsLost(from, to));
 }
 
-/** `sent`: the messages that the receiver has sent since. */
+/** Explains how a node handled a message. `sent` holds the messages that the node sent while handling it. */
 export function arrival(
   envelope: Message,
   earlier: ClusterView,
@@ -91,24 +91,24 @@ export function arrival(
     const isHeartbeat = message.type === 'appendEntries' && message.entries.length === 0;
     return [isHeartbeat ? quiet(loss(envelope, view)) : fact(loss(envelope, view))];
   }
-  const wasInOffice = before.role !== 'follower';
-  const mustFollow = wasInOffice && after.role === 'follower' && after.term > before.term;
+  const wasLeaderOrCandidate = before.role !== 'follower';
+  const mustFollow = wasLeaderOrCandidate && after.role === 'follower' && after.term > before.term;
   if (mustFollow && message.type !== 'appendEntries' && message.type !== 'requestVote')
     return [fact((say) => say.learnsOfTerm(to, after.term, before.role === 'leader'), '§5.1', 'followLaterTerm')];
   const isPreVote = 'preVote' in message && message.preVote;
-  const answer = sent.find(
+  const response = sent.find(
     (one) =>
       one.to === from && one.type === `${message.type}Response` && ('preVote' in one && one.preVote) === isPreVote,
   );
   switch (message.type) {
     case 'requestVote':
-      return vote(message, answer, before, after);
+      return vote(message, response, before, after);
     case 'requestVoteResponse':
       return countVote(message, before, after);
     case 'appendEntries':
-      return append(message, answer, before, after);
+      return append(message, response, before, after);
     case 'appendEntriesResponse':
-      return countCopies(message, before, after);
+      return countReplicas(message, before, after);
     case 'installSnapshot':
       return after.compactedTo > before.compactedTo
         ? [fact((say) => say.restores(to, after.compactedTo), '§7', 'snapshotInstalled')]
@@ -132,15 +132,15 @@ type Of<Type extends Message['message']['type']> = Extract<Message['message'], {
 
 function vote(
   request: Of<'requestVote'>,
-  answer: Message['message'] | undefined,
+  response: Message['message'] | undefined,
   before: NodeView,
   after: NodeView,
 ): Fact[] {
   const { from, to, preVote, term } = request;
-  const granted = answer?.type === 'requestVoteResponse' && answer.granted;
+  const granted = response?.type === 'requestVoteResponse' && response.granted;
   if (granted && preVote) return [fact((say) => say.wouldVote(to, from), 'T 9.6', 'grantsPreVote')];
   if (granted) return [fact((say) => say.votes(to, from, term), '§5.2', 'grantsVote')];
-  // The node may have moved on in the same turn.
+  // The node's term may have changed during this step.
   const own = preVote ? after.term : before.term;
   if (term < own + Number(preVote))
     return [fact((say) => say.termIsOver(to, from, term, own), '§5.1', preVote ? 'grantsPreVote' : 'grantsVote')];
@@ -149,7 +149,7 @@ function vote(
     last.term > request.lastLogTerm || (last.term === request.lastLogTerm && last.index > request.lastLogIndex);
   const other = after.votedFor;
   if (!preVote && other === from) return [fact((say) => say.waitsForDisk(to), '§5.2', 'takeMessages')];
-  if (before.leaderId !== undefined && before.term <= term && answer === undefined)
+  if (before.leaderId !== undefined && before.term <= term && response === undefined)
     return [fact((say) => say.hasLeader(to, from), 'T 4.2.3', 'ignoresCandidate')];
   if (isBetter) return [fact((say) => say.logIsBetter(to, from), '§5.4.1', 'qualifiesForVote')];
   if (!preVote && after.term === term && other !== undefined)
@@ -175,7 +175,7 @@ function countVote(
 
 function append(
   message: Of<'appendEntries'>,
-  answer: Message['message'] | undefined,
+  response: Message['message'] | undefined,
   before: NodeView,
   after: NodeView,
 ): Fact[] {
@@ -185,7 +185,7 @@ function append(
   const facts: Fact[] = [];
   if (before.leaderId !== from || before.term !== after.term)
     facts.push(fact((say) => say.follows(to, from, after.term), '§5.2', 'receiveAppendEntries'));
-  if (answer?.type === 'appendEntriesResponse' && answer.rejection !== undefined)
+  if (response?.type === 'appendEntriesResponse' && response.rejection !== undefined)
     return [...facts, fact((say) => say.lacksPrevious(to, from), '§5.3', 'receiveAppendEntries')];
   const dropped = before.log.filter((entry) => !has(after, entry));
   const [first, last] = [dropped.find(({ index }) => index > after.compactedTo), dropped.at(-1)];
@@ -195,7 +195,7 @@ function append(
   const [from_, to_] = [added[0], added.at(-1)];
   if (from_ !== undefined && to_ !== undefined)
     facts.push(
-      answer === undefined && after.disk === 'stalled'
+      response === undefined && after.disk === 'stalled'
         ? fact((say) => say.waitsForDisk(to), 'T 10.2', 'takeMessages')
         : fact((say) => say.appends(to, from_.index, to_.index), '§5.3', 'receiveAppendEntries'),
     );
@@ -204,7 +204,7 @@ function append(
   return facts.length > 0 ? facts : [quiet((say) => say.hears(to, from), '§5.2', 'receiveAppendEntries')];
 }
 
-function countCopies(
+function countReplicas(
   { from, to, matchIndex, rejection }: Of<'appendEntriesResponse'>,
   before: NodeView,
   after: NodeView,
@@ -218,13 +218,13 @@ function countCopies(
     return [fact((say) => say.commits(to, after.commitIndex, hasClient), '§5.3', 'advanceCommitIndex')];
   if (rejection !== undefined) return [fact((say) => say.goesBack(to, from), '§5.3', 'decrementNextIndex')];
   const entry = after.log.find(({ index }) => index === matchIndex);
-  const isNews = isOnMajority(after, matchIndex) && !isOnMajority(before, matchIndex);
-  if (entry?.type === 'command' && isNews && entry.term < after.term)
+  const isNoteworthy = isOnMajority(after, matchIndex) && !isOnMajority(before, matchIndex);
+  if (entry?.type === 'command' && isNoteworthy && entry.term < after.term)
     return [fact((say) => say.countsOldTerm(to, matchIndex, entry.term, after.term), '§5.4.2', 'advanceCommitIndex')];
   return [quiet((say) => say.counts(to, from, matchIndex), '§5.3', 'receiveAppendEntriesResponse')];
 }
 
-/** Logs have no gaps. */
+/** Whether the node's log contains the entry. Logs have no gaps, so it can be looked up by offset. */
 function has(
   { log, compactedTo }: NodeView,
   { index, term }: { readonly index: number; readonly term: number },
@@ -232,13 +232,13 @@ function has(
   return log[index - compactedTo - 1]?.term === term;
 }
 
-/** As far as the leader knows, which is itself a voter with all entries. */
+/** Whether the leader knows that a majority has this index. Assumes that the leader is a voter and has the entry. */
 function isOnMajority({ followers, configuration: { voters } }: NodeView, index: number): boolean {
   const copies = followers.filter(({ id, matchIndex }) => voters.includes(id) && matchIndex >= index);
   return copies.length + 1 > voters.length / 2;
 }
 
-/** Groups of node ids, separated by commas, and which of them can still decide anything. */
+/** Explains a partition and which side has a quorum. Each word is a comma-separated group of node ids. */
 function split(words: readonly string[], { nodes }: ClusterView): Fact {
   const { voters } = configurationOf(nodes);
   const named = words.map((word) => word.split(','));
@@ -249,7 +249,7 @@ function split(words: readonly string[], { nodes }: ClusterView): Fact {
   return fact((say) => say.split(names, voters.length, able?.join(' ')), '§5.2');
 }
 
-/** What somebody did, by the first word of the line. */
+/** Explains a script line, based on its first word. */
 function command(line: string, view: ClusterView): Fact[] {
   const [name = '', first = '', ...rest] = line.split(/\s+/);
   const text = rest.join(' ');
@@ -278,7 +278,7 @@ function command(line: string, view: ClusterView): Fact[] {
     case 'split':
       return [split([first, ...rest], view)];
     case 'cut':
-      return [fact((say) => (rest.length > 3 ? say.fallsApart() : say.cut([first, ...rest].join(', '))))];
+      return [fact((say) => (rest.length > 3 ? say.partitioned() : say.cut([first, ...rest].join(', '))))];
     case 'crash':
     case 'restart':
     case 'wipe':

@@ -15,7 +15,7 @@ export interface Words {
   readonly ui: UiWords;
   readonly events: EventWords;
   readonly lessons: typeof lessonsEn;
-  /** The purposes of scenarios by name, where they are not in the language of their scripts. */
+  /** Translated scenario descriptions, by name. Empty for English, which the scripts are written in. */
   readonly scenarios: Readonly<Record<string, string>>;
 }
 

@@ -1,4 +1,4 @@
-/** What each scenario guards against, after the comment at its beginning. One that is not here is shown in English. */
+/** Chinese translations of each scenario's opening comment. A scenario that is missing here is shown in English. */
 export const scenarios: Readonly<Record<string, string>> = {
   'append-acknowledged-after-the-disk':
     '跟随者只有在条目写入磁盘之后才确认。崩溃会带走内存中的内容，而没有人把它计算在内。',
@@ -15,7 +15,7 @@ export const scenarios: Readonly<Record<string, string>> = {
   'change-removed-node-does-no-harm': '被移除却不知情的节点会一再竞选，但没有人跟随它，领导者在原任期继续工作。',
   'change-removes-the-leader': '被移除的领导者一直领导到这次变更提交，但不把自己计算在内；然后退位，由别的节点接任。',
   'check-quorum-keeps-the-leader':
-    '能收到领导者消息的节点拒绝选举别人：听不到领导者或已被移除的节点，不能把领导者赶下台。',
+    '能收到领导者消息的节点拒绝选举别人：联系不到领导者或已被移除的节点，不能把领导者罢免。',
   'check-quorum-steps-down': '在选举超时时间内联系不到多数节点的领导者会退位，客户端因此知道应当另找领导者。',
   'commit-by-a-majority': '领导者得知多数节点已把写入存到磁盘时，它才提交，不会更早。此后无论谁当选，写入都在。',
   'commit-figure-8':
@@ -27,7 +27,7 @@ export const scenarios: Readonly<Record<string, string>> = {
   'commit-own-term-first': '新领导者先提交一个自己任期的空条目，才知道哪些内容已提交；在此之前它不答复任何读取。',
   'commit-without-the-leaders-disk':
     '其他节点的多数可以在领导者的磁盘完成之前提交，但领导者只应用自己磁盘上已有的内容。',
-  'disk-full-leader-hands-over': '磁盘已满的领导者移交领导权，拒绝命令但不丢失任何命令；有了空间后重新跟随。',
+  'disk-full-leader-hands-over': '磁盘已满的领导者转移领导权，拒绝命令但不丢失任何命令；有了空间后重新跟随。',
   'disk-stalled-leader-leaves': '磁盘在选举超时时间内没有响应的领导者会退位，否则它的心跳会掩盖毫无进展的事实。',
   'election-candidate-finds-a-leader': '候选者得知本任期已有领导者时便跟随它，并保留投给自己的那一票。',
   'election-log-check': '投票者必须拒绝日志比自己旧的候选者，否则已提交的条目会丢失。',
@@ -38,11 +38,12 @@ export const scenarios: Readonly<Record<string, string>> = {
     '候选者获得多数选票才成为领导者，不会更早。把自己的票算两次，或把半数当成多数，都会产生两个领导者。',
   'election-single-voter': '只有一个投票者的集群自己选出自己，不需要等待任何消息就能提交和读取。',
   'election-vote-not-before-the-disk': '尚未写入磁盘的投票不能告诉别人，否则崩溃之后它会在同一任期再投一次。',
-  'forward-after-readmission': '跟随者转交的命令只接受一次，即使它被移除又重新加入之后，旧消息再次到达。',
-  'forward-comes-twice': '跟随者转交的命令只接受一次，无论消息到达多少次。',
+  'forward-after-readmission': '跟随者转发的命令只接受一次，即使它被移除又重新加入之后，旧消息再次到达。',
+  'forward-comes-twice': '跟随者转发的命令只接受一次，无论消息到达多少次。',
   'forward-refused-then-a-member': '因为不是成员而被拒绝的命令，在该节点加入之后也不会因迟到的副本而被接受。',
-  'joint-leader-dies': '领导者在联合阶段崩溃时，由两组多数共同选出的下一个领导者自动完成变更。',
-  'joint-needs-both-majorities': '联合阶段的每个条目都需要旧成员的多数和新成员的多数；只数两组合起来的多数是不够的。',
+  'joint-leader-dies': '领导者在联合共识阶段崩溃时，由两组多数共同选出的下一个领导者自动完成变更。',
+  'joint-needs-both-majorities':
+    '联合共识阶段的每个条目都需要旧成员的多数和新成员的多数；只数两组合起来的多数是不够的。',
   'joint-undone-with-its-entry': '配置一写入日志就生效，条目被删除时也随之失效。',
   'learner-does-not-vote': '学习者得到日志，但不投票、不计入多数，也不参加竞选。',
   'lease-across-a-pause': '租约从那一轮开始时算起，暂停之后即告失效：领导者必须先确认再答复。',
@@ -59,9 +60,9 @@ export const scenarios: Readonly<Record<string, string>> = {
   'snapshot-older-than-the-state': '跟随者已经拥有全部内容时，迟到的快照什么也不改变：状态不能倒退。',
   'snapshot-that-conflicts': '论文图 13：与日志冲突或比日志更长的快照会替换整份日志。',
   'snapshot-to-a-lagging-follower': '需要的条目已被压缩掉时，先用快照，再用条目让跟随者赶上。',
-  'transfer-given-up': '移交给没有响应的节点时，选举超时之后放弃，领导者重新接受命令。',
+  'transfer-given-up': '转移给没有响应的节点时，选举超时之后放弃，领导者重新接受命令。',
   'transfer-late-timeout-now': '旧领导者的接任请求在新任期才到达时不起作用。',
-  'transfer-target-campaigns-at-once': '领导权移交不等选举超时，也不需要预投票：投票者不能拒绝领导者自己要求的竞选。',
+  'transfer-target-campaigns-at-once': '领导权转移不等选举超时，也不需要预投票：投票者不能拒绝领导者自己要求的竞选。',
   'transfer-waits-for-the-target': '接任者先得到领导者的全部条目，再开始竞选；期间的命令被拒绝，而不是丢失。',
   'wiped-node-does-not-vote': '丢失磁盘后空着回来的节点不能投票，否则只有它记得的条目会丢失。',
 };
