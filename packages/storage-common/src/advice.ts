@@ -3,4 +3,4 @@
  * from an older copy of its directory loses the writes it has acknowledged since, and the cluster cannot detect that.
  */
 export const restoreAdvice: string =
-  'Repair it, or remove the directory and add the node to the cluster anew; never start an older copy of it';
+  'Repair the data directory, or delete it and add the node to the cluster again; never start the node from an older copy';

@@ -19,7 +19,7 @@ export interface Inconsistency {
 export function checkConsistency({ hardState, base, last, snapshotIndex }: StoredState): Inconsistency[] {
   const found: Inconsistency[] = [];
   if (last.term > hardState.term) {
-    const message = `the log ends in term ${last.term}, but the hard state knows of term ${hardState.term} only`;
+    const message = `the log ends in term ${last.term}, but the hard state is only at term ${hardState.term}`;
     found.push({ kind: 'corrupt', message });
   }
   if (hardState.commitIndex > Math.max(last.index, snapshotIndex)) {

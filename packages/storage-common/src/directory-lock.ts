@@ -37,7 +37,10 @@ export async function lockDirectory(directory: string, warn: (message: string) =
 async function lockByOpening(directory: string): Promise<Release> {
   const exclusive = exclusiveOpen[process.platform];
   if (exclusive === undefined) {
-    throw new StorageError('RAFT_STORAGE_IO', `cannot lock ${directory}: no way is known on ${process.platform}`);
+    throw new StorageError(
+      'RAFT_STORAGE_IO',
+      `cannot lock ${directory}: directory locking is not supported on ${process.platform}`,
+    );
   }
   const { O_CREAT, O_RDWR } = fs.constants;
   try {
@@ -56,7 +59,7 @@ async function lockOnLinux(directory: string, warn: (message: string) => void): 
     try {
       if (!(await flock(directory, handle.fd))) {
         warn(
-          `the program flock is missing, so that a process in another container could open ${directory} too: install it (util-linux)`,
+          `the flock command is not installed, so a process in another container could also open ${directory}; install util-linux`,
         );
       }
     } catch (error) {
@@ -99,12 +102,12 @@ function flock(directory: string, fd: number): Promise<boolean> {
     child.once('close', (code, signal) => {
       if (code === 0) resolve(true);
       else if (code === 1 && output === '') reject(inUse(directory));
-      else reject(new Error(`flock ended with ${signal ?? code}: ${output.trim()}`));
+      else reject(new Error(`flock exited with ${signal ?? code}: ${output.trim()}`));
     });
   });
 }
 
 function inUse(directory: string, cause?: unknown): StorageError {
-  const message = `${directory} is in use by another storage, in this process or another: stop that one, or use another directory`;
+  const message = `${directory} is in use by this or another process; stop the node that is using it, or use a different directory`;
   return new StorageError('RAFT_STORAGE_IN_USE', message, { cause });
 }

@@ -18,14 +18,16 @@ export function checkIdentity(directory: string, found: StorageIdentity, wanted:
   for (const name of ['cluster', 'node', 'group'] as const) {
     const key = `${name}Id` as const;
     if (found[key] === wanted[key]) continue;
-    const message = `${directory} belongs to ${name} ${found[key]}, not to ${name} ${wanted[key]}: give each its own directory`;
+    const message = `${directory} belongs to ${name} ${found[key]}, not to ${name} ${wanted[key]}; use a separate directory for each ${name}`;
     throw new StorageError('RAFT_STORAGE_IDENTITY', message);
   }
 }
 
 /** A repair or recovery never overwrites the backup that an earlier one made. */
 export function existingCopyError(copyTo: string): InvalidArgumentError {
-  return new InvalidArgumentError(`${copyTo} exists: name a new directory for the backup of the changed files`);
+  return new InvalidArgumentError(
+    `${copyTo} already exists; choose a new directory for the backup of the changed files`,
+  );
 }
 
 /** Wraps an error that occurred after the commit point of a repair or recovery, which can no longer be rolled back. */

@@ -33,7 +33,7 @@ export function planRecovery(
   const { voters, learners } = configuration;
   if (clusterId === '' || clusterId === before.clusterId) {
     throw new InvalidArgumentError(
-      `the cluster needs a new id, not ${before.clusterId}: otherwise its old nodes could rejoin`,
+      `the recovered cluster needs a new id other than ${before.clusterId}, so that the old nodes cannot rejoin`,
     );
   }
   if (!voters.includes(before.nodeId)) {
@@ -76,7 +76,8 @@ export function planRecovery(
 
 /** A new cluster has no other replica to fetch lost data from, so recovery refuses corrupt data. */
 export function repairFirstError(what: string, kind: StorageProblem['kind'], cause?: unknown): StorageError {
-  const otherwise = "; if the log lacks entries that the snapshot covers, recover another node's directory";
+  const otherwise =
+    "; if the log no longer has the entries that the snapshot covers, recover from another node's directory";
   const message = `${what}. Repair it first${kind === 'snapshot' ? otherwise : ''}`;
   return new StorageError('RAFT_STORAGE_CORRUPT', message, cause === undefined ? undefined : { cause });
 }

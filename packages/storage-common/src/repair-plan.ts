@@ -36,4 +36,4 @@ export function hardStateAfterLoss(known: HardState, highestTerm: Term, lastInde
 
 /** The last step of every repair that may lose acknowledged writes. */
 export const newStoreIdStep: string =
-  'give the storage a new store id, so that the cluster knows that it may have lost data';
+  'assign a new storage id, so that the cluster can detect that this node may have lost data';

@@ -52,7 +52,7 @@ export function readMark(file: Buffer, salt: number): Buffer | 'none' | 'corrupt
 /** Describes superblock corruption that is tolerated at startup, with one message per corrupt part. */
 export function superblockRepairs(path: string, isOtherSlotTorn: boolean, isMarkCorrupt: boolean): string[] {
   const repairs: string[] = [];
-  if (isOtherSlotTorn) repairs.push(`one of the two slots of ${path} was torn`);
-  if (isMarkCorrupt) repairs.push(`the mark of ${path} at offset ${MARK_OFFSET} was damaged`);
+  if (isOtherSlotTorn) repairs.push(`one of the two superblock slots in ${path} was torn`);
+  if (isMarkCorrupt) repairs.push(`the durability mark in ${path} at offset ${MARK_OFFSET} was corrupt`);
   return repairs;
 }

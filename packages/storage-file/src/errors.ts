@@ -18,7 +18,7 @@ export function storageError(error: unknown, action: string, broken?: 'broken'):
 }
 
 export function diskFull(action: string, options?: { cause?: unknown }): StorageError {
-  return new StorageError('RAFT_STORAGE_FULL', `cannot ${action}: the disk is full, free some space`, options);
+  return new StorageError('RAFT_STORAGE_FULL', `cannot ${action}: the disk is full; free some space`, options);
 }
 
 /** Runs file operations and converts their errors with {@link storageError}, which documents the other arguments. */
@@ -44,9 +44,9 @@ export class DamageError extends CorruptionError {
   constructor(place: DamagePlace, why: string) {
     const { path, offset, entries } = place;
     const which = entries
-      ? ` (entries ${entries.to === undefined ? `from ${entries.from} on` : `${entries.from} to ${entries.to}`})`
+      ? ` (entries ${entries.to === undefined ? `${entries.from} and later` : `${entries.from} to ${entries.to}`})`
       : '';
-    super(`${path} is damaged at offset ${offset}${which}: ${why}`, restoreAdvice);
+    super(`${path} is corrupt at offset ${offset}${which}: ${why}`, restoreAdvice);
     this.place = place;
   }
 }

@@ -52,9 +52,9 @@ export interface FileStorageOptions {
 export function fileStorage(options: FileStorageOptions): Storage {
   warnOfMisspeltOptions(options, { directory: true, segmentBytes: true, logger: true, fileSystem: true });
   const { segmentBytes = 16 * MiB, directory } = options;
-  if (directory === '') throw new InvalidArgumentError('directory must name a directory, not be empty');
+  if (directory === '') throw new InvalidArgumentError('directory must not be empty');
   if (!Number.isSafeInteger(segmentBytes) || segmentBytes < 128 * 1024 || segmentBytes > 1024 * MiB) {
-    throw new InvalidArgumentError(`segmentBytes must be a whole number from 128 KiB to 1 GiB, not ${segmentBytes}`);
+    throw new InvalidArgumentError(`invalid segmentBytes ${segmentBytes}: must be an integer from 128 KiB to 1 GiB`);
   }
   return new FileStorage({ ...options, segmentBytes: Math.ceil(segmentBytes / 4096) * 4096 });
 }
@@ -92,8 +92,8 @@ class FileStorage implements Storage {
   async open(identity: StorageIdentity, onFailure?: (error: StorageError) => void): Promise<Restored> {
     const { directory } = this.#options;
     if (this.#open)
-      throw new StorageError('RAFT_STORAGE_IN_USE', `${directory} is open in this storage: close it first`);
-    await withContext(`make ${directory}`, () => this.#fileSystem.makeDirectory(directory));
+      throw new StorageError('RAFT_STORAGE_IN_USE', `the storage in ${directory} is already open; close it first`);
+    await withContext(`create ${directory}`, () => this.#fileSystem.makeDirectory(directory));
     const warn = (message: string): void => this.#log('warn', message);
     const release = await withContext(`lock ${directory}`, () => this.#fileSystem.lock(directory, warn));
     let opened: OpenedDirectory | undefined;
@@ -101,7 +101,7 @@ class FileStorage implements Storage {
       opened = await openDirectory(this.#fileSystem, directory, identity);
       return await this.#restore(opened, release, onFailure);
     } catch (error) {
-      await this.#unlock(opened?.store, release).catch(() => undefined); // the first error says more
+      await this.#unlock(opened?.store, release).catch(() => undefined); // report the original error instead
       throw error;
     }
   }
@@ -201,10 +201,10 @@ class FileStorage implements Storage {
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
     const open = this.#use();
-    if (open.writing) throw new InvalidArgumentError('a snapshot is being written: commit or abort it first');
+    if (open.writing) throw new InvalidArgumentError('a snapshot is already being written; commit or abort it first');
     const present = open.snapshot;
     if (present && meta.index < present.last.index) {
-      throw new InvalidArgumentError(`snapshot ${meta.index} is older than the present one, ${present.last.index}`);
+      throw new InvalidArgumentError(`snapshot ${meta.index} is older than the current snapshot ${present.last.index}`);
     }
     const id = (present?.id ?? 0) + 1;
     const ended = async (isCommitted: boolean): Promise<void> => {
@@ -289,7 +289,7 @@ class FileStorage implements Storage {
       this.#logger(level, message);
     } catch (error) {
       process.emitWarning(
-        `the logger given to fileStorage must not throw, but did: ${String(error)}. The message was: ${message}`,
+        `the logger passed to fileStorage threw an exception: ${String(error)}. The log message was: ${message}`,
       );
     }
   }

@@ -2,7 +2,7 @@ import { RaftError, StorageError } from '@raft/core';
 import { restoreAdvice } from '@raft/storage-common';
 import { CorruptionError } from '@raft/storage-common/internal';
 
-const advice = `${restoreAdvice}. \`raft-server storage repair\` repairs it, as \`inspectLevelStorage\` does`;
+const advice = `${restoreAdvice}. To repair it, run \`raft-server storage repair\` or use \`inspectLevelStorage\``;
 
 /** Converts a LevelDB or system error to a {@link StorageError}. `action` completes the sentence "cannot …". */
 export function storageError(error: unknown, action: string): StorageError {
@@ -16,7 +16,7 @@ export function storageError(error: unknown, action: string): StorageError {
   // The innermost error names the cause. The outer ones only say that the database is not open.
   const cause = messages.at(-1) ?? String(error);
   if (codes.has('LEVEL_LOCKED')) {
-    const message = `cannot ${action}: it is in use by another storage, in this process or another. Stop that one, or use another directory`;
+    const message = `cannot ${action}: the database is in use by this or another process; stop the node that is using it, or use a different directory`;
     return new StorageError('RAFT_STORAGE_IN_USE', message, { cause: error });
   }
   const reason = classifyLevelMessage(cause);
@@ -24,7 +24,7 @@ export function storageError(error: unknown, action: string): StorageError {
     return corrupt(`cannot ${action}: ${cause}`, { cause: error });
   }
   const isFull = codes.has('ENOSPC') || reason === 'diskFull';
-  const hint = isFull ? '. Free some space and start again' : '';
+  const hint = isFull ? '. Free some space and restart' : '';
   return new StorageError('RAFT_STORAGE_IO', `cannot ${action}: ${cause}${hint}`, { cause: error });
 }
 

@@ -56,7 +56,7 @@ export class GroupStorage {
     const keys = new GroupKeys(groupId);
     const { path, failure } = database;
     if (failure.error) {
-      const message = `${path} has failed (${failure.error.message}): close all its groups, then open them again`;
+      const message = `${path} has failed (${failure.error.message}); close all its groups, then reopen them`;
       throw new StorageError(failure.error.code, message, { cause: failure.error });
     }
     const record = database.records.get(groupId) ?? newGroupRecord(newStoreId, database.store);
@@ -67,7 +67,7 @@ export class GroupStorage {
     const state = LogState.of(record, hardStateOf(record), terms);
     const leftovers = await withContext(`read ${path}`, () => findLeftovers(database, keys, record));
     const cleanup = new Cleanup(keys, state, leftovers, database.reclaimer, (error) => {
-      failure.fail(storageError(error, `delete what group ${groupId} has no use for from ${path}`));
+      failure.fail(storageError(error, `delete obsolete data of group ${groupId} from ${path}`));
     });
     const group = new Group(groupId, keys, state, cleanup);
     const snapshotId = Math.max(record.snapshot?.id ?? 0, ...leftovers.snapshots.keys());
@@ -98,7 +98,7 @@ export class GroupStorage {
     try {
       return await readEntries(this.#database, this.#group, from, to, maxBytes);
     } catch (error) {
-      if (this.#closed) throw new StorageError('RAFT_STORAGE_CLOSED', `${path} was closed while it was read`);
+      if (this.#closed) throw new StorageError('RAFT_STORAGE_CLOSED', `${path} was closed during a read`);
       const reason = storageError(error, `read ${path}`);
       if (reason.code === 'RAFT_STORAGE_COMPACTED') throw reason;
       throw (reason.code === 'RAFT_STORAGE_CORRUPT' ? this.#damage : failure).fail(reason);
@@ -116,11 +116,11 @@ export class GroupStorage {
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
     this.#check();
-    if (this.#writing) throw new InvalidArgumentError('a snapshot is being written: commit or abort it first');
+    if (this.#writing) throw new InvalidArgumentError('a snapshot is already being written; commit or abort it first');
     const replaced = this.#group.state.snapshot;
     const present = replaced?.meta.index ?? 0;
     if (meta.index < present) {
-      throw new InvalidArgumentError(`snapshot ${meta.index} is older than the present one, ${present}`);
+      throw new InvalidArgumentError(`snapshot ${meta.index} is older than the current snapshot ${present}`);
     }
     const id = ++this.#snapshotId;
     const ended = (chunks: number, snapshot: SnapshotRecord | undefined): void => {

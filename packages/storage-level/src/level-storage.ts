@@ -68,9 +68,9 @@ class SharedDatabase {
   constructor(options: LevelStorageOptions) {
     warnOfMisspeltOptions(options, { directory: true, reserveBytes: true, logger: true, freeBytes: true });
     const { directory, reserveBytes = defaultReserveBytes, logger = silent, freeBytes } = options;
-    if (directory === '') throw new InvalidArgumentError('directory must name a directory, not be empty');
+    if (directory === '') throw new InvalidArgumentError('directory must not be empty');
     if (!Number.isSafeInteger(reserveBytes) || reserveBytes < 0) {
-      throw new InvalidArgumentError(`reserveBytes must be a whole number from 0 on, not ${reserveBytes}`);
+      throw new InvalidArgumentError(`invalid reserveBytes ${reserveBytes}: must be a non-negative integer`);
     }
     this.directory = directory;
     this.#options = { directory, reserveBytes, logger, freeBytes };
@@ -80,7 +80,7 @@ class SharedDatabase {
     return this.#inTurn(async () => {
       const { groupId } = identity;
       if (this.#groups.has(groupId)) {
-        const message = `group ${groupId} is open in another storage of this database: close that one first`;
+        const message = `group ${groupId} is already open in this database; close its storage first`;
         throw new StorageError('RAFT_STORAGE_IN_USE', message);
       }
       const database = this.#database ?? (await openDatabase(this.#options, identity));
@@ -142,7 +142,7 @@ class LevelStorage implements Storage {
   async open(identity: StorageIdentity, onFailure?: OnFailure): Promise<Restored> {
     const { directory } = this.#shared;
     if (this.#open || this.#opening) {
-      throw new StorageError('RAFT_STORAGE_IN_USE', `${directory} is open in this storage: close it first`);
+      throw new StorageError('RAFT_STORAGE_IN_USE', `the storage in ${directory} is already open; close it first`);
     }
     this.#opening = this.#openGroup(identity, onFailure);
     try {
@@ -155,10 +155,11 @@ class LevelStorage implements Storage {
   async #openGroup(identity: StorageIdentity, onFailure: OnFailure): Promise<Restored> {
     const { groupId } = identity;
     if (this.#groupId !== undefined && this.#groupId !== groupId) {
-      const message = `this storage is for group ${this.#groupId}, not for group ${groupId}: give each its own`;
+      const message = `this storage is for group ${this.#groupId}, not for group ${groupId}; use a separate storage for each group`;
       throw new StorageError('RAFT_STORAGE_IDENTITY', message);
     }
-    if (Buffer.byteLength(groupId) > 1000) throw new InvalidArgumentError('a group id has at most 1000 bytes');
+    if (Buffer.byteLength(groupId) > 1000)
+      throw new InvalidArgumentError('the group id must be at most 1000 bytes long');
     // Ignore a failed `close`: its caller has already received the error.
     await this.#closing.catch(() => undefined);
     const database = await this.#shared.open(identity, this.#only, onFailure);

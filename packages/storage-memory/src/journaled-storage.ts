@@ -93,7 +93,7 @@ export function journaledStorage(journal: Journal): Storage {
     async open(identity) {
       try {
         await restore(identity, await journal.open());
-        const restored = await memory.open(identity); // rejects if it is another's
+        const restored = await memory.open(identity); // rejects if the journal belongs to a different node
         await beginAnew();
         return { ...restored, storeId: about.storeId };
       } catch (error) {

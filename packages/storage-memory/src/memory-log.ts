@@ -30,7 +30,7 @@ export class MemoryLog {
     const kept = resetTo ? 0 : (truncateFrom ?? this.lastIndex + 1) - this.firstIndex;
     const bytes = this.#bytes - bytesOf(this.#entries.slice(kept)) + bytesOf(entries);
     if (entries.length > 0 && bytes > this.#maxBytes) {
-      const message = `the log in memory may have ${this.#maxBytes} bytes: take a snapshot and compact it, or raise maxBytes`;
+      const message = `the in-memory log is limited to ${this.#maxBytes} bytes; take a snapshot and compact the log, or raise maxBytes`;
       throw new StorageError('RAFT_STORAGE_FULL', message);
     }
     if (resetTo) this.#base = { index: resetTo.index, term: resetTo.term };
@@ -89,7 +89,9 @@ export class MemoryLog {
     }
     for (const entry of batch.entries) {
       if (entry.index !== next) {
-        throw new InvalidArgumentError(`entry ${entry.index} cannot follow entry ${next - 1}: entries are consecutive`);
+        throw new InvalidArgumentError(
+          `entry ${entry.index} cannot follow entry ${next - 1}: indexes must be consecutive`,
+        );
       }
       next++;
     }

@@ -17,7 +17,8 @@ export function memorySnapshotWriter(
   let size = 0;
   let open = true;
   const use = (): void => {
-    if (!open) throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was committed or aborted: create another');
+    if (!open)
+      throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was already committed or aborted; create a new one');
   };
   return {
     async write(chunk) {
@@ -47,8 +48,7 @@ export function memorySnapshotReader(snapshot: MemorySnapshot, isClosed: () => b
     async *chunks(offset = 0) {
       let skip = offset;
       for (const chunk of snapshot.chunks) {
-        if (!open || isClosed())
-          throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was closed while it was read');
+        if (!open || isClosed()) throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was closed during a read');
         if (skip < chunk.length) yield chunk.slice(skip);
         skip = Math.max(0, skip - chunk.length);
       }

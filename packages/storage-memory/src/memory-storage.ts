@@ -36,7 +36,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): Storage {
   warnOfMisspeltOptions(options, { maxBytes: true });
   const { maxBytes = 1024 * 1024 * 1024 } = options;
   if (!Number.isSafeInteger(maxBytes) || maxBytes < 1) {
-    throw new InvalidArgumentError(`maxBytes must be a whole number from 1 on, not ${maxBytes}`);
+    throw new InvalidArgumentError(`invalid maxBytes ${maxBytes}: must be a positive integer`);
   }
   return new MemoryStorage(maxBytes);
 }
@@ -57,11 +57,11 @@ class MemoryStorage implements Storage {
   }
 
   async open(identity: StorageIdentity): Promise<Restored> {
-    if (this.#open) throw new StorageError('RAFT_STORAGE_IN_USE', 'the memory storage is open: close it first');
+    if (this.#open) throw new StorageError('RAFT_STORAGE_IN_USE', 'the memory storage is already open; close it first');
     this.#identity ??= { ...identity };
     for (const key of ['clusterId', 'nodeId', 'groupId'] as const) {
       if (this.#identity[key] === identity[key]) continue;
-      const message = `the storage belongs to ${key} ${this.#identity[key]}, not ${identity[key]}: give each its own`;
+      const message = `the storage belongs to ${key} ${this.#identity[key]}, not ${identity[key]}; use a separate storage for each node and group`;
       throw new StorageError('RAFT_STORAGE_IDENTITY', message);
     }
     this.#open = true;
@@ -96,10 +96,10 @@ class MemoryStorage implements Storage {
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
     this.#use();
-    if (this.#writing) throw new InvalidArgumentError('a snapshot is being written: commit or abort it first');
+    if (this.#writing) throw new InvalidArgumentError('a snapshot is already being written; commit or abort it first');
     if (this.#snapshot && meta.index < this.#snapshot.meta.index) {
       throw new InvalidArgumentError(
-        `snapshot ${meta.index} is older than the present one, ${this.#snapshot.meta.index}`,
+        `snapshot ${meta.index} is older than the current snapshot ${this.#snapshot.meta.index}`,
       );
     }
     this.#writing = memorySnapshotWriter(meta, (snapshot) => {

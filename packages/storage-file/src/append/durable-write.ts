@@ -7,7 +7,7 @@ import type { ActiveSegment } from './segment-supply.js';
  * disk. Even a preallocated segment can run out of space, because copy-on-write file systems allocate new blocks.
  */
 export async function writeDurably({ file, path, tail }: ActiveSegment, bytes: Buffer): Promise<void> {
-  const action = `write ${path} at ${tail}`;
+  const action = `write ${path} at offset ${tail}`;
   let error: StorageError;
   try {
     if ((await file.write(bytes, tail)) === bytes.length) return;
@@ -20,6 +20,6 @@ export async function writeDurably({ file, path, tail }: ActiveSegment, bytes: B
     const erased = await file.write(Buffer.alloc(bytes.length), tail);
     if (erased !== bytes.length) throw new Error(`only ${erased} of ${bytes.length} bytes were written`);
   };
-  await withContext(`erase what a full disk took of a write to ${path} at ${tail}`, erase, 'broken');
+  await withContext(`roll back a partial write to ${path} at offset ${tail} after the disk filled up`, erase, 'broken');
   throw error;
 }

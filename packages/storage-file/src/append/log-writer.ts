@@ -67,9 +67,9 @@ export class LogWriter {
   #active: ActiveSegment | undefined;
   #queue: Pending[] = [];
   #writing: Promise<void> | undefined;
-  /** The log as it will be when the queue is written. New batches are checked against it. */
+  /** The log state after all queued batches are written. New batches are validated against it. */
   #queued: LogState;
-  /** The log as it is on the disk. */
+  /** The durable log state. */
   readonly state: LogState;
   readonly index: SparseIndex;
   /** Segments with records, oldest first. */
@@ -215,7 +215,7 @@ export class LogWriter {
     if (active === undefined || active.tail > active.bytes / 2) this.#supply.prepare();
   }
 
-  /** The batches for one write. They stay in the queue until it is done. */
+  /** Selects the batches for the next write. They stay in the queue until it completes. */
   #takeGroup(segment: ActiveSegment): Pending[] {
     const group: Pending[] = [];
     let bytes = segment.tail === 0 ? beginningBytes : 0;
@@ -239,7 +239,7 @@ export class LogWriter {
     return group.map(({ batch, change, control, bound }) => encoder.batch(control, batch.entries, change.first, bound));
   }
 
-  /** Writes the queue, then closes the files. After an error nothing more is written. */
+  /** Flushes queued batches, then closes the files. Writes nothing if the storage has failed. */
   async close(): Promise<void> {
     await this.#writing;
     await this.#supply.close();

@@ -15,7 +15,7 @@ export interface ActiveSegment {
   readonly id: number;
   readonly path: string;
   readonly bytes: number;
-  /** Each write to it is durable once it has resolved. */
+  /** Opened in `durable` mode, so writes need no separate fsync. */
   readonly file: File;
   /** Offset of the next write. */
   tail: number;
@@ -66,7 +66,7 @@ export class SegmentSupply {
     this.#making = this.#make(this.#options.segmentBytes);
   }
 
-  /** Opens the next segment, of at least `bytes` bytes. Throws `RAFT_STORAGE_FULL` when there is no space to make it. */
+  /** Opens the next segment, of at least `bytes` bytes. Throws `RAFT_STORAGE_FULL` if the disk is too full. */
   async take(bytes: number): Promise<ActiveSegment> {
     this.#isAwaited = true;
     await this.#making;
@@ -86,7 +86,7 @@ export class SegmentSupply {
     return segment;
   }
 
-  /** Takes back a segment to which nothing was written. */
+  /** Returns an unused segment, so that the next `take` reuses it. */
   async giveBack({ file, path, bytes }: ActiveSegment): Promise<void> {
     this.#nextId--;
     this.#readyBytes = bytes;
@@ -118,7 +118,7 @@ export class SegmentSupply {
       await fileSystem.syncDirectory(directory);
       this.#readyBytes = bytes;
     } catch (error) {
-      this.#error = await this.#cleanUp(temporary, storageError(error, `make ${temporary}`));
+      this.#error = await this.#cleanUp(temporary, storageError(error, `create ${temporary}`));
       this.#failedAt = performance.now();
       if (this.#error.code !== 'RAFT_STORAGE_FULL') onFailure(this.#error);
     } finally {
@@ -128,7 +128,7 @@ export class SegmentSupply {
 
   async #fill(file: File, bytes: number, path: string): Promise<void> {
     for (let at = 0; at < bytes; at += zeros.length) {
-      if (this.#stopped) throw diskFull(`make ${path}`, { cause: new Error('the storage was closed') });
+      if (this.#stopped) throw diskFull(`create ${path}`, { cause: new Error('the storage was closed') });
       const part = at + zeros.length <= bytes ? zeros : zeros.subarray(0, bytes - at);
       if ((await file.write(part, at)) < part.length) throw diskFull(`write ${path}`);
       // Sync after each chunk to keep syncs short, because appends queue behind them. If appends are already waiting
@@ -137,7 +137,7 @@ export class SegmentSupply {
     }
   }
 
-  /** On a full disk, frees the space again. After any other error the directory is left as it is. */
+  /** Removes the partial file if the disk is full. After any other error, leaves the directory untouched. */
   async #cleanUp(temporary: string, error: StorageError): Promise<StorageError> {
     if (error.code !== 'RAFT_STORAGE_FULL') return error;
     try {

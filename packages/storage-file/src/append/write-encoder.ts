@@ -14,7 +14,7 @@ const largestKeptBuffer = 4 * 1024 * 1024;
 export function batchBytesBound(controlBytes: number, entries: readonly Entry[]): number {
   let bytes = controlBytes + entries.length * ENTRY_HEADER_BYTES;
   for (const entry of entries) bytes += entry.data.length;
-  // Two consecutive frames together hold more than the target.
+  // Any two consecutive frames together exceed the target size, which bounds the number of frames.
   const frames = 2 * Math.floor(bytes / frameTargetBytes) + 2;
   return bytes + frames * (FRAME_HEADER_BYTES + 8);
 }

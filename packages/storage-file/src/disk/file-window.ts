@@ -29,19 +29,20 @@ export class FileWindow {
     return offset >= this.#start && offset + bytes <= this.#end;
   }
 
-  /** Makes at least `bytes` bytes from `offset` on available. Unless they already were, this overwrites the buffer. */
+  /** Buffers at least `bytes` bytes starting at `offset`. Overwrites the buffer unless it already has them. */
   async load(offset: number, bytes: number): Promise<void> {
     if (this.has(offset, bytes)) return;
     const wanted = Math.min(Math.max(bytes, this.#stepBytes), this.size - offset);
-    if (bytes > wanted) throw new Error(`the file ends at ${this.size}: no ${bytes} bytes at ${offset}`);
+    if (bytes > wanted)
+      throw new Error(`cannot read ${bytes} bytes at offset ${offset}: the file ends at offset ${this.size}`);
     if (this.#buffer.length < wanted) this.#buffer = Buffer.allocUnsafeSlow(wanted);
     const read = await this.#file.read(this.#buffer.subarray(0, wanted), offset);
     this.#start = offset;
     this.#end = offset + read;
-    if (read < bytes) throw new Error(`the file ends at ${this.#end}, ${this.size} bytes were expected`);
+    if (read < bytes) throw new Error(`unexpected end of file at offset ${this.#end}: expected ${this.size} bytes`);
   }
 
-  /** Offset of the last byte that is not zero, from `offset` on; −1 when all are zero. */
+  /** Returns the offset of the last nonzero byte at or after `offset`, or −1 if there is none. */
   async lastNonZero(offset: number): Promise<number> {
     let found = -1;
     for (let at = offset; at < this.size; at += this.#stepBytes) {

@@ -117,7 +117,7 @@ class NodeFile implements File {
   }
 
   #openFd(): number {
-    if (this.#fd === undefined) throw new StorageError('RAFT_STORAGE_CLOSED', `${this.#path} is closed: open it again`);
+    if (this.#fd === undefined) throw new StorageError('RAFT_STORAGE_CLOSED', `${this.#path} is closed; open it again`);
     return this.#fd;
   }
 

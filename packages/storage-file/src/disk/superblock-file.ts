@@ -32,7 +32,7 @@ export class SuperblockFile {
     return this.#superblock;
   }
 
-  /** The change is durable once this has resolved. Calls may overlap and take effect in their order. */
+  /** Resolves when the change is durable. Concurrent calls are applied in order. */
   update(change: SuperblockChange): Promise<void> {
     const done = this.#lastUpdate.then(() => this.#write({ ...this.#superblock, ...change }));
     this.#lastUpdate = done.catch(() => undefined); // the caller gets the error

@@ -32,7 +32,7 @@ export interface FileChange {
 export interface FileWrite {
   readonly offset: number;
   readonly data: Uint8Array;
-  /** This many zeros are written instead of `data`, unless it is 0. */
+  /** If nonzero, this many zero bytes are written instead of `data`. */
   readonly zeros: number;
 }
 
@@ -51,7 +51,7 @@ export function decodeChangeFile(file: Buffer, path: string): DirectoryChange | 
   if (isComplete) changeMagic.copy(file, 0, 0, 1);
   const found = decodeMessageFile(envelope, file);
   if (found?.length !== file.length) {
-    throw new DamageError({ path, offset: 0 }, 'a repair or a recovery was interrupted, and what it was is not known');
+    throw new DamageError({ path, offset: 0 }, 'the record of an interrupted repair or recovery is unreadable');
   }
   checkVersion(found.version, path);
   return isComplete ? undefined : decodeChange(found.message);

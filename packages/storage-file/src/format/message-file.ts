@@ -30,7 +30,7 @@ export interface MessageFile {
   readonly length: number;
 }
 
-/** Undefined unless `bytes` begin with what {@link encodeMessageFile} made. */
+/** Returns undefined unless `bytes` starts with valid output of {@link encodeMessageFile}. */
 export function decodeMessageFile({ magic, type, segment, salt }: Envelope, bytes: Buffer): MessageFile | undefined {
   const preamble = readPreamble(bytes, magic);
   const payload = PREAMBLE_BYTES + FRAME_HEADER_BYTES;

@@ -36,6 +36,6 @@ export function readPreamble(buffer: Buffer, magic: Buffer): Preamble | undefine
 /** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for a file that another release wrote in another format. */
 export function checkVersion(version: number, path: string): void {
   if (version === FORMAT_VERSION) return;
-  const message = `${path} has format version ${version}, this release knows version ${FORMAT_VERSION}: use a newer one`;
+  const message = `${path} has format version ${version}, but this release supports only version ${FORMAT_VERSION}; upgrade to a newer release`;
   throw new StorageError('RAFT_STORAGE_CORRUPT', message);
 }

@@ -73,7 +73,9 @@ export function decodeRecord<T>(type: Parameters<typeof decodeMessage<T>>[0], by
     return decodeMessage(type, bytes, 'record');
   } catch (cause) {
     const { message } = cause as Error;
-    throw new StorageError('RAFT_STORAGE_CORRUPT', `the checksum is right, the content is not: ${message}`, { cause });
+    throw new StorageError('RAFT_STORAGE_CORRUPT', `the record has a valid checksum but invalid content: ${message}`, {
+      cause,
+    });
   }
 }
 

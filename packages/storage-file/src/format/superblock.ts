@@ -31,7 +31,7 @@ export function encodeSlot(superblock: Superblock): { readonly bytes: Buffer; re
   const encoded = encodeMessageFile(envelopeOf(slot), encodeSuperblock(superblock));
   if (encoded.length > SLOT_BYTES) {
     throw new InvalidArgumentError(
-      'the cluster id, node id and group id are too long: use fewer than 3000 bytes in all',
+      'the cluster id, node id and group id are too long: they must total less than 3000 bytes',
     );
   }
   const bytes = Buffer.alloc(SLOT_BYTES);
@@ -41,7 +41,7 @@ export function encodeSlot(superblock: Superblock): { readonly bytes: Buffer; re
 
 export interface SuperblockContent {
   readonly superblock: Superblock;
-  /** Up to here the log is known to be durable, by the superblock or by the mark. */
+  /** The position up to which the log is known to be durable, according to the superblock or the mark. */
   readonly durable: LogPlace;
   /**
    * Whether the mark is corrupt. If so, writes beyond `durable` may have been acknowledged, and a torn write cannot be
@@ -55,7 +55,7 @@ export interface SuperblockContent {
 /** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither slot is valid. */
 export function decodeSuperblockFile(file: Buffer, path: string): SuperblockContent {
   const newest = readNewestSlot(file, (bytes, position) => decodeSlot(bytes, position, path));
-  if (!newest) throw new DamageError({ path, offset: 0 }, 'neither slot is intact');
+  if (!newest) throw new DamageError({ path, offset: 0 }, 'neither superblock slot is valid');
   const superblock = newest.slot;
   const mark = readMark(file, salt);
   const isMarkDamaged = mark === 'corrupt';

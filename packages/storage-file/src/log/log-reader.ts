@@ -99,7 +99,7 @@ export class LogReader {
       const header = await this.#frameAt(window, segment, offset);
       if (header === undefined) {
         const place = { path, brokenAt: offset, nextIndex: reading.next };
-        throw logDamage(place, 'a record is not what was written', through);
+        throw logDamage(place, 'a record failed verification', through);
       }
       const holdsNext = header.firstIndex <= reading.next && reading.next < header.firstIndex + header.count;
       if (holdsNext && !takeEntries(window.buffer, window.at(offset), header, through, reading)) return false;
@@ -126,10 +126,10 @@ interface Reading {
   bytesLeft: number;
 }
 
-/** Adds the frame's entries up to `through` to the result. False when the next one exceeds the limit of bytes. */
+/** Adds the frame's entries up to `through` to the result. Returns false at the byte limit. */
 function takeEntries(buffer: Buffer, at: number, header: FrameHeader, through: LogIndex, reading: Reading): boolean {
   const payload = at + FRAME_HEADER_BYTES + header.controlBytes;
-  // The entries share one copy, because the window's buffer is reused, and may be far larger than they are.
+  // Copy the payload once for all entries, because the window's buffer is reused and may be much larger.
   const copy = Buffer.from(buffer.subarray(payload, at + header.length));
   let offset = 0;
   for (let i = 0; i < header.count; i++) {

@@ -19,7 +19,9 @@ export function termRuns(entries: readonly Entry[]): TermRun[] {
   let next = entries[0]?.index ?? 0;
   for (const entry of entries) {
     if (entry.index !== next++) {
-      throw new InvalidArgumentError(`entry ${entry.index} cannot follow entry ${next - 2}: entries are consecutive`);
+      throw new InvalidArgumentError(
+        `entry ${entry.index} cannot follow entry ${next - 2}: indexes must be consecutive`,
+      );
     }
     if (entry.term === term) continue;
     term = entry.term;
@@ -50,12 +52,12 @@ export class LogState extends LogBounds {
     this.runs = last.index > base.index && last.term !== base.term ? [base, last] : [base];
   }
 
-  /** Throws {@link InvalidArgumentError} unless the change fits the log. */
+  /** Throws {@link InvalidArgumentError} if the change is inconsistent with the log. */
   check(change: LogChange): void {
     const { resetTo, compactTo, first, count } = change;
     const next = this.nextIndex(change);
     if (count > 0 && first !== next) {
-      throw new InvalidArgumentError(`entry ${first} cannot follow entry ${next - 1}: entries are consecutive`);
+      throw new InvalidArgumentError(`entry ${first} cannot follow entry ${next - 1}: indexes must be consecutive`);
     }
     if (compactTo && (compactTo.index >= next || compactTo.index < (resetTo ?? this.base).index)) {
       throw new InvalidArgumentError(`cannot compact through ${compactTo.index}: the log ends at ${next - 1}`);

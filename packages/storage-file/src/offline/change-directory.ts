@@ -31,7 +31,7 @@ export async function changeDirectory(
 ): Promise<void> {
   const staged = new StagedFiles(fileSystem, directory, names);
   await work(staged.fileSystem());
-  await withContext(`do a ${what} of ${directory}`, () => checkSound(staged.fileSystem(), directory));
+  await withContext(`apply the ${what} to ${directory}`, () => checkSound(staged.fileSystem(), directory));
   await copyFiles(fileSystem, directory, staged.changed, copyTo);
   const path = join(directory, changeName);
   const change = { what, files: staged.changes() };
@@ -49,7 +49,7 @@ async function copyFiles(
   names: readonly string[],
   copyTo: string,
 ): Promise<void> {
-  await withContext(`make ${copyTo}`, async () => {
+  await withContext(`create ${copyTo}`, async () => {
     const exists = await fileSystem.list(copyTo).then(
       () => true,
       (error: NodeJS.ErrnoException) => error.code !== 'ENOENT',

@@ -66,7 +66,7 @@ export async function readDirectory(fileSystem: FileSystem, directory: string): 
 export async function checkSound(fileSystem: FileSystem, directory: string): Promise<void> {
   const { storeDamage, logDamage, snapshotDamage } = await readDirectory(fileSystem, directory);
   const damage = storeDamage ?? logDamage ?? snapshotDamage;
-  if (damage) throw new Error(`it would not be sound afterwards (${damage.message}), so nothing was changed`);
+  if (damage) throw new Error(`the result would still be corrupt (${damage.message}), so nothing was changed`);
 }
 
 /** Returns the result of `work`, or the corruption error that it threw. */
@@ -85,7 +85,8 @@ async function readStore(
   names: readonly string[],
 ): Promise<SuperblockContent> {
   const path = join(directory, storeFileName);
-  if (!names.includes(storeFileName)) throw new DamageError({ path, offset: 0 }, 'it is missing, but the log is not');
+  if (!names.includes(storeFileName))
+    throw new DamageError({ path, offset: 0 }, 'the file is missing, but log or snapshot files exist');
   return withContext(`read ${path}`, async () => {
     const file = await fileSystem.open(path, 'read');
     try {
@@ -108,7 +109,10 @@ export function tornPlace({ log, logDamage }: DirectoryContent): LogPlace | unde
 export async function checkDirectory(fileSystem: FileSystem, directory: string): Promise<void> {
   const names = await withContext(`list ${directory}`, () => fileSystem.list(directory));
   if (isFileStorage(names)) return;
-  throw new StorageError('RAFT_STORAGE_IO', `${directory} holds no file storage: is it the directory of one node?`);
+  throw new StorageError(
+    'RAFT_STORAGE_IO',
+    `${directory} does not contain file storage; specify the data directory of a single node`,
+  );
 }
 
 function isFileStorage(names: readonly string[]): boolean {

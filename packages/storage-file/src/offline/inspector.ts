@@ -125,7 +125,7 @@ class FileInspector implements StorageInspector {
   }
 
   #read(): Promise<DirectoryContent> {
-    if (this.#release === undefined) throw new InvalidArgumentError(`the inspector of ${this.#directory} is closed`);
+    if (this.#release === undefined) throw new InvalidArgumentError(`the inspector for ${this.#directory} is closed`);
     return readDirectory(this.#fileSystem, this.#directory);
   }
 }

@@ -53,7 +53,7 @@ async function* segmentRecords(
     const header = await intactFrame(window, id, offset, salt);
     if (header === undefined) {
       const next = await nextFrame(window, id, offset + 8, end, salt);
-      const note = isTorn ? 'a write that was cut off' : 'no record: its checksum or its place is wrong';
+      const note = isTorn ? 'incomplete write' : 'invalid record: wrong checksum or position';
       const state = isTorn ? 'torn' : 'damaged';
       yield { kind: 'unknown', file, offset, size: next - offset, state, note };
       offset = next;
@@ -65,7 +65,7 @@ async function* segmentRecords(
     const at = window.at(offset);
     const frame = Buffer.from(window.buffer.subarray(at, at + header.length));
     yield* frameRecords(
-      { file, offset, state, note: follows ? undefined : 'does not follow the one before' },
+      { file, offset, state, note: follows ? undefined : 'does not chain to the previous record' },
       header,
       frame,
     );
@@ -93,11 +93,11 @@ function* frameRecords(place: Place, header: FrameHeader, frame: Buffer): Genera
       yield { kind: 'segment', ...place, size: header.length, index: last.index, term: last.term, note };
       return;
     }
-    if (header.type !== FrameType.batch) throw new RangeError(`a record of type ${header.type} is no part of a log`);
+    if (header.type !== FrameType.batch) throw new RangeError(`unexpected record type ${header.type} in the log`);
     if (header.controlBytes > 0) yield* controlRecords(place, control, size);
     yield* entryRecords(place, header, frame, size);
   } catch (error) {
-    const note = `its checksum is right, its content is not: ${(error as Error).message}`;
+    const note = `the record has a valid checksum but invalid content: ${(error as Error).message}`;
     yield { kind: 'unknown', ...place, size: header.length, state: 'damaged', note };
   }
 }
@@ -119,7 +119,7 @@ function* entryRecords(place: Place, header: FrameHeader, frame: Buffer, start: 
   let at = start;
   for (let i = 0; i < header.count; i++) {
     const size = ENTRY_HEADER_BYTES + (at + ENTRY_HEADER_BYTES <= frame.length ? dataBytesOf(frame, at) : frame.length);
-    if (at + size > frame.length) throw new RangeError('an entry is longer than its record');
+    if (at + size > frame.length) throw new RangeError('an entry extends past the end of its record');
     const entry = { index: header.firstIndex + i, term: termOf(frame, at), type: typeOf(frame, at) };
     yield { kind: 'entry', ...place, offset: place.offset + at, size, ...entry };
     at += size;

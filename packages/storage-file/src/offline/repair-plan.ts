@@ -8,7 +8,7 @@ import type { DirectoryContent } from './directory-content.js';
 
 /** The part of the log that a repair removes. */
 export interface Cut {
-  /** The log ends here; undefined when nothing of it remains. */
+  /** The new end of the log, or undefined if the whole log is removed. */
   readonly at: LogPlace | undefined;
   /** Ids of the segments to remove. */
   readonly remove: readonly number[];
@@ -43,7 +43,7 @@ export async function planRepair(
   const cut = planCut(content, action);
   const dropSnapshot = snapshotDamage !== undefined && action !== 'keepCorruptSnapshot';
   const left = snapshotDamage !== undefined && !dropSnapshot ? [snapshotDamage] : [];
-  const steps: string[] = repairs.map((what) => `write the store's file anew: ${what}`);
+  const steps: string[] = repairs.map((what) => `rewrite the superblock: ${what}`);
   if (storeDamage) steps.push(describeOwner(superblock, storeDamage.what));
   if (cut) steps.push(...describeCut(directory, content, cut));
   if (dropSnapshot) steps.push(describeDrop(content, cut));
@@ -86,12 +86,12 @@ function planCut(content: DirectoryContent, action: RepairAction): Cut | undefin
 function describeOwner({ identity }: Superblock, why: string): string {
   const { clusterId, nodeId, groupId } = identity;
   const owner = `cluster ${clusterId}, node ${nodeId}, group ${groupId}`;
-  return `make the store's file anew, from what the other files say of it (${owner}): ${why}`;
+  return `rebuild the superblock from the headers of the other files (${owner}): ${why}`;
 }
 
 function describeDrop({ snapshotId }: DirectoryContent, cut: Cut | undefined): string {
-  const why = cut && !cut.at ? 'and nothing follows it' : 'the log has all that it covers';
-  return `remove ${snapshotName(snapshotId)}, which is damaged: ${why}`;
+  const why = cut && !cut.at ? 'no usable log follows it' : 'the log contains every entry that it covers';
+  return `remove ${snapshotName(snapshotId)}, which is corrupt: ${why}`;
 }
 
 function describeCut(
@@ -99,27 +99,27 @@ function describeCut(
   { logDamage, log }: DirectoryContent,
   { at, remove, beginAfter }: Cut,
 ): string[] {
-  const why = logDamage ? logDamage.what : 'a write was cut off by a crash';
+  const why = logDamage ? logDamage.what : 'a crash interrupted a write';
   const isTornSpare = !logDamage && log.torn === 0;
   const steps = remove.map((id) => `remove ${segmentName(id)}${isTornSpare ? `: ${why}` : ''}`);
   if (at && !isTornSpare) {
     const place = `${segmentPath(directory, at.segment)} at offset ${at.offset}`;
-    steps.push(`cut ${place}, so that the log ends with entry ${log.builder.state.lastIndex}: ${why}`);
+    steps.push(`truncate ${place}, so that the log ends with entry ${log.builder.state.lastIndex}: ${why}`);
   } else if (beginAfter) {
-    steps.push(`begin a new log after the snapshot of entries 1 to ${beginAfter.index}: ${why}`);
+    steps.push(`start a new log after the snapshot of entries 1 to ${beginAfter.index}: ${why}`);
   } else if (logDamage) {
-    steps.push(`begin with an empty log, since NOTHING of it can be used: ${why}`);
+    steps.push(`start with an EMPTY log, because no part of the log is usable: ${why}`);
   }
   return steps;
 }
 
 interface Traces {
-  /** The entries that the cut removes, as far as is known. */
+  /** The entries that the truncation is known to remove. */
   readonly lost: IndexRange;
   readonly term: number;
 }
 
-/** Searches all records, also those after the cut, for the highest index and term. */
+/** Searches all records, including those after the truncation point, for the highest index and term. */
 async function findTraces(
   content: DirectoryContent,
   cut: Cut | undefined,

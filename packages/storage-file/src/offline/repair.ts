@@ -49,7 +49,7 @@ async function cutLog(fileSystem: FileSystem, directory: string, cut: Cut): Prom
   if (!cut.at) return;
   const { segment, offset } = cut.at;
   const path = segmentPath(directory, segment);
-  await withContext(`cut ${path}`, async () => {
+  await withContext(`truncate ${path}`, async () => {
     const file = await fileSystem.open(path, 'durable');
     try {
       const end = (await new FileWindow(file, await file.size()).lastNonZero(offset)) + 1;

@@ -4,13 +4,13 @@ import { temporarySuffix } from '../format/layout.js';
 import type { FileChange, FileWrite } from '../format/change.js';
 
 interface StagedFile {
-  /** The file is new, or replaces another one of its name. */
+  /** Whether the file is new or replaces an existing file with the same name. */
   readonly isMade: boolean;
   bytes: number;
   readonly writes: FileWrite[];
 }
 
-/** A copy-on-write view of a directory: reads go to its files, changes stay in memory until they are taken as a list. */
+/** A copy-on-write view of a directory. Reads fall through to the real files; changes are collected in memory. */
 export class StagedFiles {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
@@ -31,7 +31,7 @@ export class StagedFiles {
       if (file === undefined) return this.#present.has(name) ? [{ name, removed: true, madeBytes: 0, writes: [] }] : [];
       const { isMade, bytes, writes } = file;
       if (!isMade) return writes.length > 0 ? [{ name, removed: false, madeBytes: 0, writes }] : [];
-      // A new file is made of zeros, so the zeros at the beginning of the list are not needed.
+      // A new file starts out zero-filled, so leading writes of zeros can be skipped.
       const first = writes.findIndex(({ zeros }) => zeros === 0);
       return [{ name, removed: false, madeBytes: bytes, writes: first < 0 ? [] : writes.slice(first) }];
     });
@@ -52,7 +52,7 @@ export class StagedFiles {
         Promise.resolve([...new Set([...this.#present, ...this.#files.keys()])].filter((name) => this.#has(name))),
       rename: async (from, to) => {
         const file = this.#files.get(this.#nameOf(from));
-        if (!file?.isMade) throw new Error(`${from} is not among the files that were made here`);
+        if (!file?.isMade) throw new Error(`cannot rename ${from}: only newly staged files can be renamed`);
         this.#files.set(this.#nameOf(from), undefined);
         this.#files.set(this.#nameOf(to), file);
       },
@@ -60,7 +60,7 @@ export class StagedFiles {
         if (!this.#has(this.#nameOf(path))) throw systemError('ENOENT', path);
         this.#files.set(this.#nameOf(path), undefined);
       },
-      copy: () => Promise.reject(new Error('nothing is copied here')),
+      copy: () => Promise.reject(new Error('the staged file system does not support copying')),
       makeDirectory: nothing,
       syncDirectory: nothing,
       lock: () => Promise.resolve(nothing),

@@ -39,7 +39,7 @@ function recordProblem(
   { kind, file, offset, size, note }: StorageRecord,
 ): StorageProblem {
   const isData = kind === 'chunk' || kind === 'snapshotEnd';
-  const message = `${file}, offset ${offset}, ${size} bytes: ${note ?? 'damaged'}`;
+  const message = `${file}, offset ${offset}, ${size} bytes: ${note ?? 'corrupt'}`;
   // If the log itself is intact, the corruption is after the last record of a segment and no data is lost. A corrupt
   // snapshot header loses no data either.
   const otherwise = logDamage && kind !== 'snapshot' ? 'corrupt' : 'torn';
@@ -57,7 +57,7 @@ function tornProblems(content: DirectoryContent): StorageProblem[] {
   }));
   if (torn === undefined) return problems;
   const file = segmentName(torn.segment);
-  const message = `${file}, offset ${torn.offset}: a write was cut off by a crash; it was never acknowledged, and a start cuts it away`;
+  const message = `${file}, offset ${torn.offset}: a crash interrupted a write; it was never acknowledged and will be truncated at the next startup`;
   return [...problems, { kind: 'torn', file, offset: torn.offset, entries: undefined, message }];
 }
 
@@ -75,13 +75,13 @@ function logProblems(
   const snapshotFile = snapshotId === 0 ? logFile : snapshotName(snapshotId);
   for (const { kind, message } of checkConsistency({ hardState, base, last, snapshotIndex: snapshot?.index ?? 0 })) {
     if (kind === 'corrupt') add(kind, logFile, message);
-    // An unreadable snapshot is already reported, and what it covers is unknown.
+    // Skip this for an unreadable snapshot: it is already reported, and its index is unknown.
     else if (!snapshotDamage) add(kind, snapshotFile, message);
   }
   if (snapshot && snapshot.index >= base.index && snapshot.index <= last.index) {
     const term = log.builder.state.termOf(snapshot.index);
     if (term !== snapshot.term) {
-      const message = `the snapshot ends with entry ${snapshot.index} of term ${snapshot.term}, which in the log has term ${term}`;
+      const message = `the snapshot ends with entry ${snapshot.index} of term ${snapshot.term}, but that entry has term ${term} in the log`;
       add('corrupt', snapshotFile, message);
     }
   }

@@ -16,7 +16,7 @@ export async function writeLog(options: LogOptions, batch: LogBatch): Promise<Lo
     failure: new FailStop(() => undefined),
     segmentStarted: () => undefined,
     mark: () => Promise.resolve(),
-    saveHardState: () => Promise.reject(new Error('it goes into the log')),
+    saveHardState: () => Promise.reject(new Error('an offline change must write the hard state to the log')),
   });
   try {
     await writer.append(batch);

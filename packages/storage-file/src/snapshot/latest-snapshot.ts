@@ -23,9 +23,9 @@ export function checkLatestSnapshot(
     offset: 0,
     entries: { from: 1, to: snapshot.last.index },
   };
-  if (id < snapshot.id) throw new DamageError(place, 'the snapshot of these is missing');
+  if (id < snapshot.id) throw new DamageError(place, 'the snapshot file is missing');
   if (last === undefined || (last.index === snapshot.last.index && last.term === snapshot.last.term)) return;
-  throw new DamageError(place, `it is the snapshot of entries 1 to ${last.index}`);
+  throw new DamageError(place, `the file contains a different snapshot, of entries 1 to ${last.index}`);
 }
 
 export interface LatestSnapshot {
@@ -56,6 +56,6 @@ export async function findLatestSnapshot(
     await withContext(`remove ${older}`, () => fileSystem.remove(older));
   }
   const { damage } = reader.header;
-  const repairs = damage ? [`${damage.what}: its end, which says the same, was read instead`] : [];
+  const repairs = damage ? [`${damage.what}; used the copy at the end of the file instead`] : [];
   return { meta, stored: { id, last: { index: meta.index, term: meta.term } }, repairs };
 }

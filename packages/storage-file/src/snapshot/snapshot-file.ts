@@ -50,7 +50,7 @@ export async function readSnapshotFile(file: File, path: string, frameKey: strin
   if (known.length === 0) {
     const { version } = preambles.find((preamble) => preamble !== undefined) ?? {};
     if (version !== undefined) checkVersion(version, path);
-    throw new DamageError({ path, offset: 0 }, 'it does not begin as a snapshot does');
+    throw new DamageError({ path, offset: 0 }, 'the file does not start with a snapshot preamble');
   }
   // Try the checksum seed from each preamble, because either one may be corrupt.
   for (const { extra } of known) {
@@ -64,14 +64,17 @@ export async function readSnapshotFile(file: File, path: string, frameKey: strin
     const isRight = (preamble: Preamble | undefined): boolean =>
       preamble?.version === FORMAT_VERSION && preamble.extra === extra;
     const headDamage =
-      first && isRight(preambles[0]) ? undefined : new DamageError({ path, offset: 0 }, 'its header is damaged');
+      first && isRight(preambles[0]) ? undefined : new DamageError({ path, offset: 0 }, 'the header is invalid');
     const common = { file, path, salt, record, start, headDamage };
     if (last && isRight(preambles[1])) return { ...common, size: last.header.firstIndex, end, endDamage: undefined };
     const chunks = Math.floor(Math.max(0, fileBytes - start) / frameBytes(record.chunkBytes));
-    const endDamage = new DamageError({ path, offset: footerOffset }, 'its end is missing or damaged');
+    const endDamage = new DamageError({ path, offset: footerOffset }, 'the end of the file is missing or invalid');
     return { ...common, size: chunks * record.chunkBytes, end: footerOffset, endDamage };
   }
-  throw new DamageError({ path, offset: PREAMBLE_BYTES }, 'neither its header nor its end is what was written');
+  throw new DamageError(
+    { path, offset: PREAMBLE_BYTES },
+    'both the header and its copy at the end of the file are invalid',
+  );
 }
 
 async function read(file: File, from: number, bytes: number): Promise<Buffer> {

@@ -91,7 +91,7 @@ export class SnapshotFileReader implements SnapshotReader {
 
   async #chunk(at: number, bytes: number): Promise<Uint8Array> {
     const { file, path, salt } = this.#snapshot;
-    if (this.#closed) throw new StorageError('RAFT_STORAGE_CLOSED', `the reader of ${path} is closed`);
+    if (this.#closed) throw new StorageError('RAFT_STORAGE_CLOSED', `the snapshot reader for ${path} is closed`);
     const offset = this.#offsetOf(at);
     const buffer = Buffer.allocUnsafeSlow(frameBytes(bytes));
     try {
@@ -101,7 +101,7 @@ export class SnapshotFileReader implements SnapshotReader {
     }
     const header = intactFrame(buffer, offset, salt);
     if (header?.type !== FrameType.snapshotChunk || header.firstIndex !== at || header.count !== bytes) {
-      const why = `the chunk of bytes ${at} to ${at + bytes - 1} is not what was written`;
+      const why = `the chunk of bytes ${at} to ${at + bytes - 1} failed verification`;
       throw new DamageError({ path, offset }, why);
     }
     return buffer.subarray(FRAME_HEADER_BYTES, FRAME_HEADER_BYTES + bytes);

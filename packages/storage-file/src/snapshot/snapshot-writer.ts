@@ -64,7 +64,7 @@ class SnapshotFileWriter implements SnapshotWriter {
   readonly #file: File;
   readonly #nonce = randomInt(2 ** 32);
   readonly #salt: number;
-  /** The header, which the end repeats. */
+  /** The encoded header, which is repeated in the end frame. */
   readonly #record: Uint8Array;
   /** The chunk that is being filled. */
   readonly #buffer = Buffer.allocUnsafeSlow(chunkFrameBytes);
@@ -146,7 +146,7 @@ class SnapshotFileWriter implements SnapshotWriter {
         if (failure.error === undefined) await fileSystem.remove(this.#path);
       });
     } finally {
-      // The next snapshot uses the same name, so it may begin only now.
+      // The next snapshot reuses the file name, so it must not start until this file is removed.
       await ended(false);
     }
   }
@@ -155,7 +155,10 @@ class SnapshotFileWriter implements SnapshotWriter {
   #next(work: () => Promise<void>): Promise<void> {
     const done = this.#last.then(async () => {
       if (this.#ended)
-        throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot is committed or given up: make a new one');
+        throw new StorageError(
+          'RAFT_STORAGE_CLOSED',
+          'the snapshot was already committed or aborted; create a new one',
+        );
       try {
         await work();
       } catch (error) {

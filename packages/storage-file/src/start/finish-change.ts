@@ -23,7 +23,7 @@ export async function finishChange(fileSystem: FileSystem, directory: string): P
   const change = await withContext(`read ${path}`, () => readChange(fileSystem, path));
   if (change) await carryOut(fileSystem, directory, change);
   else await removeChange(fileSystem, directory);
-  return change && `finished a ${change.what} that was interrupted`;
+  return change && `completed an interrupted ${change.what}`;
 }
 
 async function readChange(fileSystem: FileSystem, path: string): Promise<DirectoryChange | undefined> {
@@ -40,7 +40,7 @@ async function readChange(fileSystem: FileSystem, path: string): Promise<Directo
 /** Applies the change recorded in the `change` file, then removes that file. */
 export async function carryOut(fileSystem: FileSystem, directory: string, { files }: DirectoryChange): Promise<void> {
   const sync = (): Promise<void> => fileSystem.syncDirectory(directory);
-  // This decides the change, also for a machine that stops now.
+  // This is the commit point: after this fsync, the change survives a power failure.
   await withContext(`sync ${directory}`, sync, 'broken');
   for (const file of files) {
     const path = join(directory, file.name);

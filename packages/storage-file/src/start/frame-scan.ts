@@ -26,7 +26,7 @@ export interface ScanEnd {
 }
 
 /** Called for each frame. Its header lies at `at` in `buffer`, which is valid until the call returns. */
-export type FrameVisitor = (header: FrameHeader, buffer: Buffer, at: number) => 'go on' | 'stop';
+export type FrameVisitor = (header: FrameHeader, buffer: Buffer, at: number) => 'continue' | 'stop';
 
 /** Reads a segment's frames up to the first position without a valid next frame. */
 export async function scanFrames(window: FileWindow, start: ScanStart, visit: FrameVisitor): Promise<ScanEnd> {

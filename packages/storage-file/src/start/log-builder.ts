@@ -25,9 +25,9 @@ export class LogBuilder {
   configurations: Entry[] = [];
   #batch: UnfinishedBatch | undefined;
 
-  /** Throws InvalidArgumentError or RangeError when the frame does not fit the log so far. */
+  /** Throws InvalidArgumentError or RangeError if the frame is inconsistent with the log read so far. */
   frame(header: FrameHeader, buffer: Buffer, at: number): void {
-    if (header.type !== FrameType.batch) throw new RangeError(`a frame of type ${header.type} is no part of a log`);
+    if (header.type !== FrameType.batch) throw new RangeError(`unexpected frame type ${header.type} in the log`);
     const payload = at + FRAME_HEADER_BYTES;
     if (header.flags & FrameFlag.firstOfBatch) {
       const control =
@@ -47,7 +47,7 @@ export class LogBuilder {
     let at = start;
     for (let i = 0; i < header.count; i++) {
       const bytes = at + ENTRY_HEADER_BYTES <= end ? dataBytesOf(buffer, at) : end;
-      if (at + ENTRY_HEADER_BYTES + bytes > end) throw new RangeError('an entry is longer than its frame');
+      if (at + ENTRY_HEADER_BYTES + bytes > end) throw new RangeError('an entry extends past the end of its frame');
       const index = header.firstIndex + i;
       const term = termOf(buffer, at);
       if (batch.runs.at(-1)?.term !== term) batch.runs.push({ index, term });

@@ -64,7 +64,8 @@ export async function examineLog(
   found.torn = await withWindow(options, last.id, (window) => inspectTail(window, tail));
   const isSpareTorn = found.spare?.content === 'torn';
   // A segment is written to only once the previous one is durable, so only one of the two can be torn.
-  if (found.torn > 0 && isSpareTorn) throw logDamage(tail, 'another segment was begun after it');
+  if (found.torn > 0 && isSpareTorn)
+    throw logDamage(tail, 'the write is incomplete, but a later segment was already started');
   if (options.isMarkDamaged && (found.torn > 0 || isSpareTorn)) throw uncertain(tail);
   return found;
 }
@@ -76,7 +77,10 @@ function placeOfSpare(directory: string, { id }: Spare): BrokenPlace {
 }
 
 function uncertain(place: BrokenPlace): StorageError {
-  return logDamage(place, 'the mark in the store’s file is damaged too, so this may have been durable');
+  return logDamage(
+    place,
+    'the durability mark in the superblock is also corrupt, so this write may have been acknowledged',
+  );
 }
 
 /** Adds the segment to `scanned` if it has records. Otherwise returns it as a spare. */
@@ -94,7 +98,7 @@ async function scanSegment(
     const start = await readSegmentHeader(window, path, id, salt);
     if (!start) {
       const place = { path, brokenAt: 0, nextIndex: builder.state.lastIndex + 1 };
-      if (!isLast) throw logDamage(place, 'its beginning is no segment’s, and another segment follows');
+      if (!isLast) throw logDamage(place, 'the segment header is invalid, and another segment follows');
       const content = (await window.lastNonZero(0)) < 0 ? 'zeros' : 'torn';
       if (content === 'torn')
         await checkFirstWriteTorn(window, { ...place, segment: id, salt, previous: before?.end.previous });
@@ -105,7 +109,7 @@ async function scanSegment(
     else if (record.previousEnd !== before.end.offset || previous !== before.end.previous) {
       throw logDamage(
         { path: before.path, brokenAt: before.end.brokenAt, nextIndex: builder.state.lastIndex + 1 },
-        `its records went on up to offset ${record.previousEnd}, and another segment follows`,
+        `the next segment expects the records to continue up to offset ${record.previousEnd}`,
         record.last.index,
       );
     }
@@ -113,10 +117,10 @@ async function scanSegment(
     const end = await scanFrames(window, { segment: id, salt, offset, previous: headerCrc }, (header, buffer, at) => {
       try {
         builder.frame(header, buffer, at);
-        return 'go on';
+        return 'continue';
       } catch (error) {
         const place = { path, brokenAt: header.offset, nextIndex: builder.state.lastIndex + 1 };
-        wrong = logDamage(place, `its checksum is right, its content is not: ${(error as Error).message}`);
+        wrong = logDamage(place, `the record has a valid checksum but invalid content: ${(error as Error).message}`);
         return 'stop';
       }
     });

@@ -45,7 +45,7 @@ export async function recoverLog(options: RecoveryOptions): Promise<RecoveredLog
   const active = await openActive(options, last, torn);
   const repairs: string[] = [];
   if (torn > 0)
-    repairs.push(`cut a torn write of ${torn} bytes from the end of ${last.path}, at offset ${active.tail}`);
+    repairs.push(`truncated a torn write of ${torn} bytes from the end of ${last.path} at offset ${active.tail}`);
   if (spare?.content === 'torn') repairs.push(`removed ${segmentPath(directory, spare.id)}: its first write was torn`);
   return {
     state: builder.state,

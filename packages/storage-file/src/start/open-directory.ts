@@ -31,7 +31,10 @@ export async function openDirectory(
   const names = all.filter((name) => !isTemporary(name));
   if (!names.includes(storeFileName)) {
     if (idsOf(names, 'log').length + idsOf(names, 'snapshot').length > 0) {
-      throw new DamageError({ path: join(directory, storeFileName), offset: 0 }, 'it is missing, but the log is not');
+      throw new DamageError(
+        { path: join(directory, storeFileName), offset: 0 },
+        'the file is missing, but log or snapshot files exist',
+      );
     }
     await removeTemporary(fileSystem, directory, all);
     const store = await createStore(fileSystem, directory, identity);
@@ -44,7 +47,7 @@ export async function openDirectory(
     // Remove files only after the superblock has confirmed that the directory belongs to this node.
     await removeTemporary(fileSystem, directory, all);
   } catch (error) {
-    await store.close().catch(() => undefined); // the first error says more
+    await store.close().catch(() => undefined); // report the original error instead
     throw error;
   }
   const repairs = [...(finished === undefined ? [] : [finished]), ...content.repairs];

@@ -73,7 +73,7 @@ export async function checkFirstWriteTorn(window: FileWindow, place: Place): Pro
   } else if (preamble === 'whole') {
     await inspectTail(window, { ...tail, brokenAt: PREAMBLE_BYTES, brokenPrevious: place.previous ?? 0 });
   } else {
-    throw logDamage({ path, brokenAt: 0, nextIndex }, 'it does not begin as a segment does');
+    throw logDamage({ path, brokenAt: 0, nextIndex }, 'the file does not start with a segment preamble');
   }
 }
 

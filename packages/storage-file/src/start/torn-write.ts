@@ -49,7 +49,8 @@ export async function inspectTail(window: FileWindow, tail: Tail, isSurelyTorn =
   if (later && later.writeOffset > tail.offset) {
     throw logDamage(tail, `an intact record follows at offset ${later.offset}`, later.firstIndex - 1);
   }
-  if (!isSurelyTorn && !(await isTorn(window, tail))) throw logDamage(tail, 'it was written whole');
+  if (!isSurelyTorn && !(await isTorn(window, tail)))
+    throw logDamage(tail, 'a completely written record failed verification');
   return lastByte + 1 - tail.offset;
 }
 

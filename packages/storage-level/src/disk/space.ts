@@ -73,7 +73,7 @@ export class Space {
 
   full(action: string, purpose: Purpose): StorageError {
     const { directory } = this.#options;
-    const message = `cannot ${action}: less than ${this.#reserveFor(purpose)} bytes are free for ${directory}, free some space (or set a smaller reserveBytes)`;
+    const message = `cannot ${action}: less than ${this.#reserveFor(purpose)} bytes are free for ${directory}; free some space or lower reserveBytes`;
     return new StorageError('RAFT_STORAGE_FULL', message);
   }
 

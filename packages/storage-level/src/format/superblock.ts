@@ -44,10 +44,10 @@ export interface SuperblockContent {
  */
 export function decodeSuperblock(file: Buffer, path: string): SuperblockContent {
   const newest = readNewestSlot(file, decodeSlot);
-  if (newest === undefined) throw corrupt(`${path} is damaged at offset 0: neither slot is intact`);
+  if (newest === undefined) throw corrupt(`${path} is corrupt at offset 0: neither superblock slot is valid`);
   const { slot, isOtherSlotTorn } = newest;
   if (slot.format > FORMAT_VERSION) {
-    const message = `${path} was written by a later version (format ${slot.format}): use that version`;
+    const message = `${path} was written by a newer release (format ${slot.format}); upgrade to that release`;
     throw new StorageError('RAFT_STORAGE_IO', message);
   }
   const mark = readMark(file, saltOf(slot.databaseId));
@@ -61,7 +61,7 @@ export function decodeSuperblock(file: Buffer, path: string): SuperblockContent 
 export function encodeSlot(superblock: Superblock): { readonly bytes: Buffer; readonly offset: number } {
   const json = Buffer.from(JSON.stringify(superblock));
   if (SLOT_HEADER_BYTES + json.length > SLOT_BYTES) {
-    throw new InvalidArgumentError('the cluster id and node id are too long: use fewer than 3000 bytes in all');
+    throw new InvalidArgumentError('the cluster id and node id are too long: they must total less than 3000 bytes');
   }
   const bytes = Buffer.alloc(SLOT_BYTES);
   bytes.writeUInt32LE(json.length, 4);

@@ -35,7 +35,7 @@ export async function damagedFiles(directory: string, isMarkDamaged: boolean): P
   const content = await readFile(join(database, currentName), 'latin1');
   const manifestName = /^(MANIFEST-\d+)\n$/.exec(content)?.[1];
   if (manifestName === undefined || !names.includes(manifestName)) {
-    const message = `${join(directory, current)} is damaged at offset 0: it names no manifest that is there`;
+    const message = `${join(directory, current)} is corrupt at offset 0: it does not name an existing manifest`;
     return [{ file: current, kind: 'damaged', offset: 0, bytes: content.length, message }];
   }
   if (!names.some((name) => isLog(name))) {
@@ -69,10 +69,10 @@ async function damagedLogs(
     const { damage } = scanLog(bytes, { batches: isLog(name) });
     if (damage === undefined) continue;
     const { kind, offset } = damage;
-    const what = kind === 'torn' ? 'ends in a torn write' : 'is damaged';
+    const what = kind === 'torn' ? 'ends in a torn write' : 'is corrupt';
     const message = `${join(directory, file)} ${what} at offset ${offset}`;
     const place = { file, offset, bytes: bytes.length };
-    const doubt = 'the mark of what was durable is damaged too, so this may have been';
+    const doubt = 'the durability mark in the superblock is also corrupt, so this write may have been acknowledged';
     if (kind === 'torn' && isMarkDamaged) found.push({ ...place, kind: 'damaged', message: `${message}: ${doubt}` });
     else found.push({ ...place, kind, message });
   }
@@ -95,7 +95,7 @@ async function shortManifest(
   // A process in another container may have the database open (see lockDirectory) and may have created this log after
   // the directory was listed. In that case, LevelDB's own lock prevents startup.
   if (await exists(join(directory, databaseName, log))) return [];
-  const message = `${join(directory, file)} is damaged at offset ${bytes}: its end is missing, as it names ${log}, which is gone`;
+  const message = `${join(directory, file)} is corrupt at offset ${bytes}: the manifest is truncated; it refers to ${log}, which no longer exists`;
   return [{ file, kind: 'damaged', offset: bytes, bytes, message }];
 }
 
@@ -109,7 +109,7 @@ async function damagedTables(directory: string, manifest: Manifest | undefined):
     if (bytes !== undefined && bytes.length > memory.length) memory = bytes;
     const offset = bytes && findUnreadable(bytes, range);
     if (bytes === undefined || offset === undefined) continue;
-    const message = `${join(directory, file)} is damaged at offset ${offset}`;
+    const message = `${join(directory, file)} is corrupt at offset ${offset}`;
     found.push({ file, kind: 'damaged', offset, bytes: bytes.length, message });
   }
   return found;

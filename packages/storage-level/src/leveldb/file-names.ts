@@ -2,7 +2,7 @@
  * THE FILES OF A LEVELDB DATABASE (its doc/impl.md)
  *
  *   CURRENT           names the manifest
- *   MANIFEST-000004   which tables make up the database, and which logs count              manifest.ts
+ *   MANIFEST-000004   lists the live tables and the oldest required log                    manifest.ts
  *   000005.log        the latest writes                                                    log-file.ts, write-batch.ts
  *   000007.ldb        a table: older writes, in the order of their keys                    table.ts
  *   LOCK              empty; the process that has the database open holds a lock on it

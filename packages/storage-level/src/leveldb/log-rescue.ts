@@ -39,7 +39,7 @@ export async function keepLogs(directory: string): Promise<void> {
 /** Replays writes that LevelDB skipped in this open or an earlier failed one. Returns a message if there were any. */
 export async function rescueLogs(directory: string, level: ClassicLevel<Buffer, Buffer>): Promise<string[]> {
   const isRescued = await rescue(join(directory, keptLogsName), level);
-  return isRescued ? [`LevelDB had skipped its log in ${directory}: it was written again`] : [];
+  return isRescued ? [`LevelDB skipped its write-ahead log in ${directory}; the skipped writes were replayed`] : [];
 }
 
 /** Like {@link rescueLogs}, but for a copy of the database. The logs are not removed. */

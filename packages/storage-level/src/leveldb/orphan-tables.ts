@@ -15,16 +15,14 @@ const enoughBytes = 64 * 1024 * 1024;
  * removed.
  */
 export async function removeOrphans(path: string): Promise<string[]> {
-  const { bavail, bsize } = await withContext(`look for space in ${path}`, () => statfs(path));
+  const { bavail, bsize } = await withContext(`check the free space in ${path}`, () => statfs(path));
   if (bavail * bsize >= enoughBytes) return [];
-  return withContext(`remove tables that are not needed from ${path}`, async () => {
+  return withContext(`remove orphaned tables from ${path}`, async () => {
     const database = join(path, databaseName);
     const orphans = await orphansIn(database);
     for (const name of orphans) await rm(join(database, name));
     if (orphans.length === 0) return [];
-    return [
-      `${path} was short of space: ${orphans.length} tables were removed that an interrupted compaction had left`,
-    ];
+    return [`${path} was low on disk space: removed ${orphans.length} tables left by an interrupted compaction`];
   });
 }
 

@@ -13,7 +13,7 @@ export function decompress(bytes: Buffer): Buffer | undefined {
   for (let at = end; at < bytes.length;) {
     const tag = bytes[at++]!;
     const kind = tag & 3;
-    // The bytes of a number that follows the tag.
+    // The size in bytes of the length or offset that follows the tag.
     const more = kind === 0 ? Math.max(0, (tag >>> 2) - 59) : kind === 3 ? 4 : kind;
     if (at + more > bytes.length) return undefined;
     const number = more === 0 ? 0 : bytes.readUIntLE(at, more);

@@ -68,7 +68,7 @@ function blockAt(search: { table: Buffer; left: number }, offset: number, before
   return { ...place, lastKey: keys.at(-1)! };
 }
 
-/** An index block with its trailer. Each key is written whole. */
+/** Encodes an index block and its trailer, without prefix compression. */
 function encodeIndex(blocks: readonly Block[]): Buffer {
   const offsets: number[] = [];
   const parts: Buffer[] = [];

@@ -30,7 +30,7 @@ const numberBytes = 8;
 export const footerBytes = 48;
 export const magic: Buffer = Buffer.from('57fb808b247547db', 'hex');
 
-/** The first and the last key of a table, by the manifest. */
+/** The first and the last key of a table, according to the manifest. */
 export interface TableRange {
   readonly smallest: Buffer;
   readonly largest: Buffer;

@@ -5,7 +5,7 @@ import { readVarint, recordsOf } from './log-file.js';
  *
  *    0  u64  sequence number of the first operation
  *    8  u32  number of operations
- *   12       operations: u8 kind (1: put, 0: delete), key and, to put, value, each with its length before it
+ *   12       operations: u8 kind (1: put, 0: delete), length-prefixed key, length-prefixed value (put only)
  */
 
 export type Operation =

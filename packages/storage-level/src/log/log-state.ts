@@ -45,7 +45,7 @@ export class LogState extends LogBounds {
     let next = this.nextIndex(change);
     for (const { index } of entries) {
       if (index !== next) {
-        throw new InvalidArgumentError(`entry ${index} cannot follow entry ${next - 1}: entries are consecutive`);
+        throw new InvalidArgumentError(`entry ${index} cannot follow entry ${next - 1}: indexes must be consecutive`);
       }
       next++;
     }

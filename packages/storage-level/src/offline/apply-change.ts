@@ -33,9 +33,9 @@ export async function applyChange(
   { store, groups, salvage }: PlannedChange,
   copy: string,
 ): Promise<void> {
-  if (await withContext(`look for ${copy}`, () => exists(copy))) throw existingCopyError(copy);
+  if (await withContext(`access ${copy}`, () => exists(copy))) throw existingCopyError(copy);
   const files = (await databaseFiles(join(path, databaseName))).map((name) => join(databaseName, name));
-  const hasSuperblock = await withContext(`look into ${path}`, () => exists(join(path, superblockName)));
+  const hasSuperblock = await withContext(`inspect ${path}`, () => exists(join(path, superblockName)));
   await copyFiles(path, [...files, ...(hasSuperblock ? [superblockName] : [])], copy);
   await survey.level.close();
   await withContext(`change ${path}`, async () => {
@@ -49,7 +49,7 @@ export async function applyChange(
       writes = await rewrite(level, store, writesBefore, groups);
       // LevelDB's repair silently omits what it cannot save.
       const wrong = (await examine(level, undefined)).problems.find(({ kind }) => kind === 'corrupt');
-      if (wrong) throw new Error(`what was made to replace it is not sound (${wrong.message}), so nothing was changed`);
+      if (wrong) throw new Error(`the replacement database is corrupt (${wrong.message}), so nothing was changed`);
       // Compact to rewrite the tables uncompressed, because LevelDB's repair compresses them.
       if (salvage) await level.compactRange(Buffer.alloc(0), Buffer.alloc(1, 0xff));
     } finally {
@@ -57,7 +57,7 @@ export async function applyChange(
     }
     // LevelDB does not report a failure to remove an old log. If that log is corrupt, the next startup would reject it.
     const left = (await damagedFiles(made, false)).find(({ kind }) => kind !== 'torn');
-    if (left) throw new Error(`an old log could not be removed (${left.message}), so nothing was changed: try again`);
+    if (left) throw new Error(`an old log could not be removed (${left.message}), so nothing was changed; try again`);
     await writeSuperblock(made, store, writes);
     await changeDirectory(path, made);
   });

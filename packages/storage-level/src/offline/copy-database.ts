@@ -44,7 +44,7 @@ export async function copyTo(
   await copyDatabase(join(directory, databaseName), place, salvage);
   if (salvage) {
     await ClassicLevel.repair(place);
-    // LevelDB puts the files that it has replaced there. The original database still has them.
+    // LevelDB's repair moves replaced files to `lost/`. They are not needed, as the original database has them.
     await rm(join(place, lostName), { recursive: true, force: true });
   }
   await cutTornEdit(place);

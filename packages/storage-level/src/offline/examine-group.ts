@@ -57,8 +57,8 @@ export async function examineGroup(
     highest.term = Math.max(highest.term, stored?.entry.term ?? 0);
     if (damage !== undefined || isLastReplaced) continue;
     if (index !== sound.index + 1) damage = `entry ${sound.index + 1} is missing`;
-    else if (index > last.index) damage = `entry ${index} is beyond the end`;
-    else if (stored === undefined) damage = `entry ${index} is damaged`;
+    else if (index > last.index) damage = `entry ${index} is beyond the end of the log`;
+    else if (stored === undefined) damage = `entry ${index} is corrupt`;
     else if (stored.previousTerm !== sound.term) isLastReplaced = true;
     else sound = { index, term: stored.entry.term };
   }
@@ -68,7 +68,7 @@ export async function examineGroup(
   }
   if (isLastReplaced) {
     // The next entry or the group's record expects a different term here, so the intact log ends one entry earlier.
-    damage = `entry ${sound.index} is not the one that was written`;
+    damage = `entry ${sound.index} has an unexpected term`;
     if (sound.index > base.index) sound = await before(level, salt, keys, sound.index, record);
   }
   if (damage !== undefined) {
@@ -95,9 +95,9 @@ export async function examineRemains(
   const chunks = await level.keys({ ...keys.chunks(0, lastSnapshot), limit: 1 }).all();
   const index = end ? keys.indexOf(end[0]) : 0;
   const entries = first && { from: keys.indexOf(first), to: index };
-  const left = [...(entries ? [`entries ${entries.from} to ${index}`] : []), ...chunks.map(() => 'parts of snapshots')];
-  const rest = left.length > 0 ? `it has ${left.join(' and ')}` : 'it has nothing else';
-  problems.push(problem('corrupt', `the record of a group is missing or damaged; ${rest} (group ${id})`, { entries }));
+  const left = [...(entries ? [`entries ${entries.from} to ${index}`] : []), ...chunks.map(() => 'snapshot chunks')];
+  const rest = left.length > 0 ? `found ${left.join(' and ')}` : 'found no other data';
+  problems.push(problem('corrupt', `the group record is missing or corrupt; ${rest} (group ${id})`, { entries }));
   if (end === undefined) return undefined;
   const term = decodeEntry(salt, end[0], index, end[1])?.entry.term ?? 0;
   const hardState = { term, votedFor: undefined, commitIndex: 0 };
@@ -138,7 +138,7 @@ async function examineSnapshot(
     if (number === good && data?.length === Math.min(chunkBytes, bytes - number * chunkBytes)) good++;
   }
   if (good === Math.ceil(bytes / chunkBytes)) return true;
-  const message = `chunk ${good} of snapshot ${meta.index} is missing or damaged (${group})`;
+  const message = `chunk ${good} of snapshot ${meta.index} is missing or corrupt (${group})`;
   problems.push(problem('snapshot', message));
   return false;
 }

@@ -31,17 +31,17 @@ export async function examine(level: Level, superblock: Superblock | undefined):
     rootProblems.push(found);
   };
   const store = (await read(level, 0, storeKey)) as StoreRecord | undefined;
-  if (store === undefined) add('the record that tells whose database it is is missing or damaged');
+  if (store === undefined) add('the record that identifies the database owner is missing or corrupt');
   if (store && superblock && store.databaseId !== superblock.databaseId)
-    add(`it is not the database of ${superblockName}`);
+    add(`the database does not match the superblock ${superblockName}`);
   const databaseId = store?.databaseId ?? superblock?.databaseId;
   if (databaseId === undefined)
     return { store, root: undefined, groups: new Map(), lostGroups: [], problems, rootProblems };
   const salt = saltOf(databaseId);
   const root = (await read(level, salt, rootKey)) as RootRecord | undefined;
-  if (root === undefined) add('the root record is missing or damaged');
+  if (root === undefined) add('the root record is missing or corrupt');
   else if (superblock && root.writes < superblock.writes) {
-    add(`the last ${superblock.writes - root.writes} writes are missing, of ${superblock.writes} that were durable`);
+    add(`the last ${superblock.writes - root.writes} of ${superblock.writes} durable writes are missing`);
   }
   const groups = new Map<GroupId, GroupFindings>();
   const lost = new Set<GroupId>();
@@ -52,13 +52,13 @@ export async function examine(level: Level, superblock: Superblock | undefined):
     else groups.set(groupOf(key), await examineGroup(level, salt, groupOf(key), record, problems));
     sum += value.length < 4 ? 0 : checksumOf(value);
   }
-  if (root && sum % 2 ** 32 !== root.sum) add('the record of a group is missing, or not the last one that was written');
+  if (root && sum % 2 ** 32 !== root.sum) add('a group record is missing or stale');
   for await (const id of ownersOf(level)) if (!groups.has(id)) lost.add(id);
   const lostGroups: GroupId[] = [];
   for (const id of lost) {
     // If only the key was corrupted, the group may also have an intact record.
     if (groups.has(id)) {
-      add(`a second record of group ${id} is damaged`);
+      add(`group ${id} has a second, corrupt record`);
       continue;
     }
     const found = await examineRemains(level, salt, id, problems);

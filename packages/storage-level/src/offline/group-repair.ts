@@ -35,11 +35,13 @@ export function planGroupRepair(
   const steps: string[] = [];
   const erase: KeyRange[] = [];
   if (isRecordLost) {
-    steps.push(`make the record of group ${id} anew, from its entries 1 to ${sound.index}`);
+    steps.push(`rebuild the record of group ${id} from entries 1 to ${sound.index}`);
     erase.push(keys.chunks(0, lastSnapshot));
   }
   if (isCut) {
-    steps.push(`cut the log of group ${id} after entry ${sound.index}, which loses entries up to ${highest.index}`);
+    steps.push(
+      `truncate the log of group ${id} after entry ${sound.index}, which loses entries up to ${highest.index}`,
+    );
     erase.push(keys.entries(sound.index + 1));
   }
   const extent = extentOf(group, isCut);
@@ -85,21 +87,21 @@ function extentOf({ id, record: { base, snapshot }, sound, isSnapshotSound }: Gr
     case 'keep':
       return unchanged;
     case 'restartAfterSnapshot': {
-      const step = `begin a new log of group ${id} after the snapshot of entries 1 to ${index}`;
+      const step = `start a new log for group ${id} after the snapshot of entries 1 to ${index}`;
       return { base: { index, term }, last: { index, term }, snapshot, erase: [keys.entries(0)], step };
     }
     case 'keepCorruptSnapshot': {
-      const left = `snapshot ${index} of group ${id} is damaged, and the log has not all that it covers`;
+      const left = `snapshot ${index} of group ${id} is corrupt, and the log does not contain every entry that it covers`;
       return { ...unchanged, left };
     }
     case 'dropSnapshot': {
-      const why = endsBeforeSnapshot ? 'the log begins with entry 1' : 'the log has all that it covers';
-      const step = `remove snapshot ${index} of group ${id}, which is damaged: ${why}`;
+      const why = endsBeforeSnapshot ? 'the log begins with entry 1' : 'the log contains every entry that it covers';
+      const step = `remove snapshot ${index} of group ${id}, which is corrupt: ${why}`;
       return { ...unchanged, snapshot: undefined, erase: [chunks], step };
     }
     case 'restartEmpty': {
       const nothing = { index: 0, term: 0 };
-      const step = `begin the log of group ${id} EMPTY: neither it nor snapshot ${index} is whole`;
+      const step = `start group ${id} with an EMPTY log: neither its log nor snapshot ${index} is intact`;
       return { base: nothing, last: nothing, snapshot: undefined, erase: [keys.entries(0), chunks], step };
     }
   }

@@ -51,11 +51,14 @@ export interface InspectOptions {
 export async function inspectLevelStorage(options: InspectOptions): Promise<StorageInspector> {
   const { directory } = options;
   const names = [superblockName, databaseName, changeName].map((name) => join(directory, name));
-  const found = await withContext(`look into ${directory}`, () => Promise.all(names.map(exists)));
+  const found = await withContext(`inspect ${directory}`, () => Promise.all(names.map(exists)));
   if (!found.includes(true)) {
-    throw new StorageError('RAFT_STORAGE_IO', `${directory} holds no level storage: name the directory of one`);
+    throw new StorageError(
+      'RAFT_STORAGE_IO',
+      `${directory} does not contain LevelDB storage; specify the data directory of a single node`,
+    );
   }
-  const path = await withContext(`find ${directory}`, () => realpath(directory));
+  const path = await withContext(`resolve ${directory}`, () => realpath(directory));
   // Suppress the warning that the lock cannot exclude every process; the node already logs it at startup.
   const release = await withContext(`lock ${path}`, () => lockDirectory(path, () => {}));
   try {
@@ -64,7 +67,7 @@ export async function inspectLevelStorage(options: InspectOptions): Promise<Stor
     return inspector;
   } catch (error) {
     await release();
-    throw error instanceof RaftError ? error : storageError(error, `look into ${path}`);
+    throw error instanceof RaftError ? error : storageError(error, `inspect ${path}`);
   }
 }
 
@@ -100,7 +103,7 @@ class LevelInspector implements StorageInspector {
     const { groups, problems } = this.#use().findings;
     if (this.#groupId === undefined || groups.has(this.#groupId) || problems.length > 0) return;
     throw new InvalidArgumentError(
-      `${this.#path} holds no group ${this.#groupId}: it has ${[...groups.keys()].join(', ') || 'none'}`,
+      `${this.#path} does not contain group ${this.#groupId}; available groups: ${[...groups.keys()].join(', ') || 'none'}`,
     );
   }
 
@@ -141,7 +144,7 @@ class LevelInspector implements StorageInspector {
       }
     }
     const damage = problemsOf(this.#use()).find(({ kind }) => kind === 'corrupt');
-    if (damage) throw corrupt(`${this.#path} is damaged: ${damage.message}`);
+    if (damage) throw corrupt(`${this.#path} is corrupt: ${damage.message}`);
   }
 
   async verify(): Promise<Verification> {
@@ -151,7 +154,7 @@ class LevelInspector implements StorageInspector {
       records++;
       // All other kinds of corruption have already been reported.
       const { offset, note } = record;
-      if (hasInvalidKey(record)) problems.push(problem('corrupt', `record ${offset} is damaged: ${note}`, { offset }));
+      if (hasInvalidKey(record)) problems.push(problem('corrupt', `record ${offset} is corrupt: ${note}`, { offset }));
     }
     const groups = this.#groups().map(({ id, sound, record: { hardState, base, snapshot } }) => ({
       groupId: id,
@@ -176,10 +179,13 @@ class LevelInspector implements StorageInspector {
 
   async recover(options: RecoverOptions): Promise<RecoverPlan> {
     const damage = problemsOf(this.#use()).find(({ kind }) => kind !== 'torn');
-    if (damage) throw repairFirstError(`${this.#path} is damaged: ${damage.message}`, damage.kind);
+    if (damage) throw repairFirstError(`${this.#path} is corrupt: ${damage.message}`, damage.kind);
     const before = this.identity;
     if (before === undefined) {
-      throw new StorageError('RAFT_STORAGE_CORRUPT', `${this.#path} holds no group that could begin a cluster`);
+      throw new StorageError(
+        'RAFT_STORAGE_CORRUPT',
+        `${this.#path} does not contain a group to start a new cluster from`,
+      );
     }
     const { plan, change } = planDatabaseRecovery(this.#use().findings, before, options);
     if (options.apply) await this.#apply(change, options.copyTo);
@@ -189,7 +195,9 @@ class LevelInspector implements StorageInspector {
   async #apply(change: PlannedChange, copyTo: string): Promise<void> {
     const scratch = this.#scratch!;
     await applyChange(this.#path, scratch, this.#use(), change, copyTo);
-    this.#survey = await withContext(`look into ${this.#path}, which is changed`, () => survey(this.#path, scratch));
+    this.#survey = await withContext(`inspect ${this.#path} after the change was applied`, () =>
+      survey(this.#path, scratch),
+    );
     this.identity = this.#identity();
   }
 
@@ -208,12 +216,12 @@ class LevelInspector implements StorageInspector {
     const groups = this.#groups();
     if (groups.length <= 1) return groups[0];
     throw new InvalidArgumentError(
-      `${this.#path} holds the groups ${groups.map(({ id }) => id).join(', ')}: name one of them`,
+      `${this.#path} contains multiple groups (${groups.map(({ id }) => id).join(', ')}); specify one of them`,
     );
   }
 
   #use(): Survey {
-    if (this.#survey === undefined) throw new InvalidArgumentError(`the inspector of ${this.#path} is closed`);
+    if (this.#survey === undefined) throw new InvalidArgumentError(`the inspector for ${this.#path} is closed`);
     return this.#survey;
   }
 

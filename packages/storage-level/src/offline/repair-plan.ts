@@ -31,19 +31,19 @@ export function planRepair(
   const { findings, superblock, superblockProblem, files, unopened } = survey;
   const store = findings.store ?? storeOf(superblock);
   if (store === undefined) {
-    const advice = 'Remove the directory and add the node to the cluster anew';
-    const message = `${path} cannot be repaired: nothing tells whose database it is. ${advice}`;
+    const advice = 'Delete the directory and add the node to the cluster again';
+    const message = `${path} cannot be repaired: the owner of the database cannot be determined. ${advice}`;
     throw new StorageError('RAFT_STORAGE_CORRUPT', message);
   }
   const areWritesMissing = findings.root !== undefined && findings.root.writes < (superblock?.writes ?? 0);
   const steps = fileSteps(survey, areWritesMissing);
-  for (const { offset, note } of invalid) steps.push(`remove record ${offset}, which is damaged: ${note}`);
+  for (const { offset, note } of invalid) steps.push(`remove record ${offset}, which is corrupt: ${note}`);
   // The last writes are lost, or may be.
   const losesEnd = unopened !== undefined || areWritesMissing || files.some(({ kind }) => kind !== 'torn');
 
   // The root has a checksum over all groups. If it does not match, any group may have lost something.
   const { rootProblems } = findings;
-  for (const { message } of rootProblems) steps.push(`write the root record anew: ${message}`);
+  for (const { message } of rootProblems) steps.push(`rewrite the root record: ${message}`);
   const allForget = losesEnd || superblockProblem !== undefined || rootProblems.length > 0;
 
   const left: string[] = [];
@@ -56,16 +56,18 @@ export function planRepair(
   }
   for (const id of findings.lostGroups) {
     steps.push(
-      `erase what is left of group ${id}, which begins EMPTY: its record is lost, and its log does not go back to entry 1`,
+      `erase the remaining data of group ${id}, which restarts EMPTY: its record is lost, and its log does not start at entry 1`,
     );
     groups.push({ id, record: undefined, erase: new GroupKeys(id).all, lost: { from: 1, to: undefined } });
   }
   const isEmpty = findings.groups.size === 0 && groups.length === 0 && allForget;
-  if (isEmpty) steps.push('begin with an empty log, since NOTHING of it is left');
+  if (isEmpty) steps.push('start with an EMPTY log, because no part of the log remains');
   // The superblock does not list the groups, so losing only the superblock cannot hide a group.
   const mayLackGroups = losesEnd || rootProblems.length > 0 || findings.lostGroups.length > 0 || isEmpty;
   if (mayLackGroups && !store.mayLackGroups) {
-    steps.push('let groups without a log wait for a leader from now on, and begin no cluster: they may be lost ones');
+    steps.push(
+      'make groups without a log wait for a leader instead of bootstrapping a cluster, because their data may have been lost',
+    );
   }
   const lost = isEmpty ? { from: 1, to: undefined } : groups.find(({ id }) => id === (groupId ?? id))?.lost;
   const forgets = allForget || groups.some((group) => group.lost !== undefined);
@@ -81,15 +83,15 @@ export function planRepair(
 }
 
 function fileSteps({ superblockProblem, files, unopened }: Survey, areWritesMissing: boolean): string[] {
-  const steps = superblockProblem ? [`write ${superblockName} anew: ${superblockProblem}`] : [];
+  const steps = superblockProblem ? [`rewrite ${superblockName}: ${superblockProblem}`] : [];
   for (const { file, message, kind } of files) {
     if (kind === 'torn' && !areWritesMissing)
-      steps.push(`cut ${message}${isManifest(file) ? '' : ': the write was never acknowledged'}`);
-    else if (kind === 'missing' && unopened === undefined) steps.push(`go on without what is missing: ${message}`);
-    else if (unopened === undefined) steps.push(`drop what follows in the log: ${message}`);
+      steps.push(`truncate the file: ${message}${isManifest(file) ? '' : ': the write was never acknowledged'}`);
+    else if (kind === 'missing' && unopened === undefined) steps.push(`continue without the missing file: ${message}`);
+    else if (unopened === undefined) steps.push(`discard the log after the corruption: ${message}`);
   }
   if (unopened !== undefined)
-    steps.push(`let LevelDB save what can be read of the database: ${unreadableFile(files) ?? unopened}`);
+    steps.push(`run LevelDB's repair to salvage the readable data: ${unreadableFile(files) ?? unopened}`);
   return steps;
 }
 

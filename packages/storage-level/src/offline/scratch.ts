@@ -18,7 +18,7 @@ export interface Scratch {
  * the database is open.
  */
 export async function lockDatabase(directory: string): Promise<Scratch> {
-  // While a change is being put in place, the database may be missing. The new one has the same lock file.
+  // The database may be missing while a change is being applied. Its replacement shares the same lock file.
   const changing = join(directory, changeName, databaseName, lockName);
   const lock = (await exists(changing)) ? changing : join(directory, databaseName, lockName);
   const place = await mkdtemp(join(directory, scratchPrefix));

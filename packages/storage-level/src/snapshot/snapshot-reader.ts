@@ -18,7 +18,7 @@ export function snapshotReader(
   let isOpen = true;
   const checkOpen = (): void => {
     if (isOpen && !isClosed()) return;
-    throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was closed while it was read');
+    throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was closed during a read');
   };
   const read = async (number: number): Promise<Uint8Array> => {
     checkOpen();
@@ -34,7 +34,7 @@ export function snapshotReader(
     });
     const data = value && decodeChunk(database.salt, key, value);
     if (data?.length !== Math.min(chunkBytes, bytes - number * chunkBytes)) {
-      throw corrupt(`${database.path} is damaged: ${what} is ${value ? 'not what was written' : 'missing'}`);
+      throw corrupt(`${database.path} is corrupt: ${what} ${value ? 'failed verification' : 'is missing'}`);
     }
     return data;
   };

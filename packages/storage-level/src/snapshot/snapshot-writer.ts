@@ -73,7 +73,10 @@ export class LevelSnapshotWriter implements SnapshotWriter {
     this.#last = this.#last.then(async () => {
       const { database, isClosed } = this.#options;
       if (this.#ended || isClosed()) {
-        throw new StorageError('RAFT_STORAGE_CLOSED', 'the snapshot was committed or aborted: create another');
+        throw new StorageError(
+          'RAFT_STORAGE_CLOSED',
+          'the snapshot was already committed or aborted; create a new one',
+        );
       }
       database.failure.check();
       try {

@@ -54,13 +54,13 @@ export async function readContent(
     first.set(key.toString('hex'), value);
   const store = decodeRecord(0, storeKey, first.get(storeKey.toString('hex'))) as StoreRecord | undefined;
   if (store?.databaseId !== superblock.databaseId)
-    throw corrupt(`${path} is damaged: it is not the database of ${superblockName}`);
+    throw corrupt(`${path} is corrupt: the database does not match the superblock ${superblockName}`);
   const salt = saltOf(store.databaseId);
   const root = decodeRecord(salt, rootKey, first.get(rootKey.toString('hex'))) as RootRecord | undefined;
-  if (root === undefined) throw corrupt(`${path} is damaged: its root record is not what was written`);
+  if (root === undefined) throw corrupt(`${path} is corrupt: its root record failed verification`);
   if (root.writes < superblock.writes) {
-    const missing = `the last ${superblock.writes - root.writes} writes are missing, of ${superblock.writes} that were durable`;
-    throw corrupt([`${path} is damaged: ${missing}`, ...torn].join('; '));
+    const missing = `the last ${superblock.writes - root.writes} of ${superblock.writes} durable writes are missing`;
+    throw corrupt([`${path} is corrupt: ${missing}`, ...torn].join('; '));
   }
   const records = new Map<GroupId, GroupRecord>();
   const checksums = new Map<GroupId, number>();
@@ -68,13 +68,13 @@ export async function readContent(
   for await (const [key, value] of level.iterator(groupRecords)) {
     const record = decodeRecord(salt, key, value) as GroupRecord | undefined;
     if (record === undefined)
-      throw corrupt(`${path} is damaged: the record of group ${groupOf(key)} is not what was written`);
+      throw corrupt(`${path} is corrupt: the record of group ${groupOf(key)} failed verification`);
     records.set(groupOf(key), record);
     checksums.set(groupOf(key), checksumOf(value));
     sum += checksumOf(value);
   }
   if (sum >>> 0 !== root.sum || sum > Number.MAX_SAFE_INTEGER) {
-    throw corrupt(`${path} is damaged: the record of a group is missing, or not the last one that was written`);
+    throw corrupt(`${path} is corrupt: a group record is missing or stale`);
   }
   return { store, root, records, checksums };
 }

@@ -21,7 +21,7 @@ export async function finishChange(path: string): Promise<void> {
     await syncDirectory(change);
     await syncDirectory(path);
   };
-  await withContext(`put ${change} in place`, async () => {
+  await withContext(`apply the change in ${change}`, async () => {
     await sync();
     if (await exists(join(change, databaseName))) {
       await rm(old, { recursive: true, force: true });
@@ -45,7 +45,7 @@ export async function finishChange(path: string): Promise<void> {
  * `RAFT_STORAGE_IN_USE` if the database is open.
  */
 export async function finishInterrupted(path: string): Promise<string[]> {
-  if (!(await withContext(`look into ${path}`, () => exists(join(path, changeName))))) return [];
+  if (!(await withContext(`inspect ${path}`, () => exists(join(path, changeName))))) return [];
   const { lock, place } = await withContext(`lock ${path}`, () => lockDatabase(path));
   try {
     await finishChange(path);
@@ -53,5 +53,5 @@ export async function finishInterrupted(path: string): Promise<string[]> {
     await lock.close();
     await rm(place, { recursive: true, force: true });
   }
-  return ['finished a repair or a recovery that was interrupted'];
+  return ['completed an interrupted repair or recovery'];
 }

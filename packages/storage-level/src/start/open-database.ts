@@ -25,8 +25,8 @@ import { finishInterrupted } from './finish-change.js';
  */
 export async function openDatabase(options: DatabaseOptions, identity: StorageIdentity): Promise<Database> {
   const { directory } = options;
-  await withContext(`make ${directory}`, () => mkdir(directory, { recursive: true }));
-  const path = await withContext(`find ${directory}`, () => realpath(directory));
+  await withContext(`create ${directory}`, () => mkdir(directory, { recursive: true }));
+  const path = await withContext(`resolve ${directory}`, () => realpath(directory));
   // Take a separate lock. The process loses LevelDB's own lock when any of its descriptors for the lock file is closed,
   // which happens when another thread tries to open the database.
   const warn = (message: string): void => options.logger('warn', message);
@@ -59,7 +59,7 @@ async function openExisting(path: string, known: OpenSuperblock, finished: reado
   const torn = await withContext(`open ${path}`, () => checkFiles(path, isMarkDamaged));
   await withContext(`open ${path}`, () => cutTornEdit(join(path, databaseName)));
   const removed = await removeOrphans(path);
-  await withContext(`keep the logs of ${path}`, () => keepLogs(path));
+  await withContext(`save the write-ahead logs of ${path}`, () => keepLogs(path));
   const level = await openLevel(path, false);
   return closingOnError(path, level, async () => {
     const rescued = await rescueLogs(path, level);
@@ -68,7 +68,7 @@ async function openExisting(path: string, known: OpenSuperblock, finished: reado
     // Record the write count: the cluster may now rely on the restored state, so losing it must be detectable.
     await file.mark(content.root.writes);
     await file.update(content.root.writes);
-    await withContext(`remove the kept logs of ${path}`, () => dropLogs(path));
+    await withContext(`remove the saved write-ahead logs of ${path}`, () => dropLogs(path));
     const repairs = [...finished, ...known.repairs, ...torn, ...removed, ...rescued];
     return { level, superblock: file, content, repairs };
   });
@@ -121,6 +121,6 @@ async function checkEmpty(path: string): Promise<void> {
   const own = new Set([databaseName, `${superblockName}.tmp`, 'LOCK', 'lost+found']);
   const foreign = names.find((name) => !own.has(name) && !name.startsWith(scratchPrefix));
   if (foreign === undefined) return;
-  const message = `${path} holds something else (${foreign}), and no level storage: give it a directory of its own`;
+  const message = `${path} contains unrelated files (${foreign}) and no LevelDB storage; use a dedicated directory`;
   throw new StorageError('RAFT_STORAGE_IDENTITY', message);
 }
