@@ -157,7 +157,7 @@ export class Servers {
 
   /** Returns the next server in round-robin order, skipping the one that just failed. */
   #nextRoundRobin(address: Address): Address {
-    do this.#position = (this.#turn + 1) % this.#addresses.length;
+    do this.#position = (this.#position + 1) % this.#addresses.length;
     while (this.#addresses[this.#position] === address && this.#addresses.length > 1);
     return this.#addresses[this.#position]!;
   }
