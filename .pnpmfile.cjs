@@ -1,9 +1,9 @@
-// What the manifest of a packed package has that the one in the repository cannot have.
+// Adjusts package manifests when they are packed, to add fields that they cannot have in the repository.
 
 /** @typedef {import('./scripts/packages.mjs').Manifest} Manifest */
 
 /**
- * All packages have one version. A caret would exclude the next minor release before 1.0, which is compatible too.
+ * All packages share one version. Before 1.0, a caret range would exclude the next minor release, which is compatible.
  * @param {Manifest} manifest
  */
 function compatibleRange({ version }) {
@@ -11,8 +11,8 @@ function compatibleRange({ version }) {
 }
 
 /**
- * As a peer, the core is installed once for a program. It is no peer in the repository, since changesets would then make each of its minor
- * releases a major one for all packages.
+ * Makes the core a peer dependency, so that an application installs only one copy. It is a regular dependency in the
+ * repository, because changesets would otherwise turn each minor release of the core into a major one for all packages.
  * @param {Manifest} manifest
  */
 function shareCore(manifest) {
@@ -29,7 +29,7 @@ function shareCore(manifest) {
 const compatTargets = { '@raft/proto': ['@raft/net', '@raft/storage-common'], '@raft/kv': ['@raft/cli'] };
 
 /**
- * As peers, they are installed for programs that use those entry points. In the repository they would form a build cycle.
+ * Adds those packages as peer dependencies. Declaring them in the repository would create a build cycle.
  * @param {Manifest} manifest
  */
 function addCompatPeers(manifest) {
@@ -39,7 +39,7 @@ function addCompatPeers(manifest) {
 }
 
 /**
- * npm accepts a provenance only if the package names the repository whose workflow publishes it.
+ * Sets the repository URL. npm accepts provenance only if it matches the repository whose workflow is publishing.
  * @param {Manifest} manifest
  */
 function nameRepository(manifest) {

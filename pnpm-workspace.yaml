@@ -3,10 +3,10 @@ packages:
   - apps/*
   - proto
 
-# `pnpm test`, `pnpm cluster` and the others install first when something is missing or out of date.
+# Scripts such as `pnpm test` and `pnpm cluster` first install any missing or outdated dependencies.
 verifyDepsBeforeRun: install
 
-# The lockfile holds versions and checksums only, so that any registry can serve it.
+# Keep registry URLs out of the lockfile, so that it works with any registry.
 lockfileIncludeTarballUrl: false
 
 # Workspace packages are linked, never fetched.
@@ -14,11 +14,11 @@ linkWorkspacePackages: true
 saveWorkspaceProtocol: rolling
 savePrefix: ''
 
-# Install scripts that are not needed: these packages carry prebuilt files.
+# Skip these install scripts, because the packages ship prebuilt files.
 allowBuilds:
   classic-level: false
   esbuild: false
   protobufjs: false
 
-# Scripts run without a shell between pnpm and the program: Ctrl-C and SIGTERM end the program cleanly, and its exit code is kept.
+# Run scripts without an intermediate shell, so that they receive Ctrl-C and SIGTERM and their exit codes are preserved.
 shellEmulator: true

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 
-// Workspace packages are read from their sources, so that tests need no build before them.
+// Resolve workspace packages to their sources, so that tests do not need a build.
 const conditions = ['@raft/source', 'module', 'node', 'development|production'];
 
 const tests = ['{packages,apps}/*/test/**/*.test.ts', '{proto/test,tests,examples}/**/*.test.ts'];
@@ -12,10 +12,10 @@ export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
-    // All of the machine: much of the time goes to waiting for disks, elections and programs. By default one processor is left idle.
+    // Use all CPUs instead of leaving one idle, because tests spend much of their time waiting for I/O and elections.
     maxWorkers: '100%',
     setupFiles: ['./tests/support/flock.ts'],
-    // Guards against what hangs, no statement about how long anything takes: a busy machine is slow.
+    // These timeouts only catch hangs. They are generous because tests may run on a busy machine.
     testTimeout: 60_000,
     hookTimeout: 60_000,
     // The counts that .ci/run prints come from the JSON report.
@@ -27,7 +27,7 @@ export default defineConfig({
       reporter: ['text-summary', 'html', 'lcovonly'],
       reportOnFailure: true,
     },
-    // Files named `….slow.test.ts` and those of tests/process are the slow tests; all others are quick, and what `pnpm test` runs.
+    // `pnpm test` runs the quick project: everything except `*.slow.test.ts` and tests/process.
     projects: [
       {
         extends: true,
@@ -35,7 +35,7 @@ export default defineConfig({
           name: 'quick',
           include: tests,
           exclude: [...configDefaults.exclude, slow, alone],
-          // To load the sources again for each file takes longer than most of them run.
+          // Reloading the sources for each file would take longer than running most of the files.
           isolate: false,
         },
       },
@@ -45,12 +45,13 @@ export default defineConfig({
           name: 'slow',
           include: [slow],
           sequence: { groupOrder: 1 },
-          // They wait for disks, elections and programs more than they compute.
+          // These tests mostly wait for disks, elections and child processes, so use more workers than CPUs.
           maxWorkers: availableParallelism() + 1,
         },
       },
       {
-        // Clusters of processes. One file at a time and after the others: they measure time. Those that do not are named slow.
+        // Multi-process cluster tests that measure time, so they run last and one file at a time. Tests in this
+        // directory that are not timing-sensitive are named `*.slow.test.ts`.
         extends: true,
         test: {
           name: 'process',

@@ -41,7 +41,7 @@ export async function run({ rounds, build = root }) {
   return { results };
 }
 
-/** Does what all subjects do most: creates small objects, looks them up, and copies and checksums bytes. */
+/** A baseline with the same kind of work as the subjects: small allocations, map lookups, copies and checksums. */
 function reference() {
   const copy = new Uint8Array(batchSize * data.length);
   const seen = new Map();

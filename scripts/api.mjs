@@ -1,6 +1,6 @@
-// pnpm api     writes anew what programs rely on (tests/api) when something was added; refuses when something is gone or narrower
-// For each entry point of a package its exports and all the types that they mention, from the built declarations; for the programs their flags
-// and exit codes; and what /status answers.
+// `pnpm api` updates the record of the public API in tests/api, and fails on a backward-incompatible change.
+// The record covers each entry point's exports and the types that they reference (from the built declarations), the
+// flags and exit codes of the binaries, and the /status response.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -26,7 +26,7 @@ const root = resolve(import.meta.dirname, '..');
 const folder = join(root, 'tests/api');
 
 /**
- * Of every package that programs import: the specifier, and the declarations behind it.
+ * Returns the import specifier and declaration file of each public entry point.
  * @returns {{ name: string, specifier: string, file: string, only?: string }[]}
  */
 function entryPoints(top = root) {
@@ -50,7 +50,7 @@ function entryPoints(top = root) {
 const modules = new Map();
 
 /**
- * What a file declares (name to nodes: overloads are several), imports and exports (name to where it comes from).
+ * Parses a declaration file and indexes its declarations, imports and exports by name. Overloads share one name.
  * @param {string} file
  * @returns {Module}
  */
@@ -92,7 +92,7 @@ function load(file) {
 }
 
 /**
- * Where a name is declared: in a file of the package, or in another package.
+ * Follows imports and re-exports to the declaration of a name, which is either in this package or in another one.
  * @param {Module} module
  * @param {Source} source
  * @returns {Source & { module?: Module }}
@@ -109,7 +109,7 @@ function resolveName(module, { from, name }) {
   return resolveName(target, source);
 }
 
-/** What a program cannot use: members that are not public, and the constructor of a class that is only the base of an exported one. */
+/** Members that are not public API: private and protected members, and constructors of unexported base classes. */
 const hidden = new WeakSet();
 
 /**
@@ -124,8 +124,8 @@ function hideMembers(declaration, isExported) {
 }
 
 /**
- * The text of a declaration without comments and hidden members. Methods are written as properties:
- * the compiler compares only the parameters of those strictly.
+ * Returns a declaration's text without comments and hidden members. Methods are rewritten as function properties,
+ * because the compiler checks parameter types strictly only for those.
  * @param {Module} module
  * @param {Node} declaration
  */
@@ -171,7 +171,7 @@ function visit(node, see) {
 }
 
 /**
- * The names of types that a declaration mentions.
+ * Returns the names of the types that a declaration references.
  * @param {Node} declaration
  */
 function mentioned(declaration) {
@@ -185,7 +185,7 @@ function mentioned(declaration) {
 }
 
 /**
- * All that an entry point exports: the names, then their declarations and what those mention.
+ * Renders an entry point's API: the exported names, their declarations, and all types that those reference.
  * @param {string} file
  * @param {string} [only]
  */
@@ -203,10 +203,11 @@ function exportsOf(file, only) {
     if (from !== undefined) imports.push(`import type { ${name} } from '${from}';`);
     const nodes = home?.declared.get(name);
     if (home === undefined || nodes === undefined) continue;
-    if ((written.get(name)?.home ?? home) !== home) throw new Error(`${name} means two things: ${home.file}`);
+    if ((written.get(name)?.home ?? home) !== home)
+      throw new Error(`two different declarations are named ${name}; one is in ${home.file}`);
     if (written.has(name)) continue;
     for (const node of nodes) hideMembers(node, entry.exported.has(name));
-    // What is generated follows from the .proto files.
+    // Omit the details of generated code, because the .proto files already define them.
     const isGenerated = home.file.includes('/generated/');
     const texts = isGenerated ? [`const ${name}: unknown;`] : nodes.map((node) => textOf(home, node));
     written.set(name, { home, text: texts.map((text) => `declare ${text}`).join('\n') });
@@ -218,7 +219,7 @@ function exportsOf(file, only) {
 }
 
 /**
- * The flags and exit codes of the programs, as their help tells them.
+ * Extracts the flags and exit codes of the binaries from their `--help` output.
  * @param {string} top
  */
 function programs(top) {
@@ -249,7 +250,7 @@ function programs(top) {
   return `${lines.join('\n')}\n`;
 }
 
-/** What there is, by the name of its file in `tests/api`. */
+/** Returns the current API, keyed by file name in `tests/api`. */
 export function presentApi(top = root) {
   return new Map([
     ...entryPoints(top).map(({ name, file, only }) => /** @type {const} */ ([`${name}.txt`, exportsOf(file, only)])),
@@ -262,16 +263,16 @@ export function recordedApi() {
 }
 
 /**
- * The recorded text as the compiler may compare it with the present package.
+ * Rewrites the recorded declarations so that the compiler can compare them with the current package.
  * @param {string} text
  * @param {string} specifier
  */
 function comparable(text, specifier) {
-  // An error may have a new code, which a program has to expect.
+  // Adding an error code is not a breaking change, so ignore error code unions.
   let result = text.replace(/'RAFT_\w+'(?: \| 'RAFT_\w+')*/g, 'any');
   for (const [, name] of text.matchAll(/^declare class (\w+)/gm)) {
     if (!text.includes(`{ ${name} };`)) continue;
-    // Whoever hands over an object of a class has made it with the present one.
+    // Callers always create instances with the current class, so references to the class use its current type.
     result = `import type { ${name} } from '${specifier}';\n${result}`
       .replace(`{ ${name} };`, `{ ${name}Recorded as ${name} };`)
       .replace(`declare class ${name}`, `declare class ${name}Recorded`);
@@ -280,8 +281,8 @@ function comparable(text, specifier) {
 }
 
 /**
- * What programs that were written against the recorded API would miss in the present one: what the compiler says of them, and flags, exit
- * codes and error codes that are gone.
+ * Returns the breaking changes from the recorded API to the current one: compiler errors, and removed flags, exit codes
+ * and error codes.
  * @param {ReadonlyMap<string, string>} recorded
  * @param {ReadonlyMap<string, string>} present
  */
@@ -290,19 +291,19 @@ export function missing(recorded, present) {
   const found = (texts, pattern) => new Set([...texts.values()].flatMap((text) => text.match(pattern) ?? []));
   const gone = [/^raft-.*$/gm, /'RAFT_\w+'/g].flatMap((pattern) => {
     const now = found(present, pattern);
-    return [...found(recorded, pattern)].filter((one) => !now.has(one)).map((one) => `${one} is gone`);
+    return [...found(recorded, pattern)].filter((one) => !now.has(one)).map((one) => `${one} was removed`);
   });
-  gone.push(...[...recorded.keys()].filter((name) => !present.has(name)).map((name) => `${name} is gone`));
+  gone.push(...[...recorded.keys()].filter((name) => !present.has(name)).map((name) => `${name} was removed`));
   mkdirSync(join(root, 'reports'), { recursive: true });
-  const place = mkdtempSync(join(root, 'reports/api-'));
+  const directory = mkdtempSync(join(root, 'reports/api-'));
   try {
     const options = { rootDir: '../..' };
     const config = { extends: '../../tsconfig.check.json', compilerOptions: options, include: ['.'] };
-    writeFileSync(join(place, 'tsconfig.json'), JSON.stringify(config));
+    writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(config));
     for (const { name, specifier } of entryPoints()) {
       const text = recorded.get(`${name}.txt`);
       if (text === undefined) continue;
-      writeFileSync(join(place, `${name}.d.ts`), comparable(text, specifier));
+      writeFileSync(join(directory, `${name}.d.ts`), comparable(text, specifier));
       const uses = [...text.matchAll(/^export (type )?\{ (\w+) \};$/gm)].map(([, isType, other]) =>
         isType
           ? `export type { ${other} } from '${specifier}';`
@@ -313,10 +314,10 @@ export function missing(recorded, present) {
         `import type * as now from '${specifier}';`,
         'declare const present: typeof now;',
       ];
-      writeFileSync(join(place, `uses-${name}.ts`), [...imports, ...uses].join('\n'));
+      writeFileSync(join(directory, `uses-${name}.ts`), [...imports, ...uses].join('\n'));
     }
     const compiler = join(createRequire(import.meta.url).resolve('typescript/package.json'), '../bin/tsc');
-    const flags = ['-p', place, '--pretty', 'false'];
+    const flags = ['-p', directory, '--pretty', 'false'];
     const { status, stdout, stderr } = spawnSync(process.execPath, [compiler, ...flags], { encoding: 'utf8' });
     if (status !== 0 && stdout === '') throw new Error(`the compiler failed: ${stderr}`);
     return [
@@ -328,7 +329,7 @@ export function missing(recorded, present) {
       ...gone,
     ];
   } finally {
-    rmSync(place, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
@@ -337,7 +338,7 @@ if (resolve(process.argv[1] ?? '') === import.meta.filename) {
   const lost = missing(recordedApi(), present);
   if (lost.length > 0) {
     console.error(
-      `Programs rely on what is gone or narrower:\n${lost.join('\n')}\nTo break with them on purpose, remove the file in tests/api first.`,
+      `The public API has breaking changes:\n${lost.join('\n')}\nIf they are intentional, delete the affected file in tests/api first.`,
     );
     process.exit(1);
   }

@@ -1,4 +1,4 @@
-// Builds the packages that have changed, in the order of their dependencies.
+// Builds the packages that have changed, in dependency order.
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -16,11 +16,11 @@ export function build({ quiet }) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [turbo, 'run', 'build', '--output-logs=errors-only'], {
     stdio: quiet ? 'pipe' : 'inherit',
     encoding: 'utf8',
-    // Building is nobody else's business.
+    // Opt out of Turborepo's telemetry.
     env: { ...process.env, TURBO_TELEMETRY_DISABLED: '1' },
   });
-  if (status !== 0) console.error(`${stdout ?? ''}${stderr ?? ''}The build failed; its messages are above.`);
-  // Turbo lays what it restores from its cache over what is there.
+  if (status !== 0) console.error(`${stdout ?? ''}${stderr ?? ''}The build failed; see the errors above.`);
+  // Turborepo restores cached outputs without clearing the directory, so old chunks can remain.
   for (const name of readdirSync(apps)) removeStaleChunks(join(apps, name, 'dist'));
   return status === 0;
 }

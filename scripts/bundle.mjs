@@ -1,5 +1,5 @@
-// Run in the folder of an app, whose package.json names its programs. Writes each to dist/ with all that it imports in a few files: to find,
-// read and link hundreds of them takes a program longer than most commands do. What others wrote brings its licence along.
+// Bundles the binaries listed in the current directory's package.json into a few files in dist/. Without bundling,
+// loading hundreds of modules would take longer than most commands. Third-party licenses go into LICENSES.txt.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { rolldown } from 'rolldown';
@@ -16,15 +16,15 @@ const input = Object.fromEntries(
 const bundle = await rolldown({
   input,
   platform: 'node',
-  // Packages with compiled parts of their own are installed as they are. @grpc/grpc-js would load the other one for services that no program of
-  // ours has, and it is as large as all the rest.
+  // Packages with native code are installed as regular dependencies. @grpc/grpc-js needs @grpc/proto-loader only for
+  // services that these binaries do not use, and bundling it would double their size.
   external: [...Object.keys(dependencies), '@grpc/proto-loader'],
   resolve: { conditionNames: ['@raft/source', 'import', 'node', 'default'], extensionAlias: { '.js': ['.ts', '.js'] } },
 });
 const { output } = await bundle.generate({
   format: 'esm',
   chunkFileNames,
-  // Each set of programs that share some of these small files would get a chunk of its own. YAML is loaded on demand.
+  // Merge these small modules, or each set of binaries that shares some would get its own chunk. YAML loads on demand.
   codeSplitting: {
     groups: [
       {
@@ -33,46 +33,46 @@ const { output } = await bundle.generate({
       },
     ],
   },
-  // Less to read at each start.
+  // Strip comments to reduce startup time.
   comments: false,
-  // For `node --enable-source-maps`; the texts of the sources would double what users install.
+  // Source maps support `node --enable-source-maps`. Embedding the sources would double the install size.
   sourcemap: true,
   sourcemapExcludeSources: true,
 });
 await bundle.close();
 
 const files = new Map(
-  output.map((file) => [file.fileName, file.type === 'chunk' ? inAscii(file.code) : String(file.source)]),
+  output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
 );
 files.set('LICENSES.txt', licenses(output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))));
 files.set(listFile, [...files.keys()].join('\n'));
 mkdirSync('dist', { recursive: true });
-// Programs may be running from here: what stays the same is not touched.
+// Do not rewrite unchanged files, because running processes may be loading them.
 for (const [name, text] of files)
   if (!existsSync(join('dist', name)) || readFileSync(join('dist', name), 'utf8') !== text)
     writeFileSync(join('dist', name), text);
 removeStaleChunks('dist');
 
 /**
- * A transport, a storage or whatever else is loaded on demand is named after its package.
+ * Names a lazily loaded chunk, such as a transport or a storage backend, after its package.
  * @param {import('rolldown').PreRenderedChunk} chunk
  */
 function chunkFileNames({ name, facadeModuleId }) {
-  const place = /\/(?:packages|apps)\/([\w-]+)\/src\/index/.exec(facadeModuleId ?? '')?.[1];
-  return `${place ?? name}-[hash].js`;
+  const packageName = /\/(?:packages|apps)\/([\w-]+)\/src\/index/.exec(facadeModuleId ?? '')?.[1];
+  return `${packageName ?? name}-[hash].js`;
 }
 
 /**
- * Without comments, whatever is not ASCII is in a text or a regular expression, where an escape is the same. A single other character
- * doubles what Node.js keeps of the whole file, and a server takes a tenth longer to start.
+ * Escapes non-ASCII characters. This is safe because, with comments stripped, they occur only in strings and regular
+ * expressions. Even one such character doubles the memory that Node.js uses for the source, and slows startup by 10%.
  * @param {string} code
  */
-function inAscii(code) {
+function escapeNonAscii(code) {
   return code.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /**
- * The licences of the packages that these files are from.
+ * Returns the license texts of the packages that contain these files.
  * @param {string[]} files
  */
 function licenses(files) {

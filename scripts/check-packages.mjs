@@ -1,4 +1,5 @@
-// Packs every package as it would be published and looks at the result: exports that exist, types that resolve. Then compiles the types as users do.
+// Packs every package as it would be published, and checks that its exports exist and its types resolve. Also compiles
+// the declarations with the compiler versions and settings that users may have.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -19,7 +20,7 @@ try {
   for (const name of readdirSync(folder)) {
     const tarball = join(folder, name);
     run(`publint run "${tarball}" --strict`);
-    // The programs have no entry point that could have types.
+    // The CLI packages have no importable entry point, so there are no types to check.
     if (name.startsWith('raft-core') || !/^raft-(cluster|server|client)-/.test(name)) {
       run(`attw "${tarball}" --profile esm-only --no-emoji --no-color`);
     }
@@ -28,10 +29,10 @@ try {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** Without `skipLibCheck`, by TypeScript 7, 6, and 5.6, which comes with the tools. */
+/** Compiles the declarations without `skipLibCheck` on TypeScript 7, 6 and 5.6 (the version that attw installs). */
 function checkTypes() {
-  const declarations = packages.flatMap(({ folder: place, manifest }) =>
-    Object.values(manifest.exports ?? {}).flatMap(({ types }) => (types === undefined ? [] : join(place, types))),
+  const declarations = packages.flatMap(({ folder: directory, manifest }) =>
+    Object.values(manifest.exports ?? {}).flatMap(({ types }) => (types === undefined ? [] : join(directory, types))),
   );
   const ours = createRequire(import.meta.url);
   const ofTools = createRequire(ours.resolve('@arethetypeswrong/cli/package.json'));
@@ -48,7 +49,7 @@ function checkTypes() {
     compile(compiler, `--module nodenext ${forNode}`);
   }
   compile(latest, `--module esnext --moduleResolution bundler ${forNode}`);
-  // A page has the types of the browser instead of those of Node.
+  // The packages that run in browsers must compile with the DOM types and without the Node.js types.
   const forPages = declarations.filter((file) => /\/(core|kv|testkit|[a-z]+-memory)\/dist\/index/.test(file));
   compile(latest, '--module esnext --moduleResolution bundler --lib es2022,dom,esnext.disposable --types ""', forPages);
 }

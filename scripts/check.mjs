@@ -1,16 +1,16 @@
-// Everything that can be said about the code without running it; `pnpm check` is what CI runs before the tests.
-// All steps run even when one fails, and only those that fail show what they printed.
+// `pnpm check` runs all static checks. CI runs it before the tests.
+// Every step runs even if another fails, and output is shown only for failed steps.
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
 const build = ['build', 'node scripts/build.mjs'];
-// The longest comes first, as the others run beside it.
+// Steps run in parallel, so start the slowest first.
 const steps = [
   ['packages as published', 'node scripts/check-packages.mjs'],
   ['lint', 'oxlint --type-aware --deny-warnings --report-unused-disable-directives'],
   ['types', 'tsc -p tsconfig.check.json && tsc -p apps/dashboard'],
   ['types of scripts and benchmarks', 'tsc -p scripts && tsc -p bench'],
-  ['layering and tidiness', 'vitest run --project quick --reporter=dot tests/repo'],
+  ['layering and repository conventions', 'vitest run --project quick --reporter=dot tests/repo'],
   ['generated code', 'pnpm --silent --filter @raft/proto run generate:check'],
   ['unused files, exports and dependencies', 'knip --no-progress'],
   ['format', 'oxfmt --check'],

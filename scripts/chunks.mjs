@@ -1,12 +1,12 @@
-// Chunks are named after their content, so those of an earlier bundle are not overwritten.
+// Chunk names contain a content hash, so a new bundle does not overwrite the chunks of the previous one.
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Lies beside the files of a bundle and names them, one a line. */
+/** The manifest in a bundle's directory. It lists the bundle's files, one per line. */
 export const listFile = '.bundle';
 
 /**
- * Leaves a folder without a bundle as it is.
+ * Deletes chunks that are not in the manifest. Does nothing if the directory has no manifest.
  * @param {string} folder
  */
 export function removeStaleChunks(folder) {

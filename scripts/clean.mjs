@@ -1,4 +1,4 @@
-// Removes what builds and test runs have written.
+// Removes build outputs and test reports.
 import { readdirSync, rmSync } from 'node:fs';
 
 const packages = ['packages', 'apps'].flatMap((folder) => readdirSync(folder).map((name) => `${folder}/${name}`));

@@ -1,4 +1,4 @@
-// A program as a user writes it, for tests of installed packages: three nodes count to three, and each tells what it has.
+// A sample application for testing installed packages: three nodes each increment a counter, then each reads it.
 /** @type {Record<string, string>} */
 const make = {
   'storage-memory': '() => storage.memoryStorage()',
@@ -10,7 +10,7 @@ const make = {
 };
 
 /**
- * It prints `3 3 3`. Packages are imported from `scope`, and the nodes have three ports from `basePort` on.
+ * Returns source code that prints `3 3 3`. It imports packages from `scope` and uses three ports starting at `basePort`.
  * @param {string} storage
  * @param {string} transport
  * @param {number} basePort
@@ -33,8 +33,8 @@ const nodes = await Promise.all(
     startNode({ id, bootstrap, stateMachine: counter(), storage: makeStorage(id), transport: makeTransport }),
   ),
 );
-const patiently = { timeoutMs: 60_000 }; // the machine may be busy
-for (const node of nodes) await node.propose(['add', 1], patiently);
-console.log(...(await Promise.all(nodes.map((node) => node.read(['total'], patiently)))));
+const options = { timeoutMs: 60_000 }; // The machine may be busy.
+for (const node of nodes) await node.propose(['add', 1], options);
+console.log(...(await Promise.all(nodes.map((node) => node.read(['total'], options)))));
 await Promise.all(nodes.map((node) => node.stop()));
 `;

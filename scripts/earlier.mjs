@@ -1,4 +1,4 @@
-// Builds what an earlier commit had, to run it beside the present.
+// Builds an earlier commit, so that it can run alongside the current code.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -11,7 +11,7 @@ const git = (...args) =>
   execFileSync('git', ['-C', root, ...args], { maxBuffer: 256 * 1024 * 1024, stdio: ['ignore', 'pipe', 'ignore'] });
 
 /**
- * Whether this checkout knows the commit: a shallow clone may not.
+ * Whether the commit exists in this clone. It may be missing from a shallow clone.
  * @param {string} commit
  */
 export function knowsCommit(commit) {
@@ -24,8 +24,8 @@ export function knowsCommit(commit) {
 }
 
 /**
- * Builds the server of an earlier commit in `directory`, which must not be there yet. Other people's packages are those that are
- * installed here: the earlier lockfile may ask for others only where they work alike.
+ * Builds the server of an earlier commit in `directory`, which must not exist yet. Third-party packages are reused from
+ * this checkout, so they must be compatible with the versions in the earlier lockfile.
  * @param {string} commit
  * @param {string} directory
  */
@@ -35,7 +35,7 @@ export function buildEarlier(commit, directory) {
   mkdirSync(join(directory, 'node_modules/@raft'), { recursive: true });
   for (const name of readdirSync(join(root, 'node_modules')).filter((name) => name !== '@raft'))
     symlinkSync(join(root, 'node_modules', name), join(directory, 'node_modules', name));
-  // Links between our packages are relative, so that the copies lead to the earlier ones.
+  // Workspace symlinks are relative, so their copies resolve to the earlier commit's packages.
   const files = git('ls-tree', '-r', '--name-only', commit, '--', 'proto', 'packages', 'apps').toString().split('\n');
   for (const manifest of files.filter((path) => /^[^/]+(\/[^/]+)?\/package\.json$/.test(path))) {
     // A dependency between packages that has since been removed must not resolve to the present package.
@@ -48,7 +48,7 @@ export function buildEarlier(commit, directory) {
   }
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
   run(commit, directory, compiler, '-b', 'apps/server');
-  // The compiler leaves alone what is JavaScript already.
+  // The compiler does not copy the generated JavaScript files.
   cpSync(join(directory, 'proto/src/generated'), join(directory, 'proto/dist/generated'), { recursive: true });
   const bundler = join(directory, 'scripts/bundle.mjs');
   if (existsSync(bundler)) run(commit, join(directory, 'apps/server'), bundler);
@@ -60,6 +60,6 @@ function run(commit, cwd, ...command) {
     execFileSync(process.execPath, command, { cwd, encoding: 'utf8', stdio: 'pipe' });
   } catch (error) {
     const { stdout, stderr } = /** @type {{ stdout: string, stderr: string }} */ (error);
-    throw new Error(`${commit} cannot be built: ${stdout}${stderr}`, { cause: error });
+    throw new Error(`failed to build ${commit}: ${stdout}${stderr}`, { cause: error });
   }
 }

@@ -1,5 +1,5 @@
-// Gives the parsers of this repository malformed input: node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME]
-// They are read from their sources, which rolldown makes one program of: a build is not needed.
+// Fuzzes the parsers with malformed input: node scripts/fuzz.mjs [--inputs 200000] [--seed S] [--only NAME]
+// The fuzzer is bundled directly from the sources, so no build is needed.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';

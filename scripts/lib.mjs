@@ -1,5 +1,6 @@
-// Writes lib/: what all packages were compiled to, side by side, each importing the others by their place instead of their name. With it the
-// repository is itself a package, `raft-for-typescript`: npm and pnpm run this as `prepare` when they install it from a Git address.
+// Copies the compiled output of all packages into lib/ and rewrites the imports between them to relative paths. This
+// makes the repository installable as one package, `raft-for-typescript`. npm and pnpm run this as the `prepare` script
+// when they install from a Git URL.
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -8,7 +9,7 @@ import { packages, root } from './packages.mjs';
 
 const lib = join(root, 'lib');
 
-/** Others only lead to one of these. */
+/** Packages without a tsconfig.json are only aliases for one of these. */
 const compiled = packages.filter(({ folder }) => existsSync(join(folder, 'tsconfig.json')));
 
 installDependencies();
@@ -19,7 +20,7 @@ for (const { folder } of compiled) copy(folder);
 const { version, type } = packages[0].manifest;
 writeFileSync(join(lib, 'package.json'), `${JSON.stringify({ version, type })}\n`);
 
-/** npm only makes a link to a folder that it is given as a path, and installs nothing there. */
+/** When npm installs from a local path, it only creates a symlink and does not install the dependencies. */
 function installDependencies() {
   if (existsSync(join(root, 'node_modules/typescript'))) return;
   const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -28,7 +29,7 @@ function installDependencies() {
   if (status !== 0) process.exit(1);
 }
 
-/** npm does not know the workspaces of pnpm: after it has installed the dependencies, the packages do not find each other yet. */
+/** npm does not support pnpm workspaces, so the packages must be linked manually to resolve each other. */
 function linkPackages() {
   for (const { folder, manifest } of packages) {
     const link = join(root, 'node_modules', manifest.name);
@@ -43,7 +44,7 @@ function compile() {
   run(root, join(root, 'proto/scripts/copy-generated.mjs'));
   run(root, compiler, '-b', root);
   for (const { folder, manifest } of compiled) if (manifest.bin) run(folder, join(root, 'scripts/bundle.mjs'));
-  // The live page, which @raft/monitor serves, and so does `raft-server`, which bundles it.
+  // Build the live dashboard, which is served by @raft/monitor and by the `raft-server` bundle.
   run(root, join(root, 'apps/dashboard/scripts/build.mjs'));
   for (const folder of ['packages/monitor', 'apps/server']) {
     run(join(root, folder), join(root, 'packages/monitor/scripts/page.mjs'));
@@ -70,7 +71,7 @@ function copy(folder) {
     const text = readFileSync(file, 'utf8')
       .replaceAll(
         /(['"])(@raft\/[a-z-]+)(\/[a-z-]+)?\1/g,
-        (_, quote, to, entry = '') => quote + placeOf(to, entry, file) + quote,
+        (_, quote, to, entry = '') => quote + importPathOf(to, entry, file) + quote,
       )
       .replace(/^\/\/# sourceMappingURL=.*\n?/m, '');
     writeFileSync(file, text);
@@ -78,12 +79,12 @@ function copy(folder) {
 }
 
 /**
- * The entry point of a package, as a file in lib/ imports it.
+ * Returns the relative import path from a file in lib/ to a package's entry point.
  * @param {string} name
  * @param {string} entry
  * @param {string} from
  */
-function placeOf(name, entry, from) {
+function importPathOf(name, entry, from) {
   const { folder, manifest } = packages.find((one) => one.manifest.name === name) ?? {};
   const target = manifest?.exports?.[`.${entry}`];
   if (folder === undefined || target === undefined)
@@ -91,6 +92,6 @@ function placeOf(name, entry, from) {
       `${from} imports ${name}${entry}, which is not an entry point; if that file is stale, run node scripts/clean.mjs`,
     );
   const file = join(lib, basename(folder), relative('dist', target.default));
-  const place = relative(dirname(from), file).replaceAll('\\', '/');
-  return place.startsWith('.') ? place : `./${place}`;
+  const specifier = relative(dirname(from), file).replaceAll('\\', '/');
+  return specifier.startsWith('.') ? specifier : `./${specifier}`;
 }

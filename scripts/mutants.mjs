@@ -1,8 +1,12 @@
 // pnpm test:mutants [--only TEXT] … [--by quick|simulator|slow] [--seeds N] [--all] [--part K/N]
-//   --seeds: of the simulator of whole clusters, default 80
-// Breaks a copy of the sources in one place at a time (tests/mutants/*.json and packages/core/test/mutants/mutants.json) and shows what
-// notices: a quick test of the package, the simulator of whole clusters (on files for the storage of files), the simulator of the consensus, or a
-// slow test. With --all each of them is asked, else the first that notices is enough; with --by only those are that begin so.
+//
+// Mutation testing: applies one mutant at a time (from tests/mutants/*.json and packages/core/test/mutants/mutants.json)
+// to a copy of the sources, and reports what kills it. The killers are tried in order: the package's quick tests, the
+// cluster simulator (on real files for the file backend), the Raft core simulator, and the slow tests.
+//
+//   --seeds  the number of seeds for the cluster simulator (default 80)
+//   --all    run every killer instead of stopping at the first that detects the mutant
+//   --by     run only the killers whose name starts with this text
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +35,7 @@ const notCopied = new Set(['.git', 'node_modules', 'reports']);
 function prepare() {
   for (const part of readdirSync(root).filter((name) => !notCopied.has(name)))
     cpSync(join(root, part), join(copy, part), { recursive: true, verbatimSymlinks: true });
-  // Other people's packages are those of the original; ours, links within the repository, lead into the copy.
+  // Third-party packages are shared with the original. Workspace symlinks are relative, so they resolve to the copy.
   mkdirSync(join(copy, 'node_modules'));
   for (const name of readdirSync(join(root, 'node_modules')).filter((name) => name !== '@raft'))
     symlinkSync(join(root, 'node_modules', name), join(copy, 'node_modules', name));
@@ -48,13 +52,13 @@ const packageOf = (file) => /^(packages\/[^/]+|proto)\//.exec(file)?.[1] ?? '';
 const testsOf = ({ tests, file }) => tests ?? [`${packageOf(file)}/test`];
 
 /**
- * Types are not checked: a mutant may leave a name unused.
+ * Compiles without type checking, because a mutant may leave a variable unused.
  * @param {string} folder
  */
 function compile(folder) {
   const flags = ['--noCheck', '--composite', 'false', '--incremental', 'false', '--tsBuildInfoFile', 'null'];
   execFileSync('tsc', ['-p', join(copy, folder), ...flags], { stdio: 'pipe' });
-  // The programs contain the packages that they use.
+  // Rebuild the binaries, because they bundle the packages that they use.
   for (const app of ['apps/server', 'apps/client'])
     execFileSync('node', ['../../scripts/bundle.mjs'], { cwd: join(copy, app), stdio: 'pipe' });
 }
@@ -66,37 +70,37 @@ function compile(folder) {
 function run(command, args, cwd = copy) {
   const options = { cwd, detached: true, timeout: timeoutMs, maxBuffer: 64 * 1024 * 1024 };
   const ended = spawnSync(command, args, { ...options, encoding: 'utf8' });
-  // A mutant may keep a worker of the test runner in an endless loop, in which it does not hear that it should end.
+  // A mutant can trap a test worker in an infinite loop where it ignores SIGTERM, so kill the whole process group.
   if (ended.error !== undefined && ended.pid > 0) process.kill(-ended.pid, 'SIGKILL');
   return ended;
 }
 
 /**
- * Each gives what noticed, or undefined.
- * @type {{ name: string, runsBuild?: boolean, ask: (mutant: Mutant) => string | undefined }[]}
+ * Each killer returns a description of the failure, or undefined if the mutant survives.
+ * @type {{ name: string, runsBuild?: boolean, detect: (mutant: Mutant) => string | undefined }[]}
  */
 const allKillers = [
-  { name: 'quick test', ask: (mutant) => failing(mutant, 'quick') },
-  // The simulator's own disks have no files: so it is given some, and a disk that loses what was not synced.
+  { name: 'quick test', detect: (mutant) => failing(mutant, 'quick') },
+  // The simulator's default storage does not use files, so test the file backend on a disk that loses unsynced data.
   {
     name: 'simulator of clusters',
     runsBuild: true,
-    ask: ({ file }) => (packageOf(file) === 'packages/storage-file' ? stormsOnFiles() : storms()),
+    detect: ({ file }) => (packageOf(file) === 'packages/storage-file' ? simulateOnFiles() : simulate()),
   },
   {
-    name: 'simulator of the consensus',
+    name: 'simulator of the Raft core',
     runsBuild: true,
-    ask: ({ file }) => (packageOf(file) === 'packages/core' ? storms('core', '900') : undefined),
+    detect: ({ file }) => (packageOf(file) === 'packages/core' ? simulate('core', '900') : undefined),
   },
-  { name: 'slow test', runsBuild: true, ask: (mutant) => failing(mutant, 'slow') },
+  { name: 'slow test', runsBuild: true, detect: (mutant) => failing(mutant, 'slow') },
 ];
 const killers = allKillers.filter(({ name }) => name.startsWith(values.by));
 
-function storms(level = 'node', seeds = values.seeds) {
+function simulate(level = 'node', seeds = values.seeds) {
   const { status, stdout } = run('node', [
     ...['packages/testkit/dist/simulator/main.js', '--level', level, '--seeds', seeds, '--brief'],
   ]);
-  return status === 0 ? undefined : (/seed \d+.*/.exec(stdout)?.[0] ?? 'does not come to an end');
+  return status === 0 ? undefined : (/seed \d+.*/.exec(stdout)?.[0] ?? 'did not finish');
 }
 
 /**
@@ -106,39 +110,39 @@ function storms(level = 'node', seeds = values.seeds) {
 function failing(mutant, project) {
   const failed = runTests(testsOf(mutant), project);
   if (failed === undefined) return undefined;
-  toProve.set(failed.file, project);
+  toVerify.set(failed.file, project);
   return `${failed.file.replace(/.*\//, '')}: ${failed.what}`;
 }
 
-/** Files with tests that failed, and have not been seen to pass without the mutant. */
-const toProve = new Map();
-const proven = new Set();
+/** Test files that failed with a mutant and have not yet been verified to pass without it. */
+const toVerify = new Map();
+const verified = new Set();
 
-/** A busy machine may be too slow for a test: so each that noticed something has to pass without it. */
-function proveTests() {
-  for (const [file, project] of toProve) {
-    const failed = proven.has(file) ? undefined : runTests([file], project);
+/** Tests can time out on a busy machine, so verify that each test that killed a mutant passes without it. */
+function verifyTests() {
+  for (const [file, project] of toVerify) {
+    const failed = verified.has(file) ? undefined : runTests([file], project);
     if (failed !== undefined) throw new Error(`a test fails without any mutant: ${file}: ${failed.what}`);
-    proven.add(file);
+    verified.add(file);
   }
-  toProve.clear();
+  toVerify.clear();
 }
 
-function stormsOnFiles() {
+function simulateOnFiles() {
   return runTests(['packages/testkit/test/simulator/own-storage.slow.test.ts', '--testNamePattern=in files'], 'slow')
     ?.what;
 }
 
 /**
- * What fails, if anything does: the file and what it says.
+ * Returns the file and message of the first failed test, or undefined if all tests pass.
  * @param {string[]} paths
  * @param {string} project
  */
 function runTests(paths, project) {
-  // Where vitest.config.ts says.
+  // This path is set in vitest.config.ts.
   const report = join(copy, 'reports/tests.json');
   rmSync(report, { force: true });
-  // Power cuts take long, and tell nothing of a mutant that the faults of a simulated disk do not.
+  // Skip the power-loss tests: they are slow, and simulated disk faults kill the same mutants.
   const { status } = run('vitest', [
     'run',
     '--project',
@@ -177,26 +181,26 @@ function examine(mutant) {
   const path = join(copy, mutant.file);
   const original = readFileSync(path, 'utf8');
   if (original.split(mutant.find).length !== 2)
-    throw new Error(`the text of "${mutant.name}" is not once in ${mutant.file}`);
+    throw new Error(`the "find" text of mutant "${mutant.name}" must occur exactly once in ${mutant.file}`);
   writeFileSync(
     path,
     original.replace(mutant.find, () => mutant.replace),
   );
   let isBuilt = false;
   const found = [];
-  for (const { name, runsBuild = false, ask } of killers) {
-    // Quick tests read the sources.
+  for (const { name, runsBuild = false, detect } of killers) {
+    // Quick tests run from the sources and need no build.
     if (runsBuild && !isBuilt) compile(packageOf(mutant.file));
     isBuilt ||= runsBuild;
-    const notice = ask(mutant);
-    if (notice !== undefined) found.push(`${name}: ${notice}`);
+    const failure = detect(mutant);
+    if (failure !== undefined) found.push(`${name}: ${failure}`);
     if (found.length > 0 && !values.all) break;
   }
   writeFileSync(path, original);
   if (isBuilt) compile(packageOf(mutant.file));
-  // Also when it has passed before.
-  if (found.some((notice) => /^(?:quick|slow) test: .*(?:timed out|timeout)/i.test(notice))) proven.clear();
-  proveTests();
+  // After a timeout, verify the test again even if it passed earlier, because the machine may have become busy.
+  if (found.some((failure) => /^(?:quick|slow) test: .*(?:timed out|timeout)/i.test(failure))) verified.clear();
+  verifyTests();
   return found;
 }
 
@@ -205,19 +209,19 @@ try {
   execFileSync(process.execPath, [join(root, 'scripts/build.mjs')], { stdio: 'inherit' });
   prepare();
   const simulates = killers.some(({ name }) => name.startsWith('simulator'));
-  const before = simulates ? (storms() ?? stormsOnFiles()) : undefined;
+  const before = simulates ? (simulate() ?? simulateOnFiles()) : undefined;
   if (before !== undefined) throw new Error(`the simulator fails without any mutant: ${before}`);
   const [part, parts] = values.part.split('/').map(Number);
   const chosen = mutants()
     .filter(({ name }) => values.only.some((text) => name.includes(text)))
-    .filter((_, place) => place % parts === part - 1);
+    .filter((_, index) => index % parts === part - 1);
   for (const mutant of chosen) {
     const found = examine(mutant);
     if (found.length === 0) counts.survivors++;
     else counts.killed++;
-    if (found.some((notice) => notice.startsWith('simulator'))) counts.bySimulators++;
+    if (found.some((failure) => failure.startsWith('simulator'))) counts.bySimulators++;
     console.log(`${found.length > 0 ? 'killed  ' : 'SURVIVES'}  ${mutant.name} (${mutant.why})`);
-    for (const notice of found) console.log(`          by ${notice.slice(0, 200)}`);
+    for (const failure of found) console.log(`          by ${failure.slice(0, 200)}`);
   }
 } finally {
   rmSync(copy, { recursive: true, force: true });

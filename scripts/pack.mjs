@@ -1,4 +1,4 @@
-// pnpm pack:all [FOLDER]     Packs every package into a folder of tarballs (default: packed), and shows what to install for what.
+// `pnpm pack:all [FOLDER]` packs every package into FOLDER (default: packed) and prints install commands for common uses.
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import pnpmfile from '../.pnpmfile.cjs';
@@ -14,11 +14,13 @@ mkdirSync(folder, { recursive: true });
 for (const manifest of manifests) rmSync(tarballOf(manifest), { force: true });
 packAll(folder);
 
-console.log(`${manifests.length} packages are in ${folder}. A package needs its siblings from there too:\n`);
+console.log(
+  `Packed ${manifests.length} packages into ${folder}. Install each together with the tarballs it depends on:\n`,
+);
 const guide = ['core', 'storage-memory', 'transport-memory', 'storage-file', 'transport-tcp', 'testkit'];
 for (const [what, use] of Object.entries({
-  'All that docs/first-state-machine.md uses': guide.map((name) => `@raft/${name}`),
-  'The programs raft-cluster, raft-server and raft-client': ['raft-server', 'raft-client'],
+  'Everything that docs/first-state-machine.md uses': guide.map((name) => `@raft/${name}`),
+  'The raft-cluster, raft-server and raft-client commands': ['raft-server', 'raft-client'],
   'Your state machine with a remote client and the monitor': [
     'service',
     'monitor',
@@ -32,7 +34,7 @@ for (const [what, use] of Object.entries({
   console.log(`# ${what}\nnpm install ${withSiblings(use).map(tarballOf).join(' ')}\n`);
 
 /**
- * The packages of these names and all of ours that they depend on.
+ * Returns the named packages and all workspace packages that they depend on, directly or indirectly.
  * @param {string[]} names
  */
 function withSiblings(names) {

@@ -1,8 +1,9 @@
-// Publishes packed packages: `publish` to a registry on this machine and to no other, for rehearsals; `release.mjs` to the one that it is given.
+// Helpers for publishing tarballs. `publish` is for release rehearsals and accepts only a loopback registry.
+// `release.mjs` calls `send` to publish to a real one.
 import { execFileSync } from 'node:child_process';
 
 /**
- * Names the registry for packages with and without a scope alike: npm would send either elsewhere if its settings said so.
+ * Sets the registry for both scoped and unscoped packages, so that the user's npm configuration cannot redirect either.
  * @param {string} registry
  */
 export const destination = (registry) => [`--registry=${registry}`, `--@raft:registry=${registry}`];
@@ -11,11 +12,11 @@ export const destination = (registry) => [`--registry=${registry}`, `--@raft:reg
 export function registryFlags(registry) {
   const { hostname, host, protocol } = new URL(registry);
   if (protocol !== 'http:' || !['127.0.0.1', '[::1]', 'localhost'].includes(hostname))
-    throw new Error(`${registry} is not on this machine: a rehearsal publishes to a registry on loopback only`);
+    throw new Error(`${registry} is not on this machine: a rehearsal can only publish to a loopback registry`);
   return [...destination(registry), `--//${host}/:_authToken=rehearsal`];
 }
 
-/** Without what pnpm has put there for the scripts that it runs: npm warns of each such setting. */
+/** The environment without the `npm_*` variables that pnpm sets for scripts, because npm warns about each of them. */
 export const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));
 
 /** @type {(tarball: string, registry: string) => void} */

@@ -1,6 +1,7 @@
 // pnpm exec node scripts/rehearse-release.mjs
-// Publishes everything to a registry that runs on this machine, bumps the version by a changeset, publishes again, and uses
-// the packages from empty folders: three nodes each time, with a state machine of their own or the programs. Then the same from a Git address.
+// Rehearses a release: publishes all packages to a local registry, bumps the version with a changeset, and publishes
+// again. Then installs the packages into empty directories and runs three nodes in each, using the library or the
+// binaries. Finally repeats the test with an installation from a Git URL.
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -18,7 +19,7 @@ const registry = `http://127.0.0.1:${port}/`;
 
 const start = performance.now();
 /** @param {string} text */
-const say = (text) => console.log(`${((performance.now() - start) / 1000).toFixed(0).padStart(4)} s  ${text}`);
+const log = (text) => console.log(`${((performance.now() - start) / 1000).toFixed(0).padStart(4)} s  ${text}`);
 
 /** @type {import('node:child_process').ChildProcess | undefined} */
 let server;
@@ -58,7 +59,7 @@ function run(cwd, command, ...args) {
   }).trim();
 }
 
-/** Packages of others come through it from the registry that npm uses here. */
+/** Starts a local registry that proxies third-party packages from the registry that npm is configured to use. */
 function startRegistry() {
   const config = {
     storage: join(folder, 'registry'),
@@ -72,12 +73,12 @@ function startRegistry() {
   };
   const file = join(folder, 'settings.yaml');
   writeFileSync(file, JSON.stringify(config));
-  const place = join(folder, 'verdaccio');
-  mkdirSync(place);
+  const directory = join(folder, 'verdaccio');
+  mkdirSync(directory);
   const manifest = { private: true, dependencies: { verdaccio: '6.8.0' }, overrides: { 'node-fetch': '2.7.0' } };
-  writeFileSync(join(place, 'package.json'), JSON.stringify(manifest));
-  run(place, 'npm', 'install', '--no-audit', '--no-fund');
-  const program = join(place, 'node_modules/verdaccio/bin/verdaccio');
+  writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest));
+  run(directory, 'npm', 'install', '--no-audit', '--no-fund');
+  const program = join(directory, 'node_modules/verdaccio/bin/verdaccio');
   return spawn(process.execPath, [program, '--config', file, '--listen', `127.0.0.1:${port}`], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
@@ -85,22 +86,22 @@ function startRegistry() {
 
 async function registryIsUp() {
   for (let tries = 0; tries < 600; tries++) {
-    if (server?.exitCode !== null) throw new Error('the registry did not start; its messages are above');
-    const answer = await fetch(`${registry}-/ping`).catch(() => undefined);
-    if (answer?.ok) return;
+    if (server?.exitCode !== null) throw new Error('the registry did not start; see its output above');
+    const response = await fetch(`${registry}-/ping`).catch(() => undefined);
+    if (response?.ok) return;
     await sleep(200);
   }
-  throw new Error('the registry did not answer within two minutes');
+  throw new Error('the registry did not respond within two minutes');
 }
 
-/** Gives the version that was published. */
+/** Publishes all packages and returns their version. */
 function publishAll() {
   const packed = join(folder, `packed-${readdirSync(folder).length}`);
   run(clone, 'pnpm', 'pack:all', packed);
   const tarballs = readdirSync(packed);
   for (const name of tarballs) publish(join(packed, name), registry);
   const [, version] = /-(\d+\.\d+\.\d+)\.tgz$/.exec(tarballs[0]) ?? [];
-  say(`published ${tarballs.length} packages of version ${version}`);
+  log(`published ${tarballs.length} packages of version ${version}`);
   return version;
 }
 
@@ -109,13 +110,13 @@ function publishAll() {
  * @param {string[]} packages
  */
 function emptyFolder(name, packages) {
-  const place = join(folder, name);
-  mkdirSync(place);
-  writeFileSync(join(place, 'package.json'), JSON.stringify({ name, private: true, type: 'module' }));
-  run(place, 'npm', 'install', ...registryFlags(registry), ...packages);
-  const copies = run(place, 'npm', 'ls', '@raft/core', '--all', '--parseable').split('\n');
+  const directory = join(folder, name);
+  mkdirSync(directory);
+  writeFileSync(join(directory, 'package.json'), JSON.stringify({ name, private: true, type: 'module' }));
+  run(directory, 'npm', 'install', ...registryFlags(registry), ...packages);
+  const copies = run(directory, 'npm', 'ls', '@raft/core', '--all', '--parseable').split('\n');
   if (copies.length !== 1) throw new Error(`${name} has ${copies.length} copies of @raft/core`);
-  return place;
+  return directory;
 }
 
 /**
@@ -124,51 +125,51 @@ function emptyFolder(name, packages) {
  * @param {string} transport
  */
 async function useLibrary(name, storage, transport) {
-  const place = emptyFolder(name, ['@raft/core', `@raft/${storage}`, `@raft/${transport}`]);
-  writeFileSync(join(place, 'counter.js'), counterProgram(storage, transport, await freeBasePort()));
-  expectOutput(`@raft/core, ${storage}, ${transport}`, run(place, 'node', 'counter.js'), '3 3 3');
+  const directory = emptyFolder(name, ['@raft/core', `@raft/${storage}`, `@raft/${transport}`]);
+  writeFileSync(join(directory, 'counter.js'), counterProgram(storage, transport, await freeBasePort()));
+  expectOutput(`@raft/core, ${storage}, ${transport}`, run(directory, 'node', 'counter.js'), '3 3 3');
 }
 
 /**
- * The new core under the storage and the transport of the version before, which must not bring a core of their own.
+ * Tests the new core with the previous version's storage backend and transport, which must not install a second core.
  * @param {string} before
  */
 async function upgradeCore(before) {
   const parts = /** @type {const} */ (['storage-file', 'transport-tcp']);
-  const place = emptyFolder('mixed', ['@raft/core', ...parts.map((name) => `@raft/${name}@${before}`)]);
-  writeFileSync(join(place, 'counter.js'), counterProgram(...parts, await freeBasePort()));
-  expectOutput(`one new @raft/core with the others of ${before}`, run(place, 'node', 'counter.js'), '3 3 3');
+  const directory = emptyFolder('mixed', ['@raft/core', ...parts.map((name) => `@raft/${name}@${before}`)]);
+  writeFileSync(join(directory, 'counter.js'), counterProgram(...parts, await freeBasePort()));
+  expectOutput(`one new @raft/core with the others of ${before}`, run(directory, 'node', 'counter.js'), '3 3 3');
 }
 
 /**
- * The repository as one package, which npm and pnpm build while they install it.
+ * Tests installing the repository as a single package, which npm and pnpm build during installation.
  * @param {string} what
  * @param {string} manager
  * @param {string} address
  */
 async function useRepository(what, manager, address) {
-  const place = join(folder, what.replaceAll(' ', '-'));
-  mkdirSync(place);
-  writeFileSync(join(place, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-  writeFileSync(join(place, 'pnpm-workspace.yaml'), 'dangerouslyAllowAllBuilds: true\n');
-  run(place, manager, manager === 'npm' ? 'install' : 'add', address);
+  const directory = join(folder, what.replaceAll(' ', '-'));
+  mkdirSync(directory);
+  writeFileSync(join(directory, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
+  writeFileSync(join(directory, 'pnpm-workspace.yaml'), 'dangerouslyAllowAllBuilds: true\n');
+  run(directory, manager, manager === 'npm' ? 'install' : 'add', address);
   const program = counterProgram('storage-file', 'transport-tcp', await freeBasePort(), 'raft-for-typescript');
-  writeFileSync(join(place, 'counter.js'), program);
-  expectOutput(what, run(place, 'node', 'counter.js'), '3 3 3');
-  await usePrograms(`the programs ${what}`, place);
+  writeFileSync(join(directory, 'counter.js'), program);
+  expectOutput(what, run(directory, 'node', 'counter.js'), '3 3 3');
+  await usePrograms(`the binaries ${what}`, directory);
 }
 
 /**
  * @param {string} what
  * @param {string} place
  */
-async function usePrograms(what, place) {
-  // A program that is missing must not be fetched from a registry by its name.
+async function usePrograms(what, directory) {
+  // Do not let npx download a missing binary from a registry.
   /** @param {string[]} args */
-  const npx = (...args) => run(place, 'npx', '--no', '--offline', '--', ...args);
+  const npx = (...args) => run(directory, 'npx', '--no', '--offline', '--', ...args);
   npx('raft-cluster', '--detach', '--base-port', String(await freeBasePort()));
   try {
-    // Whether it works is the question here, not how fast: the machine may be busy.
+    // Use a long timeout, because the machine may be busy and this does not test speed.
     /** @param {string[]} args */
     const client = (...args) => npx('raft-client', ...args, '--timeout', '120000');
     client('set', 'key', 'a value');
@@ -178,13 +179,13 @@ async function usePrograms(what, place) {
   }
 }
 
-/** On a machine that has nothing yet but npm. */
+/** Tests running the binaries through npx, with nothing installed and an empty cache. */
 async function runByName() {
-  const place = join(folder, 'bare');
-  mkdirSync(place);
+  const directory = join(folder, 'bare');
+  mkdirSync(directory);
   /** @param {string[]} args */
   const npx = (...args) =>
-    run(place, 'npx', '--yes', `--cache=${join(folder, 'cache')}`, ...registryFlags(registry), ...args);
+    run(directory, 'npx', '--yes', `--cache=${join(folder, 'cache')}`, ...registryFlags(registry), ...args);
   npx('raft-cluster', '--detach', '--base-port', String(await freeBasePort()));
   try {
     npx('raft-client', 'set', 'key', 'a value', '--timeout', '120000');
@@ -201,15 +202,15 @@ async function runByName() {
  */
 function expectOutput(what, output, expected) {
   if (output !== expected) throw new Error(`${what}: expected ${expected}, but got ${output}`);
-  say(`installed ${what}: three nodes answer ${output}`);
+  log(`installed ${what}: the three-node cluster returned ${output}`);
 }
 
-/** A port that starts three free ones, with three more a hundred above: what a cluster takes. */
+/** Finds a base port for a cluster, which needs three consecutive ports and three more at an offset of 100. */
 async function freeBasePort() {
   for (;;) {
-    // Below the ports that systems hand out by themselves, as these have to be free a moment later too.
+    // Stay below the ephemeral port range, so that the ports are still free when they are used.
     const base = 10_000 + Math.floor(Math.random() * 20_000);
-    const free = await Promise.all([0, 1, 2, 100, 101, 102].map((place) => isFree(base + place)));
+    const free = await Promise.all([0, 1, 2, 100, 101, 102].map((offset) => isFree(base + offset)));
     if (free.every(Boolean)) return base;
   }
 }

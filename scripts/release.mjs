@@ -1,4 +1,5 @@
-// pnpm release REGISTRY     Publishes each package whose version that registry lacks, and tags it. CONTRIBUTING.md says what comes before.
+// `pnpm release REGISTRY` publishes and tags each package whose version is not in that registry yet. See CONTRIBUTING.md
+// for the preceding steps.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +19,7 @@ try {
   packAll(folder);
   for (const manifest of new Set(packages.flatMap(afterDependencies))) {
     const version = `${manifest.name}@${manifest.version}`;
-    // Fails for a package that is new there.
+    // This command fails if the package has never been published to the registry.
     const { stdout } = spawnSync('npm', ['view', version, 'version', ...flags], { encoding: 'utf8', env: environment });
     if (stdout?.trim() === manifest.version) continue;
     send(join(folder, tarballName(manifest)), flags);
@@ -30,7 +31,7 @@ try {
 }
 
 /**
- * In this order every published package can be installed, also when a release stops half-way.
+ * Orders a package after its dependencies, so that everything published is installable even if a release is interrupted.
  * @param {(typeof packages)[number]} entry
  * @returns {import('./packages.mjs').Manifest[]}
  */

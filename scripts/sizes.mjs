@@ -1,4 +1,4 @@
-// pnpm sizes     Writes into the tables of packages how large each is to download and, with all that it depends on, on a disk.
+// `pnpm sizes` updates the package tables in the READMEs with each package's download size and installed size.
 import { execFileSync } from 'node:child_process';
 import {
   existsSync,
@@ -17,13 +17,13 @@ import { gunzipSync } from 'node:zlib';
 import { packages, packAll, root, tarballName } from './packages.mjs';
 
 const documents = ['README.md', 'README.zh-CN.md'];
-/** `| [name](its README) | what it is | packed | installed | dependencies |` */
+/** Matches `| [name](README link) | description | packed | installed | dependencies |`. */
 const row = /^\| \[`([^`]+)`\]\([^)]*\) *\|[^|]*\|(.*)\|$/gm;
-/** Sizes change with every commit, and the tables need not. */
+/** Sizes change with every commit, so a table counts as outdated only if it is off by more than this factor. */
 const tolerance = 1.25;
 
 /**
- * Bytes of the tarball, bytes on a disk with all dependencies, and the number of those, by the name of the package.
+ * Maps each package name to its tarball size, its installed size including dependencies, and its dependency count.
  * @param {string} tarballs
  */
 function measure(tarballs) {
@@ -36,14 +36,14 @@ function measure(tarballs) {
   return new Map(
     packages.map(({ folder, manifest: { name } }) => {
       const all = withDependencies(folder);
-      const sizes = [...all].map(([each, place]) => packed[each]?.unpacked ?? bytesIn(place));
+      const sizes = [...all].map(([each, directory]) => packed[each]?.unpacked ?? bytesIn(directory));
       return [name, [packed[name].packed, sizes.reduce((sum, bytes) => sum + bytes, 0), all.size - 1]];
     }),
   );
 }
 
 /**
- * The folder of each package, by name.
+ * Maps the names of a package and all its transitive dependencies to their directories.
  * @param {string} folder
  * @param {Map<string, string>} found
  */
@@ -52,7 +52,7 @@ function withDependencies(folder, found = new Map()) {
   const { name, dependencies = {} } = JSON.parse(readFileSync(file, 'utf8'));
   if (found.has(name)) return found;
   found.set(name, folder);
-  // For the name of a module of Node, such as `buffer`, there would be none.
+  // Use a placeholder name, because `resolve.paths` returns null for the name of a built-in module such as `buffer`.
   const folders = createRequire(file).resolve.paths('any') ?? [];
   for (const dependency of Object.keys(dependencies)) {
     const installed = folders.map((parent) => join(parent, dependency)).find((path) => existsSync(path));
@@ -74,7 +74,7 @@ const show = (bytes) => (bytes < 1e6 ? `${Math.round(bytes / 1e3)} kB` : `${(byt
 const read = (text) => Number.parseFloat(text) * (text.includes('MB') ? 1e6 : text.includes('kB') ? 1e3 : 1);
 
 /**
- * Names the packages whose sizes are no longer near those in the tables.
+ * Returns a message for each package whose size in the tables is outdated.
  * @param {string} tarballs
  */
 export function outdated(tarballs) {

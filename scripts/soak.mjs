@@ -1,4 +1,5 @@
-// Runs one of the tests in tests/process for longer, and prints what it measured. Each fails if an acknowledged write is lost.
+// Runs an extended version of a test in tests/process and prints its measurements. Each test fails if an acknowledged
+// write is lost.
 import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 

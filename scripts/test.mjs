@@ -1,5 +1,5 @@
-// pnpm test [FILE|FOLDER …] [-t NAME]     without any of them: the quick tests, which are all whose files are not named `….slow.test.ts`
-// pnpm test --all                         every test, as CI runs them; pnpm test:all is the same
+// pnpm test [FILE|FOLDER …] [-t NAME]   runs the given tests, or by default the quick tests (see vitest.config.ts)
+// pnpm test --all                       runs every test, as CI does; same as pnpm test:all
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -19,7 +19,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The test of upgrades builds an earlier commit.
+          # The upgrade test builds an earlier commit, so it needs the full history.
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:

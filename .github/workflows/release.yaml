@@ -1,4 +1,4 @@
-# Keeps a pull request open that bumps the versions; merging it publishes the packages, with their provenance.
+# Maintains a pull request that bumps the versions. Merging it publishes the packages with provenance.
 name: release
 on:
   push:

@@ -18,7 +18,7 @@ import { parseArgs } from 'node:util';
  * @typedef {{ [Name in keyof F]: F[Name]['fallback'] }} Values
  */
 
-/** A mistake on the command line, reported in one line with exit code 2. */
+/** Invalid command-line arguments. Reported in one line, with exit code 2. */
 export class UsageError extends Error {}
 
 /** @param {number} value */

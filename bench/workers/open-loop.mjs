@@ -1,7 +1,7 @@
 // Sends writes at a fixed rate without waiting for responses, and prints a JSON report:
 //   node open-loop.mjs TRANSPORT ADDRESS PER_SECOND SECONDS
 // The real client needs more CPU time to send a request than the server needs to reject it, so it cannot overload a
-// server on the same machine. This one encodes each batch once and sends it again after all of its responses have arrived.
+// server on the same machine. This one encodes each batch once and resends it after all its responses have arrived.
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';

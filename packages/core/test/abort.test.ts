@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { onAbort } from '../src/abort.js';
 
-test('calls that share a signal are one listener, and each can take its own back', async () => {
+test('tasks on one signal share a listener and can be unregistered individually', async () => {
   const warnings: string[] = [];
   const warned = (warning: Error): void => void warnings.push(warning.name);
   process.on('warning', warned);
@@ -13,13 +13,13 @@ test('calls that share a signal are one listener, and each can take its own back
   for (const each of unwatch.slice(2, 51)) each();
   abort.abort();
   expect(fired).toEqual([0, 1, 0]);
-  // Node.js warns in a later turn.
+  // Node.js emits the warning in a later event-loop iteration.
   await new Promise((resolve) => setImmediate(resolve));
   process.off('warning', warned);
   expect(warnings).toEqual([]);
 });
 
-test('a signal that nobody waits for any more can be waited for again', () => {
+test('a task can be registered after all earlier tasks were unregistered', () => {
   const abort = new AbortController();
   let fired = 0;
   onAbort(abort.signal, () => fired++)();

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BusyMap } from '../src/busy-map.js';
 
-test('a busy map holds what a Map does, in the same order, however much has come and gone', () => {
-  // Each key is set some steps before it is deleted, as a call ends before or after others.
+test('BusyMap has the same contents and order as a Map after many insertions and deletions', () => {
+  // Delete each key a random number of steps after inserting it, like calls that complete out of order.
   const lives = fc.array(fc.integer({ min: 0, max: 300 }), { minLength: 4000, maxLength: 6000, size: 'max' });
   fc.assert(
     fc.property(lives, (all) => {

@@ -10,7 +10,7 @@ import {
   UnknownOutcomeError,
 } from '../src/index.js';
 
-test('every error says whether the command may be done', () => {
+test('maybeDone is set only on errors where the command may have been applied', () => {
   const undone = [
     new TimeoutError('late'),
     new ProposalDroppedError(5),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster, ELECTION_MS } from './support/cluster.js';
 
 describe('check quorum (thesis, section 6.2)', () => {
-  it('a leader that reaches no quorum for an election timeout steps down, and says so', () => {
+  it('a leader that cannot reach a quorum for an election timeout steps down and reports why', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.isolate('1');
@@ -11,13 +11,13 @@ describe('check quorum (thesis, section 6.2)', () => {
     expect(cluster.raft('1').role).toBe('leader');
     cluster.beat('1', 1);
     expect(cluster.view('1')).toMatchObject({ role: 'follower', term: 1, votedFor: '1', leaderId: undefined });
-    expect(cluster.reasons.get('1')?.at(-1)).toBe('no quorum answered within the election timeout');
+    expect(cluster.reasons.get('1')?.at(-1)).toBe('no response from a quorum within the election timeout');
     expect(cluster.reads.has(read)).toBe(true);
     expect(cluster.reads.get(read)).toBeUndefined();
     expect(cluster.raft('1').validateProposal(1)).toBe('notLeader');
   });
 
-  it('a minority that answers is not enough', () => {
+  it('a leader steps down if only a minority responds', () => {
     const cluster = new Cluster({ nodes: 5 });
     cluster.elect('1');
     cluster.isolate('1', '2');
@@ -25,7 +25,7 @@ describe('check quorum (thesis, section 6.2)', () => {
     expect(cluster.raft('1').role).toBe('follower');
   });
 
-  it('a quorum that answers is', () => {
+  it('a leader stays leader while a quorum responds', () => {
     const cluster = new Cluster({ nodes: 5 });
     cluster.elect('1');
     cluster.isolate('1', '2', '3');
@@ -33,8 +33,8 @@ describe('check quorum (thesis, section 6.2)', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('in a joint phase both majorities must answer', () => {
-    const cluster = new Cluster({ configuration: { voters: ['1', '4', '5'] }, strangers: ['2', '3'] });
+  it('during joint consensus, both majorities must respond', () => {
+    const cluster = new Cluster({ configuration: { voters: ['1', '4', '5'] }, nonMembers: ['2', '3'] });
     cluster.elect('1');
     cluster.isolate('1', '2', '3');
     cluster.change('1', { add: ['2', '3'], remove: ['4', '5'] });
@@ -44,7 +44,7 @@ describe('check quorum (thesis, section 6.2)', () => {
     expect(cluster.raft('1').role).toBe('follower');
   });
 
-  it('a learner that answers counts for nothing', () => {
+  it('responses from a learner do not count', () => {
     const cluster = new Cluster({ configuration: { voters: ['1', '2', '3'], learners: ['4'] } });
     cluster.elect('1');
     cluster.isolate('1', '4');
@@ -52,7 +52,7 @@ describe('check quorum (thesis, section 6.2)', () => {
     expect(cluster.raft('1').role).toBe('follower');
   });
 
-  it('a leader that has slept too long steps down before it says anything', () => {
+  it('a leader that was paused too long steps down before sending any message', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.pass(ELECTION_MS.max);
@@ -68,14 +68,14 @@ describe('check quorum (thesis, section 6.2)', () => {
     expect(cluster.loads.length).toBe(1);
     const { request } = cluster.loads.shift()!;
     cluster.pass(ELECTION_MS.max);
-    // The entries have come just before the leader finds that it has been alone for too long.
+    // The entries finish loading just before the leader notices that it has lost its quorum.
     cluster.host('1').loaded.push({ request, entries: cluster.disks.get('1')!.read(1, 2, 1000) });
     const { effects } = cluster.timeout('1');
     expect(cluster.raft('1').role).toBe('follower');
     expect(effects.messages).toEqual([]);
   });
 
-  it('without check quorum an unreachable leader stays in office', () => {
+  it('without Check Quorum, an isolated leader does not step down', () => {
     const cluster = new Cluster({ checkQuorum: false });
     cluster.elect('1');
     cluster.isolate('1');

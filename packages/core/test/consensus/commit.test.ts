@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS } from './support/cluster.js';
 
-describe('commitment of earlier terms (paper, section 5.4.2, figure 8)', () => {
-  /** Figure 8 (c): "1" leads again, in term 4; its entry of term 2 is on "1", "2" and "3", that of term 4 on itself only. */
+describe('committing entries from earlier terms (paper, section 5.4.2, figure 8)', () => {
+  /** Figure 8 (c): node 1 is leader again in term 4. Its term 2 entry is on nodes 1-3, its term 4 entry only on 1. */
   function figure8(): Cluster {
     const cluster = new Cluster({
       nodes: 5,
@@ -19,7 +19,7 @@ describe('commitment of earlier terms (paper, section 5.4.2, figure 8)', () => {
     cluster.exchange('1', '3');
     const [probe] = cluster.wire('appendEntries', '1', '3');
     cluster.take('1', '3');
-    cluster.hand({ ...probe!, entries: probe!.entries.slice(0, 1) });
+    cluster.inject({ ...probe!, entries: probe!.entries.slice(0, 1) });
     cluster.deliver('3', '1');
     cluster.exchange('1', '2');
     expect([cluster.log('1'), cluster.log('2'), cluster.log('3')]).toEqual([
@@ -32,11 +32,11 @@ describe('commitment of earlier terms (paper, section 5.4.2, figure 8)', () => {
     return cluster;
   }
 
-  it('an entry of an earlier term is not committed by counting its copies', () => {
+  it('an entry from an earlier term is not committed by counting replicas', () => {
     expect(figure8().view('1')).toMatchObject({ role: 'leader', term: 4, commitIndex: 0 });
   });
 
-  it('so another leader may still overwrite it (d)', () => {
+  it('another leader can still overwrite an uncommitted entry that a majority has stored (d)', () => {
     const cluster = figure8();
     cluster.dropAll();
     cluster.crash('1');
@@ -48,13 +48,13 @@ describe('commitment of earlier terms (paper, section 5.4.2, figure 8)', () => {
     for (const id of ['2', '3', '4', '5']) expect(cluster.log(id)).toEqual([1, 3, cluster.raft('5').term]);
   });
 
-  it('it is committed together with an entry of the leader’s own term (e)', () => {
+  it('an entry from an earlier term commits together with an entry from the current term (e)', () => {
     const cluster = figure8();
     cluster.isolate('5');
     cluster.settle();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.raft('1').commitIndex).toBe(3);
-    cluster.mend();
+    cluster.heal();
     cluster.crash('1');
     for (let times = 0; times < 3; times++) {
       cluster.pass(ELECTION_MS.max);
@@ -68,7 +68,7 @@ describe('commitment of earlier terms (paper, section 5.4.2, figure 8)', () => {
 });
 
 describe('a new leader (paper, section 8)', () => {
-  it('appends an empty entry of its own term, and commits with it what it finds', () => {
+  it('appends an empty entry in its term, which also commits the earlier entries', () => {
     const cluster = new Cluster({ logs: { 1: [1, 1, 1], 2: [1, 1], 3: [] } });
     cluster.elect('1');
     expect(cluster.log('1')).toEqual([1, 1, 1, 2]);
@@ -77,20 +77,20 @@ describe('a new leader (paper, section 8)', () => {
 });
 
 describe('a quorum', () => {
-  it('has three of four voters, not two', () => {
+  it('requires three of four voters', () => {
     const cluster = new Cluster({ nodes: 4 });
     cluster.elect('1');
     cluster.isolate('1', '2');
     const index = cluster.propose('1');
     cluster.settle();
     expect(cluster.raft('1').commitIndex).toBe(index - 1);
-    cluster.mend();
+    cluster.heal();
     cluster.cut('1', '4');
     cluster.beat('1', 3 * HEARTBEAT_MS);
     expect(cluster.raft('1').commitIndex).toBe(index);
   });
 
-  it('has no learner', () => {
+  it('does not include learners', () => {
     const cluster = new Cluster({ configuration: { voters: ['1', '2', '3'], learners: ['4', '5'] } });
     cluster.elect('1');
     cluster.isolate('1', '4', '5');
@@ -100,7 +100,7 @@ describe('a quorum', () => {
     expect(cluster.raft('1').commitIndex).toBe(index - 1);
   });
 
-  it('has not stored what only a minority has', () => {
+  it('is required to commit: entries stored only by a minority stay uncommitted', () => {
     const cluster = new Cluster({ nodes: 5 });
     cluster.elect('1');
     cluster.isolate('1', '2');
@@ -113,7 +113,7 @@ describe('a quorum', () => {
 describe('a joint configuration (paper, section 6)', () => {
   const joint = { voters: ['1', '2', '3'], outgoing: ['3', '4', '5'] };
 
-  it('elects with both majorities only', () => {
+  it('requires both majorities to elect a leader', () => {
     const cluster = new Cluster({ configuration: joint, preVote: false });
     cluster.timeout('1');
     cluster.exchange('1', '2');
@@ -123,7 +123,7 @@ describe('a joint configuration (paper, section 6)', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('commits with both majorities only', () => {
+  it('requires both majorities to commit', () => {
     const cluster = new Cluster({ configuration: joint, preVote: false });
     cluster.timeout('1');
     for (const id of ['2', '3', '4', '2', '3']) {
@@ -144,7 +144,7 @@ describe('a joint configuration (paper, section 6)', () => {
     expect(cluster.raft('1').progress.get('5')?.matchIndex).toBe(1);
   });
 
-  it('a leader that is only in the outgoing half commits without counting itself in the other', () => {
+  it('a leader that is only an outgoing voter does not count itself toward the new majority', () => {
     const cluster = new Cluster({ configuration: { voters: ['2', '3'], outgoing: ['1'] }, preVote: false });
     cluster.timeout('1');
     for (const id of ['2', '3', '2']) {

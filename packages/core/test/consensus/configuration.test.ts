@@ -9,7 +9,7 @@ import {
 } from '../../src/consensus/configuration.js';
 import { Cluster, HEARTBEAT_MS } from './support/cluster.js';
 
-describe('the configuration in force (thesis, section 4.1)', () => {
+describe('the effective configuration (thesis, section 4.1)', () => {
   const larger = { ...emptyConfiguration, voters: ['1', '2', '3', '4'] };
 
   it('is the last one in the log, committed or not', () => {
@@ -30,7 +30,7 @@ describe('the configuration in force (thesis, section 4.1)', () => {
     expect(cluster.raft('3').deadline).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('is undone when its entry is truncated', () => {
+  it('is reverted when its entry is truncated', () => {
     const cluster = new Cluster({
       logs: { 1: [1, 2], 2: [1], 3: [1] },
       hardStates: { 2: { term: 2 }, 3: { term: 2 } },
@@ -38,7 +38,7 @@ describe('the configuration in force (thesis, section 4.1)', () => {
     });
     cluster.isolate('1');
     cluster.elect('2');
-    cluster.mend();
+    cluster.heal();
     cluster.beat('2', 3 * HEARTBEAT_MS);
     expect(cluster.log('1')).toEqual([1, 3]);
     expect(cluster.raft('1').configuration.voters).toEqual(['1', '2', '3']);
@@ -53,7 +53,7 @@ describe('the configuration in force (thesis, section 4.1)', () => {
 });
 
 describe('a configuration', () => {
-  it('is the same bytes however it was put together', () => {
+  it('encodes to the same bytes regardless of member order', () => {
     const one = bootstrapConfiguration({ b: 'b:1', a: 'a:1' });
     const other = bootstrapConfiguration({ a: 'a:1', b: 'b:1' });
     expect(encodeConfiguration(one)).toEqual(encodeConfiguration(other));
@@ -61,7 +61,7 @@ describe('a configuration', () => {
     expect(one.voters).toEqual(['a', 'b']);
   });
 
-  it('keeps voters, outgoing voters, learners and addresses apart', () => {
+  it('distinguishes voters, outgoing voters, learners and addresses', () => {
     const joint = {
       voters: ['a', 'b'],
       outgoing: ['b', 'c'],
@@ -75,7 +75,7 @@ describe('a configuration', () => {
     expect(['a', 'b', 'c', 'd', 'e'].map((id) => isVoter(joint, id))).toEqual([true, true, true, false, false]);
   });
 
-  it('that is malformed is rejected', () => {
+  it('is rejected if it is malformed', () => {
     const bytes = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
     const good = { voters: [], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
     for (const broken of [

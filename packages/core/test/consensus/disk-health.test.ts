@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS } from './support/cluster.js';
 
 describe('a leader whose disk stalls', () => {
-  it('transfers its leadership when it can, after an election timeout', () => {
+  it('transfers leadership after an election timeout if another voter can take over', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('1');
@@ -15,14 +15,14 @@ describe('a leader whose disk stalls', () => {
     expect(cluster.raft('1').role).toBe('follower');
   });
 
-  it('steps down when no voter can take over, and does not campaign until its disk has answered', () => {
+  it('steps down if no voter can take over, and does not campaign until the write completes', () => {
     const cluster = new Cluster({ nodes: 1 });
     cluster.elect('1');
     cluster.holdDisk('1');
     cluster.propose('1');
     cluster.beat('1', ELECTION_MS.max);
     expect(cluster.raft('1')).toMatchObject({ role: 'follower', isHealthy: false });
-    expect(cluster.reasons.get('1')?.at(-1)).toBe('its disk has not answered within an election timeout');
+    expect(cluster.reasons.get('1')?.at(-1)).toBe('a disk write did not complete within an election timeout');
     expect(cluster.raft('1').deadline).toBe(Number.POSITIVE_INFINITY);
     cluster.sync('1');
     expect(cluster.raft('1').deadline).toBeGreaterThanOrEqual(cluster.now + ELECTION_MS.min);
@@ -31,7 +31,7 @@ describe('a leader whose disk stalls', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('stays in office while its disk answers, however much is in flight', () => {
+  it('stays leader as long as writes keep completing, even with more in flight', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('1');
@@ -45,7 +45,7 @@ describe('a leader whose disk stalls', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('a follower whose disk stalls does not campaign either', () => {
+  it('a follower whose disk stalls does not campaign', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('2');
@@ -58,8 +58,8 @@ describe('a leader whose disk stalls', () => {
   });
 });
 
-describe('a host that does not run', () => {
-  it('a leader whose turn comes an election timeout too late steps down, whatever has arrived meanwhile', () => {
+describe('a paused host', () => {
+  it('a leader whose step runs an election timeout late steps down, even if responses arrived in the meantime', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.timeout('1');
@@ -72,7 +72,7 @@ describe('a host that does not run', () => {
     expect(cluster.reasons.get('1')?.at(-1)).toBe('this node paused for more than an election timeout');
   });
 
-  it('the delay is measured between turns, not between calls', () => {
+  it('the pause is measured from the previous step, not from the last tick', () => {
     const cluster = new Cluster({ checkQuorum: false });
     cluster.elect('1');
     cluster.pass(HEARTBEAT_MS + ELECTION_MS.max - 1);
@@ -83,7 +83,7 @@ describe('a host that does not run', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('a late follower handles the messages of others before it campaigns', () => {
+  it('a follower that was paused resets its election timer instead of campaigning immediately', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.pass(5 * ELECTION_MS.max);
@@ -94,7 +94,7 @@ describe('a host that does not run', () => {
 });
 
 describe('a full disk', () => {
-  it('rejected entries are written again, in order, once there is room', () => {
+  it('rejected entries are rewritten in order once space is available', () => {
     const cluster = new Cluster({ nodes: 1 });
     cluster.elect('1');
     cluster.fill('1');
@@ -112,50 +112,50 @@ describe('a full disk', () => {
     expect(cluster.raft('1').commitIndex).toBe(first + 1);
   });
 
-  it('of every voter: commands are refused once it is clear that no voter takes over, and do not wait for the next try', () => {
+  it('when all disks are full, proposals are rejected with diskFull after the first transfer attempt', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     for (const id of ['1', '2', '3']) cluster.fill(id);
     cluster.propose('1');
-    const refusals: unknown[] = [];
-    // Each attempt is a reason to transfer the leadership again.
+    const rejections: unknown[] = [];
+    // Each failed write retry triggers another leadership transfer.
     for (let passed = 0; passed < 3000; passed += HEARTBEAT_MS) {
-      refusals.push(cluster.raft('1').validateProposal(1));
+      rejections.push(cluster.raft('1').validateProposal(1));
       cluster.beat('1', HEARTBEAT_MS);
     }
     const waits = Math.ceil(ELECTION_MS.max / HEARTBEAT_MS);
-    expect(refusals[0]).toBe('transferring');
-    expect(new Set(refusals.slice(waits + 1))).toEqual(new Set(['diskFull']));
+    expect(rejections[0]).toBe('transferring');
+    expect(new Set(rejections.slice(waits + 1))).toEqual(new Set(['diskFull']));
   });
 
-  it('of a leader: commands do not wait for further transfers when none succeeds', () => {
+  it('when transfers keep failing, the leader rejects proposals with diskFull instead of blocking them', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.beat('1', HEARTBEAT_MS);
     cluster.fill('1');
     cluster.propose('1');
-    const refusals: unknown[] = [];
+    const rejections: unknown[] = [];
     let lost = 0;
     for (let passed = 0; passed < 3000; passed += HEARTBEAT_MS) {
-      refusals.push(cluster.raft('1').validateProposal(1));
+      rejections.push(cluster.raft('1').validateProposal(1));
       cluster.pass(HEARTBEAT_MS);
       cluster.turn('1', {});
-      // All arrives but the orders to campaign.
+      // Deliver everything except TimeoutNow.
       for (const id of ['2', '3', '2', '3']) {
         for (const message of cluster.take('1', id))
           if (message.type === 'timeoutNow') lost++;
-          else cluster.hand(message);
+          else cluster.inject(message);
         cluster.deliver(id, '1');
       }
     }
     const waits = Math.ceil(ELECTION_MS.max / HEARTBEAT_MS);
     expect(lost).toBeGreaterThan(waits);
     expect(cluster.raft('1').role).toBe('leader');
-    expect(refusals[0]).toBe('transferring');
-    expect(new Set(refusals.slice(waits + 1))).toEqual(new Set(['diskFull']));
+    expect(rejections[0]).toBe('transferring');
+    expect(new Set(rejections.slice(waits + 1))).toEqual(new Set(['diskFull']));
   });
 
-  it('entries are written again only now and then', () => {
+  it('writes are retried only every diskRetryMs', () => {
     const cluster = new Cluster({ nodes: 1, diskRetryMs: 500 });
     cluster.elect('1');
     cluster.fill('1');
@@ -168,7 +168,7 @@ describe('a full disk', () => {
     expect(cluster.raft('1').deadline).toBeGreaterThan(cluster.now);
   });
 
-  it('a leader transfers its leadership when it can', () => {
+  it('a leader transfers leadership if another voter can take over', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.beat('1', HEARTBEAT_MS);
@@ -178,7 +178,7 @@ describe('a full disk', () => {
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.raft('1').role).toBe('follower');
     expect(['2', '3'].map((id) => cluster.raft(id).role)).toContain('leader');
-    // As a follower it acknowledges nothing, and keeps its leader.
+    // As a follower, node 1 acknowledges no entries but does not disrupt the new leader.
     const next = cluster.raft('2').role === 'leader' ? '2' : '3';
     cluster.beat(next, 2 * ELECTION_MS.max);
     expect(cluster.raft(next).role).toBe('leader');
@@ -192,13 +192,13 @@ describe('a full disk', () => {
     expect(cluster.raft('1').durableIndex).toBe(cluster.raft(next).lastIndex);
   });
 
-  it('votes and terms are written all the same, with no commit index past the disk’s log', () => {
+  it('terms and votes are still written, with a commit index no higher than the last entry on disk', () => {
     const cluster = new Cluster({ logs: { 1: [1, 2, 2], 2: [1, 1, 1], 3: [1, 2, 2] }, preVote: false });
     cluster.fill('2');
     cluster.elect('1');
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
-    // 2 has replaced two entries with others, which are committed.
+    // In memory, node 2 has replaced two conflicting entries with committed ones.
     expect(cluster.view('2')).toMatchObject({ lastIndex: 4, commitIndex: 4, durableIndex: 1 });
     cluster.call('1', (raft, now) => raft.transferLeadership('3', now));
     cluster.settle();
@@ -213,13 +213,13 @@ describe('a full disk', () => {
     expect(cluster.log('2')).toEqual(cluster.log('3'));
   });
 
-  it('a term that was rejected together with entries is written by itself', () => {
+  it('a term whose write was rejected together with entries is rewritten without them', () => {
     const cluster = new Cluster({ preVote: false });
     cluster.fill('2');
     cluster.timeout('1');
     cluster.exchange('1', '3');
     const append = cluster.take('1', '2').find(({ type }) => type === 'appendEntries');
-    cluster.hand(append!);
+    cluster.inject(append!);
     expect(cluster.disks.get('2')).toMatchObject({ hardState: { term: 1 }, lastIndex: 0 });
     expect(cluster.wire('appendEntriesResponse', '2', '1')).toMatchObject([{ term: 1, matchIndex: 0 }]);
   });
@@ -249,7 +249,7 @@ describe('a full disk', () => {
     cluster.timeout('1');
     const [again] = cluster.disks.get('1')!.unsynced;
     expect(again?.batch.entries.map(({ index }) => index)).toEqual([2, 3]);
-    // The rejection of the second arrives when the entries are in flight again.
+    // The rejection of the second write arrives after the entries have been resubmitted.
     cluster.call('1', (raft, now) => raft.storageFull(second!, now));
     cluster.sync('1');
     expect(cluster.raft('1').durableIndex).toBe(3);

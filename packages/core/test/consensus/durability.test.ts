@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS } from './support/cluster.js';
 
 describe('term and vote (paper, figure 2: updated on stable storage before responding)', () => {
-  it('a candidate asks for votes once its own is on its disk', () => {
+  it('a candidate requests votes only after its own vote is durable', () => {
     const cluster = new Cluster({ preVote: false });
     cluster.holdDisk('1');
     cluster.timeout('1');
@@ -12,7 +12,7 @@ describe('term and vote (paper, figure 2: updated on stable storage before respo
     expect(cluster.disks.get('1')!.hardState).toMatchObject({ term: 1, votedFor: '1' });
   });
 
-  it('a voter answers once its vote is on its disk', () => {
+  it('a voter responds only after its vote is durable', () => {
     const cluster = new Cluster({ preVote: false });
     cluster.holdDisk('2');
     cluster.timeout('1');
@@ -22,7 +22,7 @@ describe('term and vote (paper, figure 2: updated on stable storage before respo
     expect(cluster.wire('requestVoteResponse')).toMatchObject([{ granted: true, storeId: '' }]);
   });
 
-  it('a vote in a term that is durable already is durable, too, before the answer leaves', () => {
+  it('a vote is persisted before the response is sent, even if the term is already durable', () => {
     const cluster = new Cluster({ preVote: false, hardStates: { 2: { term: 1 } } });
     cluster.holdDisk('2');
     cluster.timeout('1');
@@ -34,7 +34,7 @@ describe('term and vote (paper, figure 2: updated on stable storage before respo
     expect(cluster.view('2')).toMatchObject({ term: 1, votedFor: '1' });
   });
 
-  it('a refusal, too, reveals a term only when it is durable', () => {
+  it('a rejection that carries a new term is sent only after the term is durable', () => {
     const cluster = new Cluster({ preVote: false, logs: { 1: [1], 2: [1, 1] } });
     cluster.holdDisk('2');
     cluster.timeout('1');
@@ -44,7 +44,7 @@ describe('term and vote (paper, figure 2: updated on stable storage before respo
     expect(cluster.wire('requestVoteResponse')).toMatchObject([{ granted: false, term: 2 }]);
   });
 
-  it('a single voter leads once its vote for itself is on its disk', () => {
+  it('a single voter becomes leader only after its own vote is durable', () => {
     const cluster = new Cluster({ nodes: 1 });
     cluster.holdDisk('1');
     cluster.timeout('1');
@@ -55,7 +55,7 @@ describe('term and vote (paper, figure 2: updated on stable storage before respo
     expect(cluster.view('1').commitIndex).toBe(1);
   });
 
-  it('a vote that a crash has lost was sent to no candidate', () => {
+  it('a vote that is lost in a crash was never sent to a candidate', () => {
     const cluster = new Cluster({ preVote: false });
     cluster.holdDisk('3');
     cluster.timeout('1');
@@ -68,7 +68,7 @@ describe('term and vote (paper, figure 2: updated on stable storage before respo
     expect(cluster.wire('requestVoteResponse', '3')).toMatchObject([{ to: '2', granted: true, storeId: '' }]);
   });
 
-  it('a follower answers the leader of a new term once that term is on its disk', () => {
+  it('a follower responds to the leader of a new term only after that term is durable', () => {
     const cluster = new Cluster();
     cluster.holdDisk('3');
     cluster.elect('1');
@@ -81,7 +81,7 @@ describe('term and vote (paper, figure 2: updated on stable storage before respo
 });
 
 describe('entries (thesis, section 10.2.1)', () => {
-  it('the leader sends them without waiting for its own disk', () => {
+  it('the leader sends entries without waiting for its own disk', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('1');
@@ -89,7 +89,7 @@ describe('entries (thesis, section 10.2.1)', () => {
     expect(cluster.wire('appendEntries', '1').map(({ entries }) => entries.length)).toEqual([1, 1]);
   });
 
-  it('the leader counts itself once its own disk has them', () => {
+  it('the leader counts itself toward the quorum only after its own write is durable', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('1');
@@ -100,7 +100,7 @@ describe('entries (thesis, section 10.2.1)', () => {
     expect(cluster.raft('1').commitIndex).toBe(index);
   });
 
-  it('they are committed without the leader’s disk when a majority of others has them, and then applied there first', () => {
+  it('a majority of followers can commit and apply an entry before it is durable on the leader', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('1');
@@ -112,7 +112,7 @@ describe('entries (thesis, section 10.2.1)', () => {
     expect(cluster.host('1').appliedIndex).toBe(index);
   });
 
-  it('a follower acknowledges what its disk has, and answers heartbeats meanwhile', () => {
+  it('a follower acknowledges only durable entries, and responds to heartbeats while a write is pending', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('2');
@@ -126,7 +126,7 @@ describe('entries (thesis, section 10.2.1)', () => {
     expect(cluster.wire('appendEntriesResponse', '2').at(-1)).toMatchObject({ matchIndex: index });
   });
 
-  it('entries that a crash has lost are sent again', () => {
+  it('entries that are lost in a crash are sent again', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('2');
@@ -143,7 +143,7 @@ describe('entries (thesis, section 10.2.1)', () => {
     expect(cluster.raft('1').commitIndex).toBe(index);
   });
 
-  it('committed entries survive a crash of all nodes with all unsynced writes', () => {
+  it('committed entries survive a crash in which all nodes lose their unsynced writes', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     for (let times = 0; times < 10; times++) cluster.propose('1');
@@ -155,7 +155,7 @@ describe('entries (thesis, section 10.2.1)', () => {
     expect(cluster.ids.map((id) => cluster.raft(id).lastIndex)).toEqual([11, 11, 11]);
   });
 
-  it('a restarted node applies at once what its disk knows to be committed', () => {
+  it('a restarted node immediately applies entries up to its persisted commit index', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     for (let times = 0; times < 3; times++) {
@@ -168,7 +168,7 @@ describe('entries (thesis, section 10.2.1)', () => {
     expect(cluster.host('2').appliedIndex).toBe(3);
   });
 
-  it('a commit index is never written by itself', () => {
+  it('advancing the commit index does not cause a separate write', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.propose('1');
@@ -181,7 +181,7 @@ describe('entries (thesis, section 10.2.1)', () => {
 });
 
 describe('a write in flight while the log is truncated', () => {
-  /** "3" has written 2..4 of term 1, and then entries of the leader of term 2 in their places; nothing is synced. */
+  /** Node 3 has written entries 2-4 of term 1, which the leader of term 2 is overwriting. Nothing is synced yet. */
   function truncatedUnderWrite(): Cluster {
     const cluster = new Cluster({ nodes: 5 });
     cluster.elect('1');
@@ -196,7 +196,7 @@ describe('a write in flight while the log is truncated', () => {
     return cluster;
   }
 
-  it('counts up to the place of the conflict, and the new write for the rest', () => {
+  it('advances the durable index only up to the conflict; the next write covers the rest', () => {
     const cluster = truncatedUnderWrite();
     cluster.settle();
     expect(cluster.disks.get('3')!.unsynced.length).toBeGreaterThan(1);
@@ -215,7 +215,7 @@ describe('a write in flight while the log is truncated', () => {
 });
 
 describe('a slow disk', () => {
-  it('that is slower than the present election timeout only gets no second vote to write', () => {
+  it('does not cause a second campaign while the vote from the first is still being written', () => {
     const cluster = new Cluster({ nodes: 1 });
     cluster.holdDisk('1');
     cluster.timeout('1');
@@ -226,11 +226,11 @@ describe('a slow disk', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('that is slower than every election timeout still lets a single voter lead', () => {
+  it('does not prevent a single voter from being elected, even if a write takes several election timeouts', () => {
     const cluster = new Cluster({ nodes: 1 });
     cluster.holdDisk('1');
     cluster.timeout('1');
-    // Three timeouts pass before the disk has answered once.
+    // Three timeouts elapse before the first write completes.
     for (let times = 0; times < 3; times++) {
       cluster.pass(ELECTION_MS.max);
       cluster.timeout('1');
@@ -239,7 +239,7 @@ describe('a slow disk', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('leaves the others a whole election timeout to answer, from when they are asked', () => {
+  it('still gives voters a full election timeout to respond, measured from when the requests are sent', () => {
     const cluster = new Cluster({ preVote: false });
     cluster.holdDisk('1');
     cluster.timeout('1');

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { AppendEntries } from '../../src/messages.js';
 import { Cluster, HEARTBEAT_MS } from './support/cluster.js';
 
-/** "2" as the leader "1" sees it. */
+/** The leader's progress record for node 2. */
 const progress = (cluster: Cluster) => cluster.raft('1').progress.get('2')!;
 
-/** A leader that streams to both followers. */
+/** Returns a cluster whose leader is pipelining entries to both followers. */
 function streaming(options: ConstructorParameters<typeof Cluster>[0] = {}): Cluster {
   const cluster = new Cluster(options);
   cluster.elect('1');
@@ -17,7 +17,7 @@ const ranges = (messages: readonly AppendEntries[]): [number, number][] =>
   messages.map(({ prevLogIndex, entries }) => [prevLogIndex + 1, prevLogIndex + entries.length]);
 
 describe('pipelining (thesis, section 10.2.1)', () => {
-  it('the next message follows without waiting for the answer', () => {
+  it('sends the next message without waiting for a response', () => {
     const cluster = streaming();
     for (let times = 0; times < 3; times++) cluster.propose('1');
     expect(ranges(cluster.wire('appendEntries', '1', '2'))).toEqual([
@@ -28,7 +28,7 @@ describe('pipelining (thesis, section 10.2.1)', () => {
     expect(progress(cluster).nextIndex).toBe(5);
   });
 
-  it('one turn sends as many messages as it takes, each no larger than allowed', () => {
+  it('splits the entries of one step into messages of at most maxMessageBytes', () => {
     const cluster = streaming({ maxMessageBytes: 250 });
     for (let id = 1; id <= 6; id++) cluster.host('1').proposals.push({ id, data: new Uint8Array(36) });
     cluster.turn('1');
@@ -39,7 +39,7 @@ describe('pipelining (thesis, section 10.2.1)', () => {
     ]);
   });
 
-  it('an entry larger than a message may be travels alone', () => {
+  it('sends an entry larger than maxMessageBytes in a separate message', () => {
     const cluster = streaming({ maxMessageBytes: 100 });
     for (const bytes of [1, 5000, 1]) cluster.host('1').proposals.push({ id: bytes, data: new Uint8Array(bytes) });
     cluster.turn('1');
@@ -50,7 +50,7 @@ describe('pipelining (thesis, section 10.2.1)', () => {
     ]);
   });
 
-  it('a follower whose log is not known is probed with one message at a time', () => {
+  it('probes a follower with an unknown log one message at a time', () => {
     const cluster = new Cluster({ maxMessageBytes: 1, logs: { 1: [1, 1, 1], 2: [], 3: [1, 1, 1] } });
     cluster.cut('1', '2');
     cluster.elect('1');
@@ -58,15 +58,15 @@ describe('pipelining (thesis, section 10.2.1)', () => {
     cluster.propose('1');
     expect(progress(cluster).state).toBe('probe');
     expect(ranges(cluster.wire('appendEntries', '1', '2'))).toEqual([]);
-    cluster.mend();
+    cluster.heal();
     cluster.timeout('1');
     cluster.settle();
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 6 });
   });
 });
 
-describe('the window (thesis, section 10.2.1)', () => {
-  it('limits the messages in flight; the rest goes in larger ones when it opens', () => {
+describe('the in-flight window (thesis, section 10.2.1)', () => {
+  it('limits the messages in flight, and batches the backlog when it reopens', () => {
     const cluster = streaming({ maxInflightMessages: 2 });
     for (let times = 0; times < 6; times++) cluster.propose('1');
     expect(ranges(cluster.wire('appendEntries', '1', '2'))).toEqual([
@@ -85,7 +85,7 @@ describe('the window (thesis, section 10.2.1)', () => {
     expect(progress(cluster).inflightBytes).toBe(1200);
   });
 
-  it('when it is full, nothing heavier than a heartbeat is sent', () => {
+  it('allows only heartbeats when it is full', () => {
     const cluster = streaming({ maxInflightMessages: 1 });
     cluster.propose('1');
     cluster.propose('1');
@@ -93,33 +93,33 @@ describe('the window (thesis, section 10.2.1)', () => {
     cluster.timeout('1');
     const sent = cluster.wire('appendEntries', '1', '2');
     expect(sent.map(({ entries }) => entries.length)).toEqual([0, 0]);
-    // The first may overtake the entries in flight, the second finds out whether they have arrived.
+    // The first heartbeat may overtake the in-flight entries. The second checks whether they have arrived.
     expect(sent.map(({ prevLogIndex, inOrder = false }) => [prevLogIndex, inOrder])).toEqual([
       [0, false],
       [2, true],
     ]);
   });
 
-  it('a heartbeat that overtakes entries does no harm, and one that must not finds out what is lost', () => {
+  it('an unordered heartbeat can safely overtake entries, and an ordered one detects lost entries', () => {
     const cluster = streaming();
     cluster.propose('1');
     cluster.pass(HEARTBEAT_MS);
     cluster.timeout('1');
-    const [entries, signOfLife, inOrder, ...others] = cluster.take('1', '2');
+    const [entries, unordered, inOrder, ...others] = cluster.take('1', '2');
     expect([entries, inOrder]).toMatchObject([{ entries: [{ index: 2 }] }, { entries: [], inOrder: true }]);
     expect(others).toEqual([]);
-    cluster.hand(signOfLife!);
+    cluster.inject(unordered!);
     cluster.deliver('2', '1');
     cluster.turn('1');
     expect(progress(cluster)).toMatchObject({ state: 'replicate', nextIndex: 3, contactAt: cluster.now });
     expect(cluster.wire('appendEntries', '1', '2')).toEqual([]);
-    // The entries never come.
-    cluster.hand(inOrder!);
+    // The entries are lost.
+    cluster.inject(inOrder!);
     cluster.settle();
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 2 });
   });
 
-  it('bytes in flight return to zero when all is quiet', () => {
+  it('bytes in flight return to zero when the group is idle', () => {
     const cluster = streaming({ maxInflightBytes: 500, maxInflightMessages: 3 });
     for (let times = 0; times < 30; times++) cluster.propose('1', times);
     cluster.settle();
@@ -137,8 +137,8 @@ describe('the window (thesis, section 10.2.1)', () => {
   });
 });
 
-describe('lost messages are repaired', () => {
-  it('entries', () => {
+describe('recovery from lost messages', () => {
+  it('resends lost entries after the follower rejects the next message', () => {
     const cluster = streaming();
     cluster.propose('1');
     cluster.propose('1');
@@ -154,7 +154,7 @@ describe('lost messages are repaired', () => {
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 4, inflightBytes: 0 });
   });
 
-  it('the last entries: the next heartbeat finds out', () => {
+  it('detects the loss of the last entries with the next heartbeat', () => {
     const cluster = streaming();
     cluster.propose('1');
     cluster.take('1', '2');
@@ -163,7 +163,7 @@ describe('lost messages are repaired', () => {
     expect(cluster.raft('2').commitIndex).toBe(2);
   });
 
-  it('a full window', () => {
+  it('recovers when a full window of messages is lost', () => {
     const cluster = streaming({ maxInflightMessages: 2 });
     for (let times = 0; times < 5; times++) cluster.propose('1');
     cluster.take('1', '2');
@@ -171,7 +171,7 @@ describe('lost messages are repaired', () => {
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 6, inflightMessages: 0 });
   });
 
-  it('acknowledgements', () => {
+  it('recovers when acknowledgments are lost', () => {
     const cluster = streaming({ maxInflightMessages: 1 });
     cluster.propose('1');
     cluster.propose('1');
@@ -182,22 +182,22 @@ describe('lost messages are repaired', () => {
     expect(progress(cluster)).toMatchObject({ matchIndex: 3, inflightMessages: 0 });
   });
 
-  it('an acknowledgement: a repeated message is answered at once', () => {
+  it('responds immediately to a duplicate message whose acknowledgment was lost', () => {
     const cluster = streaming();
     cluster.propose('1');
     const [message] = cluster.wire('appendEntries', '1', '2');
     cluster.deliver('1', '2');
     cluster.take('2', '1');
-    cluster.hand(message!);
+    cluster.inject(message!);
     expect(cluster.wire('appendEntriesResponse', '2')).toMatchObject([{ matchIndex: 2 }]);
   });
 
-  it('a probe', () => {
+  it('recovers when a probe is lost', () => {
     const cluster = new Cluster({ logs: { 1: [1, 1, 1], 2: [], 3: [1, 1, 1] } });
     cluster.elect('1');
     cluster.isolate('2');
     cluster.beat('1', 3 * HEARTBEAT_MS);
-    cluster.mend();
+    cluster.heal();
     cluster.timeout('1');
     cluster.exchange('1', '2');
     cluster.take('1', '2');
@@ -205,7 +205,7 @@ describe('lost messages are repaired', () => {
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 4 });
   });
 
-  it('a follower’s memory: one that restarts is caught up', () => {
+  it('catches up a follower that restarts', () => {
     const cluster = streaming();
     for (let times = 0; times < 3; times++) cluster.propose('1');
     cluster.crash('2');
@@ -217,7 +217,7 @@ describe('lost messages are repaired', () => {
     expect(cluster.raft('2').commitIndex).toBe(5);
   });
 
-  it('late rejections that are settled by now are ignored', () => {
+  it('ignores a late rejection that has already been resolved', () => {
     const cluster = streaming();
     cluster.propose('1');
     cluster.take('1', '2');
@@ -226,25 +226,25 @@ describe('lost messages are repaired', () => {
     const [refusal] = cluster.wire('appendEntriesResponse', '2');
     cluster.settle();
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 3 });
-    cluster.hand(refusal!);
+    cluster.inject(refusal!);
     expect(progress(cluster)).toMatchObject({ state: 'replicate', matchIndex: 3, nextIndex: 4 });
   });
 
-  it('a rejection of an earlier probe is ignored', () => {
+  it('ignores a rejection of an earlier probe', () => {
     const cluster = new Cluster({ logs: { 1: [1, 1, 3], 2: [1, 2, 2], 3: [1, 1, 3] }, hardStates: { 2: { term: 3 } } });
     cluster.isolate('2');
     cluster.elect('1');
-    cluster.mend();
+    cluster.heal();
     cluster.timeout('1');
     cluster.deliver('1', '2');
     const [first] = cluster.wire('appendEntriesResponse', '2');
     cluster.deliver('2', '1');
     const { nextIndex } = progress(cluster);
-    cluster.hand({ ...first!, rejection: { prevLogIndex: 9, hintIndex: 0, hintTerm: 0 } });
+    cluster.inject({ ...first!, rejection: { prevLogIndex: 9, hintIndex: 0, hintTerm: 0 } });
     expect(progress(cluster)).toMatchObject({ state: 'probe', nextIndex });
   });
 
-  it('the commit index is sent at once when all is quiet, and with the next entries under load', () => {
+  it('sends the commit index immediately when idle, and with the next entries under load', () => {
     const cluster = streaming();
     cluster.propose('1');
     cluster.exchange('1', '2');
@@ -257,7 +257,7 @@ describe('lost messages are repaired', () => {
     expect(cluster.wire('appendEntries', '1', '2')).toMatchObject([{ leaderCommit: 3, entries: [{ index: 4 }] }]);
   });
 
-  it('with a delay, the commit index waits so long for entries to travel with, and is then sent by itself', () => {
+  it('waits commitNoticeDelayMs for entries to carry the commit index, then sends it separately', () => {
     const cluster = streaming({ commitNoticeDelayMs: 5 });
     cluster.propose('1');
     cluster.exchange('1', '2');
@@ -272,7 +272,7 @@ describe('lost messages are repaired', () => {
     expect(cluster.raft('1').deadline).toBeGreaterThan(cluster.now);
   });
 
-  it('each commit has the whole delay, so that steady writes need no message for it', () => {
+  it('restarts the delay on each commit, so steady writes need no separate commit message', () => {
     const cluster = streaming({ commitNoticeDelayMs: 5 });
     for (let writes = 0; writes < 4; writes++) {
       cluster.propose('1');
@@ -284,7 +284,7 @@ describe('lost messages are repaired', () => {
 });
 
 describe('entries that are no longer in memory', () => {
-  /** "2" needs entries that the leader no longer has in memory. */
+  /** Returns a cluster in which node 2 needs entries that the leader has evicted from its cache. */
   function lagging(options: ConstructorParameters<typeof Cluster>[0] = {}): Cluster {
     const cluster = new Cluster({ cacheBytes: 1, ...options });
     cluster.elect('1');
@@ -295,11 +295,11 @@ describe('entries that are no longer in memory', () => {
     }
     expect(cluster.raft('1').cachedEntries(5, 10, 1000)).toBeUndefined();
     cluster.holdLoads = true;
-    cluster.mend();
+    cluster.heal();
     return cluster;
   }
 
-  it('are read from the disk, one read at a time, no more than fits in a message', () => {
+  it('are loaded from disk one read at a time, limited to the message size', () => {
     const cluster = lagging({ maxMessageBytes: 200 });
     cluster.timeout('1');
     cluster.settle();
@@ -315,7 +315,7 @@ describe('entries that are no longer in memory', () => {
     expect(cluster.host('2').appliedIndex).toBe(11);
   });
 
-  it('are no more in a message than fit, although a storage counts their data only', () => {
+  it('are trimmed to fit in a message, because storage counts only payload bytes', () => {
     const cluster = lagging({ maxMessageBytes: 200 });
     cluster.timeout('1');
     cluster.settle();
@@ -325,7 +325,7 @@ describe('entries that are no longer in memory', () => {
     expect(ranges(cluster.wire('appendEntries', '1', '2')).at(-1)).toEqual([2, 4]);
   });
 
-  it('heartbeats go on meanwhile', () => {
+  it('do not block heartbeats while they are loading', () => {
     const cluster = lagging();
     cluster.timeout('1');
     cluster.settle();
@@ -335,14 +335,14 @@ describe('entries that are no longer in memory', () => {
     expect(progress(cluster).contactAt).toBe(contactAt + HEARTBEAT_MS);
   });
 
-  it('that were read for another place are dropped and read again', () => {
+  it('are dropped and reloaded if nextIndex changed during the read', () => {
     const cluster = lagging({ maxMessageBytes: 200 });
     cluster.timeout('1');
     cluster.settle();
     const [load] = cluster.loads;
-    // The follower has got on by itself, as if an earlier message had arrived late.
+    // Advance the follower during the read, as if a delayed message had arrived.
     const entries = cluster.disks.get('1')!.read(2, 3, 1000);
-    cluster.hand({
+    cluster.inject({
       type: 'appendEntries',
       from: '1',
       to: '2',
@@ -363,14 +363,14 @@ describe('entries that are no longer in memory', () => {
     expect(cluster.loads).toMatchObject([{ request: { from: 4 } }]);
   });
 
-  it('that were read for an earlier leadership are dropped', () => {
+  it('are dropped if they were requested in an earlier term', () => {
     const cluster = lagging();
     cluster.timeout('1');
     cluster.settle();
     const late = cluster.loads.shift()!;
     cluster.isolate('1');
     cluster.elect('3');
-    cluster.mend();
+    cluster.heal();
     cluster.beat('3', HEARTBEAT_MS);
     cluster.isolate('3');
     cluster.elect('1');
@@ -381,7 +381,7 @@ describe('entries that are no longer in memory', () => {
     expect(effects.messages).toEqual([]);
   });
 
-  it('that were read for a former leader are dropped', () => {
+  it('are dropped if the node stepped down during the read', () => {
     const cluster = lagging();
     cluster.timeout('1');
     cluster.settle();
@@ -394,7 +394,7 @@ describe('entries that are no longer in memory', () => {
 });
 
 describe('the size of uncommitted entries', () => {
-  it('is limited; commands beyond the limit are refused and never enter the log', () => {
+  it('is limited: commands over the limit are rejected and never enter the log', () => {
     const cluster = streaming({ maxUncommittedBytes: 1000 });
     cluster.isolate('1');
     for (let times = 0; times < 4; times++) cluster.propose('1', 100);
@@ -423,12 +423,12 @@ describe('the size of uncommitted entries', () => {
     expect(cluster.raft('1').commitIndex).toBe(2);
   });
 
-  it('includes the entries of this leadership only', () => {
+  it('counts only entries from the current term', () => {
     const cluster = streaming({ maxUncommittedBytes: 400, checkQuorum: false });
     cluster.isolate('1');
     for (let times = 0; times < 3; times++) cluster.propose('1', 60);
     cluster.elect('2');
-    cluster.mend();
+    cluster.heal();
     cluster.beat('2', 2 * HEARTBEAT_MS);
     cluster.elect('1');
     expect(cluster.raft('1').validateProposal(300)).toBeUndefined();

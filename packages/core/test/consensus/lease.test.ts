@@ -3,10 +3,10 @@ import type { Raft } from '../../src/consensus/raft.js';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS, requestVote } from './support/cluster.js';
 
 const DRIFT = 0.1;
-/** How long a lease lasts from the beginning of the round that was answered. */
+/** The lease duration, measured from the start of the acknowledged heartbeat round. */
 const LEASE_MS = ELECTION_MS.min * (1 - DRIFT);
 
-function led(options: ConstructorParameters<typeof Cluster>[0] = {}): Cluster {
+function withLeader(options: ConstructorParameters<typeof Cluster>[0] = {}): Cluster {
   const cluster = new Cluster({ maxClockDrift: DRIFT, ...options });
   cluster.elect('1');
   cluster.beat('1', HEARTBEAT_MS);
@@ -14,8 +14,8 @@ function led(options: ConstructorParameters<typeof Cluster>[0] = {}): Cluster {
 }
 
 describe('leases (thesis, section 6.4.1)', () => {
-  it('while it lasts the leader answers at once, with the commit index', () => {
-    const cluster = led();
+  it('a leader with a valid lease returns the commit index immediately', () => {
+    const cluster = withLeader();
     const index = cluster.propose('1');
     cluster.settle();
     const read = cluster.read('1', 'lease');
@@ -23,8 +23,8 @@ describe('leases (thesis, section 6.4.1)', () => {
     expect(cluster.wire('appendEntries')).toEqual([]);
   });
 
-  it('it is shorter than the smallest election timeout by the clock drift, from the beginning of the round on', () => {
-    const cluster = led();
+  it('a lease lasts the minimum election timeout minus clock drift, measured from the start of the round', () => {
+    const cluster = withLeader();
     cluster.timeout('1');
     const began = cluster.now;
     cluster.pass(8);
@@ -38,8 +38,8 @@ describe('leases (thesis, section 6.4.1)', () => {
     expect(cluster.reads.get(late)).toBe(1);
   });
 
-  it('it is over by the wall clock too, which runs on while the machine is suspended', () => {
-    const cluster = led();
+  it('a lease also expires by the wall clock, which advances while the machine is suspended', () => {
+    const cluster = withLeader();
     const readAt = (wallNow: number): number => {
       cluster.raft('1').wake(cluster.now, wallNow);
       return cluster.read('1', 'lease');
@@ -55,7 +55,7 @@ describe('leases (thesis, section 6.4.1)', () => {
     expect(cluster.reads.has(readAt(0))).toBe(false);
   });
 
-  it('it goes by the election timeout of the start, which the others rely on, whatever one member is set to', () => {
+  it('leases use the election timeout from startup, even if a member is reconfigured', () => {
     const settings = (factor: number): Parameters<Raft['configure']>[0] => ({
       heartbeatIntervalMs: HEARTBEAT_MS / 10,
       commitNoticeDelayMs: 1,
@@ -63,8 +63,8 @@ describe('leases (thesis, section 6.4.1)', () => {
       retainedEntries: 0,
       electionTimeoutMs: { min: factor * ELECTION_MS.min, max: factor * ELECTION_MS.max },
     });
-    const cluster = led();
-    // A leader with a longer timeout trusts its lease no longer.
+    const cluster = withLeader();
+    // Increasing the leader's timeout does not extend its lease.
     cluster.call('1', (raft, now) => raft.configure(settings(3), now));
     cluster.timeout('1');
     cluster.settle();
@@ -72,7 +72,7 @@ describe('leases (thesis, section 6.4.1)', () => {
     cluster.now = began + LEASE_MS;
     expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
     cluster.settle();
-    // Voters with a shorter timeout campaign sooner, and elect nobody before the lease has ended.
+    // Voters with a shorter timeout campaign sooner, but cannot elect a leader until the lease has expired.
     for (const id of ['2', '3']) cluster.call(id, (raft, now) => raft.configure(settings(0.3), now));
     cluster.isolate('1');
     const contactAt = cluster.now;
@@ -84,32 +84,32 @@ describe('leases (thesis, section 6.4.1)', () => {
     expect(cluster.now - contactAt).toBeGreaterThanOrEqual(ELECTION_MS.min);
   });
 
-  it('a round that a minority has answered gives none', () => {
-    const cluster = led({ nodes: 5 });
+  it('a round acknowledged only by a minority does not grant a lease', () => {
+    const cluster = withLeader({ nodes: 5 });
     cluster.isolate('1', '2');
     cluster.beat('1', ELECTION_MS.min);
     const read = cluster.read('1', 'lease');
     expect(cluster.reads.has(read)).toBe(false);
   });
 
-  it('without check quorum there is none: no voter refuses its vote for it', () => {
-    const cluster = led({ checkQuorum: false });
+  it('there is no lease without Check Quorum, because voters would not honor it', () => {
+    const cluster = withLeader({ checkQuorum: false });
     expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
   });
 
-  it('a new leader has none before it has committed an entry of its own term', () => {
+  it('a new leader has no lease until it has committed an entry in its term', () => {
     const cluster = new Cluster({ logs: { 1: [1, 1], 2: [1, 1], 3: [1, 1] }, preVote: false });
     cluster.pass(ELECTION_MS.max);
     cluster.timeout('1');
     cluster.exchange('1', '2');
     cluster.deliver('1', '2');
-    for (const answer of cluster.take('2', '1')) cluster.hand({ ...answer, matchIndex: 2 } as typeof answer);
+    for (const response of cluster.take('2', '1')) cluster.inject({ ...response, matchIndex: 2 } as typeof response);
     expect(cluster.view('1')).toMatchObject({ role: 'leader', commitIndex: 0 });
     expect(cluster.reads.has(cluster.read('1', 'lease'))).toBe(false);
   });
 
-  it('it is revoked for the rest of the term once a TimeoutNow was sent', () => {
-    const cluster = led();
+  it('sending TimeoutNow revokes the lease for the rest of the term', () => {
+    const cluster = withLeader();
     cluster.call('1', (raft, now) => raft.transferLeadership('2', now));
     cluster.dropAll();
     cluster.isolate('2');
@@ -122,10 +122,10 @@ describe('leases (thesis, section 6.4.1)', () => {
     expect(cluster.reads.get(read)).toBe(1);
   });
 
-  it('a voter that has only seen a later term refuses its vote as long as a lease may depend on it', () => {
-    const cluster = led({ checked: false });
+  it('a voter that has seen a higher term still rejects candidates until the lease can have expired', () => {
+    const cluster = withLeader({ checked: false });
     cluster.cut('3', '1');
-    cluster.hand({
+    cluster.inject({
       type: 'requestVoteResponse',
       from: '3',
       to: '2',
@@ -137,17 +137,17 @@ describe('leases (thesis, section 6.4.1)', () => {
     expect(cluster.view('2')).toMatchObject({ term: 5, leaderId: undefined });
     const { lastIndex: lastLogIndex } = cluster.raft('3');
     const ask = requestVote({ term: 6, lastLogIndex });
-    cluster.hand(ask);
-    cluster.hand({ ...ask, preVote: true });
+    cluster.inject(ask);
+    cluster.inject({ ...ask, preVote: true });
     expect(cluster.view('2')).toMatchObject({ term: 5, votedFor: undefined });
     expect(cluster.wire('requestVoteResponse', '2', '3')).toMatchObject([{ preVote: true, granted: false }]);
     cluster.pass(ELECTION_MS.min);
-    cluster.hand(ask);
+    cluster.inject(ask);
     expect(cluster.raft('2').votedFor).toBe('3');
   });
 
-  it('a voter that was restarted refuses its vote for the smallest election timeout', () => {
-    const cluster = led({ checked: false });
+  it('a restarted voter rejects candidates for the minimum election timeout', () => {
+    const cluster = withLeader({ checked: false });
     cluster.propose('1');
     cluster.settle();
     cluster.crash('2');
@@ -155,17 +155,17 @@ describe('leases (thesis, section 6.4.1)', () => {
     cluster.restart('2');
     const { lastIndex: lastLogIndex } = cluster.raft('3');
     const ask = requestVote({ lastLogIndex });
-    cluster.hand(ask);
+    cluster.inject(ask);
     expect(cluster.view('2')).toMatchObject({ term: 1, votedFor: '1' });
     cluster.pass(ELECTION_MS.min);
-    cluster.hand(ask);
+    cluster.inject(ask);
     expect(cluster.raft('2').votedFor).toBe('3');
   });
 });
 
 describe('reads on followers (thesis, section 6.4)', () => {
   it('a follower asks its leader for an index', () => {
-    const cluster = led();
+    const cluster = withLeader();
     const index = cluster.propose('1');
     cluster.exchange('1', '3');
     const read = cluster.read('2');
@@ -175,7 +175,7 @@ describe('reads on followers (thesis, section 6.4)', () => {
   });
 
   it('many reads share a request, and later ones share the next', () => {
-    const cluster = led();
+    const cluster = withLeader();
     const first = cluster.read('2');
     const others = [cluster.read('2'), cluster.read('2')];
     expect(cluster.wire('readIndex').length).toBe(1);
@@ -183,8 +183,8 @@ describe('reads on followers (thesis, section 6.4)', () => {
     expect([first, ...others].map((read) => cluster.reads.get(read))).toEqual([1, 1, 1]);
   });
 
-  it('the leader may answer by its lease, without a round', () => {
-    const cluster = led();
+  it('the leader can use its lease to respond without a heartbeat round', () => {
+    const cluster = withLeader();
     const read = cluster.read('2', 'lease');
     cluster.deliver('2', '1');
     expect(cluster.wire('appendEntries', '1')).toEqual([]);
@@ -192,19 +192,19 @@ describe('reads on followers (thesis, section 6.4)', () => {
     expect(cluster.reads.get(read)).toBe(1);
   });
 
-  it('a repeated request keeps its place in the queue', () => {
-    const cluster = led();
+  it('a duplicate request is queued only once', () => {
+    const cluster = withLeader();
     cluster.read('1');
-    const question = { type: 'readIndex', from: '2', to: '1', term: 1, id: 7, lease: false } as const;
-    for (let i = 0; i < 3; i++) cluster.hand(question);
+    const request = { type: 'readIndex', from: '2', to: '1', term: 1, id: 7, lease: false } as const;
+    for (let i = 0; i < 3; i++) cluster.inject(request);
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
-    const answers = cluster.handed.filter((message) => message.type === 'readIndexResponse' && message.id === 7);
-    expect(answers.length).toBe(1);
+    const responses = cluster.delivered.filter((message) => message.type === 'readIndexResponse' && message.id === 7);
+    expect(responses.length).toBe(1);
   });
 
-  it('a lost request is repeated', () => {
-    const cluster = led();
+  it('a lost request is retried', () => {
+    const cluster = withLeader();
     const read = cluster.read('2');
     cluster.dropAll();
     expect(cluster.raft('2').deadline).toBe(cluster.now + 2 * HEARTBEAT_MS);
@@ -213,8 +213,8 @@ describe('reads on followers (thesis, section 6.4)', () => {
     expect(cluster.reads.get(read)).toBe(1);
   });
 
-  it('an old leader in a minority gives no index', () => {
-    const cluster = led({ nodes: 5, checkQuorum: false });
+  it('a stale leader in a minority partition does not return an index', () => {
+    const cluster = withLeader({ nodes: 5, checkQuorum: false });
     cluster.isolate('1', '2');
     cluster.elect('3');
     cluster.propose('3');
@@ -222,23 +222,23 @@ describe('reads on followers (thesis, section 6.4)', () => {
     const read = cluster.read('2');
     cluster.beat('1', 5 * ELECTION_MS.max);
     expect(cluster.reads.has(read)).toBe(false);
-    cluster.mend();
+    cluster.heal();
     cluster.beat('3', 2 * HEARTBEAT_MS);
     // The request is sent again to the new leader.
     expect(cluster.reads.get(read)).toBe(cluster.raft('3').commitIndex);
   });
 
-  it('a node that does not lead answers without an index', () => {
-    const cluster = led();
-    cluster.hand({ type: 'readIndex', from: '2', to: '3', term: 1, id: 7, lease: false });
+  it('a node that is not the leader responds without an index', () => {
+    const cluster = withLeader();
+    cluster.inject({ type: 'readIndex', from: '2', to: '3', term: 1, id: 7, lease: false });
     expect(cluster.wire('readIndexResponse', '3', '2')).toMatchObject([{ id: 7, index: undefined }]);
   });
 
   it('reads that were queued before a node was elected are served by it as leader', () => {
-    const cluster = led();
+    const cluster = withLeader();
     cluster.isolate('1');
     const read = cluster.read('2');
-    cluster.hand({ type: 'timeoutNow', from: '1', to: '2', term: 1 });
+    cluster.inject({ type: 'timeoutNow', from: '1', to: '2', term: 1 });
     const late = cluster.read('2');
     cluster.settle();
     expect(cluster.raft('2').role).toBe('leader');
@@ -255,12 +255,12 @@ describe('reads on followers (thesis, section 6.4)', () => {
     expect(queued.reads.get(99)).toBe(1);
   });
 
-  it('an answer to another request is ignored', () => {
-    const cluster = led();
+  it('a response to a different request is ignored', () => {
+    const cluster = withLeader();
     const read = cluster.read('2');
-    const [question] = cluster.wire('readIndex', '2', '1');
-    cluster.hand({ type: 'readIndexResponse', from: '1', to: '2', term: 1, id: question!.id + 1, index: 1 });
-    cluster.hand({ type: 'readIndexResponse', from: '1', to: '2', term: 1, id: question!.id - 1, index: 1 });
+    const [request] = cluster.wire('readIndex', '2', '1');
+    cluster.inject({ type: 'readIndexResponse', from: '1', to: '2', term: 1, id: request!.id + 1, index: 1 });
+    cluster.inject({ type: 'readIndexResponse', from: '1', to: '2', term: 1, id: request!.id - 1, index: 1 });
     expect(cluster.reads.has(read)).toBe(false);
   });
 });
@@ -268,8 +268,8 @@ describe('reads on followers (thesis, section 6.4)', () => {
 describe('commands that followers forward', () => {
   const command = (byte: number): { type: 1; data: Uint8Array } => ({ type: 1, data: new Uint8Array([byte]) });
 
-  it('enter the log of the leader, which answers with their place', () => {
-    const cluster = led();
+  it("are appended to the leader's log, and the response contains their index", () => {
+    const cluster = withLeader();
     const id = cluster.call('2', (raft, now) => raft.forward([command(1), command(2)], now));
     cluster.settle();
     expect(cluster.seen('forwarded', '2')).toMatchObject([
@@ -278,12 +278,12 @@ describe('commands that followers forward', () => {
     expect(cluster.raft('1').commitIndex).toBe(3);
   });
 
-  it('are refused by a node that does not lead, or in another term, and by an overloaded leader as far as they are too many', () => {
-    const cluster = led({ maxUncommittedBytes: 100 });
+  it('are rejected by a non-leader or in another term, and partially accepted by an overloaded leader', () => {
+    const cluster = withLeader({ maxUncommittedBytes: 100 });
     const propose = { type: 'propose', from: '2', to: '1', term: 1, id: 500 } as const;
-    cluster.hand({ ...propose, term: 0, commands: [command(1)] });
-    cluster.hand({ ...propose, to: '3', commands: [command(1)] });
-    cluster.hand({ ...propose, commands: [command(1), command(2), command(3)] });
+    cluster.inject({ ...propose, term: 0, commands: [command(1)] });
+    cluster.inject({ ...propose, to: '3', commands: [command(1)] });
+    cluster.inject({ ...propose, commands: [command(1), command(2), command(3)] });
     expect(cluster.wire('proposeResponse')).toMatchObject([
       { from: '1', accepted: 0, count: 1, refusal: 'notLeader' },
       { from: '3', accepted: 0, count: 1, refusal: 'notLeader' },
@@ -291,26 +291,26 @@ describe('commands that followers forward', () => {
     ]);
   });
 
-  it('are taken once although the message comes twice', () => {
-    const cluster = led();
+  it('are accepted only once if the message is duplicated', () => {
+    const cluster = withLeader();
     const propose = { type: 'propose', from: '2', to: '1', term: 1, id: 500, commands: [command(1)] } as const;
-    cluster.hand(propose);
-    cluster.hand(propose);
+    cluster.inject(propose);
+    cluster.inject(propose);
     expect(cluster.raft('1').lastIndex).toBe(2);
   });
 
-  it('are taken once although the message arrives again after its sender was restarted and starts at another number', () => {
-    const cluster = led();
+  it('are accepted only once if a duplicate arrives after the sender has restarted with new request IDs', () => {
+    const cluster = withLeader();
     const of = (id: number) =>
       ({ type: 'propose', from: '2', to: '1', term: 1, id, commands: [command(1), command(2)] }) as const;
     const processes = [2 ** 30, 2 ** 39, 2 ** 35, 5];
-    for (const start of processes) for (const id of [start, start + 2]) cluster.hand(of(id));
+    for (const start of processes) for (const id of [start, start + 2]) cluster.inject(of(id));
     expect(cluster.raft('1').lastIndex).toBe(1 + 2 * 2 * processes.length);
-    for (const start of processes) for (const id of [start, start + 2]) cluster.hand(of(id));
+    for (const start of processes) for (const id of [start, start + 2]) cluster.inject(of(id));
     expect(cluster.raft('1').lastIndex).toBe(1 + 2 * 2 * processes.length);
-    // However often it is restarted, that does not fill the memory.
-    for (let restart = 0; restart < 1000; restart++) cluster.hand(of(2 ** 40 + restart * 2 ** 21));
-    cluster.hand(of(2 ** 40 + 999 * 2 ** 21));
+    // The leader keeps working after more sender restarts than it can track.
+    for (let restart = 0; restart < 1000; restart++) cluster.inject(of(2 ** 40 + restart * 2 ** 21));
+    cluster.inject(of(2 ** 40 + 999 * 2 ** 21));
     expect(cluster.raft('1').lastIndex).toBe(1 + 2 * 2 * processes.length + 2000);
   });
 

@@ -3,11 +3,11 @@ import { emptyConfiguration } from '../../src/consensus/configuration.js';
 import type { AppendEntriesResponse } from '../../src/messages.js';
 import { Cluster, diskOf, HEARTBEAT_MS } from './support/cluster.js';
 
-describe('A follower that comes back without its log under the same leader', () => {
+describe('a follower that returns without its log under the same leader', () => {
   let cluster: Cluster;
 
   beforeEach(() => {
-    // Such a loss breaks Raft's invariants. This test is about the node getting its log again.
+    // Losing a log violates Raft's invariants, so disable the checker. These tests cover only how the node catches up.
     cluster = new Cluster({ checked: false });
     cluster.elect('1');
     for (let i = 0; i < 5; i++) cluster.propose('1');
@@ -23,7 +23,7 @@ describe('A follower that comes back without its log under the same leader', () 
 
   const match = (id: string): number | undefined => cluster.raft('1').progress.get(id)?.matchIndex;
 
-  it('does not count with the entries that it has lost, and gets all of them again', () => {
+  it('has its matchIndex reset and receives all entries again', () => {
     expect(match('3')).toBe(6);
     wipe('3');
     cluster.isolate('2');
@@ -42,11 +42,11 @@ describe('A follower that comes back without its log under the same leader', () 
     cluster.beat('1', 5 * HEARTBEAT_MS);
     cluster.timeout('1');
     cluster.deliver('1', '3');
-    const [answer] = cluster.wire('appendEntriesResponse', '3', '1') as [AppendEntriesResponse];
+    const [response] = cluster.wire('appendEntriesResponse', '3', '1') as [AppendEntriesResponse];
     cluster.propose('1');
     cluster.settle();
-    // As if the answer to that heartbeat had refused an entry which the follower acknowledged later.
-    cluster.hand({ ...answer, matchIndex: 0, rejection: { prevLogIndex: 6, hintIndex: 0, hintTerm: 0 } });
+    // Simulate a delayed response to that heartbeat, which rejects an entry that the follower has since acknowledged.
+    cluster.inject({ ...response, matchIndex: 0, rejection: { prevLogIndex: 6, hintIndex: 0, hintTerm: 0 } });
     expect(match('3')).toBe(7);
   });
 });

@@ -5,15 +5,15 @@ import { Cluster, ELECTION_MS, HEARTBEAT_MS } from './support/cluster.js';
 const votersOf = (cluster: Cluster, id: string): readonly string[] => cluster.raft(id).configuration.voters;
 const outgoingOf = (cluster: Cluster, id: string): readonly string[] => cluster.raft(id).configuration.outgoing;
 
-/** Three voters, of which 1 leads, and others that wait to be added. */
+/** Returns a cluster with three voters, led by node 1, and three more nodes that can be added. */
 function cluster3(options: ConstructorParameters<typeof Cluster>[0] = {}): Cluster {
-  const cluster = new Cluster({ strangers: ['4', '5', '6'], ...options });
+  const cluster = new Cluster({ nonMembers: ['4', '5', '6'], ...options });
   cluster.elect('1');
   return cluster;
 }
 
 describe('joint consensus (thesis, section 4.3)', () => {
-  it('a change enters a joint phase and leaves it by itself', () => {
+  it('a change enters the joint phase and leaves it automatically', () => {
     const cluster = cluster3();
     expect(cluster.change('1', { add: ['4', '5'], addresses: { 4: 'four:1' } })).toBe(2);
     expect(cluster.raft('1').configuration).toMatchObject({
@@ -30,7 +30,7 @@ describe('joint consensus (thesis, section 4.3)', () => {
     }
   });
 
-  it('all voters may be replaced at once', () => {
+  it('all voters can be replaced in one change', () => {
     const cluster = cluster3();
     cluster.change('1', { add: ['4', '5', '6'], remove: ['1', '2', '3'] });
     cluster.settle();
@@ -41,8 +41,8 @@ describe('joint consensus (thesis, section 4.3)', () => {
     expect(cluster.raft('1').role).toBe('follower');
   });
 
-  it('from 1 to 3 and from 2 to 1', () => {
-    const cluster = new Cluster({ nodes: 1, strangers: ['2', '3'] });
+  it('a cluster can grow from one voter to three and shrink back to one', () => {
+    const cluster = new Cluster({ nodes: 1, nonMembers: ['2', '3'] });
     cluster.elect('1');
     cluster.change('1', { add: ['2', '3'] });
     cluster.settle();
@@ -56,15 +56,15 @@ describe('joint consensus (thesis, section 4.3)', () => {
     expect([votersOf(cluster, '1'), cluster.raft('1').commitIndex]).toEqual([['1'], index]);
   });
 
-  it('in the joint phase an entry commits with both majorities only', () => {
+  it('during the joint phase, an entry needs both majorities to commit', () => {
     const cluster = cluster3();
     cluster.isolate('1', '4', '5', '6');
     cluster.change('1', { add: ['4', '5', '6'] });
     cluster.settle();
-    // Four of six new voters hold it, but one of three old ones.
+    // Four of the six new voters have the entry, but only one of the three old voters does.
     expect(cluster.raft('1').progress.get('6')?.matchIndex).toBe(2);
     expect(cluster.view('1').commitIndex).toBe(1);
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.view('1').commitIndex).toBe(3);
   });
@@ -76,7 +76,7 @@ describe('joint consensus (thesis, section 4.3)', () => {
     cluster.timeout('1');
     cluster.settle();
     expect(cluster.raft('1').role).not.toBe('leader');
-    cluster.mend();
+    cluster.heal();
     cluster.timeout('1');
     cluster.settle();
     expect(cluster.raft('1').role).toBe('leader');
@@ -84,10 +84,10 @@ describe('joint consensus (thesis, section 4.3)', () => {
   });
 
   it.each([
-    ['before anybody has the joint configuration', 0, ['1', '2', '3']],
+    ['before any follower has the joint configuration', 0, ['1', '2', '3']],
     ['when one follower has the joint configuration', 1, ['1', '2', '3', '4', '5']],
     ['when the joint configuration is committed', 2, ['1', '2', '3', '4', '5']],
-  ])('the next leader undoes or finishes the change of one that dies %s', (_when, holders, voters) => {
+  ])('the next leader reverts or completes a change if the leader crashes %s', (_when, holders, voters) => {
     const cluster = cluster3();
     cluster.change('1', { add: ['4', '5'] });
     const receivers = ['2', '3'].slice(0, holders);
@@ -116,7 +116,7 @@ describe('joint consensus (thesis, section 4.3)', () => {
     expect(cluster.raft('2').configurationIndex).toBe(3);
   });
 
-  it('a configuration whose entry is truncated is undone', () => {
+  it('a configuration is reverted when its entry is truncated', () => {
     const cluster = cluster3();
     cluster.isolate('1');
     cluster.change('1', { add: ['4', '5'] });
@@ -124,7 +124,7 @@ describe('joint consensus (thesis, section 4.3)', () => {
     cluster.elect('2');
     cluster.propose('2');
     cluster.settle();
-    cluster.mend();
+    cluster.heal();
     cluster.beat('2', 2 * HEARTBEAT_MS);
     expect(votersOf(cluster, '1')).toEqual(['1', '2', '3']);
   });
@@ -140,7 +140,7 @@ describe('joint consensus (thesis, section 4.3)', () => {
 });
 
 describe('one change at a time', () => {
-  it('another is refused, with the index of the one in progress', () => {
+  it('a second change is rejected with the index of the one in progress', () => {
     const cluster = cluster3();
     const index = cluster.change('1', { add: ['4'] });
     expect(cluster.change('1', { add: ['5'] })).toEqual({ why: 'inProgress', index });
@@ -156,7 +156,7 @@ describe('one change at a time', () => {
     expect(cluster.change('1', { add: ['5'] })).toBe(4);
   });
 
-  it('a leader starts none before an entry of its own term is committed', () => {
+  it('a leader does not start a change until it has committed an entry in its term', () => {
     const cluster = cluster3();
     cluster.isolate('2', '3');
     cluster.pass(ELECTION_MS.max);
@@ -170,37 +170,45 @@ describe('one change at a time', () => {
     expect(cluster.change('2', { remove: ['1'] })).toBe(3);
   });
 
-  it('compare and set: it is refused when another configuration is in force than the caller knows', () => {
+  it('a change is rejected if the expected configuration index does not match', () => {
     const cluster = cluster3();
     expect(cluster.change('1', { add: ['4'], expected: 7 })).toEqual({ why: 'conflict', index: 0 });
     expect(cluster.change('1', { add: ['4'], expected: 0 })).toBe(2);
   });
 
-  it('only a leader changes anything', () => {
+  it('only the leader accepts a change', () => {
     expect(cluster3().change('2', { add: ['4'] })).toEqual({ why: 'notLeader' });
   });
 
   it.each([
-    ['a node is named twice', { add: ['4'], learners: ['4'] }, 'node 4 is named twice: say once what becomes of it'],
-    ['a stranger is removed', { remove: ['9'] }, 'node 9 is no member: there is nothing to remove'],
-    ['nobody is left', { remove: ['1', '2', '3'] }, 'nobody would be left to vote: keep or add a voter'],
     [
-      'an address has no member',
-      { addresses: { 9: 'x:1' } },
-      'an address was given for node 9, which is no member: add it too',
+      'a node is listed twice',
+      { add: ['4'], learners: ['4'] },
+      'node 4 is listed more than once in the membership change',
     ],
-    ['an id is empty', { add: [''] }, 'a node id has 1 to 64 characters: "" has not'],
-  ])('it is refused for good when %s', (_what, change, message) => {
+    ['a non-member is removed', { remove: ['9'] }, 'cannot remove node 9: not a member'],
+    [
+      'no voter would remain',
+      { remove: ['1', '2', '3'] },
+      'the change would leave no voters; keep or add at least one',
+    ],
+    [
+      'an address is given for a non-member',
+      { addresses: { 9: 'x:1' } },
+      'cannot set the address of node 9: not a member; add it in the same change',
+    ],
+    ['an id is empty', { add: [''] }, 'invalid node id "": must be 1-64 characters'],
+  ])('a change is rejected as invalid when %s', (_what, change, message) => {
     expect(cluster3().change('1', change)).toEqual({ why: 'invalid', message });
   });
 
-  it('a change without effect adds nothing to the log', () => {
+  it('a no-op change appends nothing to the log', () => {
     const cluster = cluster3();
     expect(cluster.change('1', { add: ['2'] })).toBe(0);
     expect(cluster.raft('1').lastIndex).toBe(1);
   });
 
-  it('a preview shows what a change would do, and does nothing', () => {
+  it('a preview describes a change without making it', () => {
     const cluster = cluster3();
     const preview = cluster.raft('1').previewMembership({ add: ['4'], learners: ['3'] });
     expect(preview).toEqual({
@@ -216,7 +224,7 @@ describe('one change at a time', () => {
 });
 
 describe('learners (thesis, section 4.2.1)', () => {
-  it('a learner gets the log, counts for nothing, and may be promoted', () => {
+  it('a learner receives the log, does not count toward the quorum, and can be promoted', () => {
     const cluster = cluster3();
     expect(cluster.raft('1').previewMembership({ learners: ['4'] })).toMatchObject({ joint: false });
     cluster.change('1', { learners: ['4'] });
@@ -227,7 +235,7 @@ describe('learners (thesis, section 4.2.1)', () => {
     expect(cluster.raft('4').lastIndex).toBe(index);
     expect(cluster.raft('1').commitIndex).toBe(index - 1);
     expect(cluster.raft('1').previewMembership({ add: ['4'] })).toMatchObject({ behind: [] });
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', HEARTBEAT_MS);
     cluster.change('1', { add: ['4'] });
     cluster.settle();
@@ -255,7 +263,7 @@ describe('learners (thesis, section 4.2.1)', () => {
 });
 
 describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
-  it('a removed leader leads until that is committed, then lets the best of the others take over', () => {
+  it('a removed leader stays leader until its removal is committed, then transfers leadership', () => {
     const cluster = cluster3();
     cluster.change('1', { remove: ['1'] });
     for (const id of ['2', '3']) {
@@ -269,7 +277,7 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     expect(cluster.raft('1').role).toBe('follower');
     expect(['2', '3'].map((id) => cluster.raft(id).role).sort()).toEqual(['follower', 'leader']);
     expect(cluster.raft('2').commitIndex).toBeGreaterThan(index);
-    expect(cluster.reasons.get('1')).toContain('this node has no vote in the committed configuration');
+    expect(cluster.reasons.get('1')).toContain('this node is not a voter in the committed configuration');
   });
 
   it('a removed leader sends the final commit index before it steps down', () => {
@@ -287,12 +295,12 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     for (const id of ['2', '3']) {
       cluster.exchange('1', id);
     }
-    // The final configuration needs both of the two that stay.
+    // Committing the final configuration requires both remaining voters.
     cluster.exchange('1', '2');
     expect(cluster.view('1')).toMatchObject({ role: 'leader', commitIndex: 2 });
   });
 
-  it('a removed member learns of it, reports that once, and gets no message after an election timeout', () => {
+  it('a removed member reports its removal once, and the leader stops replicating to it after an election timeout', () => {
     const cluster = cluster3();
     const index = cluster.change('1', { remove: ['3'] }) as number;
     cluster.settle();
@@ -305,10 +313,10 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     expect(cluster.seen('removed')).toEqual([index + 1]);
   });
 
-  it('a node that is being added is not reported as removed by the configurations before', () => {
+  it('a joining node does not report a removal because of earlier configurations', () => {
     const cluster = new Cluster({
       nodes: 1,
-      strangers: ['2'],
+      nonMembers: ['2'],
       logs: { 1: [1] },
       configurations: { 1: bootstrapConfiguration({ 1: '' }) },
     });
@@ -340,12 +348,12 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     expect(cluster.raft('1').commitIndex).toBeGreaterThanOrEqual(3);
   });
 
-  it('a removed node that campaigns deposes no leader', () => {
+  it('a removed node that campaigns does not depose the leader', () => {
     const cluster = cluster3();
     cluster.isolate('3');
     cluster.change('1', { remove: ['3'] });
     cluster.settle();
-    cluster.mend();
+    cluster.heal();
     cluster.cut('1', '3');
     cluster.cut('2', '3');
     const { term } = cluster.raft('1');
@@ -357,7 +365,7 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     expect(cluster.view('1')).toMatchObject({ role: 'leader', term });
   });
 
-  it('a node that comes back after its removal reports that once, and does not campaign until it is added again', () => {
+  it('a node that restarts after its removal reports it once, and does not campaign until it is added again', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.crash('3');
@@ -378,7 +386,7 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     expect(cluster.raft('3').deadline).toBeLessThan(Infinity);
   });
 
-  it('a node that was removed and comes back under its id starts over', () => {
+  it('a removed node can be added again with the same ID', () => {
     const cluster = cluster3();
     cluster.change('1', { remove: ['3'] });
     cluster.settle();
@@ -391,8 +399,8 @@ describe('removed members (thesis, sections 4.2.2 and 4.2.3)', () => {
     expect(cluster.raft('1').progress.has('3')).toBe(true);
   });
 
-  it('a node that was never added takes no part in a cluster', () => {
-    const cluster = new Cluster({ nodes: 1, strangers: ['2'] });
+  it('a node that was never added has no configuration and does not campaign', () => {
+    const cluster = new Cluster({ nodes: 1, nonMembers: ['2'] });
     expect(cluster.raft('2').configuration).toEqual(emptyConfiguration);
     expect(cluster.raft('2').deadline).toBe(Number.POSITIVE_INFINITY);
   });

@@ -3,7 +3,7 @@ import type { RequestVote } from '../../src/messages.js';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS, requestVote } from './support/cluster.js';
 
 describe('pre-vote (thesis, section 9.6)', () => {
-  it('a node that was cut off raises no term and deposes nobody when it comes back', () => {
+  it('a partitioned node does not increase its term or depose the leader when it reconnects', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.isolate('3');
@@ -13,14 +13,14 @@ describe('pre-vote (thesis, section 9.6)', () => {
       cluster.timeout('3');
     }
     expect(cluster.view('3')).toMatchObject({ role: 'preCandidate', term: 1 });
-    cluster.mend();
+    cluster.heal();
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.view('1')).toMatchObject({ role: 'leader', term: 1 });
     expect(cluster.view('3')).toMatchObject({ role: 'follower', leaderId: '1', term: 1 });
   });
 
-  it('changes nothing at the node that is asked: no term, no vote, no timer, no write', () => {
+  it("does not change the receiver's term, vote, timer or storage", () => {
     const cluster = new Cluster();
     cluster.timeout('1');
     const { deadline } = cluster.raft('2');
@@ -31,34 +31,34 @@ describe('pre-vote (thesis, section 9.6)', () => {
     expect(cluster.disks.get('2')!.hardState).toBe(disk);
   });
 
-  it('changes neither term nor vote of the node that asks', () => {
+  it("does not change the candidate's term or vote", () => {
     const cluster = new Cluster({ hardStates: { 1: { term: 4, votedFor: '2' }, 2: { term: 4 } } });
     cluster.timeout('1');
     expect(cluster.view('1')).toMatchObject({ role: 'preCandidate', term: 4, votedFor: '2' });
     expect(cluster.wire('requestVote', '1', '2')).toMatchObject([{ term: 5, preVote: true }]);
   });
 
-  it('is refused while a leader is in contact, and granted after the smallest election timeout without one', () => {
+  it('is rejected while a leader is in contact, and granted after the minimum election timeout without one', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.isolate('1');
     cluster.pass(ELECTION_MS.min - 1);
     const ask = requestVote({ preVote: true });
-    cluster.hand(ask);
+    cluster.inject(ask);
     cluster.pass(1);
-    cluster.hand(ask);
+    cluster.inject(ask);
     expect(cluster.wire('requestVoteResponse', '2', '3').map(({ granted }) => granted)).toEqual([false, true]);
   });
 
-  it('is refused by the leader itself', () => {
+  it('is rejected by the leader', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.pass(10 * ELECTION_MS.max);
-    cluster.hand(requestVote({ to: '1', preVote: true }));
+    cluster.inject(requestVote({ to: '1', preVote: true }));
     expect(cluster.wire('requestVoteResponse', '1', '3')).toMatchObject([{ granted: false, term: 1 }]);
   });
 
-  it('is refused to a log that could not lead', () => {
+  it("is rejected if the candidate's log is out of date", () => {
     const cluster = new Cluster({ logs: { 1: [1], 2: [1, 1], 3: [1, 1] } });
     cluster.timeout('1');
     cluster.settle();
@@ -66,7 +66,7 @@ describe('pre-vote (thesis, section 9.6)', () => {
     expect(cluster.raft('2').term).toBe(1);
   });
 
-  it('answers are never counted as votes', () => {
+  it('responses are never counted as real votes', () => {
     const cluster = new Cluster({ nodes: 5 });
     cluster.timeout('1');
     for (const id of ['2', '3', '4', '5']) cluster.deliver('1', id);
@@ -80,20 +80,20 @@ describe('pre-vote (thesis, section 9.6)', () => {
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('answers to an earlier campaign do not help a later one', () => {
+  it('responses from an earlier campaign do not count in a later one', () => {
     const cluster = new Cluster({ nodes: 3, hardStates: { 1: { term: 1 } } });
     cluster.timeout('1');
     cluster.deliver('1', '2');
     const [late] = cluster.wire('requestVoteResponse', '2', '1');
     cluster.dropAll();
-    cluster.hand({ ...late!, granted: false, term: 7 });
+    cluster.inject({ ...late!, granted: false, term: 7 });
     cluster.timeout('1');
     expect(cluster.view('1')).toMatchObject({ role: 'preCandidate', term: 7 });
-    cluster.hand(late!);
+    cluster.inject(late!);
     expect(cluster.raft('1').role).toBe('preCandidate');
   });
 
-  it('a refusal from a later term is followed', () => {
+  it('a node adopts the higher term in a rejection', () => {
     const cluster = new Cluster({ hardStates: { 2: { term: 5 } } });
     cluster.timeout('1');
     cluster.exchange('1', '2');
@@ -114,44 +114,44 @@ describe('pre-vote (thesis, section 9.6)', () => {
     expect(cluster.view('3')).toMatchObject({ role: 'follower', leaderId: '1', term: 1 });
   });
 
-  it('without it a node that comes back raises the term', () => {
+  it('without pre-vote, a node that reconnects forces a higher term', () => {
     const cluster = new Cluster({ preVote: false });
     cluster.elect('1');
     cluster.isolate('3');
     cluster.timeout('3');
     cluster.settle();
-    cluster.mend();
+    cluster.heal();
     cluster.timeout('1');
     cluster.settle();
     expect(cluster.view('1')).toMatchObject({ role: 'follower', term: 2 });
   });
 });
 
-describe('a live leader is protected (thesis, section 4.2.3)', () => {
-  const stranger = (to: string, transfer: boolean): RequestVote =>
+describe('protection against disruptive candidates (thesis, section 4.2.3)', () => {
+  const removedNodeRequest = (to: string, transfer: boolean): RequestVote =>
     requestVote({ from: 'removed', to, term: 9, transfer, lastLogIndex: 9, lastLogTerm: 8 });
 
   it('a removed node that campaigns is ignored by the leader and its followers', () => {
     const cluster = new Cluster();
     cluster.elect('1');
-    for (const id of cluster.ids) cluster.hand(stranger(id, false));
+    for (const id of cluster.ids) cluster.inject(removedNodeRequest(id, false));
     expect(cluster.ids.map((id) => cluster.raft(id).term)).toEqual([1, 1, 1]);
     expect(cluster.raft('1').role).toBe('leader');
     expect(cluster.wire('requestVoteResponse')).toEqual([]);
   });
 
-  it('unless the leader itself has asked for the campaign', () => {
+  it('a candidate is not ignored during a leadership transfer', () => {
     const cluster = new Cluster();
     cluster.elect('1');
-    cluster.hand(stranger('2', true));
+    cluster.inject(removedNodeRequest('2', true));
     expect(cluster.raft('2').term).toBe(9);
   });
 
-  it('unless no leader was in contact for the smallest election timeout', () => {
+  it('a candidate is not ignored after the minimum election timeout without a leader', () => {
     const cluster = new Cluster({ checked: false });
     cluster.elect('1');
     cluster.pass(ELECTION_MS.min);
-    cluster.hand(stranger('2', false));
+    cluster.inject(removedNodeRequest('2', false));
     expect(cluster.view('2')).toMatchObject({ term: 9, votedFor: 'removed' });
   });
 });

@@ -19,7 +19,7 @@ const steps = fc.array(
 );
 
 describe('Progress', () => {
-  it('counts what is in flight, keeps to its window, and comes back to zero', () => {
+  it('tracks in-flight messages, stays within the window, and returns to zero', () => {
     fc.assert(
       fc.property(fc.nat({ max: 20 }), steps, (start, all) => {
         const progress = new Progress(start + 1, 0, window);
@@ -54,7 +54,7 @@ describe('Progress', () => {
     );
   });
 
-  it('probes with one message, then streams after it', () => {
+  it('probes with one message, then switches to pipelining', () => {
     const progress = new Progress(5, 0, window);
     expect(progress.hasRoom).toBe(true);
     progress.sent(7, 100);

@@ -11,8 +11,8 @@ function quiescent(options: ConstructorParameters<typeof Cluster>[0] = {}): Clus
   return cluster;
 }
 
-describe('a group with nothing to do', () => {
-  it('becomes quiescent: no message, no deadline', () => {
+describe('an idle group', () => {
+  it('becomes quiescent, with no messages and no deadlines', () => {
     const cluster = quiescent();
     expect(cluster.ids.map((id) => cluster.raft(id).deadline)).toEqual([Infinity, Infinity, Infinity]);
     cluster.pass(100 * ELECTION_MS.max);
@@ -24,19 +24,19 @@ describe('a group with nothing to do', () => {
     expect(quiescent({ quiesce: false }).raft('1').deadline).toBeLessThan(Infinity);
   });
 
-  it('does not become quiescent before every follower has all entries and knows', () => {
+  it('does not become quiescent until every follower has all entries and has acknowledged the announcement', () => {
     const cluster = new Cluster({ quiesce: true });
     cluster.elect('1');
     cluster.isolate('3');
     cluster.beat('1', 20 * HEARTBEAT_MS);
     expect(cluster.raft('1').deadline).toBeLessThan(Infinity);
-    cluster.mend();
+    cluster.heal();
     cluster.cut('3', '1');
     cluster.beat('1', 20 * HEARTBEAT_MS);
     expect(cluster.raft('1').deadline).toBeLessThan(Infinity);
   });
 
-  it('a proposal wakes it', () => {
+  it('wakes up for a proposal', () => {
     const cluster = quiescent();
     cluster.pass(100 * ELECTION_MS.max);
     const index = cluster.propose('1');
@@ -47,7 +47,7 @@ describe('a group with nothing to do', () => {
     expect(cluster.raft('2').deadline).toBeLessThan(Infinity);
   });
 
-  it('a read wakes it, and a lease needs a round first', () => {
+  it('wakes up for a read, and needs a heartbeat round before it serves lease reads', () => {
     const cluster = quiescent();
     cluster.pass(100 * ELECTION_MS.max);
     const reads = [cluster.read('1', 'lease'), cluster.read('2')];
@@ -56,7 +56,7 @@ describe('a group with nothing to do', () => {
     expect(reads.map((read) => cluster.reads.get(read))).toEqual([2, 2]);
   });
 
-  it('a follower whose read gets no answer finds out that its leader is gone', () => {
+  it('a read on a follower restarts its election timer, so it can detect a failed leader', () => {
     const cluster = quiescent();
     cluster.isolate('1');
     cluster.read('2');
@@ -80,7 +80,7 @@ describe('a group with nothing to do', () => {
     expect(cluster.raft('2').deadline).toBe(Infinity);
   });
 
-  it('a follower that was restarted wakes the leader and does not depose it', () => {
+  it('a restarted follower wakes the leader without deposing it', () => {
     const cluster = quiescent();
     cluster.crash('3');
     cluster.pass(10 * ELECTION_MS.max);
@@ -92,16 +92,16 @@ describe('a group with nothing to do', () => {
     expect(cluster.raft('3').leaderId).toBe('1');
   });
 
-  it('a removed node that has missed its removal wakes no member with its campaigns; one with an up-to-date log does', () => {
+  it("a non-member's campaign wakes the group only if its log is up to date", () => {
     const cluster = quiescent();
     const campaign = { type: 'requestVote', from: '9', term: 5, preVote: true, transfer: false, storeId: '' } as const;
-    for (const to of ['1', '2']) cluster.hand({ ...campaign, to, lastLogIndex: 1, lastLogTerm: 1 });
+    for (const to of ['1', '2']) cluster.inject({ ...campaign, to, lastLogIndex: 1, lastLogTerm: 1 });
     expect(cluster.ids.map((id) => cluster.raft(id).deadline)).toEqual([Infinity, Infinity, Infinity]);
-    cluster.hand({ ...campaign, to: '2', lastLogIndex: 9, lastLogTerm: 4 });
+    cluster.inject({ ...campaign, to: '2', lastLogIndex: 9, lastLogTerm: 4 });
     expect(cluster.raft('2').deadline).toBeLessThan(Infinity);
   });
 
-  it('a follower that has lost contact with the leader only does not depose it', () => {
+  it('a follower that has lost its connection only to the leader does not depose it', () => {
     const cluster = quiescent();
     cluster.cut('1', '3');
     cluster.cut('3', '1');
@@ -118,22 +118,22 @@ describe('a group with nothing to do', () => {
     }
   });
 
-  it('a late announcement of an earlier quiescence has no effect', () => {
+  it('a stale quiescence announcement is ignored', () => {
     const cluster = new Cluster({ quiesce: true });
     cluster.elect('1');
     cluster.beat('1', HEARTBEAT_MS);
     const [heartbeat] = (cluster.timeout('1'), cluster.wire('appendEntries', '1', '2'));
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
-    cluster.hand({ ...heartbeat!, quiesce: true });
+    cluster.inject({ ...heartbeat!, quiesce: true });
     expect(cluster.raft('2').deadline).toBeLessThan(Infinity);
   });
 
-  it('followers that are quiescent before their leader learn of its end', () => {
+  it('a leader that shuts down wakes followers that became quiescent before it did', () => {
     const cluster = new Cluster({ quiesce: true });
     cluster.elect('1');
     cluster.beat('1', 2 * HEARTBEAT_MS);
-    // Its answers are lost, so the leader does not become quiescent.
+    // Drop node 3's responses, so that the leader does not become quiescent.
     cluster.cut('3', '1');
     for (let beats = 0; cluster.raft('2').deadline < Infinity; beats++) {
       expect(beats).toBeLessThan(20);
@@ -147,8 +147,8 @@ describe('a group with nothing to do', () => {
 
   it.each([
     ['a learner', { configuration: { voters: ['1', '2'], learners: ['3'] } }],
-    ['one of priority 0', { own: { 3: { priority: 0 } } }],
-  ])('%s that was restarted without anybody’s notice finds its leader', (_, options) => {
+    ['a voter with priority 0', { own: { 3: { priority: 0 } } }],
+  ])('%s that restarts unnoticed finds its leader', (_, options) => {
     const cluster = quiescent(options);
     expect(cluster.raft('1').isQuiescent).toBe(true);
     cluster.crash('3', 100);
@@ -160,7 +160,7 @@ describe('a group with nothing to do', () => {
     expect([cluster.raft('1').role, cluster.raft('1').term, cluster.raft('3').role]).toEqual(['leader', 1, 'follower']);
   });
 
-  it('a node without answers asks for a leader less and less often', () => {
+  it('a node that gets no response asks for a leader with exponential backoff', () => {
     const cluster = new Cluster({ quiesce: true, configuration: { voters: ['1', '2'], learners: ['3'] } });
     cluster.isolate('3');
     const waits = Array.from({ length: 7 }, () => {
@@ -171,14 +171,14 @@ describe('a group with nothing to do', () => {
     expect(waits).toEqual([1, 1, 2, 4, 8, 16, 16]);
   });
 
-  it('a node that can lead no more asks for a leader, and is not elected by the answers', () => {
+  it('a node that can no longer lead asks for a leader and does not count the responses as votes', () => {
     const cluster = new Cluster({ quiesce: true });
     cluster.isolate('2');
     cluster.timeout('2');
     cluster.holdDisk('2');
     expect(cluster.raft('2').role).toBe('preCandidate');
     cluster.call('2', (raft, now) => raft.storageFull(1, now));
-    cluster.mend();
+    cluster.heal();
     cluster.timeout('2');
     cluster.settle();
     expect([cluster.raft('2').isHealthy, cluster.raft('2').role, cluster.raft('2').term]).toEqual([
@@ -193,19 +193,19 @@ describe('a group with nothing to do', () => {
     expect(quiescent({ configuration, own: { 3: { priority: 2 } } }).raft('1').isQuiescent).toBe(true);
   });
 
-  it('nor does a late heartbeat of before wake a follower, which would depose the leader (seed 20347)', () => {
+  it('a delayed heartbeat does not wake a follower, which could then depose the leader (seed 20347)', () => {
     const cluster = quiescent();
-    const earlier = cluster.handed.findLast(
+    const earlier = cluster.delivered.findLast(
       (message) => message.type === 'appendEntries' && message.to === '2' && !message.quiesce,
     );
-    cluster.hand(earlier!);
+    cluster.inject(earlier!);
     expect(cluster.raft('2').deadline).toBe(Infinity);
   });
 });
 
 describe('a group with an unreachable member', () => {
-  /** Quiescent without 3, which lacks an entry. */
-  function restingWithout3(): Cluster {
+  /** Returns a group that became quiescent without node 3, which is missing an entry. */
+  function quiescentWithout3(): Cluster {
     const cluster = quiescent();
     cluster.isolate('3');
     for (const id of ['1', '2']) cluster.call(id, (raft, now) => raft.peerDown('3', now));
@@ -221,7 +221,7 @@ describe('a group with an unreachable member', () => {
     expect(cluster.ids.map((id) => cluster.raft(id).deadline)).toEqual([Infinity, Infinity, Infinity]);
   });
 
-  it('becomes quiescent again after a command, but only once the others have it', () => {
+  it('becomes quiescent again after a command, but only once the reachable followers have it', () => {
     const cluster = quiescent();
     cluster.isolate('3');
     cluster.call('1', (raft, now) => raft.peerDown('3', now));
@@ -229,7 +229,7 @@ describe('a group with an unreachable member', () => {
     cluster.propose('1');
     cluster.beat('1', 8 * HEARTBEAT_MS);
     expect(cluster.raft('1').deadline).toBeLessThan(Infinity);
-    expect(restingWithout3().raft('1').deadline).toBe(Infinity);
+    expect(quiescentWithout3().raft('1').deadline).toBe(Infinity);
   });
 
   it('does not become quiescent without a quorum: its leader steps down', () => {
@@ -245,14 +245,14 @@ describe('a group with an unreachable member', () => {
   });
 
   it('does not depose a quiescent leader whose probe is late', () => {
-    const cluster = restingWithout3();
+    const cluster = quiescentWithout3();
     cluster.call('1', (raft, now) => raft.peerUp('3', now));
     cluster.pass(5 * ELECTION_MS.max);
     cluster.turn('1', {});
     expect(cluster.raft('1').role).toBe('leader');
   });
 
-  it('becomes quiescent without a member that has not answered for long, although its connection is up', () => {
+  it('becomes quiescent without a member that is connected but has not responded for a long time', () => {
     const cluster = quiescent();
     cluster.isolate('3');
     cluster.propose('1');
@@ -263,8 +263,8 @@ describe('a group with an unreachable member', () => {
     expect(cluster.raft('1').isQuiescent).toBe(true);
   });
 
-  it('probes the member once it is connected, with pauses that grow to a limit', () => {
-    const cluster = restingWithout3();
+  it('probes the member once it is connected, with capped exponential backoff', () => {
+    const cluster = quiescentWithout3();
     cluster.call('1', (raft, now) => raft.peerUp('3', now));
     const pauses: number[] = [];
     for (let look = 0; look < 8; look++) {
@@ -280,9 +280,9 @@ describe('a group with an unreachable member', () => {
     expect(cluster.raft('1').deadline).toBe(Infinity);
   });
 
-  it('brings the member up to date when it answers, and becomes quiescent with it', () => {
-    const cluster = restingWithout3();
-    cluster.mend();
+  it('catches the member up when it responds, then becomes quiescent again', () => {
+    const cluster = quiescentWithout3();
+    cluster.heal();
     cluster.call('1', (raft, now) => raft.peerUp('3', now));
     cluster.timeout('1');
     cluster.settle();
@@ -292,9 +292,9 @@ describe('a group with an unreachable member', () => {
     expect(cluster.ids.map((id) => cluster.raft(id).isQuiescent)).toEqual([true, true, true]);
   });
 
-  it('is woken by the member, also when the transport does not report it as connected', () => {
-    const cluster = restingWithout3();
-    cluster.mend();
+  it('is woken by the member even if the transport does not report it as connected', () => {
+    const cluster = quiescentWithout3();
+    cluster.heal();
     cluster.crash('3');
     cluster.restart('3');
     cluster.timeout('3');
@@ -305,9 +305,9 @@ describe('a group with an unreachable member', () => {
     expect(cluster.ids.map((id) => cluster.raft(id).isQuiescent)).toEqual([true, true, true]);
   });
 
-  it('is woken by any message of the member', () => {
-    const cluster = restingWithout3();
-    cluster.hand({
+  it('is woken by any message from the member', () => {
+    const cluster = quiescentWithout3();
+    cluster.inject({
       type: 'appendEntriesResponse',
       from: '3',
       to: '1',
@@ -332,7 +332,7 @@ describe('a group with an unreachable member', () => {
     cluster.timeout('1');
     expect(cluster.wire('appendEntries', '1').map(({ to, quiesce }) => [to, quiesce])).toEqual([
       ['2', true],
-      // A heartbeat that may overtake the entry, and one that asks whether it has arrived.
+      // One heartbeat may overtake the entry, and the other checks whether the entry has arrived.
       ['3', false],
       ['3', false],
     ]);
@@ -340,7 +340,7 @@ describe('a group with an unreachable member', () => {
 });
 
 describe('a host with many groups', () => {
-  it('postpones a campaign until the host permits it, or there is a leader', () => {
+  it('postpones a campaign until the host releases its hold, and still follows a leader in the meantime', () => {
     const cluster = new Cluster();
     cluster.pass(ELECTION_MS.max);
     cluster.raft('2').hold(true);

@@ -14,14 +14,14 @@ const configurations = fc.oneof(
 const values = fc.array(fc.oneof(fc.nat({ max: 5 }), fc.nat({ max: 1000 })), { minLength: 9, maxLength: 9 });
 const votes = fc.array(fc.constantFrom(true, false, undefined), { minLength: 9, maxLength: 9 });
 
-/** Whether `chosen` is a quorum: counted set by set. */
+/** Whether `chosen` contains a majority of each voter set. */
 function isQuorum({ voters, outgoing }: Configuration, chosen: readonly NodeId[]): boolean {
   return [voters, outgoing].every(
     (half) => half.length === 0 || half.filter((id) => chosen.includes(id)).length > half.length / 2,
   );
 }
 
-/** Tries every value there is. */
+/** A brute-force reference implementation that tries every value. */
 function naiveQuorumValue(configuration: Configuration, value: (id: NodeId) => number): number {
   const candidates = ids.map(value).sort((a, b) => b - a);
   return candidates.find((candidate) =>
@@ -32,7 +32,7 @@ function naiveQuorumValue(configuration: Configuration, value: (id: NodeId) => n
   ) as number;
 }
 
-/** Tries every way in which the silent voters may still vote. */
+/** A reference implementation that considers the best and worst case for the outstanding votes. */
 function naiveVoteResult(configuration: Configuration, heard: ReadonlyMap<NodeId, boolean>): VoteResult {
   const granted = ids.filter((id) => heard.get(id) === true);
   const possible = ids.filter((id) => heard.get(id) !== false);
@@ -41,7 +41,7 @@ function naiveVoteResult(configuration: Configuration, heard: ReadonlyMap<NodeId
 }
 
 describe('quorums (paper, sections 5.2 and 6)', () => {
-  it('quorumValue is what a naive count gives, in joint configurations too', () => {
+  it('quorumValue matches a naive implementation, including for joint configurations', () => {
     fc.assert(
       fc.property(configurations, values, (configuration, all) => {
         const value = (id: NodeId): number => all[Number(id) - 1] as number;
@@ -51,12 +51,12 @@ describe('quorums (paper, sections 5.2 and 6)', () => {
     );
   });
 
-  it('voteResult is what a naive count gives, in joint configurations too', () => {
+  it('voteResult matches a naive implementation, including for joint configurations', () => {
     fc.assert(
       fc.property(configurations, votes, (configuration, all) => {
         const heard = new Map<NodeId, boolean>();
-        ids.forEach((id, place) => {
-          const vote = all[place];
+        ids.forEach((id, position) => {
+          const vote = all[position];
           if (vote !== undefined) heard.set(id, vote);
         });
         expect(voteResult(configuration, heard)).toBe(naiveVoteResult(configuration, heard));
@@ -65,18 +65,18 @@ describe('quorums (paper, sections 5.2 and 6)', () => {
     );
   });
 
-  it('a member that has not answered does not count', () => {
+  it('a member that has not responded does not count', () => {
     const configuration = { ...emptyConfiguration, voters: ['1', '2', '3', '4'] };
     const value = (id: NodeId): number => (id === '1' ? 7 : Number.NEGATIVE_INFINITY);
     expect(quorumValue(configuration, value)).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  it('votes of non-voters are ignored', () => {
+  it('votes from non-voters are ignored', () => {
     const configuration = { ...emptyConfiguration, voters: ['1', '2', '3'], learners: ['4', '5'] };
     expect(voteResult(configuration, new Map(['1', '4', '5'].map((id) => [id, true])))).toBe('pending');
   });
 
-  it('two quorums of one configuration always meet', () => {
+  it('two quorums of the same configuration always overlap', () => {
     fc.assert(
       fc.property(configurations, fc.subarray(ids), (configuration, chosen) => {
         const rest = ids.filter((id) => !chosen.includes(id));

@@ -17,7 +17,7 @@ const actions = fc.array(
 );
 
 describe('RaftLog', () => {
-  it('is what a plain array is, whatever is appended, truncated, written and committed', () => {
+  it('matches an array model for any sequence of appends, truncations, writes and commits', () => {
     fc.assert(
       fc.property(
         fc.nat({ max: 30 }),
@@ -30,18 +30,18 @@ describe('RaftLog', () => {
             pair[name](a, b);
             pair.check();
           }
-          // At the end the disk gets it all.
+          // Finally, persist everything.
           pair.write();
           pair.persist(1000);
           pair.check();
-          expect(pair.twin.disk).toEqual(pair.twin.memory);
+          expect(pair.model.disk).toEqual(pair.model.memory);
         },
       ),
       { numRuns: 400 },
     );
   });
 
-  it('returns as many entries as fit in a message, one at least', () => {
+  it('returns as many entries as fit in a message, and at least one', () => {
     const pair = new LogPair(0, 0, 1_000_000);
     for (const bytes of [36, 36, 436, 36]) pair.append(2, bytes);
     const lengths = [1, 100, 199, 200, 699, 700, 800].map((bytes) => pair.log.cached(1, 4, bytes)?.length);
@@ -49,7 +49,7 @@ describe('RaftLog', () => {
     expect(pair.log.cached(2, 3, 10_000)?.map(({ index }) => index)).toEqual([2, 3]);
   });
 
-  it('rejects gaps, falling terms, and the loss of committed entries', () => {
+  it('rejects gaps, decreasing terms, and the loss of committed entries', () => {
     const pair = new LogPair(0, 0, 1000);
     for (let times = 0; times < 3; times++) pair.append(3, 1);
     pair.commit(2);
@@ -62,11 +62,11 @@ describe('RaftLog', () => {
     expect(() => pair.log.append(entry(5, 9))).toThrow('does not follow');
     expect(() => pair.log.append(entry(4, 1))).toThrow('follows term');
     expect(() => pair.log.truncate(2)).toThrow('would drop committed entries');
-    expect(() => pair.log.commitTo(4)).toThrow('past the log');
-    expect(() => pair.log.commitTo(1)).toThrow('go back');
+    expect(() => pair.log.commitTo(4)).toThrow('beyond the last log index');
+    expect(() => pair.log.commitTo(1)).toThrow('would decrease');
   });
 
-  it('starts with the entries that exist, and with a commit index no further than the log', () => {
+  it('starts from the stored bounds, and caps the commit index at the last entry', () => {
     const terms = [
       { index: 10, term: 3 },
       { index: 12, term: 5 },
@@ -79,7 +79,7 @@ describe('RaftLog', () => {
     expect(log.lastIndexWithTermAtMost(20, 2)).toBe(10);
   });
 
-  it('a write in flight while a snapshot replaces the log does not count after it', () => {
+  it('a write that was in flight when a snapshot replaced the log does not advance the durable index', () => {
     const log = emptyLog();
     for (let index = 1; index <= 9; index++) log.append(entryAt(index, 1));
     log.takeUnwritten(1);
@@ -92,7 +92,7 @@ describe('RaftLog', () => {
     expect(log.durableIndex).toBe(9);
   });
 
-  it('rejected writes are unwritten again: the snapshot, the truncation of the disk’s log, and the entries', () => {
+  it('retries the reset, truncation and entries of rejected writes', () => {
     const log = emptyLog();
     for (let index = 1; index <= 4; index++) log.append(entryAt(index, 1));
     log.takeUnwritten(1);
@@ -109,7 +109,7 @@ describe('RaftLog', () => {
     log.append(entryAt(4, 3));
     log.takeUnwritten(5);
     log.rejected(5);
-    // Nothing was there that would have to be dropped.
+    // The rejected entry never reached the disk, so no truncation is needed.
     expect(log.takeUnwritten(6)).toMatchObject({ truncateFrom: undefined, entries: [{ index: 4 }] });
     log.persisted(6);
     log.reset({ index: 9, term: 3 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS } from './support/cluster.js';
 
 describe('ReadIndex (thesis, section 6.4)', () => {
-  it('a read is answered once a quorum has answered a round that began after it, at the index committed when it began', () => {
+  it('a read gets the commit index from its start once a quorum acknowledges a later heartbeat round', () => {
     const cluster = new Cluster({ nodes: 5 });
     cluster.elect('1');
     cluster.propose('1');
@@ -15,7 +15,7 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     expect(cluster.reads.get(read)).toBe(2);
   });
 
-  it('an answer to an earlier round does not count', () => {
+  it('a response to an earlier round does not count', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.timeout('1');
@@ -29,7 +29,7 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     expect(cluster.reads.get(read)).toBe(1);
   });
 
-  it('a round that was answered before the read began does not count', () => {
+  it('a round that completed before the read started does not count', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.beat('1', HEARTBEAT_MS);
@@ -56,7 +56,7 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     expect(late.map((id) => cluster.reads.get(id))).toEqual([1, 1]);
   });
 
-  it('a read that arrives during a round sees what was committed meanwhile', () => {
+  it('a read that arrives during a round sees entries committed since the round started', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     const early = cluster.read('1');
@@ -64,17 +64,17 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     cluster.dropAll();
     const index = cluster.propose('1');
     cluster.deliver('1', '3');
-    const answers = cluster.take('3', '1').map((message) => ({ ...message, round: 0 }));
-    for (const answer of answers) cluster.hand(answer);
+    const responses = cluster.take('3', '1').map((message) => ({ ...message, round: 0 }));
+    for (const response of responses) cluster.inject(response);
     expect(cluster.view('1').commitIndex).toBe(index);
     const late = cluster.read('1');
-    cluster.hand(heartbeat!);
+    cluster.inject(heartbeat!);
     cluster.settle();
     expect(cluster.reads.get(early)).toBe(1);
     expect(cluster.reads.get(late)).toBe(index);
   });
 
-  it('a new leader first commits an entry of its own term', () => {
+  it('a new leader serves reads only after committing an entry in its term', () => {
     const cluster = new Cluster({ logs: { 1: [1, 1], 2: [1, 1], 3: [1, 1] }, preVote: false });
     cluster.timeout('1');
     cluster.exchange('1', '2');
@@ -82,14 +82,14 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     const read = cluster.read('1');
     expect(cluster.wire('appendEntries', '1', '2')).toMatchObject([{ round: 1 }, { round: 1 }]);
     cluster.deliver('1', '2');
-    for (const answer of cluster.take('2', '1')) cluster.hand({ ...answer, matchIndex: 2 } as typeof answer);
+    for (const response of cluster.take('2', '1')) cluster.inject({ ...response, matchIndex: 2 } as typeof response);
     expect(cluster.reads.has(read)).toBe(false);
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.reads.get(read)).toBe(3);
   });
 
-  it('an old leader in a minority never answers', () => {
+  it('a stale leader in a minority partition never serves a read', () => {
     const cluster = new Cluster({ nodes: 5, checkQuorum: false });
     cluster.elect('1');
     cluster.isolate('1', '2');
@@ -100,7 +100,7 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     cluster.beat('1', 20 * ELECTION_MS.max);
     expect(cluster.raft('1').role).toBe('leader');
     expect(cluster.reads.has(read)).toBe(false);
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.raft('1').role).toBe('follower');
     expect(cluster.reads.get(read)).toBeUndefined();
@@ -119,14 +119,14 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     ]);
   });
 
-  it('a read fails at once on a node that knows no leader', () => {
+  it('a read fails immediately on a node with no known leader', () => {
     const cluster = new Cluster();
     const read = cluster.read('2');
     expect(cluster.reads.has(read)).toBe(true);
     expect(cluster.reads.get(read)).toBeUndefined();
   });
 
-  it('a lost round is repaired by the next heartbeat', () => {
+  it('the next heartbeat completes a read whose round was lost', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     const read = cluster.read('1');
@@ -135,7 +135,7 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     expect(cluster.reads.get(read)).toBe(1);
   });
 
-  it('followers answer rounds although they lack entries or their disks are slow', () => {
+  it('followers acknowledge rounds even if they are missing entries or have slow disks', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.propose('1');
@@ -147,7 +147,7 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     expect(cluster.reads.get(read)).toBe(1);
   });
 
-  it('rounds of one leader mean nothing to the next', () => {
+  it('rounds from a previous leader do not count for the next one', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.beat('1', 5 * HEARTBEAT_MS);
@@ -160,8 +160,8 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     expect(cluster.reads.has(read)).toBe(false);
   });
 
-  it('in a joint phase both majorities must answer', () => {
-    const cluster = new Cluster({ configuration: { voters: ['1', '4', '5'] }, strangers: ['2', '3'] });
+  it('during joint consensus, both majorities must respond', () => {
+    const cluster = new Cluster({ configuration: { voters: ['1', '4', '5'] }, nonMembers: ['2', '3'] });
     cluster.elect('1');
     cluster.isolate('1', '2', '3');
     cluster.change('1', { add: ['2', '3'], remove: ['4', '5'] });
@@ -169,12 +169,12 @@ describe('ReadIndex (thesis, section 6.4)', () => {
     cluster.settle();
     expect(cluster.raft('1').progress.get('3')?.matchIndex).toBe(2);
     expect(cluster.reads.has(read)).toBe(false);
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.reads.get(read)).toBe(1);
   });
 
-  it('a learner’s answer does not count', () => {
+  it('a response from a learner does not count', () => {
     const cluster = new Cluster({ configuration: { voters: ['1', '2'], learners: ['3'] } });
     cluster.elect('1');
     const read = cluster.read('1');

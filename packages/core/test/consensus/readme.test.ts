@@ -5,7 +5,7 @@ const folder = new URL('../../src/consensus/', import.meta.url);
 const read = (name: string): string => readFileSync(new URL(name, folder), 'utf8');
 const inCode = (text: string): string[] => [...text.matchAll(/`([^`]+)`/g)].map((match) => match[1] as string);
 
-it('the README of the consensus names functions that are where it says', () => {
+it('every function listed in the Raft core README exists in the file that it names', () => {
   const rows = read('README.md')
     .split('\n')
     .map((line) => line.split('|').map((cell) => cell.trim()))

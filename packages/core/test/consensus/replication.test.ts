@@ -7,7 +7,7 @@ import { Cluster, HEARTBEAT_MS } from './support/cluster.js';
 
 const entry = (index: number, term: Term): Entry => ({ index, term, type: EntryType.command, data: new Uint8Array(1) });
 
-/** From a leader "1" that the test plays. */
+/** Builds an AppendEntries from node 1, for tests that act as the leader. */
 function append(fields: Partial<AppendEntries>): AppendEntries {
   return {
     type: 'appendEntries',
@@ -25,7 +25,7 @@ function append(fields: Partial<AppendEntries>): AppendEntries {
 }
 
 describe('log replication (paper, section 5.3)', () => {
-  it('an entry is committed once a majority has it, and followers learn of it at once', () => {
+  it('an entry is committed once a majority has it, and followers are notified immediately', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     const index = cluster.propose('1');
@@ -36,7 +36,7 @@ describe('log replication (paper, section 5.3)', () => {
     expect(cluster.ids.map((id) => cluster.host(id).appliedIndex)).toEqual([index, index, index]);
   });
 
-  it('one message carries all proposals of a turn', () => {
+  it('all proposals in one step are sent in one message', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     for (let id = 1; id <= 3; id++) cluster.host('1').proposals.push({ id, data: new Uint8Array(1) });
@@ -44,7 +44,7 @@ describe('log replication (paper, section 5.3)', () => {
     expect(cluster.wire('appendEntries', '1', '2').map(({ entries }) => entries.length)).toEqual([3]);
   });
 
-  it('the logs of figure 7 all become the leader’s', () => {
+  it("all logs in figure 7 converge to the leader's log", () => {
     const leader = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     const cluster = new Cluster({
       nodes: 7,
@@ -67,7 +67,7 @@ describe('log replication (paper, section 5.3)', () => {
     }
   });
 
-  it('a late or repeated message never shortens a log that agrees with it', () => {
+  it('a delayed or duplicate message never truncates a matching log', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     const copies: AppendEntries[] = [];
@@ -78,20 +78,20 @@ describe('log replication (paper, section 5.3)', () => {
     cluster.settle();
     const { lastIndex } = cluster.raft('2');
     for (const copy of copies.toReversed()) {
-      expect(cluster.hand(copy).effects.write).toBeUndefined();
+      expect(cluster.inject(copy).effects.write).toBeUndefined();
       expect(cluster.raft('2').lastIndex).toBe(lastIndex);
     }
   });
 
-  it('a late message does not shorten uncommitted entries either', () => {
+  it('a delayed message does not truncate uncommitted entries', () => {
     const cluster = new Cluster({ checked: false });
-    cluster.hand(append({ entries: [entry(1, 1), entry(2, 1), entry(3, 1)] }));
-    cluster.hand(append({ entries: [entry(1, 1)] }));
-    cluster.hand(append({ prevLogIndex: 1, prevLogTerm: 1 }));
+    cluster.inject(append({ entries: [entry(1, 1), entry(2, 1), entry(3, 1)] }));
+    cluster.inject(append({ entries: [entry(1, 1)] }));
+    cluster.inject(append({ prevLogIndex: 1, prevLogTerm: 1 }));
     expect(cluster.log('2')).toEqual([1, 1, 1]);
   });
 
-  it('a repeated message does not shorten entries that are not durable either', () => {
+  it('a duplicate message does not truncate entries that are not yet durable', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.holdDisk('2');
@@ -99,24 +99,24 @@ describe('log replication (paper, section 5.3)', () => {
     const [copy] = cluster.wire('appendEntries', '1', '2');
     cluster.propose('1');
     cluster.deliver('1', '2');
-    expect(cluster.hand(copy!).effects.write).toBeUndefined();
+    expect(cluster.inject(copy!).effects.write).toBeUndefined();
     expect(cluster.log('2')).toEqual([1, 1, 1]);
   });
 
   it('only conflicting entries are truncated', () => {
     const cluster = new Cluster({ logs: { 2: [1, 1, 2, 2, 2] }, checked: false });
-    const { effects } = cluster.hand(
+    const { effects } = cluster.inject(
       append({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 1), entry(3, 2), entry(4, 3)] }),
     );
     expect(effects.write?.batch).toMatchObject({ truncateFrom: 4, entries: [{ index: 4, term: 3 }] });
     expect(cluster.log('2')).toEqual([1, 1, 2, 3]);
   });
 
-  it('a message whose preceding entry is missing or of another term is rejected and changes nothing', () => {
+  it('a message whose previous entry is missing or has a different term is rejected and changes nothing', () => {
     const cluster = new Cluster({ logs: { 2: [1, 1, 2] }, checked: false });
-    cluster.hand(append({ term: 4, prevLogIndex: 5, prevLogTerm: 3, entries: [entry(6, 4)] }));
-    cluster.hand(append({ term: 4, prevLogIndex: 3, prevLogTerm: 3, entries: [entry(4, 4)] }));
-    cluster.hand(append({ term: 4, prevLogIndex: 3, prevLogTerm: 1, entries: [entry(4, 4)] }));
+    cluster.inject(append({ term: 4, prevLogIndex: 5, prevLogTerm: 3, entries: [entry(6, 4)] }));
+    cluster.inject(append({ term: 4, prevLogIndex: 3, prevLogTerm: 3, entries: [entry(4, 4)] }));
+    cluster.inject(append({ term: 4, prevLogIndex: 3, prevLogTerm: 1, entries: [entry(4, 4)] }));
     expect(cluster.log('2')).toEqual([1, 1, 2]);
     expect(cluster.wire('appendEntriesResponse', '2', '1').map(({ rejection }) => rejection)).toEqual([
       { prevLogIndex: 5, hintIndex: 3, hintTerm: 2 },
@@ -125,29 +125,29 @@ describe('log replication (paper, section 5.3)', () => {
     ]);
   });
 
-  it('a leader that contradicts a committed entry is not followed: the node stops', () => {
+  it('a node stops instead of following a leader that contradicts a committed entry', () => {
     const logs = { logs: { 2: [1, 1, 1] }, hardStates: { 2: { commitIndex: 2 } }, checked: false };
     const leader = { term: 4, leaderCommit: 3 };
-    // This happens when a majority that has lost its storages elects one of its members.
+    // This can happen if a majority loses its storage and then elects a leader.
     expect(() =>
-      new Cluster(logs).hand(append({ ...leader, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 4)] })),
+      new Cluster(logs).inject(append({ ...leader, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 4)] })),
     ).toThrow('a majority has lost its data');
-    expect(() => new Cluster(logs).hand(append({ ...leader, prevLogIndex: 2, prevLogTerm: 3 }))).toThrow(
+    expect(() => new Cluster(logs).inject(append({ ...leader, prevLogIndex: 2, prevLogTerm: 3 }))).toThrow(
       'a majority has lost its data',
     );
     const cluster = new Cluster(logs);
-    cluster.hand(append({ ...leader, prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 4)] }));
+    cluster.inject(append({ ...leader, prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 4)] }));
     expect(cluster.log('2')).toEqual([1, 1, 4]);
   });
 
-  it('messages that arrive in the wrong order are repaired without a restart', () => {
+  it('replication recovers from reordered messages', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.propose('1');
     cluster.propose('1');
     const [first, second] = cluster.take('1', '2');
-    cluster.hand(second!);
-    cluster.hand(first!);
+    cluster.inject(second!);
+    cluster.inject(first!);
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.raft('2')).toHaveProperty('commitIndex', 3);
@@ -157,40 +157,40 @@ describe('log replication (paper, section 5.3)', () => {
 describe('a follower’s commit index (paper, figure 2)', () => {
   it('never passes the last entry verified against this leader in this term', () => {
     const cluster = new Cluster({ logs: { 2: [1, 1, 2] }, checked: false });
-    cluster.hand(append({ term: 3, prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 3 }));
+    cluster.inject(append({ term: 3, prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 3 }));
     expect(cluster.view('2').commitIndex).toBe(2);
-    cluster.hand(append({ term: 3, prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 3, entries: [entry(3, 3)] }));
+    cluster.inject(append({ term: 3, prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 3, entries: [entry(3, 3)] }));
     expect(cluster.view('2').commitIndex).toBe(3);
   });
 
-  it('entries that agree with one leader may differ from the next one’s', () => {
+  it('does not cover entries that were verified only against the previous leader', () => {
     const cluster = new Cluster({ checked: false });
-    cluster.hand(append({ term: 1, entries: [entry(1, 1), entry(2, 1), entry(3, 1)] }));
+    cluster.inject(append({ term: 1, entries: [entry(1, 1), entry(2, 1), entry(3, 1)] }));
     cluster.take('2', '1');
-    cluster.hand(append({ term: 2, from: '3', prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 3 }));
+    cluster.inject(append({ term: 2, from: '3', prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 3 }));
     expect(cluster.view('2').commitIndex).toBe(1);
     expect(cluster.wire('appendEntriesResponse', '2', '3')).toMatchObject([{ matchIndex: 1 }]);
   });
 
-  it('goes as far as the leader’s, not farther', () => {
+  it("never exceeds the leader's commit index and never decreases", () => {
     const cluster = new Cluster({ checked: false });
-    cluster.hand(append({ entries: [entry(1, 1), entry(2, 1), entry(3, 1)], leaderCommit: 2 }));
+    cluster.inject(append({ entries: [entry(1, 1), entry(2, 1), entry(3, 1)], leaderCommit: 2 }));
     expect(cluster.view('2').commitIndex).toBe(2);
-    cluster.hand(append({ leaderCommit: 1 }));
+    cluster.inject(append({ leaderCommit: 1 }));
     expect(cluster.view('2').commitIndex).toBe(2);
   });
 });
 
-describe('the search for a conflict (paper, section 5.3)', () => {
-  /** How many messages a follower refuses until its log is the leader's. */
-  function refusals(leaderLog: Term[], followerLog: Term[]): number {
+describe('log backtracking (paper, section 5.3)', () => {
+  /** Counts the messages that a follower rejects before its log matches the leader's. */
+  function rejections(leaderLog: Term[], followerLog: Term[]): number {
     const term = Math.max(leaderLog.at(-1) ?? 0, followerLog.at(-1) ?? 0);
     const states = Object.fromEntries(['1', '2', '3'].map((id) => [id, { term }]));
     const cluster = new Cluster({ logs: { 1: leaderLog, 2: followerLog, 3: [] }, hardStates: states });
     cluster.cut('2', '1');
     cluster.cut('1', '2');
     cluster.elect('1');
-    cluster.mend();
+    cluster.heal();
     cluster.timeout('1');
     let count = 0;
     for (let steps = 0; cluster.raft('1').progress.get('2')?.matchIndex !== cluster.raft('1').lastIndex; steps++) {
@@ -207,24 +207,24 @@ describe('the search for a conflict (paper, section 5.3)', () => {
 
   const repeat = (count: number, term: Term): Term[] => Array.from({ length: count }, () => term);
 
-  it('takes one message for a follower that only lags, however far', () => {
-    expect(refusals(repeat(500, 1), [1])).toBe(1);
-    expect(refusals(repeat(500, 1), [])).toBe(1);
+  it('takes one rejection for a follower that is only lagging, regardless of the distance', () => {
+    expect(rejections(repeat(500, 1), [1])).toBe(1);
+    expect(rejections(repeat(500, 1), [])).toBe(1);
   });
 
-  it('takes one message for a tail of one foreign term, however long', () => {
-    expect(refusals([...repeat(3, 1), ...repeat(200, 4)], [...repeat(3, 1), ...repeat(200, 2)])).toBe(1);
-    expect(refusals([...repeat(3, 1), ...repeat(5, 4)], [...repeat(3, 1), ...repeat(300, 3)])).toBe(1);
+  it('takes one rejection for a conflicting tail from a single term, regardless of its length', () => {
+    expect(rejections([...repeat(3, 1), ...repeat(200, 4)], [...repeat(3, 1), ...repeat(200, 2)])).toBe(1);
+    expect(rejections([...repeat(3, 1), ...repeat(5, 4)], [...repeat(3, 1), ...repeat(300, 3)])).toBe(1);
   });
 
-  it('takes at most one message for each term in which the logs differ', () => {
+  it('takes at most one rejection for each term in which the logs differ', () => {
     const leader = [...repeat(5, 1), ...repeat(50, 2), ...repeat(50, 4), ...repeat(50, 6)];
     const follower = [...repeat(5, 1), ...repeat(50, 3), ...repeat(50, 5), ...repeat(50, 7)];
-    expect(refusals(leader, follower.slice(0, 105))).toBeLessThanOrEqual(3);
-    expect(refusals([...leader, 8], follower)).toBeLessThanOrEqual(4);
+    expect(rejections(leader, follower.slice(0, 105))).toBeLessThanOrEqual(3);
+    expect(rejections([...leader, 8], follower)).toBeLessThanOrEqual(4);
   });
 
-  it('takes at most one message for each term in which the logs differ, whatever they are', () => {
+  it('takes at most one rejection for each term in which the logs differ, for random logs', () => {
     const tail = (parity: number): fc.Arbitrary<Term[]> =>
       fc
         .array(fc.record({ term: fc.integer({ min: 1, max: 5 }), count: fc.integer({ min: 1, max: 20 }) }), {
@@ -237,7 +237,7 @@ describe('the search for a conflict (paper, section 5.3)', () => {
       fc.property(fc.nat({ max: 10 }), tail(0), tail(1), (common, leaderTail, followerTail) => {
         const leaderTerms = new Set(leaderTail).size;
         const followerTerms = new Set(followerTail).size;
-        const count = refusals([...repeat(common, 1), ...leaderTail, 20], [...repeat(common, 1), ...followerTail]);
+        const count = rejections([...repeat(common, 1), ...leaderTail, 20], [...repeat(common, 1), ...followerTail]);
         expect(count).toBeLessThanOrEqual(1 + Math.min(leaderTerms + 1, followerTerms));
       }),
       { numRuns: 100 },
@@ -246,17 +246,17 @@ describe('the search for a conflict (paper, section 5.3)', () => {
 });
 
 describe('the leader', () => {
-  it('never changes its own log: entries that it lacks when elected are lost (Leader Append-Only)', () => {
+  it('never overwrites its own log, so followers discard entries that it does not have (Leader Append-Only)', () => {
     const cluster = new Cluster({ logs: { 1: [1, 2], 2: [1], 3: [1] }, hardStates: { 2: { term: 2 } } });
     cluster.isolate('1');
     cluster.elect('2');
-    cluster.mend();
+    cluster.heal();
     cluster.beat('2', 3 * HEARTBEAT_MS);
     expect(cluster.log('1')).toEqual(cluster.log('2'));
     expect(cluster.log('2')[1]).toBe(cluster.raft('2').term);
   });
 
-  it('sends nothing but a heartbeat an interval when all is quiet', () => {
+  it('sends only one heartbeat per interval when idle', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.propose('1');

@@ -5,7 +5,7 @@ import { RetainedSize } from '../../src/consensus/retained-size.js';
 const LIMIT = 6400;
 const LARGEST = 1000;
 
-it('the retained entries are no larger than the limit, and not much smaller if there are more, whatever is appended, truncated and compacted', () => {
+it('the size of the retained entries stays close to the limit for any sequence of appends, truncations and compactions', () => {
   const step = fc.oneof(
     {
       weight: 8,

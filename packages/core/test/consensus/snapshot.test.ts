@@ -5,7 +5,7 @@ import type { InstallSnapshot } from '../../src/messages.js';
 import type { SnapshotMeta } from '../../src/types.js';
 import { Cluster, ELECTION_MS, HEARTBEAT_MS } from './support/cluster.js';
 
-/** 1 leads and has compacted entries that 3 lacks; no message is in flight. */
+/** Returns a cluster in which leader 1 has compacted entries that node 3 needs. No messages are in flight. */
 function behind(options: ConstructorParameters<typeof Cluster>[0] = {}, entries = 10): Cluster {
   const cluster = new Cluster({ retainedEntries: 0, ...options });
   cluster.elect('1');
@@ -17,10 +17,10 @@ function behind(options: ConstructorParameters<typeof Cluster>[0] = {}, entries 
   return cluster;
 }
 
-/** The same, and 1 has sent the first chunk of its snapshot to 3. */
+/** Like `behind`, but the leader has sent the first chunk of its snapshot to node 3. */
 function installing(): Cluster {
   const cluster = behind();
-  cluster.mend();
+  cluster.heal();
   for (let i = 0; i < 4 && cluster.wire('installSnapshot').length === 0; i++) {
     cluster.timeout('1');
     cluster.exchange('1', '3');
@@ -39,7 +39,7 @@ const chunk = (snapshot: SnapshotMeta, streamId = 9): SnapshotChunk => ({
 });
 
 describe('log compaction (paper, section 7)', () => {
-  it('a snapshot lets the log be compacted, except for its latest entries', () => {
+  it('a snapshot compacts the log except for the retained entries', () => {
     const cluster = behind({ retainedEntries: 4 });
     expect(cluster.view('1').commitIndex).toBe(11);
     expect(cluster.seen('compactTo', '1')).toEqual([7]);
@@ -69,13 +69,13 @@ describe('log compaction (paper, section 7)', () => {
 
   it('a follower that lacks only retained entries gets no snapshot', () => {
     const cluster = behind({ retainedEntries: 20 });
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.raft('3').commitIndex).toBe(11);
     expect(cluster.disks.get('3')?.snapshot?.meta.index).toBe(0);
   });
 
-  it('an older snapshot than the present one is ignored', () => {
+  it('a snapshot older than the current one is ignored', () => {
     const cluster = behind();
     const configuration = cluster.raft('1').configuration;
     cluster.call('1', (raft, now) =>
@@ -100,7 +100,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     const cluster = behind();
     cluster.propose('1');
     cluster.settle();
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.view('3')).toMatchObject({ lastIndex: 12, commitIndex: 12 });
     expect(cluster.raft('3').firstIndex).toBe(12);
@@ -108,8 +108,8 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     expect(cluster.raft('1').progress.get('3')).toMatchObject({ state: 'replicate', matchIndex: 12 });
   });
 
-  it('the membership in force travels in it', () => {
-    const cluster = new Cluster({ retainedEntries: 0, strangers: ['4'] });
+  it('a snapshot carries the configuration', () => {
+    const cluster = new Cluster({ retainedEntries: 0, nonMembers: ['4'] });
     cluster.elect('1');
     cluster.change('1', { add: ['4'], addresses: { 4: 'four:1' } });
     cluster.isolate('4');
@@ -118,14 +118,14 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     cluster.settle();
     cluster.takeSnapshot('1');
     expect(cluster.raft('4').lastIndex).toBe(0);
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.raft('4').configuration).toEqual(cluster.raft('1').configuration);
     expect(cluster.raft('4').configurationIndex).toBe(3);
     expect(cluster.disks.get('4')?.snapshot?.meta.configuration.addresses).toEqual({ 4: 'four:1' });
   });
 
-  it('a log that conflicts with it is dropped whole, and what was being written to it does not count', () => {
+  it('a log that conflicts with the snapshot is discarded entirely', () => {
     const cluster = new Cluster({
       retainedEntries: 0,
       logs: { 1: [1, 2, 2, 2], 2: [1, 2, 2, 2], 3: [1, 1, 1, 1, 1, 1] },
@@ -138,7 +138,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     cluster.takeSnapshot('1');
     expect(cluster.raft('1').firstIndex).toBe(7);
     expect(cluster.raft('3').termAt(6)).toBe(1);
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', 3 * HEARTBEAT_MS);
     expect(cluster.view('3')).toMatchObject({ lastIndex: 6, commitIndex: 6, durableIndex: 6 });
     expect(cluster.raft('3').termAt(6)).toBe(3);
@@ -148,7 +148,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     expect(cluster.raft('3').durableIndex).toBe(index);
   });
 
-  it('the cluster’s UUID in a log that conflicts with it is dropped with that log, or the node would ignore its cluster (seed 930)', () => {
+  it('an uncommitted cluster UUID is discarded with a conflicting log, so the node does not ignore its cluster (seed 930)', () => {
     const uncommitted = { ...emptyConfiguration, voters: ['1', '2', '3'], clusterUuid: 'never committed' };
     const cluster = new Cluster({
       retainedEntries: 0,
@@ -161,14 +161,14 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
     cluster.takeSnapshot('1');
-    cluster.mend();
+    cluster.heal();
     expect(cluster.raft('3').configuration.clusterUuid).toBe('never committed');
     cluster.beat('1', 3 * HEARTBEAT_MS);
     expect(cluster.view('3')).toMatchObject({ commitIndex: 6, leaderId: '1' });
     expect([cluster.raft('3').configuration.clusterUuid, cluster.raft('3').clusterUuid]).toEqual([undefined, '']);
   });
 
-  it('a log that holds its last entry is retained', () => {
+  it("a log that contains the snapshot's last entry is retained", () => {
     const cluster = new Cluster({ logs: { 1: [1, 1, 1], 2: [1, 1, 1], 3: [1, 1, 1] } });
     cluster.elect('1');
     cluster.settle();
@@ -182,7 +182,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     expect(cluster.view('3')).toMatchObject({ lastIndex: 4, commitIndex: 2 });
   });
 
-  it('an older one than the state is not installed, but answered as installed', () => {
+  it('a snapshot that is already covered by the commit index is acknowledged without being installed', () => {
     const cluster = behind();
     const snapshot = cluster.disks.get('1')!.snapshot!.meta;
     const message: InstallSnapshot = {
@@ -193,47 +193,47 @@ describe('InstallSnapshot (paper, figure 13)', () => {
       round: 1,
       ...chunk(snapshot),
     };
-    const { effects } = cluster.hand(message);
+    const { effects } = cluster.inject(message);
     expect(effects.chunks).toEqual([]);
     expect(cluster.wire('installSnapshotResponse', '2')).toMatchObject([
       { outcome: 'installed', index: 11, streamId: 9 },
     ]);
   });
 
-  it('the answer that it is installed waits until the log is durable up to there', () => {
+  it('the installed response is held until the log is durable up to the snapshot index', () => {
     const cluster = behind({}, 0);
     cluster.holdDisk('2');
     for (let i = 0; i < 5; i++) cluster.propose('1');
     cluster.settle();
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.view('2')).toMatchObject({ commitIndex: 6, durableIndex: 1 });
     const snapshot = { index: 5, term: 1, configuration: cluster.raft('1').configuration, configurationIndex: 0 };
-    cluster.hand({ type: 'installSnapshot', from: '1', to: '2', term: 1, round: 1, ...chunk(snapshot) });
+    cluster.inject({ type: 'installSnapshot', from: '1', to: '2', term: 1, round: 1, ...chunk(snapshot) });
     expect(cluster.wire('installSnapshotResponse', '2')).toEqual([]);
     cluster.sync('2');
     expect(cluster.wire('installSnapshotResponse', '2')).toMatchObject([{ outcome: 'installed', index: 5 }]);
   });
 
-  it('one of an earlier term is refused, and its sender steps down', () => {
+  it('a snapshot with a stale term is rejected, and its sender steps down', () => {
     const cluster = behind();
-    cluster.mend();
+    cluster.heal();
     cluster.isolate('1');
     cluster.elect('2');
-    cluster.mend();
+    cluster.heal();
     const snapshot = cluster.disks.get('1')!.snapshot!.meta;
-    cluster.hand({ type: 'installSnapshot', from: '1', to: '2', term: 1, round: 1, ...chunk(snapshot) });
+    cluster.inject({ type: 'installSnapshot', from: '1', to: '2', term: 1, round: 1, ...chunk(snapshot) });
     cluster.deliver('2', '1');
     expect(cluster.view('1')).toMatchObject({ role: 'follower', term: 2 });
   });
 
-  it('a follower that waits for one gets heartbeats without a place in the log', () => {
+  it('a follower that is waiting for a snapshot gets heartbeats with prevLogIndex 0', () => {
     const cluster = behind();
-    cluster.mend();
+    cluster.heal();
     cluster.cut('1', '3');
     cluster.beat('1', 2 * HEARTBEAT_MS);
-    cluster.mend();
-    // It has answered, so the host is asked for the snapshot, whose chunks are lost.
+    cluster.heal();
+    // Once the follower responds, the leader starts sending the snapshot. Drop its chunks.
     cluster.timeout('1');
     cluster.exchange('1', '3');
     cluster.dropAll();
@@ -248,7 +248,7 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     expect(cluster.wire('appendEntriesResponse', '3', '1')).toMatchObject([{ rejection: undefined }]);
   });
 
-  it('lost chunks are sent again from the last good one on', () => {
+  it('a stream resumes after the last acknowledged chunk when chunks are lost', () => {
     const cluster = installing();
     cluster.exchange('1', '3');
     expect(cluster.wire('installSnapshot')).toMatchObject([{ offset: 1, done: false }]);
@@ -260,12 +260,12 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     expect(cluster.raft('3').commitIndex).toBe(11);
   });
 
-  it('a new leader ends the streams of the one before', () => {
+  it("a leader change ends the previous leader's streams", () => {
     const cluster = installing();
     cluster.dropAll();
     cluster.isolate('1');
     cluster.elect('2');
-    cluster.mend();
+    cluster.heal();
     cluster.beat('2', HEARTBEAT_MS);
     const snapshot = cluster.disks.get('1')!.snapshot!.meta;
     expect(cluster.raft('1').snapshotChunk('3', 1, chunk(snapshot, 1))).toBeUndefined();
@@ -273,11 +273,11 @@ describe('InstallSnapshot (paper, figure 13)', () => {
     expect(cluster.wire('installSnapshot')).toEqual([]);
   });
 
-  it('a follower that catches up by itself ends the wait for it', () => {
+  it('the stream ends if the follower catches up without the snapshot', () => {
     const cluster = installing();
     cluster.dropAll();
     expect(cluster.raft('1').progress.get('3')?.state).toBe('snapshot');
-    cluster.hand({
+    cluster.inject({
       type: 'appendEntriesResponse',
       from: '3',
       to: '1',
@@ -294,25 +294,25 @@ describe('InstallSnapshot (paper, figure 13)', () => {
   });
 });
 
-describe('installing ends', () => {
+describe('catching up with a snapshot', () => {
   it('the entries after a follower’s snapshot are retained until it has caught up', () => {
     const cluster = installing();
-    const pieces = cluster.take('1', '3');
-    // While it is in flight the log grows, and another snapshot is taken.
+    const chunks = cluster.take('1', '3');
+    // While the snapshot is in flight, the log grows and the leader takes another snapshot.
     for (let i = 0; i < 5; i++) cluster.propose('1');
     cluster.exchange('1', '2');
     cluster.takeSnapshot('1');
     expect(cluster.raft('1').firstIndex).toBe(12);
-    for (const piece of pieces) cluster.hand(piece);
+    for (const message of chunks) cluster.inject(message);
     cluster.settle();
     cluster.beat('1', 2 * HEARTBEAT_MS);
     expect(cluster.view('3').commitIndex).toBe(16);
     expect(cluster.disks.get('3')?.snapshot?.meta.index).toBe(11);
-    // Once it has caught up, nothing is retained for it.
+    // Once the follower has caught up, the leader stops retaining entries for it.
     expect(cluster.raft('1').firstIndex).toBe(17);
   });
 
-  it('no entries are retained for a follower that is gone', () => {
+  it('no entries are retained for a follower that has become unreachable', () => {
     const cluster = installing();
     cluster.dropAll();
     cluster.isolate('3');
@@ -323,7 +323,7 @@ describe('installing ends', () => {
     expect(cluster.raft('1').firstIndex).toBe(13);
   });
 
-  it('a failed stream is requested again after a while', () => {
+  it('a failed stream is retried after an election timeout', () => {
     const cluster = installing();
     cluster.dropAll();
     cluster.call('1', (raft, now) => raft.snapshotFailed('3', now));
@@ -339,14 +339,14 @@ describe('installing ends', () => {
     expect(cluster.raft('1').progress.get('3')?.isStreaming).toBe(false);
   });
 
-  it('entries that were compacted while they were loaded give way to a snapshot', () => {
+  it('a snapshot is sent if entries are compacted while they are being loaded', () => {
     const cluster = new Cluster({ retainedEntries: 0, cacheBytes: 1 });
     cluster.elect('1');
     cluster.isolate('3');
     for (let i = 0; i < 10; i++) cluster.propose('1');
     cluster.settle();
     cluster.beat('1', HEARTBEAT_MS);
-    cluster.mend();
+    cluster.heal();
     cluster.holdLoads = true;
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.loads.length).toBe(1);

@@ -4,7 +4,7 @@ import { Cluster, ELECTION_MS, HEARTBEAT_MS, requestVote } from './support/clust
 
 const stores = { 1: 'a', 2: 'b', 3: 'c' };
 
-/** All storages are on record. */
+/** Returns a cluster whose configuration records the store IDs of all members. */
 function recorded(options: ConstructorParameters<typeof Cluster>[0] = {}): Cluster {
   const cluster = new Cluster({ stores, ...options });
   cluster.elect('1');
@@ -12,7 +12,7 @@ function recorded(options: ConstructorParameters<typeof Cluster>[0] = {}): Clust
   return cluster;
 }
 
-describe('the storages of the members', () => {
+describe('member store IDs', () => {
   it('are recorded once, when the leader knows all of them', () => {
     const cluster = recorded();
     expect(cluster.raft('2').configuration.stores).toEqual(stores);
@@ -25,7 +25,7 @@ describe('the storages of the members', () => {
     expect(cluster.raft('2').configurationIndex).toBe(2);
   });
 
-  it('are recorded after an election timeout without a silent member, which is recorded later', () => {
+  it('are recorded after an election timeout if a member is unresponsive, and its ID is added later', () => {
     const cluster = new Cluster({ stores });
     cluster.crash('3');
     cluster.elect('1');
@@ -39,29 +39,29 @@ describe('the storages of the members', () => {
   });
 
   it('are not recorded while a change is in progress', () => {
-    const cluster = new Cluster({ stores, strangers: ['4'] });
+    const cluster = new Cluster({ stores, nonMembers: ['4'] });
     cluster.cut('3', '1');
     cluster.elect('1');
     cluster.cut('2', '1');
     cluster.change('1', { add: ['4'] });
-    cluster.mend();
+    cluster.heal();
     cluster.settle();
     cluster.beat('1', ELECTION_MS.max);
     expect(cluster.raft('1').configuration).toMatchObject({ voters: ['1', '2', '3', '4'], stores });
   });
 
-  it('are not recorded if they have no ids', () => {
+  it('are not recorded if they are empty', () => {
     const cluster = recorded({ stores: {} });
     cluster.beat('1', 2 * ELECTION_MS.max);
     expect(cluster.raft('1').lastIndex).toBe(1);
   });
 });
 
-// Earlier versions began clusters without a UUID. Logs of two of them may agree by index and term.
+// Two clusters without a UUID can have logs that match by index and term, so only store IDs can tell them apart.
 test.each([
-  ['takes nothing from a leader that has another storage on record for it', 'ours', 2],
-  ['takes nothing from a leader that has none on record for it', undefined, 2],
-  ['follows a leader that has its storage on record, and gets the UUID', 'b', 4],
+  ['ignores a leader that has recorded a different store ID for it', 'ours', 2],
+  ['ignores a leader that has recorded no store ID for it', undefined, 2],
+  ['follows a leader that has recorded its store ID, and learns the UUID', 'b', 4],
 ])('a member of a cluster without a UUID %s', (_, storeId, lastIndex) => {
   const voters = ['1', '2', '3'];
   const unnamed = { ...emptyConfiguration, voters, stores };
@@ -74,33 +74,33 @@ test.each([
   });
   cluster.isolate('2');
   cluster.elect('1');
-  cluster.mend();
+  cluster.heal();
   cluster.beat('1', 3 * HEARTBEAT_MS);
   expect(cluster.raft('2')).toMatchObject({ lastIndex, clusterUuid: lastIndex === 2 ? '' : 'uuid' });
 });
 
-test('a leader says which storage it has on record until the follower, once connected, has reported the UUID', () => {
+test('a leader sends the recorded store ID until the follower has reported the UUID on the current connection', () => {
   const cluster = recorded();
-  const said = (): (string | undefined)[] => {
+  const sentStoreIds = (): (string | undefined)[] => {
     cluster.beat('1', HEARTBEAT_MS);
-    cluster.handed.length = 0;
+    cluster.delivered.length = 0;
     cluster.beat('1', HEARTBEAT_MS);
-    return cluster.handed.flatMap((message) =>
+    return cluster.delivered.flatMap((message) =>
       message.type === 'appendEntries' && message.to === '2' ? [message.recordedStoreId] : [],
     );
   };
-  expect(said()).toEqual([undefined]);
+  expect(sentStoreIds()).toEqual([undefined]);
   cluster.cut('2', '1');
   for (const event of ['peerDown', 'peerUp'] as const) {
     cluster.call('1', (raft, now) => raft[event]('2', now));
-    expect(said()).toEqual(['b']);
+    expect(sentStoreIds()).toEqual(['b']);
   }
-  cluster.mend();
-  expect(said()).toEqual([undefined]);
+  cluster.heal();
+  expect(sentStoreIds()).toEqual([undefined]);
 });
 
-describe('a member that comes back with another storage', () => {
-  it('is reported, and its acknowledgements do not count', () => {
+describe('a member that returns with a different store ID', () => {
+  it('is reported, and its acknowledgments do not count', () => {
     const cluster = recorded();
     cluster.wipe('3', 'new');
     cluster.beat('1', 3 * HEARTBEAT_MS);
@@ -111,7 +111,7 @@ describe('a member that comes back with another storage', () => {
     cluster.settle();
     const read = cluster.read('1');
     cluster.settle();
-    // It has the log like a learner.
+    // Node 3 still receives the log, like a learner.
     expect(cluster.raft('3').lastIndex).toBe(index);
     expect(cluster.raft('1').commitIndex).toBe(index - 1);
     expect(cluster.reads.has(read)).toBe(false);
@@ -119,7 +119,7 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.raft('1').role).toBe('follower');
   });
 
-  it('is reported once, also while a process with the old storage comes and goes beside it', () => {
+  it('is reported once per store ID, even if it alternates with a process that has the old storage', () => {
     const cluster = recorded();
     const { 3: old } = cluster.raft('1').configuration.stores;
     for (const storeId of ['new', old, 'new', old, 'new', 'newer', 'new'] as string[]) {
@@ -129,7 +129,7 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.seen('wiped', '1')).toEqual([['3'], ['3']]);
   });
 
-  it('neither votes nor campaigns once it knows its log', () => {
+  it('neither votes nor campaigns once it has received the log', () => {
     const cluster = recorded();
     cluster.wipe('3', 'new');
     cluster.beat('1', 3 * HEARTBEAT_MS);
@@ -154,7 +154,7 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.raft('2').role).not.toBe('leader');
   });
 
-  it('votes for a candidate that knows its new storage, although it does not know of that itself', () => {
+  it('votes for a candidate whose log records the new store ID, even if its own log does not', () => {
     const cluster = caughtUp();
     cluster.cut('1', '3');
     cluster.change('1', cluster.raft('1').readmission!);
@@ -175,20 +175,20 @@ describe('a member that comes back with another storage', () => {
     expect(stale.raft('3').votedFor).toBe('1');
   });
 
-  it('gets no vote, unless its log is ahead of the voter’s', () => {
+  it("is denied a vote unless its log is ahead of the voter's", () => {
     const cluster = recorded({ preVote: false, checked: false });
     cluster.pass(2 * ELECTION_MS.max);
     const { lastIndex: lastLogIndex, term } = cluster.raft('2');
     const ask = requestVote({ lastLogTerm: term });
-    cluster.hand({ ...ask, term: 5, lastLogIndex, storeId: 'new' });
+    cluster.inject({ ...ask, term: 5, lastLogIndex, storeId: 'new' });
     expect(cluster.raft('2').votedFor).toBeUndefined();
-    cluster.hand({ ...ask, term: 6, lastLogIndex, storeId: 'c' });
+    cluster.inject({ ...ask, term: 6, lastLogIndex, storeId: 'c' });
     expect(cluster.raft('2').votedFor).toBe('3');
-    cluster.hand({ ...ask, term: 7, lastLogIndex: lastLogIndex + 1, storeId: 'new' });
+    cluster.inject({ ...ask, term: 7, lastLogIndex: lastLogIndex + 1, storeId: 'new' });
     expect(cluster.raft('2').votedFor).toBe('3');
   });
 
-  /** 3 was wiped, and is a learner that has all entries. */
+  /** Returns a cluster in which node 3 was wiped and is now a learner with all entries. */
   function caughtUp(): Cluster {
     const cluster = recorded();
     cluster.wipe('3', 'new');
@@ -199,14 +199,14 @@ describe('a member that comes back with another storage', () => {
     return cluster;
   }
 
-  it('is admitted again: as a learner with its new storage first, as a voter once it has caught up', () => {
+  it('is readmitted as a learner first, and as a voter once it has caught up', () => {
     const cluster = recorded();
     cluster.wipe('3', 'new');
     cluster.beat('1', 3 * HEARTBEAT_MS);
     const first = cluster.raft('1').readmission;
     expect(first).toEqual({ learners: ['3'] });
     cluster.change('1', first!);
-    // Until the joint phase is over, only its old storage has a vote.
+    // Until the joint phase ends, the configuration keeps the old store ID, so the new storage cannot vote.
     expect(cluster.raft('1').configuration).toMatchObject({ outgoing: ['1', '2', '3'], stores });
     cluster.settle();
     expect(cluster.raft('1').configuration).toMatchObject({
@@ -230,18 +230,18 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.raft('1').commitIndex).toBe(index);
   });
 
-  it('does not become a voter again while it is unreachable, whatever it has (seed 3559)', () => {
+  it('is not promoted while it is unreachable, even if it has all entries (seed 3559)', () => {
     const cluster = caughtUp();
     cluster.isolate('3');
     cluster.beat('1', ELECTION_MS.min + HEARTBEAT_MS);
     expect(cluster.raft('1').configuration.returning).toEqual(['3']);
     expect(cluster.raft('1').readmission).toBeUndefined();
-    cluster.mend();
+    cluster.heal();
     cluster.beat('1', HEARTBEAT_MS);
     expect(cluster.raft('1').readmission).toEqual({ add: ['3'] });
   });
 
-  it('becomes a voter again also while writes go on that it acknowledges later than the others', () => {
+  it('is promoted under ongoing writes, even if it acknowledges them later than the others', () => {
     const cluster = caughtUp();
     cluster.cut('3', '1');
     cluster.propose('1');
@@ -250,14 +250,14 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.raft('1').readmission).toEqual({ add: ['3'] });
   });
 
-  it('does not become a voter again while its disk lacks old entries: others might wait for it', () => {
+  it('is not promoted while old entries are not durable on it, because commits could stall', () => {
     const cluster = recorded({ nodes: 4, stores: { ...stores, 4: 'd' } });
     for (let written = 0; written < 20; written++) cluster.propose('1');
     cluster.settle();
     cluster.wipe('4', 'new');
     cluster.holdDisk('4');
     cluster.beat('1', HEARTBEAT_MS);
-    // The term, but no entry.
+    // Persist the term, but no entries.
     cluster.sync('4', 'one');
     cluster.beat('1', HEARTBEAT_MS);
     cluster.change('1', cluster.raft('1').readmission!);
@@ -272,7 +272,7 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.raft('1').commitIndex).toBe(cluster.raft('1').lastIndex);
   });
 
-  it('is admitted again by the next leader when the first dies meanwhile', () => {
+  it('is readmitted by the next leader if leadership changes midway', () => {
     const cluster = recorded();
     cluster.wipe('3', 'new');
     cluster.beat('1', 3 * HEARTBEAT_MS);
@@ -284,7 +284,7 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.raft('2').readmission).toEqual({ add: ['3'] });
   });
 
-  it('is admitted again by a leader that was restarted meanwhile, and knows no more than its snapshot', () => {
+  it('is readmitted by a leader that restarted from a snapshot midway', () => {
     const cluster = recorded({ retainedEntries: 0 });
     cluster.wipe('3', 'new');
     cluster.beat('1', 3 * HEARTBEAT_MS);
@@ -312,7 +312,7 @@ describe('a member that comes back with another storage', () => {
     });
   });
 
-  it('stays a learner if an operator has made it one', () => {
+  it('stays a learner if an operator demoted it', () => {
     const cluster = recorded();
     cluster.change('1', { learners: ['3'] });
     cluster.settle();
@@ -320,7 +320,7 @@ describe('a member that comes back with another storage', () => {
     expect(cluster.raft('1').readmission).toBeUndefined();
     cluster.wipe('3', 'new');
     cluster.beat('1', 4 * HEARTBEAT_MS);
-    // It has promised nothing, so it is recorded anew.
+    // A learner has no vote to lose, so the leader simply records its new store ID.
     expect(cluster.raft('1').configuration).toMatchObject({ learners: ['3'], stores: { 3: 'new' } });
     expect(cluster.raft('1').readmission).toBeUndefined();
     expect(cluster.seen('wiped')).toEqual([]);
@@ -330,11 +330,11 @@ describe('a member that comes back with another storage', () => {
     const cluster = recorded();
     cluster.wipe('3', 'new');
     cluster.beat('1', 3 * HEARTBEAT_MS);
-    const message = 'too many of the voters to be have lost their storages: make 3 learners first';
+    const message = 'too many voters in the new configuration have lost their storage; demote 3 to learner first';
     expect(cluster.change('1', { remove: ['2'] })).toEqual({ why: 'invalid', message });
   });
 
-  it('is a member like any other once it was removed and added again', () => {
+  it('is a regular member after it is removed and added again', () => {
     const cluster = recorded();
     cluster.wipe('3', 'new');
     cluster.beat('1', 3 * HEARTBEAT_MS);

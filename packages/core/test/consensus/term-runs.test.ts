@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { TermRuns } from '../../src/consensus/term-runs.js';
 import type { Term } from '../../src/types.js';
 
-/** The terms of a log, index by index, from its base on; never falling. */
+/** Generates logs as lists of nondecreasing terms, one per index, starting at `base`. */
 const logs = fc
   .tuple(fc.nat({ max: 20 }), fc.nat({ max: 3 }), fc.array(fc.nat({ max: 2 }), { maxLength: 60 }))
   .map(([base, baseTerm, steps]) => {
@@ -14,22 +14,22 @@ const logs = fc
 
 function runsOf({ base, terms }: { base: number; terms: readonly Term[] }): TermRuns {
   const runs = new TermRuns([{ index: base, term: terms[0] as Term }]);
-  terms.slice(1).forEach((term, place) => runs.push(base + 1 + place, term));
+  terms.slice(1).forEach((term, position) => runs.push(base + 1 + position, term));
   return runs;
 }
 
 describe('TermRuns', () => {
-  it('knows the term of every index', () => {
+  it('returns the term of every index', () => {
     fc.assert(
       fc.property(logs, (log) => {
         const runs = runsOf(log);
-        expect(log.terms.map((_, place) => runs.at(log.base + place))).toEqual(log.terms);
+        expect(log.terms.map((_, position) => runs.at(log.base + position))).toEqual(log.terms);
         expect(runs.lastTerm).toBe(log.terms.at(-1));
       }),
     );
   });
 
-  it('drops truncated entries, and takes other terms in their places', () => {
+  it('drops truncated entries and accepts new terms at their indexes', () => {
     fc.assert(
       fc.property(logs, fc.nat(), fc.array(fc.nat({ max: 2 }), { maxLength: 10 }), (log, cut, steps) => {
         const runs = runsOf(log);
@@ -40,12 +40,12 @@ describe('TermRuns', () => {
           terms.push((terms.at(-1) as Term) + step);
           runs.push(log.base + terms.length - 1, terms.at(-1) as Term);
         }
-        expect(terms.map((_, place) => runs.at(log.base + place))).toEqual(terms);
+        expect(terms.map((_, position) => runs.at(log.base + position))).toEqual(terms);
       }),
     );
   });
 
-  it('finds the last index of at most a term as a walk from there to the base does', () => {
+  it('lastIndexWithTermAtMost matches a linear search', () => {
     fc.assert(
       fc.property(logs, fc.nat(), fc.nat({ max: 12 }), (log, at, term) => {
         const index = log.base + (at % log.terms.length);
@@ -59,7 +59,7 @@ describe('TermRuns', () => {
     );
   });
 
-  it('needs the term of the entry before the log', () => {
+  it('requires the term of the entry before the log', () => {
     expect(() => new TermRuns([])).toThrow('the log has no base term');
   });
 });

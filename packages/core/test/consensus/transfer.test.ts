@@ -21,22 +21,22 @@ describe('leadership transfer (thesis, section 3.10)', () => {
     cluster.sync('2');
     cluster.settle();
     expect(cluster.view('2')).toMatchObject({ role: 'leader', term: 2 });
-    expect(cluster.seen('transfer', '1')).toEqual([{ leaderId: '2', reason: '2 leads' }]);
+    expect(cluster.seen('transfer', '1')).toEqual([{ leaderId: '2', reason: '2 is the leader' }]);
   });
 
-  it('without a target the voter with the most entries is taken', () => {
+  it('the default target is the voter with the most entries', () => {
     const cluster = new Cluster({ nodes: 5 });
     cluster.elect('1');
     cluster.isolate('2', '4');
     cluster.propose('1');
     cluster.settle();
-    cluster.mend();
+    cluster.heal();
     cluster.call('1', (raft, now) => raft.transferLeadership(undefined, now));
     cluster.settle();
     expect(cluster.raft('3').role).toBe('leader');
   });
 
-  it('without a target no disconnected voter is taken, although a quiescent group has not missed it', () => {
+  it('the default target is never a disconnected voter, even in a quiescent group', () => {
     const cluster = new Cluster({ quiesce: true });
     cluster.elect('1');
     cluster.beat('1', 8 * HEARTBEAT_MS);
@@ -48,7 +48,7 @@ describe('leadership transfer (thesis, section 3.10)', () => {
     expect(cluster.raft('3').role).toBe('leader');
   });
 
-  it('proposals are refused meanwhile, and no accepted one is lost', () => {
+  it('proposals are rejected during a transfer, and accepted ones are not lost', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     const index = cluster.propose('1');
@@ -60,7 +60,7 @@ describe('leadership transfer (thesis, section 3.10)', () => {
     expect(cluster.raft('2').commitIndex).toBeGreaterThan(index);
   });
 
-  it('it ends after an election timeout, and proposals are taken again', () => {
+  it('a transfer times out after an election timeout, and proposals are accepted again', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.isolate('2');
@@ -84,54 +84,54 @@ describe('leadership transfer (thesis, section 3.10)', () => {
     expect(cluster.raft('2').role).toBe('leader');
   });
 
-  it('a TimeoutNow of another term, or of a node that does not lead, is ignored', () => {
+  it('a TimeoutNow from another term or from a non-leader is ignored', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     const order = { type: 'timeoutNow', from: '1', to: '2', term: 1 } as const;
-    cluster.hand({ ...order, term: 0 });
-    cluster.hand({ ...order, term: 2 });
-    cluster.hand({ ...order, from: '3' });
+    cluster.inject({ ...order, term: 0 });
+    cluster.inject({ ...order, term: 2 });
+    cluster.inject({ ...order, from: '3' });
     expect(cluster.view('2')).toMatchObject({ role: 'follower', term: 1 });
-    cluster.hand(order);
+    cluster.inject(order);
     expect(cluster.view('2')).toMatchObject({ role: 'candidate', term: 2 });
-    cluster.hand(order);
+    cluster.inject(order);
     expect(cluster.raft('2').term).toBe(2);
   });
 
-  it('a learner ignores a TimeoutNow, and is no target', () => {
+  it('a learner ignores TimeoutNow and cannot be a transfer target', () => {
     const cluster = new Cluster({ configuration: { voters: ['1', '2'], learners: ['3'] } });
     cluster.elect('1');
-    const message = 'node 3 is no voter: name one that is';
+    const message = 'cannot transfer leadership to node 3: not a voter';
     expect(cluster.call('1', (raft, now) => raft.transferLeadership('3', now))).toEqual({ why: 'invalid', message });
-    cluster.hand({ type: 'timeoutNow', from: '1', to: '3', term: 1 });
+    cluster.inject({ type: 'timeoutNow', from: '1', to: '3', term: 1 });
     expect(cluster.raft('3').role).toBe('follower');
   });
 
-  it('only a leader transfers, once at a time, and not to itself', () => {
+  it('a transfer is rejected on a non-leader, during another transfer, or if the target is the leader', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     const transfer = (id: string, to: string | undefined): unknown =>
       cluster.call(id, (raft, now) => raft.transferLeadership(to, now));
     expect(transfer('2', '3')).toEqual({ why: 'notLeader' });
-    expect(transfer('1', '1')).toEqual({ why: 'invalid', message: 'node 1 leads already' });
+    expect(transfer('1', '1')).toEqual({ why: 'invalid', message: 'node 1 is already the leader' });
     expect(transfer('1', '2')).toBeUndefined();
     expect(transfer('1', '3')).toEqual({ why: 'transferring' });
   });
 
-  it('a transfer that a third node wins ends with its id', () => {
+  it('a transfer reports the new leader if a third node wins the election', () => {
     const cluster = new Cluster();
     cluster.elect('1');
     cluster.isolate('1');
     cluster.call('1', (raft, now) => raft.transferLeadership('2', now));
     cluster.elect('3');
-    cluster.mend();
+    cluster.heal();
     cluster.beat('3', HEARTBEAT_MS);
-    expect(cluster.seen('transfer', '1')).toEqual([{ leaderId: '3', reason: '3 leads' }]);
+    expect(cluster.seen('transfer', '1')).toEqual([{ leaderId: '3', reason: '3 is the leader' }]);
   });
 });
 
 describe('priority', () => {
-  it('a settled leader transfers its leadership to a voter of a higher one', () => {
+  it('a stable leader transfers leadership to a higher-priority voter', () => {
     const cluster = new Cluster({ own: { 3: { priority: 5 } } });
     cluster.elect('1');
     cluster.beat('1', 3 * ELECTION_MS.max);
@@ -156,10 +156,10 @@ describe('priority', () => {
   it.each([
     ['is full', (cluster: Cluster) => cluster.fill('2')],
     ['hangs', (cluster: Cluster) => cluster.holdDisk('2')],
-  ])('one of a higher one whose disk %s keeps no commands waiting', (_, harm) => {
+  ])('a higher-priority voter whose disk %s does not cause proposals to be blocked', (_, injectFault) => {
     const cluster = new Cluster({ own: { 2: { priority: 2 } } });
     cluster.elect('1');
-    harm(cluster);
+    injectFault(cluster);
     for (let beats = 0; beats < 40 * (ELECTION_MS.max / HEARTBEAT_MS); beats++) {
       expect(cluster.raft('1').validateProposal(1)).toBeUndefined();
       cluster.propose('1');
@@ -167,11 +167,11 @@ describe('priority', () => {
     }
   });
 
-  it('transfers to a voter of a higher one that wins no election become rarer', () => {
+  it('transfers to a higher-priority voter that keeps losing elections back off exponentially', () => {
     const cluster = new Cluster({ nodes: 5, own: { 3: { priority: 5 } } });
-    // It reaches the leader only.
+    // Node 3 can reach only the leader.
     for (const id of ['2', '4', '5']) cluster.cut('3', id);
-    const tries = (): number => cluster.handed.filter(({ type }) => type === 'timeoutNow').length;
+    const tries = (): number => cluster.delivered.filter(({ type }) => type === 'timeoutNow').length;
     const waits: number[] = [];
     for (let tried = 0; tried < 4; tried = tries()) {
       cluster.elect('1');

@@ -20,7 +20,7 @@ export const definition: { initial: Store; commands: Functions; queries: Functio
       state['count'] = (state['count'] as number) + 1;
       throw 'no money' as unknown;
     },
-    // Snapshots cannot hold these values, but commands have always been able to use them in between.
+    // These values cannot be stored in a snapshot, but commands may use them between snapshots.
     stash: (state) => void (state['stash'] = [Object.seal({ a: 1 }), new Point(), new Map([[1, 2]])]),
     unstash(state) {
       const [sealed, point, map] = state['stash'] as [Store, Point, Map<number, number>];

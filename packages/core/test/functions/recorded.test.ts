@@ -5,7 +5,7 @@ import { defineStateMachine, structuredCodec } from '../../src/index.js';
 import type { Codec } from '../../src/index.js';
 import { calls, definition } from './recorded-definition.js';
 
-/** Commands, results and the final snapshot in base64, as commit 217cc00 wrote them. */
+/** The recorded commands, results and final snapshot, in base64. */
 type Recording = { log: string[]; results: string[]; snapshot: string };
 const { json, v8 } = JSON.parse(readFileSync(new URL('recorded.json', import.meta.url), 'utf8')) as {
   json: Recording;

@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { decodeJson, encodeJson } from '../../src/functions/json.js';
 import { defineStateMachine } from '../../src/index.js';
 
-// eslint-disable-next-line typescript/no-explicit-any -- each case has a state of its own.
+// eslint-disable-next-line typescript/no-explicit-any -- Each case has its own state.
 type State = Record<string, any>;
 
-/** Gives the machine that lived on and one that was restored from its snapshot. */
+/** Applies `change`, then runs code on both the original state machine and one restored from its snapshot. */
 async function bothAfter(change: (state: State) => void, initial: State = {}) {
   const define = defineStateMachine({
     initial,
@@ -19,12 +19,12 @@ async function bothAfter(change: (state: State) => void, initial: State = {}) {
   await live.apply([{ index: 1, term: 1, command: ['change'] }]);
   await restored.restore(live.snapshot());
   return {
-    /** What `code` returns on each, as a query. */
+    /** Runs `code` as a query on both machines and returns the results. */
     ask: (code: (state: State) => unknown) => {
       runs['code'] = code;
       return [live.query(['run', 'code']), restored.query(['run', 'code'])];
     },
-    /** What `code` returns on each, as a command. */
+    /** Runs `code` as a command on both machines and returns the results. */
     run: async (code: (state: State) => unknown) => {
       runs['code'] = code;
       const entry = { index: 2, term: 1, command: ['run', 'code'] as const };
@@ -52,7 +52,7 @@ test.for<[string, (state: State) => void, (state: State) => unknown, unknown]>([
     ['none', 'none', 1],
   ],
   [
-    'a key __proto__ of its own',
+    'an own __proto__ property',
     (state) => (state['parsed'] = JSON.parse('{ "__proto__": { "zero": 0 }, "b": 1 }')),
     ({ parsed }) => [Object.keys(parsed), parsed['__proto__'].zero, parsed.zero ?? 'none'],
     [['__proto__', 'b'], 0, 'none'],
@@ -63,13 +63,13 @@ test.for<[string, (state: State) => void, (state: State) => unknown, unknown]>([
     ({ parsed }) => [Object.keys(parsed), String(1 / parsed['__proto__'])],
     [['__proto__'], '-Infinity'],
   ],
-  ['a text that begins with a zero', (state) => (state['\0#0'] = '\0#0'), (state) => state['\0#0'].length, 3],
+  ['a string that starts with NUL', (state) => (state['\0#0'] = '\0#0'), (state) => state['\0#0'].length, 3],
 ])('%s is the same after a snapshot', async ([, change, look, expected]) => {
   const { ask } = await bothAfter(change);
   expect(ask(look)).toEqual([expected, expected]);
 });
 
-test('any data come back as they were', () => {
+test('arbitrary data survives an encode and decode round trip', () => {
   const key = fc.oneof(fc.string(), fc.constantFrom('__proto__', 'constructor', 'toJSON', '\0', '0'));
   const text = fc.oneof(
     fc.string(),
@@ -85,7 +85,7 @@ test('any data come back as they were', () => {
   );
 });
 
-test('an object in several places is one object after a snapshot too, also within itself', async () => {
+test('shared and circular references are preserved by a snapshot', async () => {
   const { run } = await bothAfter((state) => {
     const order = { amount: -0, paid: false, self: {} };
     order.self = order;
@@ -99,7 +99,7 @@ test('an object in several places is one object after a snapshot too, also withi
   expect(await run(pay)).toEqual([true, true]);
 });
 
-test('queries read what is in a frozen object, and cannot change it', async () => {
+test('queries can read the contents of a frozen object but cannot change them', async () => {
   const { ask } = await bothAfter((state) => (state['plan'] = Object.freeze({ prices: Object.freeze([{ n: 1 }]) })));
   expect(ask(({ plan }) => plan.prices.map(({ n }: { n: number }) => n))).toEqual([[1], [1]]);
   expect(() => ask(({ plan }) => (plan.prices[0].n = 2))).toThrow('a query must not change the state');
@@ -127,12 +127,12 @@ test.for<[RegExp, () => unknown]>([
   ],
   [/^state\.it is an object with a hidden property/, () => ({ [Symbol('hidden')]: 1 })],
   [/^state\.it is an array with other properties/, () => /a/.exec('a')],
-  [/^state\.it is an object with a prototype of its own/, () => Object.create({ a: 1 })],
-])('what cannot be had again is named by the snapshot: %s', async ([message, make]) => {
+  [/^state\.it is an object with a custom prototype/, () => Object.create({ a: 1 })],
+])('a snapshot error gives the path of the value that cannot be restored: %s', async ([message, make]) => {
   await expect(bothAfter((state) => (state['it'] = make()))).rejects.toThrow(message);
 });
 
-test('a snapshot of an earlier version is taken to the letter, also a text that begins with a zero', async () => {
+test('strings in a plain JSON snapshot are restored literally, even if they start with NUL', async () => {
   const machine = defineStateMachine({
     initial: { text: '' },
     commands: {},

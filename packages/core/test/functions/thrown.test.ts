@@ -59,13 +59,13 @@ class Overdrawn extends Error {
 }
 
 test.for<[string, (account: object) => unknown, (thrown: State) => State]>([
-  ['itself', (account) => account, (thrown) => thrown],
+  ['directly', (account) => account, (thrown) => thrown],
   ['in a property', (account) => Object.assign(new Error('x'), { account }), (thrown) => thrown['account']],
   ['as a cause', (cause) => new Error('x', { cause }), (thrown) => thrown['cause']],
   ['in a private field', (account) => new Overdrawn(account), (thrown) => thrown['account']],
   ['in a Map', (account) => new Map([['a', account]]), (thrown) => thrown['get']('a')],
   ['in an AggregateError', (account) => new AggregateError([account]), (thrown) => thrown['errors'][0]],
-])('a part of the state that is thrown %s reaches the caller as a copy', ([, wrap, unwrap]) => {
+])('state that is thrown %s reaches the caller as a copy', ([, wrap, unwrap]) => {
   const { command, query } = scripted({ encode: serialize, decode: deserialize });
   command((state) => void (state['account'] = { balance: 1, bytes: Uint8Array.of(1) }));
   const thrown = [(command(({ account }) => raise(wrap(account))) as Error).cause];

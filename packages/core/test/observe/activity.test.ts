@@ -3,7 +3,7 @@ import type { Message } from '../../src/messages.js';
 import { SentMessages } from '../../src/observe/sent-messages.js';
 import { WriteTimes } from '../../src/observe/write-times.js';
 
-it('counts messages only while the counts are in demand', () => {
+it('counts messages only while the counts are being polled', () => {
   let now = 0;
   let send: ((messages: readonly Message[]) => void) | undefined;
   const messages = new SentMessages({ now: () => now }, (sent) => {
@@ -24,7 +24,7 @@ it('counts messages only while the counts are in demand', () => {
   expect(messages.counts()).toEqual([]);
 });
 
-it('times writes only while the percentile is in demand', async () => {
+it('times writes only while the percentile is being polled', async () => {
   let now = 0;
   const times = new WriteTimes({ now: () => now });
   const write = async (ms: number): Promise<void> => {

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import { latestTerms } from '../../src/observe/latest-terms.js';
 
-test.each([[[]], [[1]], [[1, 2, 2, 2, 5, 7, 7]], [Array.from({ length: 100 }, (_, place) => 1 + (place >> 2))]])(
+test.each([[[]], [[1]], [[1, 2, 2, 2, 5, 7, 7]], [Array.from({ length: 100 }, (_, position) => 1 + (position >> 2))]])(
   'finds where the last 16 terms of a compacted log begin: %#',
   (terms: number[]) => {
-    const runs = terms.flatMap((term, place) => (term === terms[place - 1] ? [] : [{ index: place + 10, term }]));
+    const runs = terms.flatMap((term, position) =>
+      term === terms[position - 1] ? [] : [{ index: position + 10, term }],
+    );
     const log = { firstIndex: 10, lastIndex: 9 + terms.length, termAt: (index: number) => terms[index - 10] };
     expect(latestTerms(log)).toEqual(runs.slice(-16));
   },

@@ -16,23 +16,23 @@ export const HEARTBEAT_MS = 10;
 export const ELECTION_MS = { min: 50, max: 100 };
 
 export interface ClusterOptions extends Partial<RaftOptions> {
-  /** Voters "1", "2", …; default 3. */
+  /** The number of voters, named "1", "2", and so on. Default 3. */
   readonly nodes?: number;
-  /** Replaces `nodes`. */
+  /** An explicit configuration, used instead of `nodes`. */
   readonly configuration?: Partial<Configuration>;
-  /** The terms of each log's first entries, from index 1 on. Default: none. */
+  /** Each node's initial log, as the terms of its entries from index 1. Default: empty. */
   readonly logs?: Readonly<Record<NodeId, readonly Term[]>>;
   /** Default: the term of the log's last entry, no vote, nothing committed. */
   readonly hardStates?: Readonly<Record<NodeId, Partial<HardState>>>;
-  /** Entries of another type than command, by index. */
+  /** Makes the entries at these indexes configuration entries instead of commands. */
   readonly configurations?: Readonly<Record<LogIndex, Configuration>>;
-  /** False if a test plays a peer itself, and breaks the invariants. */
+  /** Set to false to disable invariant checks, for tests that forge messages from a peer. */
   readonly checked?: boolean;
-  /** Nodes that are up with nothing on their disks and in no configuration. */
-  readonly strangers?: readonly NodeId[];
-  /** The id of each node's storage; default: none. */
+  /** Nodes that are running with empty disks and are not in the configuration. */
+  readonly nonMembers?: readonly NodeId[];
+  /** Each node's store ID. Default: none. */
   readonly stores?: Readonly<Record<NodeId, string>>;
-  /** Options of single nodes, which override the others. */
+  /** Per-node overrides of the Raft options. */
   readonly own?: Readonly<Record<NodeId, Partial<RaftOptions>>>;
 }
 
@@ -42,24 +42,24 @@ type View = Pick<
 >;
 
 /**
- * A cluster in which nothing happens by itself: no time passes, no message arrives, no disk is slow, but as the test says.
- * Each turn is checked against Raft's invariants.
+ * A manually driven cluster: the test controls when time passes, when messages arrive and when disks sync.
+ * Raft's invariants are checked after each step.
  */
 export class Cluster {
   now = 1000;
   readonly disks: Map<NodeId, Disk>;
-  /** Outcomes of reads, by the number that `read` returned: an index, or undefined if the read failed. */
+  /** Read results, keyed by the ID that `read` returned: an index, or undefined if the read failed. */
   readonly reads = new Map<number, LogIndex | undefined>();
-  /** Why each node has changed its role, in order. */
+  /** The reasons for each node's role changes, in order. */
   readonly reasons = new Map<NodeId, string[]>();
-  /** Reads of the disk that wait for `load`; where this is not `holdLoads`, they are handed at once. */
+  /** Disk reads that are waiting for `load`. They complete immediately unless `holdLoads` is set. */
   readonly loads: { readonly id: NodeId; readonly request: LoadRequest }[] = [];
   holdLoads = false;
-  /** The rare effects, in order. */
+  /** Infrequent effects, such as transfers and removals, in order. */
   readonly events: { readonly id: NodeId; readonly effects: Partial<Effects> }[] = [];
   readonly #streams = new Map<NodeId, Streams>();
-  /** All messages that have arrived. */
-  readonly handed: Message[] = [];
+  /** All messages that were delivered with `inject` or `settle`. */
+  readonly delivered: Message[] = [];
   readonly #options: ClusterOptions;
   readonly #checker: Checker | undefined;
   readonly #hosts = new Map<NodeId, Host>();
@@ -74,7 +74,7 @@ export class Cluster {
     const configuration = configurationOf(options);
     const ids = [...new Set([...configuration.voters, ...configuration.outgoing, ...configuration.learners])].sort();
     this.disks = new Map(ids.map((id) => [id, diskOf(id, configuration, options)]));
-    for (const id of options.strangers ?? []) this.disks.set(id, new Disk(options.stores?.[id]));
+    for (const id of options.nonMembers ?? []) this.disks.set(id, new Disk(options.stores?.[id]));
     const limits = { maxInflightMessages: 1000, maxInflightBytes: 1_000_000, maxMessageBytes: 1_000_000, ...options };
     this.#checker = options.checked === false ? undefined : new Checker({ index: 0, term: 0 }, this.disks, limits);
     for (const id of this.ids) this.restart(id);
@@ -86,7 +86,7 @@ export class Cluster {
 
   host(id: NodeId): Host {
     const host = this.#hosts.get(id);
-    if (host === undefined) throw new Error(`${id} is not up`);
+    if (host === undefined) throw new Error(`${id} is not running`);
     return host;
   }
 
@@ -94,20 +94,20 @@ export class Cluster {
     return this.host(id).raft;
   }
 
-  /** The state of a node, for expectations. */
+  /** Returns a node's state for use in assertions. */
   view(id: NodeId): View {
     const { role, term, votedFor, leaderId, commitIndex, lastIndex, durableIndex, deadline } = this.raft(id);
     return { role, term, votedFor, leaderId, commitIndex, lastIndex, durableIndex, deadline };
   }
 
-  /** The terms of the node's log, from index 1 on. */
+  /** Returns the terms of the node's log entries, starting at index 1. */
   log(id: NodeId): (Term | undefined)[] {
-    return Array.from({ length: this.raft(id).lastIndex }, (_, place) => this.raft(id).termAt(place + 1));
+    return Array.from({ length: this.raft(id).lastIndex }, (_, position) => this.raft(id).termAt(position + 1));
   }
 
   // Processes and disks
 
-  /** Handles all events of the node except its deadlines. Its disk, unless held, answers at once. */
+  /** Runs one step, by default without checking deadlines. Writes complete immediately unless the disk is held. */
   turn(id: NodeId, options: TurnOptions = { ignoreTime: true }): Turn {
     const host = this.host(id);
     const turn = host.turn(this.now, options);
@@ -115,32 +115,32 @@ export class Cluster {
     for (const message of turn.effects.messages) if (this.disks.has(message.to)) this.#wire.push(message);
     for (const request of turn.effects.loads) this.loads.push({ id, request });
     for (const { id: read, index } of turn.effects.reads) this.reads.set(read, index);
-    this.#carryOut(id, turn.effects);
+    this.#executeEffects(id, turn.effects);
     if (turn.effects.roleChange !== undefined) this.reasons.get(id)?.push(turn.effects.roleChange.reason);
     if (!this.#heldDisks.has(id)) this.#syncAll(id);
     while (!this.holdLoads && this.loads.length > 0) this.load();
     return turn;
   }
 
-  #carryOut(id: NodeId, effects: Effects): void {
+  #executeEffects(id: NodeId, effects: Effects): void {
     const { transfer, wiped, removed, diskFull, compactTo, forwarded } = effects;
-    const seldom = { transfer, wiped: wiped.length > 0 ? wiped : undefined, removed, diskFull, compactTo };
-    const some = { ...seldom, forwarded: forwarded.length > 0 ? forwarded : undefined };
+    const infrequent = { transfer, wiped: wiped.length > 0 ? wiped : undefined, removed, diskFull, compactTo };
+    const some = { ...infrequent, forwarded: forwarded.length > 0 ? forwarded : undefined };
     const present = Object.fromEntries(Object.entries(some).filter(([, value]) => value !== undefined));
     if (Object.keys(present).length > 0) this.events.push({ id, effects: present });
     const streams = this.#streams.get(id);
     for (const request of effects.snapshotsToSend) streams?.begin(request);
-    for (const answer of effects.snapshotAcks) streams?.acknowledged(answer);
+    for (const response of effects.snapshotAcks) streams?.acknowledged(response);
     if (this.host(id).calls.length > 0) this.turn(id);
   }
 
-  /** The rare effects of one kind, in order: on `id`, or on all nodes. */
+  /** Returns the recorded effects of one kind, for node `id` or for all nodes. */
   seen<Name extends keyof Effects>(name: Name, id?: NodeId): Effects[Name][] {
     const events = this.events.filter((event) => id === undefined || event.id === id);
     return events.map(({ effects }) => effects[name] as Effects[Name]).filter((value) => value !== undefined);
   }
 
-  /** Makes a call in a turn of its own, and returns its result. */
+  /** Calls into the Raft core in a separate step and returns the result. */
   call<T>(id: NodeId, make: (raft: Raft, now: number) => T): T {
     const results: T[] = [];
     this.host(id).calls.push((raft, now) => results.push(make(raft, now)));
@@ -148,7 +148,7 @@ export class Cluster {
     return results[0] as T;
   }
 
-  /** Starts a change of the membership, and returns its index or refusal. No message is delivered yet. */
+  /** Starts a membership change and returns its index or rejection. Does not deliver any messages. */
   change(id: NodeId, change: Change): LogIndex | ChangeRejection {
     const outcome = this.call(id, (raft, now) => raft.changeMembership(change, now));
     return outcome.refusal ?? outcome.index;
@@ -160,18 +160,18 @@ export class Cluster {
     this.turn(id);
   }
 
-  /** Sends the unanswered chunks of the snapshots of `id` again. */
+  /** Resends the unacknowledged snapshot chunks of `id`. */
   resend(id: NodeId): void {
     const streams = this.#streams.get(id);
     for (const peer of streams?.peers ?? []) streams?.sendChunk(peer);
   }
 
-  /** The disk of `id` is full, or has room again. */
+  /** Marks the disk of `id` as full, or frees it. */
   fill(id: NodeId, isFull: boolean = true): void {
     (this.disks.get(id) as Disk).isFull = isFull;
   }
 
-  /** The node comes back with an empty storage. */
+  /** Restarts the node with empty storage. */
   wipe(id: NodeId, storeId: string): void {
     this.crash(id);
     this.disks.set(id, new Disk(storeId, this.disks.get(id)));
@@ -201,7 +201,7 @@ export class Cluster {
     this.turn(id);
   }
 
-  /** The oldest `survivors` of the unsynced writes survive. */
+  /** Crashes the node. Only the oldest `survivors` of its unsynced writes are kept. */
   crash(id: NodeId, survivors: number = 0): void {
     this.disks.get(id)?.crash(survivors);
     this.#hosts.delete(id);
@@ -254,14 +254,14 @@ export class Cluster {
     this.now += ms;
   }
 
-  /** Lets time pass until `id`, and only `id`, sees its deadline. */
+  /** Advances time to the next deadline of `id`, and runs a step on that node only. */
   timeout(id: NodeId): Turn {
     const { deadline } = this.raft(id);
     if (deadline < Number.POSITIVE_INFINITY) this.now = Math.max(this.now, deadline);
     return this.turn(id, { onTime: true });
   }
 
-  /** Lets `ms` pass: the leader's deadlines are kept, and all messages arrive. */
+  /** Advances time by `ms`, running the leader at each of its deadlines and delivering all messages. */
   beat(leader: NodeId, ms: number): void {
     const until = this.now + ms;
     while (this.raft(leader).role === 'leader' && this.raft(leader).deadline <= until) {
@@ -271,7 +271,7 @@ export class Cluster {
     this.now = until;
   }
 
-  /** Makes `id` the leader, after an election timeout without another; all messages arrive. */
+  /** Lets an election timeout pass, then has `id` win an election. Delivers all messages. */
   elect(id: NodeId): void {
     this.pass(ELECTION_MS.max);
     this.timeout(id);
@@ -279,9 +279,9 @@ export class Cluster {
     if (this.raft(id).role !== 'leader') throw new Error(`${id} is ${this.raft(id).role}`);
   }
 
-  // Callers
+  // Proposals and reads
 
-  /** Returns the index. No message is delivered yet. */
+  /** Proposes a command and returns its index. Does not deliver any messages. */
   propose(id: NodeId, bytes: number = 1): LogIndex {
     this.host(id).proposals.push({ id: this.#nextId++, data: new Uint8Array(bytes) });
     const { proposed, refused } = this.turn(id);
@@ -289,7 +289,7 @@ export class Cluster {
     return (proposed[0] as { index: LogIndex }).index;
   }
 
-  /** Announces a read that the test starts itself. */
+  /** Tells the checker about a read that the test starts directly on the Raft core. */
   expectRead(read: number): void {
     this.#checker?.reads.began(read);
   }
@@ -314,33 +314,33 @@ export class Cluster {
     );
   }
 
-  /** All messages in flight from one to the other arrive, in one turn. */
+  /** Delivers all in-flight messages from one node to another in a single step. */
   deliver(from: NodeId, to: NodeId): void {
     this.host(to).inbox.push(...this.take(from, to));
     this.turn(to);
   }
 
-  /** Delivers the messages from one node to the other, and those that come back. */
+  /** Delivers the messages from one node to another, followed by the responses. */
   exchange(from: NodeId, to: NodeId): void {
     this.deliver(from, to);
     this.deliver(to, from);
   }
 
-  /** Removes the messages in flight from one to the other, and returns them. */
+  /** Removes and returns the in-flight messages from one node to another. */
   take(from: NodeId, to: NodeId): Message[] {
     const taken = this.#wire.filter((message) => message.from === from && message.to === to);
     this.#wire = this.#wire.filter((message) => !taken.includes(message));
     return taken;
   }
 
-  /** All messages in flight are lost. */
+  /** Drops all in-flight messages. */
   dropAll(): void {
     this.#wire = [];
   }
 
-  /** A message arrives, in a turn of its own: a copy of an earlier one, or one that the test has made up. */
-  hand(message: Message): Turn {
-    this.handed.push(message);
+  /** Delivers one message in a separate step. It can be a duplicate, or one that the test has built. */
+  inject(message: Message): Turn {
+    this.delivered.push(message);
     this.host(message.to).inbox.push(message);
     return this.turn(message.to);
   }
@@ -349,7 +349,7 @@ export class Cluster {
     this.#cuts.add(`${from}>${to}`);
   }
 
-  /** Nothing reaches `id`, nothing from it arrives. */
+  /** Partitions the given nodes from the rest of the cluster. They can still reach each other. */
   isolate(...ids: readonly NodeId[]): void {
     for (const id of ids)
       for (const other of this.ids)
@@ -359,23 +359,23 @@ export class Cluster {
         }
   }
 
-  mend(): void {
+  heal(): void {
     this.#cuts.clear();
   }
 
-  /** Delivers until no message is in flight, each in a turn. Messages over cut links and to dead nodes are lost. */
+  /** Delivers messages one per step until none are left. Drops those on cut links or to crashed nodes. */
   settle(): void {
     for (let steps = 0; this.#wire.length > 0; steps++) {
-      if (steps > 20_000) throw new Error('the messages do not end');
+      if (steps > 20_000) throw new Error('the cluster did not settle: messages are still being sent');
       const message = this.#wire.shift() as Message;
-      if (this.#hosts.has(message.to) && !this.#cuts.has(`${message.from}>${message.to}`)) this.hand(message);
+      if (this.#hosts.has(message.to) && !this.#cuts.has(`${message.from}>${message.to}`)) this.inject(message);
     }
   }
 
-  /** Answers the oldest read of the disk. */
+  /** Completes the oldest pending disk read. */
   load(): void {
     const load = this.loads.shift();
-    if (load === undefined) throw new Error('nobody reads the disk');
+    if (load === undefined) throw new Error('no disk read is pending');
     const { id, request } = load;
     const host = this.host(id);
     host.loaded.push({ request, entries: host.disk.read(request.from, request.to, request.maxBytes) });
@@ -384,11 +384,11 @@ export class Cluster {
 }
 
 function configurationOf({ nodes = 3, configuration }: ClusterOptions): Configuration {
-  const voters = Array.from({ length: nodes }, (_, place) => String(place + 1));
+  const voters = Array.from({ length: nodes }, (_, position) => String(position + 1));
   return { ...emptyConfiguration, voters, ...configuration };
 }
 
-/** The same entry is the same object on every disk, as if it had been replicated. */
+/** Interns entries, so that equal entries are the same object on every disk, as if they had been replicated. */
 const entries = new Map<string, Entry>();
 
 function entryOf(index: LogIndex, term: Term, configuration: Configuration | undefined): Entry {
@@ -404,14 +404,14 @@ function entryOf(index: LogIndex, term: Term, configuration: Configuration | und
 export function diskOf(id: NodeId, configuration: Configuration, options: ClusterOptions): Disk {
   const terms = options.logs?.[id] ?? [];
   const hardState = { term: terms.at(-1) ?? 0, votedFor: undefined, commitIndex: 0, ...options.hardStates?.[id] };
-  const log = terms.map((term, place) => entryOf(place + 1, term, options.configurations?.[place + 1]));
+  const log = terms.map((term, position) => entryOf(position + 1, term, options.configurations?.[position + 1]));
   const disk = new Disk(options.stores?.[id]);
   disk.append({ hardState, entries: log });
   disk.snapshot = { meta: { index: 0, term: 0, configuration, configurationIndex: 0 }, chunks: [] };
   return disk;
 }
 
-/** A RequestVote, from node 3 to node 2 unless `parts` says otherwise. */
+/** Builds a RequestVote, by default from node 3 to node 2. */
 export const requestVote = (parts: Partial<RequestVote> = {}): RequestVote => ({
   type: 'requestVote',
   from: '3',

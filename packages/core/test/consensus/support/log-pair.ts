@@ -9,8 +9,8 @@ interface Write {
   readonly entries: readonly Entry[];
 }
 
-/** The same log in plain terms: one array for the memory, one for the disk, and the writes between them. */
-class Twin {
+/** A simple model of the log: one array for memory, one for the disk, and a list of pending writes. */
+class LogModel {
   readonly base: number;
   readonly baseTerm: Term;
   memory: Entry[] = [];
@@ -28,7 +28,7 @@ class Twin {
     return this.base + this.memory.length;
   }
 
-  /** The disk has written all writes up to `sequence`. */
+  /** Completes all writes up to `sequence`. */
   persist(sequence: number): void {
     while (this.writes[0] !== undefined && this.writes[0].sequence <= sequence) {
       const { truncateFrom, entries } = this.writes.shift() as Write;
@@ -37,7 +37,7 @@ class Twin {
     }
   }
 
-  /** How far the disk holds the log that is in memory. */
+  /** The last index up to which the log on disk matches the log in memory. */
   get durableIndex(): LogIndex {
     let length = 0;
     while (length < this.disk.length && this.disk[length] === this.memory[length]) length++;
@@ -49,17 +49,17 @@ class Twin {
   }
 }
 
-/** A {@link RaftLog} and its twin, to which the same is done. */
+/** Applies each operation to both a {@link RaftLog} and the model, so that they can be compared. */
 export class LogPair {
   readonly log: RaftLog;
-  readonly twin: Twin;
+  readonly model: LogModel;
   readonly #cacheBytes: number;
   #sequence = 0;
-  /** Memory is given back when the disk answers and when entries are committed. */
+  /** Whether eviction has run since the last append. It runs when a write completes or entries are committed. */
   #hasEvicted = false;
 
   constructor(base: number, baseTerm: Term, cacheBytes: number) {
-    this.twin = new Twin(base, baseTerm);
+    this.model = new LogModel(base, baseTerm);
     this.#cacheBytes = cacheBytes;
     const bounds = {
       firstIndex: base + 1,
@@ -71,67 +71,71 @@ export class LogPair {
   }
 
   append(termStep: number, bytes: number): void {
-    const { log, twin } = this;
+    const { log, model } = this;
     const term = Math.max(1, log.lastTerm + Math.max(0, termStep - 2));
     const entry = { index: log.lastIndex + 1, term, type: EntryType.command, data: new Uint8Array(bytes) };
     log.append(entry);
-    twin.memory.push(entry);
+    model.memory.push(entry);
     this.#hasEvicted = false;
   }
 
   truncate(at: number): void {
-    const { log, twin } = this;
-    if (twin.lastIndex === twin.commitIndex) return;
-    const from = twin.commitIndex + 1 + (at % (twin.lastIndex - twin.commitIndex));
+    const { log, model } = this;
+    if (model.lastIndex === model.commitIndex) return;
+    const from = model.commitIndex + 1 + (at % (model.lastIndex - model.commitIndex));
     log.truncate(from);
-    twin.memory.length = from - twin.base - 1;
+    model.memory.length = from - model.base - 1;
   }
 
   write(): void {
-    const { log, twin } = this;
+    const { log, model } = this;
     if (!log.hasUnwritten) return;
     const sequence = ++this.#sequence;
-    twin.writes.push({ sequence, ...log.takeUnwritten(sequence) });
+    model.writes.push({ sequence, ...log.takeUnwritten(sequence) });
   }
 
   persist(count: number): void {
-    const write = this.twin.writes[Math.min(count, this.twin.writes.length) - 1];
+    const write = this.model.writes[Math.min(count, this.model.writes.length) - 1];
     if (write === undefined) return;
-    this.twin.persist(write.sequence);
+    this.model.persist(write.sequence);
     this.log.persisted(write.sequence);
     this.#hasEvicted = true;
   }
 
   commit(at: number): void {
-    const { log, twin } = this;
-    twin.commitIndex += at % (twin.lastIndex - twin.commitIndex + 1);
-    log.commitTo(twin.commitIndex);
+    const { log, model } = this;
+    model.commitIndex += at % (model.lastIndex - model.commitIndex + 1);
+    log.commitTo(model.commitIndex);
     this.#hasEvicted = true;
   }
 
   check(): void {
-    const { log, twin } = this;
-    assert.equal(log.lastIndex, twin.lastIndex);
-    assert.equal(log.commitIndex, twin.commitIndex);
-    assert.ok(log.durableIndex <= twin.durableIndex, 'durable before the disk has it');
-    if (twin.writes.length === 0 && !log.hasUnwritten) assert.equal(log.durableIndex, twin.lastIndex);
-    assert.equal(log.lastTerm, twin.memory.at(-1)?.term ?? twin.baseTerm);
-    assert.equal(log.termAt(twin.base - 1), undefined);
-    assert.equal(log.termAt(twin.lastIndex + 1), undefined);
-    for (let index = twin.base; index <= twin.lastIndex; index++) assert.equal(log.termAt(index), twin.termAt(index));
+    const { log, model } = this;
+    assert.equal(log.lastIndex, model.lastIndex);
+    assert.equal(log.commitIndex, model.commitIndex);
+    assert.ok(log.durableIndex <= model.durableIndex, 'an entry was marked durable before it was written');
+    if (model.writes.length === 0 && !log.hasUnwritten) assert.equal(log.durableIndex, model.lastIndex);
+    assert.equal(log.lastTerm, model.memory.at(-1)?.term ?? model.baseTerm);
+    assert.equal(log.termAt(model.base - 1), undefined);
+    assert.equal(log.termAt(model.lastIndex + 1), undefined);
+    for (let index = model.base; index <= model.lastIndex; index++)
+      assert.equal(log.termAt(index), model.termAt(index));
     this.#checkCache();
   }
 
-  /** Memory holds the latest entries: at least those that the disk lacks, and no more than allowed besides. */
+  /** Checks that the cache holds every entry that is not yet durable and committed, and otherwise obeys its limit. */
   #checkCache(): void {
-    const { log, twin } = this;
-    let first = twin.base + 1;
-    while (first <= twin.lastIndex && log.cached(first, first, 1) === undefined) first++;
-    assert.ok(first - 1 <= Math.min(twin.commitIndex, twin.durableIndex), 'gone from memory, and nowhere else');
-    const inMemory = twin.memory.slice(first - twin.base - 1);
-    assert.deepEqual(log.cached(first, twin.lastIndex, Number.POSITIVE_INFINITY), inMemory);
+    const { log, model } = this;
+    let first = model.base + 1;
+    while (first <= model.lastIndex && log.cached(first, first, 1) === undefined) first++;
+    assert.ok(
+      first - 1 <= Math.min(model.commitIndex, model.durableIndex),
+      'an entry was evicted before it was durable and committed',
+    );
+    const inMemory = model.memory.slice(first - model.base - 1);
+    assert.deepEqual(log.cached(first, model.lastIndex, Number.POSITIVE_INFINITY), inMemory);
     const bytes = inMemory.reduce((sum, entry) => sum + sizeOf(entry), 0);
-    const couldLeave = first <= Math.min(log.durableIndex, twin.commitIndex);
+    const couldLeave = first <= Math.min(log.durableIndex, model.commitIndex);
     if (this.#hasEvicted && couldLeave) assert.ok(bytes <= this.#cacheBytes, `${bytes} bytes are kept in memory`);
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Cluster, HEARTBEAT_MS } from './support/cluster.js';
 
-it('methods of Raft under their former names do what they do under the present ones', () => {
+it('deprecated methods of Raft behave like their replacements', () => {
   const cluster = new Cluster({ quiesce: true });
   cluster.elect('1');
   cluster.settle();
