@@ -291,9 +291,9 @@ export function missing(recorded, present) {
   const found = (texts, pattern) => new Set([...texts.values()].flatMap((text) => text.match(pattern) ?? []));
   const gone = [/^raft-.*$/gm, /'RAFT_\w+'/g].flatMap((pattern) => {
     const now = found(present, pattern);
-    return [...found(recorded, pattern)].filter((one) => !now.has(one)).map((one) => `${one} was removed`);
+    return [...found(recorded, pattern)].filter((one) => !now.has(one)).map((one) => `${one} is gone`);
   });
-  gone.push(...[...recorded.keys()].filter((name) => !present.has(name)).map((name) => `${name} was removed`));
+  gone.push(...[...recorded.keys()].filter((name) => !present.has(name)).map((name) => `${name} is gone`));
   mkdirSync(join(root, 'reports'), { recursive: true });
   const directory = mkdtempSync(join(root, 'reports/api-'));
   try {
