@@ -148,7 +148,7 @@ export class Incidents {
   #reportForeignNode({ id, clusterUuid }: Stranger, ownUuid: string): void {
     const key = `${id} ${clusterUuid}`;
     if (this.#foreignNodes.has(key)) return;
-    if (this.#foreignNodes.size >= MAX_FOREIGN_NODES) this.#strangers.clear();
+    if (this.#foreignNodes.size >= MAX_FOREIGN_NODES) this.#foreignNodes.clear();
     this.#foreignNodes.add(key);
     const message = `dropping messages from node ${id}: it belongs to another cluster (${clusterUuid})`;
     const remedy = ownUuid === '' ? 'join that cluster, start this node' : 'add it to this cluster, start it';
