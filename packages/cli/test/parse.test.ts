@@ -84,7 +84,7 @@ describe('flag syntax', () => {
   it('reads shared flags from the environment, unless they are on the command line', async () => {
     const env = { RAFT_TIMEOUT: 'invalid', RAFT_OUTPUT: '"json"\r', RAFT_KEY: 'k' };
     expect(await parse(['get', '--timeout', '9'], env)).toMatchObject({ timeout: 9, output: 'json', key: undefined });
-    await expect(parse(['invalid RAFT_TIMEOUT "invalid"'], env)).rejects.toThrow('RAFT_TIMEOUT is "invalid"');
+    await expect(parse(['get'], env)).rejects.toThrow('invalid RAFT_TIMEOUT "invalid"');
   });
 
   it.each(['version', 'version --anything', '-v', 'get k --version'])('prints the version for %s', async (typed) => {

@@ -1,4 +1,4 @@
-// Writes the page of apps/dashboard to dist/ in the current directory, next to the code that serves it: this package, or
+// Writes the dashboard page to dist/ in the working directory, next to the code that serves it: this package, or
 // a command that bundles it. The data-live attribute tells the page that it has a real cluster to show.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

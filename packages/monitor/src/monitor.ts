@@ -32,7 +32,7 @@ export interface MonitorOptions {
 export type MonitorHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /**
- * Serves the live page, `/events`, `/status`, `/metrics`, `/healthz` and `/readyz` for a node. All routes are read-only.
+ * Serves a node's live page, `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
  * There is nothing to close: event streams end when the node stops. Throws {@link InvalidArgumentError}.
  */
 export function monitor(node: MonitoredNode, options: MonitorOptions = {}): MonitorHandler {

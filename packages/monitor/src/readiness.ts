@@ -5,7 +5,7 @@ const readTimeoutMs = 900;
 
 type ReadableNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'barrier'>;
 
-/** Checks whether a node can serve linearizable reads. After a restart it must replay its log first, which can be slow. */
+/** Checks whether a node can serve linearizable reads. After a restart, it must first replay its log. */
 export class Readiness {
   readonly #node: ReadableNode;
   #check: Promise<string | undefined> | undefined;

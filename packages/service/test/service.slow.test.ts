@@ -146,9 +146,9 @@ describe('a state machine from defineStateMachine', () => {
 
 describe('an invalid command', () => {
   it.each([
-    ['an unknown name', bytes('["steal"]'), /no function steal/],
-    ['an inherited name', bytes('["constructor"]'), /no function constructor/],
-    ['the name of a query', bytes('["balance","ada"]'), /no function balance/],
+    ['an unknown name', bytes('["steal"]'), /unknown function steal/],
+    ['an inherited name', bytes('["constructor"]'), /unknown function constructor/],
+    ['the name of a query', bytes('["balance","ada"]'), /unknown function balance/],
     ['a name that is an object', bytes('[{"toString":1}]'), /invalid command/],
     ['a value that is not a call', bytes('null'), /must be an array/],
     ['bytes that do not decode', Uint8Array.of(0xff, 0), /cannot decode the command/],

@@ -100,7 +100,7 @@ describe('leader discovery', () => {
     const set = watch(client.set('k', 'v', { timeoutMs: 2000 }));
     await clock.advance(3000);
     const times = servers.asked.map(({ atMs }) => atMs);
-    // Each server is tried once without delay. Then, with minimal jitter, the delays are half of 20, 40, 80, 160, 200, 200.
+    // Each server is tried once without delay. The later delays are half of 20, 40, 80, 160, 200 and 200 ms.
     expect(times.slice(0, 9)).toEqual([0, 0, 0, 10, 30, 70, 150, 250, 350]);
     expect(servers.order.slice(0, 11)).toBe('a b c a b c');
     expect(set.code).toBe('RAFT_TIMEOUT');

@@ -131,7 +131,7 @@ export class ClusterClient {
   }
 
   /**
-   * Transfers leadership to `target`, or to the voter with the longest log. Can also reject with `RAFT_TRANSFER_FAILED`.
+   * Transfers leadership to `target`, or to the voter with the longest log. May reject with `RAFT_TRANSFER_FAILED`.
    */
   async transferLeadership(target?: NodeId, options: CallOptions = {}): Promise<void> {
     const transferLeadership = { target: target ?? '' };

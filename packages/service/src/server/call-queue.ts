@@ -21,9 +21,9 @@ interface Waiting {
 }
 
 /**
- * Starts at most {@link callsPerIteration} calls per event-loop iteration, because one frame may contain thousands. The rest
- * wait in FIFO order and are rejected only if the queue is full. `start` receives the time spent in the queue, so that
- * the node can decide whether to shed the command.
+ * Starts at most {@link callsPerIteration} calls per event-loop iteration, because one frame may contain thousands. The
+ * rest wait in FIFO order and are rejected only if the queue is full. `start` receives the time spent in the queue, so
+ * that the node can decide whether to shed the command.
  */
 export function queueCalls(start: (call: Call, waitedMs: number) => void, reject: (call: Call) => void): CallHandler {
   let started = 0;

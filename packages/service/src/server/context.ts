@@ -70,7 +70,7 @@ export class ServiceContext {
     return this.#application.barrier({ timeoutMs, signal, level });
   }
 
-  /** Calls `propose` with the log index of the client's session in place of its id. Throws like {@link throughLeader}. */
+  /** Calls `propose` with the client's session id converted to a log index. Throws like {@link throughLeader}. */
   propose<Result>(options: RouteOptions, propose: (options: ProposeOptions) => Promise<Result>): Promise<Result> {
     // This runs for every write, and object literals cost much less than spreads.
     const { session: given, forward, timeoutMs, waitedMs, signal } = options;
@@ -101,7 +101,7 @@ export class ServiceContext {
     );
   }
 
-  /** Calls `read` at the level that this service grants. Throws {@link NotLeaderError} and {@link HistoryChangedError}. */
+  /** Calls `read` at the granted level. Throws {@link NotLeaderError} and {@link HistoryChangedError}. */
   read<Answer>(
     level: ReadLevel,
     { timeoutMs, signal }: CallOptions,

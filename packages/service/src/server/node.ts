@@ -2,7 +2,7 @@ import type { RaftNode } from '@raft/core';
 
 type Node = RaftNode<never, unknown, never, unknown>;
 
-/** The part of a node that does not depend on its state machine. Requests for a missing optional method are rejected. */
+/** The part of a node that is independent of its state machine. Requests for a missing optional method fail. */
 export type ClusterNode = Pick<
   Node,
   | 'status'

@@ -31,7 +31,7 @@ export interface Route<Reply = unknown> extends Permission {
   encode(reply: Reply): Uint8Array;
   /** The approximate response size in bytes. Large responses are encoded only when the connection has capacity. */
   bytesOf?(reply: Reply): number;
-  /** Called when the client cancels. Only routes with this method get a `signal`, which is too costly for the hot path. */
+  /** Called when the client cancels. Only routes with this method get a `signal`, which is costly to create. */
   abort?(controller: AbortController): void;
 }
 

@@ -23,8 +23,8 @@ export class TaskThrottle {
 }
 
 /**
- * Spreads response encoding across event-loop iterations. Each iteration encodes up to `bytesPerIteration` bytes, and always
- * at least one response. The rest wait in FIFO order.
+ * Spreads response encoding across event-loop iterations. Each iteration encodes up to `bytesPerIteration` bytes, and
+ * always at least one response. The rest wait in FIFO order.
  */
 export class ResponseThrottle {
   readonly #bytesPerIteration: number;
