@@ -1,4 +1,4 @@
-/** Encodes a number as Protocol Buffers do, also one beyond 2^53, which no encoder of ours writes. */
+/** Encodes a protobuf varint. Unlike the production encoders, it accepts values above 2^53. */
 export function varint(value: number): Uint8Array {
   const bytes: number[] = [];
   for (let left = BigInt(Math.max(0, value)); bytes.length === 0 || left > 0n; left >>= 7n) {
@@ -8,13 +8,13 @@ export function varint(value: number): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** A file of this length with the bytes at their offset; what is too long is cut off. */
+/** Returns a zero-filled file of the given length with `bytes` at `offset`, truncated to fit. */
 export function fileOf(length: number, bytes: Uint8Array, offset = 0): Buffer {
   const file = Buffer.alloc(length);
   file.set(bytes.subarray(0, length - offset), offset);
   return file;
 }
 
-export function joined(parts: readonly Uint8Array[]): Uint8Array {
+export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return new Uint8Array(Buffer.concat(parts));
 }

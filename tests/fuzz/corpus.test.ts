@@ -7,9 +7,9 @@ import { parsers } from './parsers/index.js';
 
 const folder = join(import.meta.dirname, 'corpus');
 
-test.each(readdirSync(folder))('the parser gives its documented answer to %s', async (file) => {
+test.each(readdirSync(folder))('the parser handles the regression input %s as documented', async (file) => {
   const { name, bytes } = parseCorpusText(readFileSync(join(folder, file), 'utf8'));
   const parser = parsers.find((each) => each.name === name);
-  expect(parser, `a parser "${name}"`).toBeDefined();
+  expect(parser, `unknown parser "${name}"`).toBeDefined();
   expect(await examine(parser!, { bytes, original: undefined })).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-/** An input that a parser once failed at: a text file with the parser's name, a sentence, and the bytes in hex. */
+/** A regression input, stored as a text file with the parser's name, a one-line description, and the bytes in hex. */
 export interface CorpusInput {
   readonly name: string;
   readonly about: string;

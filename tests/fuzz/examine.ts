@@ -4,20 +4,20 @@ import { mutate } from './mutate.js';
 import { difference } from './parser.js';
 import type { Parser } from './parser.js';
 
-/** So many inputs in a row come from the same valid ones. */
+/** The number of consecutive inputs that are derived from the same valid sample. */
 const inputsPerSample = 16;
 
-/** Most that one input may take: memory, and milliseconds of a processor. Inputs have at most 64 KiB. */
+/** The memory and CPU time limits for parsing one input. Inputs are at most 64 KiB. */
 const maxBytes = 64 * 2 ** 20;
 const maxMs = 250;
 
 export interface Input {
   readonly bytes: Uint8Array;
-  /** The value that was written; undefined for a mutated input. */
+  /** The value that was encoded. Undefined for a mutated input. */
   readonly original: unknown;
 }
 
-/** Makes the inputs of a parser, each from the seed and its own number alone. */
+/** Generates inputs for a parser. Each depends only on the seed and its number, so it can be regenerated later. */
 export class Inputs {
   readonly #parser: Parser;
   readonly #seed: number;
@@ -37,52 +37,53 @@ export class Inputs {
     }
     const { value, bytes } = this.#sample;
     if (number % inputsPerSample === 0) return { bytes: new Uint8Array(bytes), original: value };
-    const dice = this.#diceFor(number);
+    const rng = this.#rngFor(number);
     const { seal, numbers } = this.#parser;
-    const changed = new Uint8Array(mutate(bytes, dice, this.#other, numbers?.(bytes) ?? []));
-    if (dice.chance(0.75)) seal?.(changed);
+    const changed = new Uint8Array(mutate(bytes, rng, this.#other, numbers?.(bytes) ?? []));
+    if (rng.chance(0.75)) seal?.(changed);
     return { bytes: changed, original: undefined };
   }
 
   #make(sample: number): { readonly value: unknown; readonly bytes: Uint8Array } {
-    const value = this.#parser.make(this.#diceFor(-1 - sample));
+    const value = this.#parser.make(this.#rngFor(-1 - sample));
     const bytes = this.#parser.write(value);
-    if (bytes === undefined) throw new Error(`${this.#parser.name} makes a value that it cannot write`);
+    if (bytes === undefined) throw new Error(`${this.#parser.name} generated a value that it cannot encode`);
     return { value, bytes: new Uint8Array(bytes) };
   }
 
-  #diceFor(number: number): Dice {
+  #rngFor(number: number): Dice {
     return new Dice(Math.imul(this.#seed + 1, 0x9e3779b1) ^ Math.imul(number, 0x85ebca6b));
   }
 }
 
-/** Returns what is wrong with how the parser reads the input, or undefined. */
+/** Runs the parser on an input and returns a description of the problem, if there is one. */
 export async function examine(parser: Parser, input: Input): Promise<string | undefined> {
   const [startedAt, usedBefore] = [performance.now(), usedBytes()];
-  // Most inputs end in an error, whose stack would take longer than the parser. It is wanted only where there is a problem.
+  // Most inputs are rejected, and capturing the error's stack trace costs more than parsing. Run without stack traces,
+  // and rerun with them only if there is a problem to report.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
-  const hasProblem = (await judge(parser, input)) !== undefined;
+  const hasProblem = (await checkInput(parser, input)) !== undefined;
   Error.stackTraceLimit = stackTraceLimit;
-  if (hasProblem) return judge(parser, input);
+  if (hasProblem) return checkInput(parser, input);
   const isCostly = performance.now() - startedAt > maxMs || usedBytes() - usedBefore > maxBytes;
   return isCostly ? measure(parser, input) : undefined;
 }
 
-/** Measures again, as other programs, a compilation or a collection of garbage may have taken the time or the memory. */
+/** Measures a slow or large input again, since other processes, the JIT or the GC may have skewed the first result. */
 async function measure(parser: Parser, input: Input): Promise<string | undefined> {
   let [leastMs, leastBytes] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   for (let i = 0; i < 3; i++) {
     const [startedAt, usedBefore] = [cpuMs(), usedBytes()];
-    await judge(parser, input);
+    await checkInput(parser, input);
     leastMs = Math.min(leastMs, cpuMs() - startedAt);
     leastBytes = Math.min(leastBytes, usedBytes() - usedBefore);
   }
   if (leastMs > maxMs) return `takes ${leastMs.toFixed()} ms`;
-  return leastBytes > maxBytes ? `takes ${(leastBytes / 2 ** 20).toFixed()} MiB` : undefined;
+  return leastBytes > maxBytes ? `allocates ${(leastBytes / 2 ** 20).toFixed()} MiB` : undefined;
 }
 
-/** Processor time: the machine may be busy with other things. */
+/** Returns the process's CPU time, which, unlike wall-clock time, does not depend on the machine's load. */
 export function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
@@ -93,7 +94,7 @@ export function usedBytes(): number {
   return heap + external;
 }
 
-async function judge(parser: Parser, { bytes, original }: Input): Promise<string | undefined> {
+async function checkInput(parser: Parser, { bytes, original }: Input): Promise<string | undefined> {
   let value: unknown;
   try {
     value = await parser.read(bytes);
@@ -101,14 +102,14 @@ async function judge(parser: Parser, { bytes, original }: Input): Promise<string
     if (original !== undefined) return `rejects a valid input: ${String(error)}`;
     return parser.isDocumented(error) ? undefined : `throws ${stackOf(error)}`;
   }
-  if (original !== undefined) return about('reads another value than was written', difference(value, original));
+  if (original !== undefined) return about('decodes a different value than was encoded', difference(value, original));
   try {
     const written = parser.write(value);
     if (written === undefined) return undefined;
     const again = await parser.read(new Uint8Array(written));
-    return about('accepts a value that reads differently once it is written again', difference(value, again));
+    return about('accepts a value that changes in a round trip', difference(value, again));
   } catch (error) {
-    return `accepts a value that cannot be written and read again: ${stackOf(error)}`;
+    return `accepts a value that fails to round-trip: ${stackOf(error)}`;
   }
 }
 

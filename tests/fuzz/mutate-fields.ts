@@ -1,58 +1,58 @@
 import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
 import { WireReader, WireType } from '../../proto/src/wire.js';
-import { joined, varint } from './bytes.js';
+import { concatBytes, varint } from './bytes.js';
 
-// Mutations of Protocol Buffers messages that keep all lengths right, so that they get to the fields.
+// Structure-aware mutations of protobuf messages. They keep length prefixes valid, so that field decoding is reached.
 
 interface Field {
-  /** Number and wire type. */
+  /** The field number and wire type. */
   tag: number;
-  /** The bytes after the tag; those of a text or message without their length. */
+  /** The bytes after the tag, excluding the length prefix of a length-delimited field. */
   content: Uint8Array;
 }
 
-const numbersOfNote = [0, 1, 2, 127, 128, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, 2 ** 53, 2 ** 64 - 2 ** 12];
+const boundaryNumbers = [0, 1, 2, 127, 128, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, 2 ** 53, 2 ** 64 - 2 ** 12];
 
-/** Undefined unless the bytes are a message. */
-export function changeFields(bytes: Uint8Array, dice: Dice, other: Uint8Array): Uint8Array | undefined {
+/** Mutates one field, possibly in a nested message. Returns undefined if the bytes are not a protobuf message. */
+export function changeFields(bytes: Uint8Array, rng: Dice, other: Uint8Array): Uint8Array | undefined {
   const fields = fieldsOf(bytes);
   if (fields === undefined || fields.length === 0) return undefined;
-  const at = dice.whole(0, fields.length - 1);
+  const at = rng.whole(0, fields.length - 1);
   const field = fields[at]!;
   const inner =
-    field.tag % 8 === WireType.bytes && dice.chance(0.7) ? changeFields(field.content, dice, other) : undefined;
+    field.tag % 8 === WireType.bytes && rng.chance(0.7) ? changeFields(field.content, rng, other) : undefined;
   if (inner !== undefined) field.content = inner;
-  else changeList(fields, at, dice, other);
-  return joined(fields.flatMap(encoded));
+  else changeList(fields, at, rng, other);
+  return concatBytes(fields.flatMap(encoded));
 }
 
-function changeList(fields: Field[], at: number, dice: Dice, other: Uint8Array): void {
+function changeList(fields: Field[], at: number, rng: Dice, other: Uint8Array): void {
   const field = fields[at]!;
-  switch (dice.whole(0, 7)) {
+  switch (rng.whole(0, 7)) {
     case 0:
       fields.splice(at, 1);
       return;
     case 1:
-      fields.splice(at, 0, ...Array.from({ length: dice.chance(0.05) ? 2000 : dice.whole(1, 5) }, () => field));
+      fields.splice(at, 0, ...Array.from({ length: rng.chance(0.05) ? 2000 : rng.whole(1, 5) }, () => field));
       return;
     case 2:
-      field.tag = dice.whole(1, 20) * 8 + (field.tag % 8);
+      field.tag = rng.whole(1, 20) * 8 + (field.tag % 8);
       return;
     case 3:
-      // Another wire type, also the groups that are out of use.
-      field.tag = field.tag - (field.tag % 8) + dice.whole(0, 7);
+      // Change the wire type, possibly to one of the deprecated group types.
+      field.tag = field.tag - (field.tag % 8) + rng.whole(0, 7);
       return;
     case 4:
       fields.push(...(fieldsOf(other) ?? []));
       return;
     case 5:
-      // A message within itself, deeper than any real one.
-      for (let depth = dice.chance(0.1) && field.content.length < 500 ? 500 : 1; depth > 0; depth--)
-        field.content = joined(encoded({ ...field }));
+      // Nest the field inside itself, sometimes far deeper than in any real message.
+      for (let depth = rng.chance(0.1) && field.content.length < 500 ? 500 : 1; depth > 0; depth--)
+        field.content = concatBytes(encoded({ ...field }));
       return;
     default:
-      if (field.tag % 8 === WireType.varint) field.content = varint(dice.pick(numbersOfNote));
-      else if (field.content.length > 0) field.content = field.content.subarray(dice.whole(0, field.content.length));
+      if (field.tag % 8 === WireType.varint) field.content = varint(rng.pick(boundaryNumbers));
+      else if (field.content.length > 0) field.content = field.content.subarray(rng.whole(0, field.content.length));
       else field.content = other;
   }
 }

@@ -1,25 +1,25 @@
 import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
 
 /**
- * A parser of ours as the fuzzer sees it. It has to read what was written, and to answer any other bytes with one of
- * its documented errors. What it accepts can be written again, and then reads the same.
+ * Adapts a parser to the fuzzer. The parser must decode every valid input to the original value, and may reject other
+ * input only with a documented error. Any value that it accepts must survive a round trip unchanged.
  */
 export interface Parser<Value = unknown> {
   readonly name: string;
-  /** Makes a valid value. */
-  make(dice: Dice): Value;
-  /** Undefined for a value that it reads and never writes. */
+  /** Generates a valid value. */
+  make(rng: Dice): Value;
+  /** Encodes a value. Returns undefined for values that can be decoded but are never encoded. */
   write(value: Value): Uint8Array | undefined;
   read(bytes: Uint8Array): Value | Promise<Value>;
-  /** Whether `read` may throw this at malformed bytes. */
+  /** Whether `read` is allowed to throw this error for malformed input. */
   isDocumented(error: unknown): boolean;
-  /** Makes the checksums right again, in place, so that a mutation gets past them. */
+  /** Recomputes the checksums in place, so that a mutated input passes checksum validation. */
   seal?(bytes: Uint8Array): void;
-  /** Offsets at which fixed numbers lie, such as lengths and counts: mutations prefer them. */
+  /** Returns the offsets of fixed-width numbers, such as lengths and counts, which mutations target more often. */
   numbers?(bytes: Uint8Array): readonly number[];
 }
 
-/** For parsers that return undefined for malformed bytes. */
+/** Thrown by the adapters of parsers that return undefined for malformed input. */
 export class Malformed extends Error {}
 
 export function defined<T>(value: T | undefined): T {
@@ -29,18 +29,18 @@ export function defined<T>(value: T | undefined): T {
 
 export const isMalformed = (error: unknown): boolean => error instanceof Malformed;
 
-/** Whether an error was thrown on purpose, and not by a mistake such as reading a property of undefined. */
+/** Whether an error was thrown deliberately, as opposed to a TypeError or RangeError caused by a bug. */
 export function isPlainError(error: unknown): boolean {
   return error instanceof Error && ['Error', 'SyntaxError'].includes(error.name);
 }
 
 /**
- * Returns where two values differ, or undefined if they are the same by their content: a view of any kind equals another
- * one with the same bytes, and absent is undefined.
+ * Compares two values deeply and returns the path of the first difference, or undefined if they are equal. Byte arrays
+ * are compared by content regardless of their class, and a missing property equals undefined.
  */
 export function difference(a: unknown, b: unknown, path = ''): string | undefined {
   if (Object.is(a, b)) return undefined;
-  const here = `${path || 'the whole'}: ${String(a)}, ${String(b)}`;
+  const here = `${path || 'the root'}: ${String(a)}, ${String(b)}`;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return here;
   if (a instanceof Uint8Array) return b instanceof Uint8Array && Buffer.compare(a, b) === 0 ? undefined : here;
   if (a instanceof Map) return b instanceof Map ? difference([...a], [...b], path) : here;

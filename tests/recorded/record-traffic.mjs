@@ -1,4 +1,5 @@
-// node tests/recorded/record-traffic.mjs CHECKOUT     records what the nodes and clients of an earlier checkout, built there, send each other
+// node tests/recorded/record-traffic.mjs CHECKOUT
+// Records the network traffic between the nodes and clients of an older, built checkout, for compatibility tests.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join, resolve } from 'node:path';
@@ -15,7 +16,7 @@ const { kvV1 } = await part('proto');
 const packed = (bytes) => gzipSync(bytes).toString('base64');
 const bytes = (text) => new TextEncoder().encode(text);
 
-/** Listens for `target()` and keeps what passes, by connection. */
+/** Starts a proxy to the port that `target()` returns, and records the bytes of each connection. */
 async function relay(target) {
   const connections = [];
   const server = createServer((socket) => {
@@ -37,7 +38,7 @@ async function relay(target) {
   await new Promise((done) => void server.listen(0, '127.0.0.1', done));
   return {
     address: `127.0.0.1:${server.address().port}`,
-    /** The bytes of the first connection on which something was sent, and those of its answers. */
+    /** Closes the proxy and returns both directions of the first connection that sent any data. */
     take() {
       const { sent, answered } = connections.find((each) => each.sent.length > 0);
       server.close();
@@ -109,7 +110,7 @@ async function record(makeTransport, connector) {
     lastIndex,
     term,
     addresses: bootstrap,
-    /** From node 1, the leader, to node 2, and from node 2 to node 1. */
+    /** The connection from node 1 (the leader) to node 2, followed by the one from node 2 to node 1. */
     leader: relays[2].take(),
     follower: relays[1].take(),
     clients,

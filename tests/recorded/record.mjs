@@ -1,4 +1,5 @@
-// node tests/recorded/record.mjs     in a checkout that is built: records what its storages write, for later versions to open
+// node tests/recorded/record.mjs
+// Records the files that each storage backend writes, to test that later versions can open them. Requires a build.
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,7 +36,7 @@ for (const [name, makeStorage] of Object.entries(storages)) {
   await first.changeMembership({ learners: ['2'], addresses: { 2: 'two:1' } });
   for (let i = 0; i < 10; i++) await first.propose(encodeSet(`key ${i}`, `value ${i}`));
   await first.snapshot();
-  // The log is compacted once the snapshot is there.
+  // Compaction follows the snapshot asynchronously, so keep writing until it has happened.
   while (first.status().firstIndex === 1) await first.propose(encodeSet('b', 'last'));
   await first.stop();
   const second = await start();

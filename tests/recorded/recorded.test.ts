@@ -10,7 +10,7 @@ import { levelStorage } from '@raft/storage-level';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
-/** `record.mjs` has written them with the earliest version whose data every later one opens. */
+/** The fixtures were written by `record.mjs`, using the oldest version whose data must remain readable. */
 const storages: Readonly<Record<string, (directory: string) => Storage>> = {
   simplefile: (directory) => fileStorage({ directory }),
   level: (directory) => levelStorage({ directory }),
@@ -32,10 +32,10 @@ function unpack(name: string): void {
   }
 }
 
-describe.each(Object.entries(storages))('data of 1d222dd in %s', (name, makeStorage) => {
+describe.each(Object.entries(storages))('%s data written by commit 1d222dd', (name, makeStorage) => {
   beforeEach(() => unpack(name));
 
-  it('are read whole by the storage: term, vote, log, members and snapshot', async () => {
+  it('opens without repairs, with its term, vote, log, members and snapshot', async () => {
     const storage = makeStorage(directory);
     const { hardState, firstIndex, lastIndex, terms, snapshot, repairs } = await storage.open({
       nodeId: '1',
@@ -57,7 +57,7 @@ describe.each(Object.entries(storages))('data of 1d222dd in %s', (name, makeStor
     await storage.close();
   });
 
-  it('are what a node goes on with: values, members, and sessions that remember what was done', async () => {
+  it('restores a node with its values, members and session deduplication state', async () => {
     const node = createNode({
       id: '1',
       clusterId: 'recorded',

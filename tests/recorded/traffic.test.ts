@@ -16,18 +16,18 @@ interface Connection {
   readonly answered: string;
 }
 interface Traffic {
-  /** Of node 2, the follower, in the end. */
+  /** The storage id, last index and term of node 2 (the follower) at the end of the recording. */
   readonly storeId: string;
   readonly lastIndex: number;
   readonly term: number;
   readonly addresses: Readonly<Record<string, string>>;
   readonly leader: Connection;
   readonly follower: Connection;
-  /** One that writes, then one that reads. */
+  /** A client that writes, followed by one that reads. */
   readonly clients: readonly Connection[];
 }
 
-/** `record-traffic.mjs` has written it, with the definitions that the other side reads messages by. */
+/** The fixture was written by `record-traffic.mjs` and includes the old version's `.proto` files. */
 const { protos, ...recorded } = JSON.parse(readFileSync(new URL('traffic.json', import.meta.url), 'utf8')) as {
   protos: string[];
   tcp: Traffic;
@@ -42,16 +42,16 @@ function decode<T>(type: string, messages: readonly Buffer[]): T[] {
   return messages.map((bytes) => known.toObject(known.decode(bytes), { longs: Number, bytes: String }) as T);
 }
 
-/** A client of HTTP/2 begins with so many bytes that are no frame. */
+/** Returns the length of the HTTP/2 client connection preface, or 0 if there is none. */
 const prefaceOf = (bytes: Buffer): number => (bytes.toString('latin1', 0, 3) === 'PRI' ? 24 : 0);
 
-/** The messages of complete frames in what one side of a connection has sent. */
+/** Extracts the messages from the complete frames in one direction of a connection. */
 const messagesOf = {
   tcp(bytes: Buffer): Buffer[] {
     const messages: Buffer[] = [];
     for (let at = 0; at + 9 <= bytes.length; at += 9 + bytes.readUInt32BE(at)) {
       const end = at + 9 + bytes.readUInt32BE(at);
-      // Envelopes and replies; the others are of the connection.
+      // Keep envelopes and replies, and skip connection control frames.
       if ([3, 5].includes(bytes.readUInt8(at + 4)) && end <= bytes.length) messages.push(bytes.subarray(at + 9, end));
     }
     return messages;
@@ -72,7 +72,7 @@ const messagesOf = {
 
 const portOf = (address: string): number => Number(/\d+$/.exec(address)?.[0]);
 
-/** Sends what the other side has sent, and gives all that has come back so far. */
+/** Replays the recorded bytes to `address`. Returns a function that returns everything received so far. */
 function replay(address: string, { sent }: Connection): () => Buffer {
   const received: Buffer[] = [];
   const socket = connect(portOf(address), '127.0.0.1', () => socket.write(unpacked(sent)));
@@ -81,7 +81,7 @@ function replay(address: string, { sent }: Connection): () => Buffer {
   return () => Buffer.concat(received);
 }
 
-/** Where the handshake of a side ends: after the first frame, or over HTTP/2 after the first that has headers. 0: it is not complete. */
+/** Returns where the handshake ends: after the first frame (TCP) or HEADERS frame (gRPC). Returns 0 if incomplete. */
 const endOfHandshake = {
   tcp: (bytes: Buffer): number => (bytes.length < 9 ? 0 : 9 + bytes.readUInt32BE(0)),
   grpc(bytes: Buffer): number {
@@ -91,23 +91,23 @@ const endOfHandshake = {
   },
 };
 
-/** Takes connections as the other side has, and gives what was sent on each. */
+/** Starts a server that replays the recorded handshake response and collects the bytes of each connection. */
 async function impersonate(kind: 'tcp' | 'grpc', { answered }: Connection) {
   const received: Buffer[] = [];
   const sockets: Socket[] = [];
   const server: Server = createServer((socket) => {
-    const place = sockets.push(socket) - 1;
-    received[place] = Buffer.alloc(0);
-    const answer = unpacked(answered);
-    // A client of HTTP/2 waits for the settings, the first frame, before it says who it is.
-    let written = kind === 'grpc' ? 9 + answer.readUIntBE(0, 3) : 0;
-    socket.write(answer.subarray(0, written));
+    const index = sockets.push(socket) - 1;
+    received[index] = Buffer.alloc(0);
+    const response = unpacked(answered);
+    // An HTTP/2 client waits for the server's SETTINGS frame before it sends its handshake.
+    let written = kind === 'grpc' ? 9 + response.readUIntBE(0, 3) : 0;
+    socket.write(response.subarray(0, written));
     socket.on('error', () => {});
     socket.on('data', (chunk: Buffer) => {
-      const all = (received[place] = Buffer.concat([received[place] ?? chunk, chunk]));
+      const all = (received[index] = Buffer.concat([received[index] ?? chunk, chunk]));
       if (endOfHandshake[kind](all) === 0) return;
-      const end = endOfHandshake[kind](answer);
-      if (written < end) socket.write(answer.subarray(written, end));
+      const end = endOfHandshake[kind](response);
+      if (written < end) socket.write(response.subarray(written, end));
       written = end;
     });
   });
@@ -122,7 +122,7 @@ async function impersonate(kind: 'tcp' | 'grpc', { answered }: Connection) {
 
 const transports = { tcp: tcpTransport, grpc: grpcTransport };
 
-async function startPresent(kind: 'tcp' | 'grpc', id: string, bootstrap: Record<string, string>, at?: string) {
+async function startCurrentNode(kind: 'tcp' | 'grpc', id: string, bootstrap: Record<string, string>, at?: string) {
   const traffic = recorded[kind];
   let serve: (call: Call) => void = () => {};
   const transport = transports[kind]({
@@ -165,7 +165,7 @@ interface Envelope {
 }
 type Replies = { readonly replies: readonly { readonly id: number }[] };
 
-/** Without what depends on the time and place of the recording. */
+/** Masks the values that vary between runs, such as numbers and addresses. */
 function shape(value: unknown): unknown {
   if (typeof value === 'number') return 'a number';
   if (typeof value === 'string') return value.replace(/^.*:\d+$/, 'an address');
@@ -174,43 +174,43 @@ function shape(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, shape(one)]));
 }
 
-describe.each(['tcp', 'grpc'] as const)('what 1d222dd sends over %s', (kind) => {
+describe.each(['tcp', 'grpc'] as const)('%s traffic recorded from commit 1d222dd', (kind) => {
   const traffic = recorded[kind];
   const messages = messagesOf[kind];
 
-  it('as a client is answered as it was then', async () => {
-    const { node, address } = await startPresent(kind, '1', { 1: 'one:1' });
+  it('from clients gets responses of the same shape as in the recording', async () => {
+    const { node, address } = await startCurrentNode(kind, '1', { 1: 'one:1' });
     await expect.poll(() => node.status().role).toBe('leader');
-    const answers = (bytes: Buffer) =>
+    const responses = (bytes: Buffer) =>
       decode<Replies>('kv.v1.ReplyBatch', messages(bytes))
         .flatMap(({ replies }) => replies)
         .toSorted((a, b) => a.id - b.id);
     const counts: number[] = [];
     for (const client of traffic.clients) {
-      const then = answers(unpacked(client.answered));
+      const then = responses(unpacked(client.answered));
       counts.push(then.length);
       const received = replay(address, client);
-      await expect.poll(() => answers(received()).length).toBe(then.length);
-      expect(answers(received()).map(shape)).toEqual(then.map(shape));
+      await expect.poll(() => responses(received()).length).toBe(then.length);
+      expect(responses(received()).map(shape)).toEqual(then.map(shape));
     }
     expect(counts).toEqual([5, 3]);
   });
 
-  it('as a leader is voted for, applied and acknowledged', async () => {
+  it('from a leader wins the vote, and its entries are applied and acknowledged', async () => {
     const leader = await impersonate(kind, traffic.follower);
-    const { node, address } = await startPresent(kind, '2', { ...traffic.addresses }, leader.address);
+    const { node, address } = await startCurrentNode(kind, '2', { ...traffic.addresses }, leader.address);
     replay(address, traffic.leader);
     const { lastIndex, term } = traffic;
     await expect.poll(() => node.status(), { timeout: 5000 }).toMatchObject({ appliedIndex: lastIndex, term });
     const read = await node.read({ type: 'get', key: new TextEncoder().encode('a') }, { level: 'local' });
     expect(read.type === 'get' && new TextDecoder().decode(read.found?.value)).toBe('last');
 
-    const answers = () =>
+    const responses = () =>
       decode<Envelope>('raft.v1.Envelope', leader.received.flatMap(messages)).flatMap((envelope) => envelope.messages);
-    const matched = () => answers().map(({ appendEntriesResponse }) => appendEntriesResponse?.matchIndex ?? 0);
+    const matched = () => responses().map(({ appendEntriesResponse }) => appendEntriesResponse?.matchIndex ?? 0);
     await expect.poll(() => Math.max(0, ...matched()), { timeout: 5000 }).toBe(lastIndex);
-    expect(answers().filter((each) => each.appendEntriesResponse?.rejection !== undefined)).toEqual([]);
-    const votes = answers().flatMap(({ requestVoteResponse }) => requestVoteResponse ?? []);
+    expect(responses().filter((each) => each.appendEntriesResponse?.rejection !== undefined)).toEqual([]);
+    const votes = responses().flatMap(({ requestVoteResponse }) => requestVoteResponse ?? []);
     expect(votes).toContainEqual(expect.objectContaining({ granted: true }));
   });
 });

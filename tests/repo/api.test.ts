@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { missing, presentApi, recordedApi } from '../../scripts/api.mjs';
 
-describe('what programs rely on', () => {
+describe('the public API', () => {
   const present = presentApi();
 
-  it('is there, takes as much and gives as much: "pnpm api" records what was added', () => {
+  it('is backward compatible with the recorded API ("pnpm api" records additions)', () => {
     expect(missing(recordedApi(), present)).toEqual([]);
   });
 
-  it('is found missing when it is gone, takes less or gives less; more of it is fine', () => {
+  it('check detects removed exports, narrowed parameters and widened results, but allows additions', () => {
     const change = (name: string, from: string, to: string): [string, string] => {
       const text = present.get(name) ?? '';
       expect(text).toContain(from);

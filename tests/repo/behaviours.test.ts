@@ -10,8 +10,8 @@ interface Section {
 
 const sections = JSON.parse(read('packages/core/test/behaviours.json')) as readonly Section[];
 
-describe('the table of behaviours', () => {
-  it('names tests that exist', () => {
+describe('the behavior table', () => {
+  it('references only tests that exist', () => {
     const files = new Set(repositoryFiles());
     const names = new Map<string, readonly string[]>();
     const missing = sections
@@ -25,13 +25,13 @@ describe('the table of behaviours', () => {
     expect(missing).toEqual([]);
   });
 
-  it('is up to date in the documents: node scripts/behaviours.mjs writes it', () => {
+  it('matches BEHAVIOURS.md (regenerate it with node scripts/behaviours.mjs)', () => {
     expect(read('packages/core/BEHAVIOURS.md')).toBe(render(sections));
   });
 });
 
-describe('names of tests', () => {
-  it('come with their groups, as they are written', () => {
+describe('testNames', () => {
+  it('returns titles as written, prefixed with their describe blocks', () => {
     const text = [
       "describe('a', () => { test('b', () => {}); it.each([1])('c %s', () => {}); });",
       "for (const x of y) test(`d ${x} e`, () => {}); test.skipIf(z)('f', () => {});",

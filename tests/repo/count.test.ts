@@ -13,7 +13,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Runs the counter on a report and gives its last line and exit code. */
+/** Runs `.ci/count.mjs` on a test report and returns its last output line and exit code. */
 function count(report: object | undefined, brokenSteps = 0): { line: string | undefined; code: number | null } {
   const path = join(folder, report ? 'report.json' : 'missing.json');
   if (report) writeFileSync(path, JSON.stringify(report));
@@ -28,21 +28,21 @@ function report(passed: number, failed: number, more: object = {}): object {
 }
 
 describe('the last line of a CI run', () => {
-  it('counts what passed and what was skipped', () => {
+  it('counts passed and skipped tests', () => {
     expect(count(report(7, 0))).toEqual({ line: '7 passed, 0 failed', code: 0 });
     expect(count(report(7, 0, { numPendingTests: 2 }))).toEqual({ line: '7 passed, 0 failed, 2 skipped', code: 0 });
   });
 
-  it('counts what failed', () => {
+  it('counts failed tests', () => {
     expect(count(report(7, 2), 1)).toEqual({ line: '7 passed, 2 failed', code: 1 });
   });
 
-  it('counts a file that could not be loaded', () => {
+  it('counts a test file that fails to load as a failure', () => {
     const testResults = [{ name: 'a.test.ts', status: 'failed', assertionResults: [] }];
     expect(count(report(7, 0, { success: false, testResults }))).toEqual({ line: '7 passed, 1 failed', code: 1 });
   });
 
-  it('is no success when a check failed, when an error was nobody’s, when nothing ran, and without a report', () => {
+  it('reports a failure for a failed CI step, an unhandled error, an empty run or a missing report', () => {
     expect(count(report(7, 0), 1)).toEqual({ line: '7 passed, 1 failed', code: 1 });
     expect(count(report(7, 0, { success: false }))).toEqual({ line: '7 passed, 1 failed', code: 1 });
     expect(count(report(0, 0))).toEqual({ line: '0 passed, 1 failed', code: 1 });

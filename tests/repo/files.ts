@@ -4,16 +4,16 @@ import { fileURLToPath } from 'node:url';
 
 export const root: string = fileURLToPath(new URL('../../', import.meta.url));
 
-/** Every file that is committed or would be with `git add`, relative to the root. */
+/** Lists all tracked and untracked files that are not ignored, relative to the repository root. */
 export function repositoryFiles(): string[] {
-  // The checkout may belong to another user than the one who runs the tests.
+  // Set safe.directory because the checkout may be owned by a different user.
   const args = ['-c', 'safe.directory=*', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
   const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
   if (status !== 0) return filesWithoutGit();
   return stdout.split('\0').filter((path) => path !== '' && existsSync(root + path));
 }
 
-/** The same on a machine without git, or in a copy that is no checkout. Knows the two kinds of line in our .gitignore. */
+/** The fallback for when git is unavailable. It supports only the `dir/` and `*.ext` patterns in `.gitignore`. */
 export function filesWithoutGit(): string[] {
   const lines = read('.gitignore').split('\n');
   const folders = new Set(['.git', ...lines.filter((line) => line.endsWith('/')).map((line) => line.slice(0, -1))]);

@@ -22,7 +22,7 @@ const manifests: Record<string, Manifest> = {
   'apps/dashboard': manifest('raft-dashboard', []),
 };
 
-/** A small workspace with these files, and with these dependencies besides those above. */
+/** Builds a workspace from the manifests above, the given files, and any extra dependencies. */
 function workspace(files: Record<string, string>, more: Record<string, string[]> = {}): Workspace {
   const packages = Object.entries(manifests).map(([folder, known]): [string, Manifest] => {
     const added = (more[folder] ?? []).map((name) => [name, '1'] as const);
@@ -32,7 +32,7 @@ function workspace(files: Record<string, string>, more: Record<string, string[]>
 }
 
 describe('layering', () => {
-  it('is kept by every package', () => {
+  it('is respected by every package', () => {
     const all = repositoryFiles();
     const folders = all.filter((path) => /^(proto|(packages|apps)\/[^/]+)\/package\.json$/.test(path));
     const packages = folders.map((path): [string, Manifest] => [
@@ -45,7 +45,7 @@ describe('layering', () => {
     expect(checkLayering({ packages: new Map(packages), files: new Map(files) })).toEqual([]);
   });
 
-  it('is nothing that an example knows: it imports packages by name, and files of the examples', () => {
+  it('keeps examples from importing package sources by relative path', () => {
     const examples = repositoryFiles().filter((path) => /^examples\/.*(?<!\.test)\.ts$/.test(path));
     expect(examples.length).toBeGreaterThan(0);
     const outside = examples.flatMap((path) =>
@@ -57,12 +57,12 @@ describe('layering', () => {
     expect(outside).toEqual([]);
   });
 
-  it('lets a sound workspace pass', () => {
+  it('accepts a valid workspace', () => {
     const sound = workspace({
       'packages/core/src/consensus/raft.ts': `
         import type { Clock } from '../clock.js';
         import { step } from './step.js';
-        // A comment may say Date.now() and await, and so may 'a string'.
+        // Comments and strings may mention Date.now() and await.
         export const text = 'setTimeout(Promise)';
         export const raft = (state: { process: number; random: number }, now: number) =>
           ({ process: state.process, at: Math.max(now, state.random), step: \`\${step} Math.random()\` });
@@ -75,7 +75,7 @@ describe('layering', () => {
     expect(checkLayering(sound)).toEqual([]);
   });
 
-  it('takes a peer dependency for declared', () => {
+  it('treats a peer dependency as declared', () => {
     const packages = new Map([
       ['packages/testkit', { ...manifest('@raft/testkit', []), peerDependencies: { vitest: '>=3' } }],
     ]);
@@ -85,48 +85,78 @@ describe('layering', () => {
 
   const bad: [rule: string, file: string, text: string, problem: string][] = [
     [
-      'core imports no package',
+      'rejects a package import in core',
       'packages/core/src/a.ts',
       `import x from 'left-pad';`,
-      'not even the types of left-pad',
+      'may not import left-pad',
     ],
-    ['core imports no types', 'packages/core/src/a.ts', `import type { N } from 'net';`, 'not even the types of net'],
-    ['core imports no module of Node', 'packages/core/src/a.ts', `await import('node:fs');`, 'of node:fs'],
-    ['core re-exports nothing', 'packages/core/src/a.ts', `export * from '@raft/kv';`, 'of @raft/kv'],
-    ['core names no type elsewhere', 'packages/core/src/a.ts', `type A = import('@raft/kv').A;`, 'of @raft/kv'],
     [
-      'a storage imports no transport',
+      'rejects a type-only import in core',
+      'packages/core/src/a.ts',
+      `import type { N } from 'net';`,
+      'may not import net',
+    ],
+    ['rejects a Node.js module in core', 'packages/core/src/a.ts', `await import('node:fs');`, 'import node:fs'],
+    ['rejects a re-export in core', 'packages/core/src/a.ts', `export * from '@raft/kv';`, 'import @raft/kv'],
+    [
+      'rejects an inline import type in core',
+      'packages/core/src/a.ts',
+      `type A = import('@raft/kv').A;`,
+      'import @raft/kv',
+    ],
+    [
+      'rejects a storage backend that imports a transport',
       'packages/storage-file/src/a.ts',
       `import '@raft/transport-tcp';`,
       'may not import',
     ],
     [
-      'a transport imports no storage',
+      'rejects a transport that imports a storage backend',
       'packages/transport-tcp/src/a.ts',
       `import '@raft/storage-file';`,
       'may not import',
     ],
     [
-      'a transport does not import kv',
+      'rejects a transport that imports kv',
       'packages/transport-tcp/src/a.ts',
       `import '@raft/kv';`,
       'may not import @raft/kv',
     ],
-    ['no package imports an app', 'packages/kv/src/a.ts', `import 'raft-server';`, 'may not import raft-server'],
-    ['an import is declared', 'packages/kv/src/a.ts', `import 'sorted-btree';`, 'not among the dependencies'],
     [
-      'no import reaches inside',
+      'rejects a package that imports an app',
+      'packages/kv/src/a.ts',
+      `import 'raft-server';`,
+      'may not import raft-server',
+    ],
+    [
+      'rejects an undeclared dependency',
+      'packages/kv/src/a.ts',
+      `import 'sorted-btree';`,
+      'is not a declared dependency',
+    ],
+    [
+      'rejects a deep import',
       'packages/kv/src/a.ts',
       `import '@raft/core/dist/a.js';`,
-      'is not among the exports of @raft/core',
+      'is not exported by @raft/core',
     ],
-    ['no path leaves a package', 'packages/kv/src/a.ts', `import '../../core/src/a.js';`, 'leads out of the package'],
-    ['no source imports a test', 'packages/kv/src/a.ts', `import '../test/a.js';`, 'leads out of the package'],
     [
-      'imports are written out',
+      'rejects a relative import of another package',
+      'packages/kv/src/a.ts',
+      `import '../../core/src/a.js';`,
+      'is outside the package',
+    ],
+    [
+      'rejects a source file that imports a test',
+      'packages/kv/src/a.ts',
+      `import '../test/a.js';`,
+      'is outside the package',
+    ],
+    [
+      'rejects a computed import specifier',
       'packages/kv/src/a.ts',
       `export const f = (name: string) => import(name);`,
-      'at run time',
+      'computed at run time',
     ],
   ];
   it.each(bad)('%s', (_rule, file, text, problem) => {
@@ -154,27 +184,27 @@ describe('layering', () => {
     ['await', 'await (undefined as unknown);'],
     ['await', 'export {}; for await (const a of []) void a;'],
   ];
-  it.each(impure)('the consensus uses no %s: %s', (what, text) => {
+  it.each(impure)('rejects %s in the Raft core: %s', (what, text) => {
     const problems = checkLayering(workspace({ 'packages/core/src/consensus/raft.ts': text }));
-    expect(problems).toContain(`packages/core/src/consensus/raft.ts: the consensus may not use ${what}`);
+    expect(problems).toContain(`packages/core/src/consensus/raft.ts: the Raft core may not use ${what}`);
   });
 
-  it('not even the page may import a test of another package', () => {
+  it('rejects a dashboard import of another package’s tests', () => {
     const text = `import '../../../packages/core/test/consensus/support/cluster.js';`;
     expect(checkLayering(workspace({ 'apps/dashboard/src/a.ts': text }))).toHaveLength(1);
   });
 
-  it('the consensus reaches nothing impure through an import', () => {
+  it('rejects impure code that the Raft core imports', () => {
     const problems = checkLayering(
       workspace({
         'packages/core/src/consensus/raft.ts': `export { now } from '../clock.js';`,
         'packages/core/src/clock.ts': `export const now = () => Date.now();`,
       }),
     );
-    expect(problems).toEqual(['packages/core/src/clock.ts: the consensus may not use Date']);
+    expect(problems).toEqual(['packages/core/src/clock.ts: the Raft core may not use Date']);
   });
 
-  it('files import each other in no cycle, not even for types', () => {
+  it('rejects import cycles, including type-only ones', () => {
     const problems = checkLayering(
       workspace({
         'packages/kv/src/a.ts': `import type { B } from './b.js'; export type A = B;`,
@@ -185,14 +215,14 @@ describe('layering', () => {
     expect(problems).toEqual([expect.stringContaining('import cycle packages/kv/src/a.ts → packages/kv/src/b.ts → ')]);
   });
 
-  it('packages depend on each other in no cycle and only downwards', () => {
+  it('rejects package cycles and dependencies on higher layers', () => {
     const problems = checkLayering(workspace({}, { 'packages/core': ['@raft/kv'], 'packages/kv': ['raft-server'] }));
-    expect(problems).toContain('packages/core: core depends on nothing, but package.json names @raft/kv');
+    expect(problems).toContain('packages/core: core must have no dependencies, but package.json lists @raft/kv');
     expect(problems).toContain('packages/core: package cycle packages/core → packages/kv → packages/core');
     expect(problems).toContain('packages/kv: package.json may not depend on apps/server');
   });
 
-  it('finds a file that imports itself, and none in a diamond', () => {
+  it('treats a self-import as a cycle, but not a diamond', () => {
     expect(findCycles(new Map([['a', ['a']]]))).toEqual([['a', 'a']]);
     expect(
       findCycles(

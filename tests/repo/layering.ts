@@ -9,7 +9,7 @@ export interface Manifest {
   readonly exports?: Readonly<Record<string, unknown>>;
 }
 
-/** A workspace as the rules see it. All paths are relative to the root, with slashes. */
+/** The input to the layering rules. Paths are relative to the repository root and use forward slashes. */
 export interface Workspace {
   /** Package manifests by folder, such as `packages/core`. */
   readonly packages: ReadonlyMap<string, Manifest>;
@@ -17,7 +17,7 @@ export interface Workspace {
   readonly files: ReadonlyMap<string, string>;
 }
 
-/** Which of our packages each kind of package may import. The first pattern that fits decides; no pattern means none. */
+/** The workspace packages that each package may import. The first match applies; without one, it may import none. */
 const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
   [/^packages\/core$/, /^$/],
   [/^proto$/, /^packages\/core$/],
@@ -32,7 +32,7 @@ const allowed: readonly (readonly [folder: RegExp, imports: RegExp])[] = [
 
 const consensusFolder = 'packages/core/src/consensus/';
 
-/** What the consensus may not use: time, randomness and whatever else is not a function of its events. */
+/** Names that the Raft core may not use because it must be deterministic: time, randomness, async code and I/O. */
 const impure: ReadonlySet<string> = new Set([
   ...['Date', 'performance', 'Temporal', 'setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval'],
   ...['Math.random', 'crypto', 'Promise', 'async', 'await', 'queueMicrotask', 'AbortController', 'AbortSignal'],
@@ -40,7 +40,7 @@ const impure: ReadonlySet<string> = new Set([
   ...['WeakRef', 'FinalizationRegistry', 'eval', 'Function'],
 ]);
 
-/** A problem in one line, which starts with the file that has it. Sorted; empty when every rule is kept. */
+/** Returns the sorted rule violations, each as one line that starts with the offending file. */
 export function checkLayering(workspace: Workspace): string[] {
   const sources = new Map([...workspace.files].map(([path, text]) => [path, parseSource(path, text)]));
   return [
@@ -57,7 +57,7 @@ function checkImports(workspace: Workspace, sources: ReadonlyMap<string, Source>
   for (const [path, source] of sources) {
     const folder = packageFolder(path);
     const manifest = workspace.packages.get(folder);
-    if (!manifest) throw new Error(`${path} belongs to no package`);
+    if (!manifest) throw new Error(`${path} is not in any package`);
     for (const { specifier } of source.imports) {
       const problem = checkImport(path, folder, manifest, specifier, folderByName, workspace);
       if (problem) problems.push(`${path}: ${problem}`);
@@ -74,24 +74,24 @@ function checkImport(
   folderByName: ReadonlyMap<string, string>,
   workspace: Workspace,
 ): string | undefined {
-  if (specifier === '(computed)') return 'imports a name that is made at run time';
+  if (specifier === '(computed)') return 'imports a specifier that is computed at run time';
   if (specifier.startsWith('.')) {
     const target = posix.join(posix.dirname(path), specifier);
-    return target.startsWith(`${folder}/src/`) ? undefined : `${specifier} leads out of the package's sources`;
+    return target.startsWith(`${folder}/src/`) ? undefined : `${specifier} is outside the package's src directory`;
   }
-  if (folder === 'packages/core') return `core imports nothing from outside, not even the types of ${specifier}`;
+  if (folder === 'packages/core') return `core may not import ${specifier}, not even for types`;
   if (specifier.startsWith('node:')) return undefined;
   const name = specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
   const target = folderByName.get(name);
   if (target !== undefined && !mayImport(folder, target)) return `${manifest.name} may not import ${name}`;
   const entry = `.${specifier.slice(name.length)}`;
   if (target !== undefined && workspace.packages.get(target)?.exports?.[entry] === undefined) {
-    return `${specifier} is not among the exports of ${name}`;
+    return `${specifier} is not exported by ${name}`;
   }
-  // A program is published with all that it imports, so its users need not install that.
+  // Apps are bundled with everything that they import, so they may list it under devDependencies.
   const bundled = folder.startsWith('apps/') ? manifest.devDependencies?.[name] : undefined;
   const listed = manifest.dependencies?.[name] ?? manifest.peerDependencies?.[name] ?? bundled;
-  if (listed === undefined) return `${name} is not among the dependencies of ${manifest.name}`;
+  if (listed === undefined) return `${name} is not a declared dependency of ${manifest.name}`;
   return undefined;
 }
 
@@ -100,7 +100,7 @@ function mayImport(folder: string, target: string): boolean {
   return rule !== undefined && rule[1].test(target);
 }
 
-/** Looks at the consensus and at everything that it imports at run time. */
+/** Checks that the Raft core and all of its transitive runtime imports are free of impure names. */
 function checkConsensus(sources: ReadonlyMap<string, Source>): string[] {
   const problems: string[] = [];
   const reached = new Set([...sources.keys()].filter((path) => path.startsWith(consensusFolder)));
@@ -108,7 +108,7 @@ function checkConsensus(sources: ReadonlyMap<string, Source>): string[] {
     const source = sources.get(path);
     if (!source) continue;
     for (const target of targets(path, source, sources, { types: false })) reached.add(target);
-    for (const name of source.names) if (impure.has(name)) problems.push(`${path}: the consensus may not use ${name}`);
+    for (const name of source.names) if (impure.has(name)) problems.push(`${path}: the Raft core may not use ${name}`);
   }
   return problems;
 }
@@ -131,13 +131,13 @@ function checkPackageCycles(workspace: Workspace): string[] {
     }
     const dependencies = Object.keys(manifest.dependencies ?? {});
     if (folder === 'packages/core' && dependencies.length > 0) {
-      problems.push(`${folder}: core depends on nothing, but package.json names ${dependencies.join(', ')}`);
+      problems.push(`${folder}: core must have no dependencies, but package.json lists ${dependencies.join(', ')}`);
     }
   }
   return [...problems, ...findCycles(graph).map((cycle) => `${cycle[0]}: package cycle ${cycle.join(' → ')}`)];
 }
 
-/** The files of the same package that a file imports. */
+/** Resolves a file's relative imports to source paths. */
 function targets(
   path: string,
   source: Source,
@@ -151,7 +151,7 @@ function targets(
   return [...new Set(found)];
 }
 
-/** One cycle for each edge that closes one in a depth-first walk; each ends with the node it starts with. */
+/** Returns one cycle per back edge in a depth-first search. Each cycle starts and ends with the same node. */
 export function findCycles(graph: ReadonlyMap<string, readonly string[]>): string[][] {
   const cycles: string[][] = [];
   const done = new Set<string>();

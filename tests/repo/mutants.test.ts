@@ -3,18 +3,18 @@ import { mutants } from '../../scripts/mutants-list.mjs';
 import { read, repositoryFiles } from './files.js';
 
 describe('the mutants', () => {
-  it('name text that is once in its file, so that each can be made', () => {
+  it('each match exactly one place in their source file', () => {
     const lost = mutants().filter(({ file, find }) => read(file).split(find).length !== 2);
     expect(lost.map(({ name }) => name)).toEqual([]);
   });
 
-  it('name tests that exist', () => {
+  it('reference only tests that exist', () => {
     const files = repositoryFiles();
     const named = new Set(mutants().flatMap(({ tests }) => tests ?? []));
     expect([...named].filter((place) => !files.some((file) => `${file}/`.startsWith(`${place}/`)))).toEqual([]);
   });
 
-  it('change something, and each is told apart by its name', () => {
+  it('each change the code and have a unique name', () => {
     const all = mutants();
     expect(all.filter(({ find, replace }) => find === replace)).toEqual([]);
     expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { publish, registryFlags } from '../../scripts/publish.mjs';
 import { read, repositoryFiles, root } from './files.js';
 
-test('a rehearsal publishes to a registry on this machine only', () => {
+test('a release rehearsal refuses to publish to a non-local registry', () => {
   for (const registry of [
     'https://packages.example/',
     'http://127.0.0.1.example/',
@@ -16,7 +16,7 @@ test('a rehearsal publishes to a registry on this machine only', () => {
     expect(() => publish('nothing.tgz', registry)).toThrow(/is not on this machine/);
 });
 
-test('packages with a scope and without one go to the registry that is named', () => {
+test('scoped and unscoped packages are both published to the given registry', () => {
   expect(registryFlags('http://127.0.0.1:4873/')).toEqual([
     '--registry=http://127.0.0.1:4873/',
     '--@raft:registry=http://127.0.0.1:4873/',
@@ -24,10 +24,10 @@ test('packages with a scope and without one go to the registry that is named', (
   ]);
 });
 
-test('a release publishes what the registry lacks, and names that registry to npm each time', () => {
+test('a release publishes only unpublished packages and passes the registry to every npm call', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-release-test-'));
   try {
-    // The only programs that the release finds: nothing is sent anywhere.
+    // These stubs are the only commands on the PATH, so nothing is actually published.
     const calls = join(folder, 'calls');
     const npm = `#!/bin/sh\necho "$*" >> '${calls}'\ncase "$2" in @raft/core@*) echo "\${2##*@}";; esac\n`;
     writeFileSync(join(folder, 'npm'), npm, { mode: 0o755 });
@@ -60,7 +60,7 @@ interface Manifest {
 
 const manifest = (path: string): Manifest => JSON.parse(read(path));
 
-test('the repository, installed as one package, can bundle its programs', () => {
+test('the root package.json includes the dependencies needed to bundle the apps', () => {
   const { dependencies, devDependencies } = manifest('package.json');
   const programs = ['apps/client/package.json', 'apps/server/package.json'].map(manifest);
   const needed = programs.flatMap((program) => Object.entries(program.devDependencies ?? {}));
@@ -69,7 +69,7 @@ test('the repository, installed as one package, can bundle its programs', () => 
   );
 });
 
-test('the repository, installed as one package, brings what its packages depend on', () => {
+test('the root package.json lists the runtime dependencies of every package', () => {
   const needed = repositoryFiles()
     .filter((path) => /^(packages|apps)\/[^/]+\/package\.json$|^proto\/package\.json$/.test(path))
     .flatMap((path) => Object.entries(manifest(path).dependencies ?? {}))

@@ -1,13 +1,13 @@
 import { parseSync, visitorKeys } from 'oxc-parser';
 
-/** One import or re-export, wherever it stands in a file. */
+/** An import or re-export, including dynamic imports and inline import types. */
 export interface Import {
   readonly specifier: string;
-  /** It vanishes when the types do. */
+  /** Whether the import is erased at compile time. */
   readonly typeOnly: boolean;
 }
 
-/** What the layering rules want to know about a file. */
+/** The facts about a source file that the layering rules need. */
 export interface Source {
   readonly imports: readonly Import[];
   /** Names used as values or types (not as properties), member accesses like `Math.random`, and `async`, `await`. */
@@ -34,7 +34,7 @@ export function parseSource(path: string, text: string): Source {
 function visit(node: SyntaxNode, see: (node: SyntaxNode) => void): void {
   see(node);
   for (const key of visitorKeys[node.type] ?? []) {
-    // Names of properties are nobody's variables: `node.process` and `{ process: 1 }` use no global.
+    // Skip property names: `node.process` and `{ process: 1 }` do not reference the global.
     if (isPropertyName(node, key)) continue;
     const child = node[key];
     for (const item of Array.isArray(child) ? child : [child]) if (isNode(item)) visit(item, see);
@@ -45,7 +45,7 @@ function isPropertyName(node: SyntaxNode, key: string): boolean {
   if (node['computed'] === true) return false;
   if (node.type === 'MemberExpression') return key === 'property';
   if (node.type === 'TSQualifiedName') return key === 'right';
-  // In `{ process }` key and value are the same name, and the value is visited.
+  // The shorthand `{ process }` is still detected, because its value is visited.
   return key === 'key';
 }
 

@@ -6,8 +6,8 @@ const groups: ReadonlySet<string> = new Set(['describe', 'suite']);
 const tests: ReadonlySet<string> = new Set(['test', 'it']);
 
 /**
- * The tests of a file with the groups they are in: `group > group > test`. Titles that are made from a table stand as they are
- * written, with their `%s` and `$name`; those that a loop makes stand with `${…}` for what changes.
+ * Lists a file's tests as `group > group > test`. Titles of table-driven tests keep their `%s` and `$name` placeholders,
+ * and each interpolation in a template literal becomes `${…}`.
  */
 export function testNames(path: string, text: string): string[] {
   const { program, errors } = parseSync(path, text);
@@ -33,7 +33,7 @@ function collect(node: SyntaxNode, path: readonly string[], names: string[]): vo
   }
 }
 
-/** `test` of `test(…)`, `test.skipIf(…)(…)` and `test.each([…])(…)`. */
+/** Returns the leftmost name of a callee, such as `test` in `test.skipIf(…)(…)` or `test.each([…])(…)`. */
 function calleeName(callee: unknown): string | undefined {
   if (!isNode(callee)) return undefined;
   if (callee.type === 'Identifier') return String(callee['name']);

@@ -18,40 +18,40 @@ const packages = new Map(
   [...manifests].filter(([path, manifest]) => path !== 'package.json' && manifest['private'] !== true),
 );
 
-/** JSON with comments on lines of their own. */
+/** Parses a JSON file that may contain full-line comments. */
 function parse(path: string): unknown {
   return JSON.parse(read(path).replace(/^\s*\/\/.*$/gm, ''));
 }
 
 describe('the repository', () => {
-  it('holds nothing that is built, installed or configured for one machine', () => {
+  it('contains no build output, installed dependencies or machine-specific configuration', () => {
     expect(
       files.filter((path) => /(^|\/)(node_modules|dist|coverage)\/|\.npmrc$|\.tgz$|\.tsbuildinfo$/.test(path)),
     ).toEqual([]);
   });
 
-  it('holds no large file', () => {
+  it('contains no large files', () => {
     const free = /^(pnpm-lock\.yaml|proto\/src\/generated\/.*)$/;
     expect(files.filter((path) => !free.test(path) && read(path).length > 100_000)).toEqual([]);
   });
 
-  it('holds source files that can be read at a sitting', () => {
+  it('limits source files to 600 lines and test files to 1,000', () => {
     const sources = files.filter((path) => /\.(m?js|tsx?)$/.test(path) && !path.startsWith('proto/src/generated/'));
     const limit = (path: string): number => (/(^|\/)tests?\//.test(path) ? 1000 : 600);
     expect(sources.filter((path) => read(path).split('\n').length > limit(path))).toEqual([]);
   });
 
-  it('names no place to download from', () => {
+  it('contains no hard-coded registry or tarball URLs', () => {
     expect(read('pnpm-lock.yaml')).not.toMatch(/https?:|tarball:/);
     expect(files.filter((path) => /registry\.\w/.test(read(path)))).toEqual([]);
   });
 
-  it('has every test file where the test runner looks', () => {
+  it('keeps every test file where the test runner will find it', () => {
     const place = /^(packages\/[^/]+\/test|proto\/test|apps\/[^/]+\/test|tests|examples)\/.+\.test\.ts$/;
     expect(files.filter((path) => /\.(test|spec)\.\w+$/.test(path) && !place.test(path))).toEqual([]);
   });
 
-  it('has links in its documents that lead somewhere', () => {
+  it('has no broken links in its Markdown files', () => {
     const known = new Set(files.flatMap((path) => [path, ...parents(path)]));
     const documents = files.filter((path) => path.endsWith('.md'));
     expect(documents.length).toBeGreaterThan(3);
@@ -59,8 +59,8 @@ describe('the repository', () => {
   });
 });
 
-describe('the list of files', () => {
-  it('can be made with and without git', () => {
+describe('the file list', () => {
+  it('works with and without git', () => {
     const known = ['package.json', '.ci/run', 'tests/repo/files.ts', 'packages/core/src/index.ts'];
     for (const list of [repositoryFiles(), filesWithoutGit()]) {
       expect(list).toEqual(expect.arrayContaining(known));
@@ -70,11 +70,11 @@ describe('the list of files', () => {
 });
 
 describe('compiler flags', () => {
-  it.each(files.filter((path) => /(^|\/)tsconfig[^/]*\.json$/.test(path)))('have a reason each in %s', (path) => {
+  it.each(files.filter((path) => /(^|\/)tsconfig[^/]*\.json$/.test(path)))('each have a comment in %s', (path) => {
     expect(uncommentedFlags(read(path))).toEqual([]);
   });
 
-  it('would be found without one', () => {
+  it('are reported if they have no comment', () => {
     const text =
       '{\n  "compilerOptions": {\n    // Why.\n    "a": true,\n    "b": [\n      "c"\n    ]\n  },\n  "include": []\n}';
     expect(uncommentedFlags(text)).toEqual(['b']);
@@ -85,7 +85,7 @@ describe('compiler flags', () => {
 describe('packages', () => {
   const compiled = [...packages].filter(([path]) => files.includes(path.replace('package.json', 'tsconfig.json')));
 
-  it.each([...packages])('%s says what it is', (path, manifest) => {
+  it.each([...packages])('%s has complete metadata and a README', (path, manifest) => {
     const folder = posix.dirname(path);
     expect(manifest['description']).toMatch(/^[A-Z].{20,}\.$/);
     expect(manifest).toMatchObject({
@@ -102,10 +102,10 @@ describe('packages', () => {
     expect(read(`${folder}/README.md`)).toMatch(new RegExp(`^# ${manifest.name}\n`));
   });
 
-  it.each(compiled)('%s is built after what it depends on', (path, manifest) => {
+  it.each(compiled)('%s has a project reference for each workspace dependency', (path, manifest) => {
     const folder = posix.dirname(path);
     const own = new Map([...packages].map(([other, { name }]) => [name, posix.dirname(other)]));
-    // A program contains what it depends on: its users do not install that.
+    // Apps bundle their dependencies, so they list them under devDependencies.
     const needed = { ...manifest.dependencies, ...(folder.startsWith('apps/') ? manifest.devDependencies : {}) };
     const wanted = Object.keys(needed).flatMap((name) => own.get(name) ?? []);
     const config = parse(`${folder}/tsconfig.json`) as { references?: { path: string }[] };
@@ -119,7 +119,7 @@ describe('packages', () => {
     expect(listed.toSorted()).toEqual(compiled.map(([path]) => path).toSorted());
   });
 
-  it('pin what they depend on, and to the same version', () => {
+  it('pin each dependency to the same exact version', () => {
     const versions = new Map<string, string>();
     const problems: string[] = [];
     for (const [path, manifest] of manifests) {
@@ -127,7 +127,7 @@ describe('packages', () => {
         if (unpinned(version)) problems.push(`${path}: ${name} ${version} is not pinned`);
         if (version.startsWith('workspace:')) continue;
         if ((versions.get(name) ?? version) !== version)
-          problems.push(`${path}: ${name} ${version} is another elsewhere`);
+          problems.push(`${path}: ${name} ${version} differs from the version in another package`);
         versions.set(name, version);
       }
     }
@@ -141,12 +141,12 @@ describe('packages', () => {
 describe('links', () => {
   const known = new Set(['docs', 'docs/a.md', 'README.md']);
 
-  it('may lead to files, folders, headings and elsewhere', () => {
+  it('may point to files, directories, headings and external URLs', () => {
     const text = '[a](a.md) [b](../README.md#x) [c](.) [d](#here) [e](https://example.org/x) ![f](/README.md)';
     expect(brokenLinks('docs/a.md', text, known)).toEqual([]);
   });
 
-  it('are found when they lead nowhere', () => {
+  it('are reported if their target does not exist', () => {
     expect(brokenLinks('docs/a.md', '[a](b.md) [b]: c.md', known)).toEqual(['docs/a.md: b.md']);
     expect(brokenLinks('README.md', 'See [x].\n\n[x]: docs/c.md\n', known)).toEqual(['README.md: docs/c.md']);
   });

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 
-/** Links of a Markdown text that lead to no known file or folder. */
+/** Returns the links in a Markdown document whose target is not a known file or directory. */
 export function brokenLinks(path: string, text: string, known: ReadonlySet<string>): string[] {
   const prose = text.replace(/^```.*?^```/gms, '').replace(/`[^`\n]*`/g, '');
   const links = [...prose.matchAll(/\]\(([^()\s]+)\)|^\[[^\]]+\]:\s+(\S+)$/gm)].map(
@@ -16,7 +16,7 @@ export function brokenLinks(path: string, text: string, known: ReadonlySet<strin
     .map((link) => `${path}: ${link}`);
 }
 
-/** Compiler options of a tsconfig that no comment on the line before explains. */
+/** Returns the compiler options in a tsconfig that are not preceded by a comment. */
 export function uncommentedFlags(text: string): string[] {
   const start = text.indexOf('"compilerOptions"');
   if (start < 0) return [];
@@ -37,7 +37,7 @@ export function uncommentedFlags(text: string): string[] {
   return flags;
 }
 
-/** A dependency is one exact version, perhaps under another name, or a package of this workspace. */
+/** Whether a version is anything other than an exact version, an alias of one, or a workspace reference. */
 export function unpinned(version: string): boolean {
   return !/^((npm:[^@]+@)?\d+\.\d+\.\d+|workspace:[*^])$/.test(version);
 }

@@ -2,7 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import { issue } from '../../apps/server/src/certs/x509.js';
 import type { CertificateRequest } from '../../apps/server/src/certs/x509.js';
 
-/** As the option `tls` of the transports takes it. */
+/** PEM credentials in the form that the transports' `tls` option accepts. */
 export interface Certificate {
   readonly ca: string;
   readonly cert: string;
@@ -11,11 +11,11 @@ export interface Certificate {
 
 export interface Authority {
   readonly ca: string;
-  /** Default: the certificate of a node, valid for a day. */
+  /** Issues a certificate. By default, it is a node certificate that is valid for one day. */
   issue(commonName: string, names?: readonly string[], request?: Partial<CertificateRequest>): Certificate;
 }
 
-/** Makes an authority with the tool of `raft-server certs`. */
+/** Creates a certificate authority, using the same code as `raft-server certs`. */
 export function makeAuthority(commonName: string, days = 1): Authority {
   const authority = issue({ kind: 'ca', commonName, days });
   const issuer = { commonName, key: createPrivateKey(authority.key) };

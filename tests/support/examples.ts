@@ -12,18 +12,18 @@ import { root } from '../repo/files.js';
 import { freeBasePort } from './ports.js';
 
 export interface Example {
-  /** The first port, for the variable PORT. The nine that follow are free, and so are ten more a hundred above. */
+  /** The base port, passed as PORT. Ports `port` to `port + 9` and `port + 100` to `port + 109` are free. */
   readonly port: number;
-  /** Starts the program in a directory that all its processes share. They end with the test at the latest. */
+  /** Starts the example. All of its processes share a working directory and are killed when the test ends. */
   start(...args: string[]): RunningProgram;
-  /** Like `start`, for any program of the example, named without its extension. */
+  /** Like `start`, but runs any file of the example, named without its extension. */
   launch(file: string, args: readonly string[], env?: Readonly<Record<string, string>>): RunningProgram;
 }
 
-/** Prepares the program of an example, such as `counter-http/server.ts`. */
+/** Compiles an example, such as `counter-http/server.ts`, and prepares to run it. */
 export async function prepareExample(entry: string): Promise<Example> {
   const name = entry.replace(/\.ts$/, '');
-  // Below the repository, so that the packages are found. Node.js 20 runs no TypeScript.
+  // Node.js 20 cannot run TypeScript, so compile it. The output stays in the repository so that imports resolve.
   const outDir = join(root, 'reports/examples', name);
   const flags = ['--noEmit', 'false', '--noCheck', '--noResolve', '--rewriteRelativeImportExtensions'];
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
@@ -49,13 +49,13 @@ export async function prepareExample(entry: string): Promise<Example> {
 
 export interface ExampleServers {
   readonly cluster: ServerCluster;
-  /** Lets a client read and write. */
+  /** A token with read and write access. */
   readonly token: string;
 }
 
 /**
- * Starts three servers of the replicated map for a client in another language, which has to show a token, and waits for
- * their leader. They end with the test.
+ * Starts a three-node key-value cluster with token authentication, for the clients written in other languages, and
+ * waits for a leader. The servers are killed when the test ends.
  */
 export async function startServers(): Promise<ExampleServers> {
   const directory = await mkdtemp(join(tmpdir(), 'raft-servers-'));

@@ -2,10 +2,10 @@ import childProcess from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
 
-// On Linux a storage runs the program flock to lock its directory. For that the kernel copies the page tables of this process, which
-// takes 5 ms of processor time in a small one and 50 ms with the memory of a test run, and tests open thousands of directories. Here
-// the program is taken to succeed: the socket that is the other half of the lock still excludes everyone on this machine. With
-// RAFT_TEST_FLOCK=real a test runs the program itself.
+// On Linux, a storage backend locks its directory by spawning `flock`. Spawning copies the process's page tables, which
+// costs 5 ms of CPU time in a small process and 50 ms in a test worker, and the tests open thousands of directories.
+// This module stubs `flock` to always succeed. The socket that forms the other half of the lock still provides mutual
+// exclusion on this machine. Set RAFT_TEST_FLOCK=real to run the real command.
 
 const { spawn } = childProcess;
 const replaced = Symbol.for('raft.test.flock');
@@ -17,7 +17,7 @@ function spawnWithoutFlock(...call: Parameters<typeof spawn>): unknown {
   return child;
 }
 
-// Files that share a process load this more than once.
+// Test files that share a process load this module more than once, so patch only the first time.
 if (!(replaced in childProcess)) {
   Object.assign(childProcess, { spawn: spawnWithoutFlock, [replaced]: true });
   syncBuiltinESMExports();

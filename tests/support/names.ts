@@ -4,15 +4,15 @@ import { isIP } from 'node:net';
 import { onTestFinished, vi } from 'vitest';
 
 /**
- * For this test, `lookupHost` finds every name at 127.0.0.1, and a socket that looks a name up by itself fails. No name
- * server is asked.
+ * Stubs DNS for the current test: `lookupHost` resolves every name to 127.0.0.1, and any lookup that a socket makes
+ * directly fails. No DNS server is contacted.
  */
 export function findNamesByLookupHostOnly(): void {
   const { lookup } = dns;
   const own = (name: string, ...rest: unknown[]): void => {
-    // A server passes the address that it listens on through here.
+    // `server.listen` also calls `dns.lookup`, even for an IP address.
     if (isIP(name) !== 0) Reflect.apply(lookup, dns, [name, ...rest]);
-    else process.nextTick(rest.at(-1) as () => void, new Error(`${name} was not looked up by lookupHost`));
+    else process.nextTick(rest.at(-1) as () => void, new Error(`${name} was resolved without using lookupHost`));
   };
   const mocks = [
     vi.spyOn(dns, 'lookup').mockImplementation(own),

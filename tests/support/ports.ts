@@ -1,20 +1,20 @@
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Test files that run at the same time have ports of their own, or one could take what another has found free. */
+/** Each test worker gets its own port range, so that it cannot take a port that another worker just found free. */
 const ownRange = Number(process.env['VITEST_POOL_ID'] ?? 0) % 4;
 
-/** A port that starts ten free ones, with ten more free ones a hundred above: what a cluster takes. */
+/** Finds a base port for a cluster, such that `base` to `base + 9` and `base + 100` to `base + 109` are free. */
 export async function freeBasePort(): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt++) {
-    // Below the ports that systems hand out by themselves.
+    // Stay below the ephemeral port range.
     const base = 10_000 + ownRange * 5000 + Math.floor(Math.random() * 5000);
     const ports = Array.from({ length: 20 }, (_, at) => base + (at < 10 ? at : 90 + at));
     const free = await Promise.all(ports.map(isFree));
     if (free.every(Boolean)) return base;
     await sleep(1);
   }
-  throw new Error('no free ports on this machine');
+  throw new Error('could not find a free port range');
 }
 
 async function isFree(port: number): Promise<boolean> {

@@ -3,9 +3,9 @@ import type { StartedNode } from '@raft/testkit';
 import { createProxy } from '../cluster/support/proxy.js';
 import type { Proxy } from '../cluster/support/proxy.js';
 
-/** Nodes behind proxies, which can stand still without a word. */
+/** Puts nodes behind proxies that can stop forwarding traffic without closing their connections. */
 export interface Silencer {
-  /** The same node, reached through a proxy. */
+  /** Returns the node with its address replaced by that of a new proxy. */
   front<Node extends { readonly transport: StartedNode['transport']; readonly address: Address }>(
     node: Node,
   ): Promise<Node>;

@@ -1,6 +1,6 @@
 import type { Reporter, TestCase, Vitest } from 'vitest/node';
 
-/** Names each skipped test and why, in one line: a test is left out with `context.skip('needs root')`, never in silence. */
+/** Prints each skipped test with its reason, as in `context.skip('needs root')`, so that no skip goes unnoticed. */
 export default class SkipReporter implements Reporter {
   #vitest: Vitest | undefined;
 
@@ -10,7 +10,7 @@ export default class SkipReporter implements Reporter {
 
   onTestCaseResult(test: TestCase): void {
     const result = test.result();
-    // With `-t name` all others are skipped, which nobody needs to be told.
+    // Stay quiet under `-t name`, which skips every test that does not match.
     if (result.state !== 'skipped' || this.#vitest?.config.testNamePattern) return;
     const reason = result.note ?? 'no reason given';
     this.#vitest?.logger.log(`skipped: ${test.module.relativeModuleId} > ${test.fullName}: ${reason}`);

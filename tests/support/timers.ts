@@ -2,15 +2,16 @@ import { vi } from 'vitest';
 
 const { clearTimeout, setImmediate, setTimeout } = globalThis;
 
-/** Longer than any machine takes for what waits for no timer. */
+/** A real-time limit that is far longer than any operation takes unless it is waiting for a timer. */
 const guardMs = 20_000;
 
 /**
- * Runs something to its end while time, for `setTimeout` and the clock of the process, goes on by `ms` milliseconds in all, and then
- * stands still: what waits for more never ends. So it is told apart from what does not wait, on a machine of any speed.
+ * Runs `run` with a fake `setTimeout` and `performance.now` that advance by at most `ms` milliseconds and then freeze.
+ * An operation that waits longer than that never completes, so a test can assert an upper bound on waiting regardless
+ * of the machine's speed.
  */
 export async function withinTimers<T>(ms: number, run: () => Promise<T>): Promise<T> {
-  // Whole, so that no sum is rounded to the other side of a deadline.
+  // Start from an integer, so that floating-point rounding cannot move a time across a deadline.
   const from = Math.ceil(performance.now());
   let passed = 0;
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
@@ -20,13 +21,16 @@ export async function withinTimers<T>(ms: number, run: () => Promise<T>): Promis
     let isOver = false;
     const end = run().finally(() => (isOver = true));
     while (passed < ms && !isOver) {
-      // Sockets get their turn between two milliseconds.
+      // Let socket I/O run between ticks.
       await new Promise((resolve) => setImmediate(resolve));
       passed += 1;
       vi.advanceTimersByTime(1);
     }
     const hangs = new Promise<never>((_, reject) => {
-      guard = setTimeout(() => reject(new Error(`it waits for timers of more than ${ms} ms`)), guardMs);
+      guard = setTimeout(
+        () => reject(new Error(`the operation did not complete within ${ms} ms of fake time`)),
+        guardMs,
+      );
     });
     return await Promise.race([end, hangs]);
   } finally {

@@ -2,14 +2,14 @@ import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-// The manual names fixed ports, and a client without --peers looks at them. Only one test at a time starts servers
-// there or needs them to be empty: the one that listens on this port.
+// The docs use fixed default ports, which a client also connects to if it is given no --peers. Only one test at a time
+// may use those ports or rely on them being free. Listening on this port serves as the lock.
 const lockPort = 7600;
 const lockWaitMs = 30_000;
 
-export const lockIsTaken = `another test has had port ${lockPort} for ${lockWaitMs} ms`;
+export const lockIsTaken = `another test has held the lock on port ${lockPort} for ${lockWaitMs} ms`;
 
-/** Waits for its turn at the usual ports, and returns what ends it. Undefined when the turn does not come. */
+/** Acquires the lock on the default ports and returns a function that releases it, or undefined on timeout. */
 export async function lockUsualPorts(): Promise<(() => Promise<void>) | undefined> {
   const deadline = performance.now() + lockWaitMs;
   do {
@@ -20,7 +20,7 @@ export async function lockUsualPorts(): Promise<(() => Promise<void>) | undefine
   return undefined;
 }
 
-/** Undefined when somebody has the port. */
+/** Listens on a port. Returns undefined if the port is in use. */
 export async function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy());

@@ -13,7 +13,7 @@ import { encodeSessions, SessionsReader } from '../../../packages/core/src/node/
 import { crc32 } from '../../../packages/core/src/node/snapshots/crc32.js';
 import { FrameCheck } from '../../../packages/core/src/node/snapshots/frame-check.js';
 import { unframeSnapshot } from '../../../packages/core/src/node/snapshots/unframing.js';
-import { joined } from '../bytes.js';
+import { concatBytes } from '../bytes.js';
 import { isPlainError } from '../parser.js';
 import type { Parser } from '../parser.js';
 import { bytes, configuration, list, number } from './values.js';
@@ -28,12 +28,12 @@ const configurations: Parser<Configuration> = {
 
 const sessionEntry: Parser<SessionEntry> = {
   name: 'core session entry',
-  make: (dice) =>
-    dice.pick<SessionEntry>([
-      { kind: 'register', maxSessions: dice.whole(1, 1e6) },
-      { kind: 'keepAlive', id: number(dice), firstUnacknowledged: number(dice) },
-      { kind: 'close', id: number(dice) },
-      { kind: 'expire', id: number(dice), lastUsedIndex: number(dice) },
+  make: (rng) =>
+    rng.pick<SessionEntry>([
+      { kind: 'register', maxSessions: rng.whole(1, 1e6) },
+      { kind: 'keepAlive', id: number(rng), firstUnacknowledged: number(rng) },
+      { kind: 'close', id: number(rng) },
+      { kind: 'expire', id: number(rng), lastUsedIndex: number(rng) },
     ]),
   write: encodeSessionEntry,
   read: decodeSessionEntry,
@@ -42,11 +42,11 @@ const sessionEntry: Parser<SessionEntry> = {
 
 const sessionCommand: Parser<SessionCommand> = {
   name: 'core session command',
-  make: (dice) => ({
-    id: number(dice),
-    sequence: number(dice),
-    firstUnacknowledged: number(dice),
-    command: bytes(dice),
+  make: (rng) => ({
+    id: number(rng),
+    sequence: number(rng),
+    firstUnacknowledged: number(rng),
+    command: bytes(rng),
   }),
   write: encodeSessionCommand,
   read: decodeSessionCommand,
@@ -61,26 +61,26 @@ interface Sessions {
 
 const sessionTable: Parser<Sessions> = {
   name: 'core session table',
-  make(dice) {
+  make(rng) {
     let index = 0;
-    const next = (): number => (index += dice.whole(1, 1000));
-    const sessions = list(dice, 4, () => {
+    const next = (): number => (index += rng.whole(1, 1000));
+    const sessions = list(rng, 4, () => {
       const id = next();
-      const done = new Map(list(dice, 3, (i) => [i + 1, next()]));
+      const done = new Map(list(rng, 3, (i) => [i + 1, next()]));
       return { id, lastUsedIndex: next(), firstUnacknowledged: 0, done, acknowledged: 0 };
     });
     return {
       sessions,
-      results: sessions.flatMap(({ done }) => [...done.values()].map((at) => [at, bytes(dice)] as const)),
+      results: sessions.flatMap(({ done }) => [...done.values()].map((at) => [at, bytes(rng)] as const)),
     };
   },
   write({ sessions, results }) {
-    // A table without sessions has no results, and no bytes.
+    // A table without sessions encodes to zero bytes, so it cannot carry results.
     if (sessions.length === 0 && results.length > 0) return undefined;
     const table = new SessionTable();
     for (const session of sessions) table.add(session);
     for (const [index, result] of results) table.results.keep(index, result);
-    return joined([...{ [Symbol.iterator]: () => encodeSessions(table) }]);
+    return concatBytes([...{ [Symbol.iterator]: () => encodeSessions(table) }]);
   },
   read(input) {
     const table = new SessionTable();
@@ -88,7 +88,7 @@ const sessionTable: Parser<Sessions> = {
     if (input.length > 0) reader.take(input);
     reader.finish();
     const { sessions, results } = table.view();
-    // What was acknowledged may still be in `done`, and does not count.
+    // `done` may still contain acknowledged commands. Exclude them from the comparison.
     const counted = [...sessions].map(([, session]) => ({ ...session, done: new Map(doneOf(session)) }));
     return { sessions: counted, results: [...results] };
   },
@@ -100,10 +100,10 @@ interface FramedSnapshot {
   readonly state: Uint8Array;
 }
 
-/** The snapshot of a node as it is on disks and wires. What a follower accepts while it arrives must be readable later. */
+/** A node's framed snapshot. The check that a follower runs on receipt must agree with the reader used on restore. */
 const snapshot: Parser<FramedSnapshot> = {
   name: 'core snapshot',
-  make: (dice) => ({ table: bytes(dice, 50), state: bytes(dice, 50) }),
+  make: (rng) => ({ table: bytes(rng, 50), state: bytes(rng, 50) }),
   write: ({ table, state }) => framed(table, state),
   async read(input) {
     const check = new FrameCheck();
@@ -114,11 +114,11 @@ const snapshot: Parser<FramedSnapshot> = {
       for await (const chunk of await unframeSnapshot(asyncChunks(input), (block) => void table.push(block)))
         state.push(chunk);
     } catch (error) {
-      if (check.isWhole) throw new TypeError('a follower accepts what cannot be read back', { cause: error });
+      if (check.isWhole) throw new TypeError('the follower accepted an unreadable snapshot', { cause: error });
       throw error;
     }
-    if (!check.isWhole) throw new TypeError('a follower rejects what can be read back');
-    return { table: joined(table), state: joined(state) };
+    if (!check.isWhole) throw new TypeError('the follower rejected a readable snapshot');
+    return { table: concatBytes(table), state: concatBytes(state) };
   },
   isDocumented: (error) => error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT',
   seal(input) {
@@ -143,12 +143,12 @@ const snapshot: Parser<FramedSnapshot> = {
 
 export const coreParsers: readonly Parser[] = [configurations, sessionEntry, sessionCommand, sessionTable, snapshot];
 
-/** Frames a snapshot with the checksums of the format, at once: the real writer is asynchronous. */
+/** Frames a snapshot synchronously, with valid checksums. The production writer is asynchronous. */
 function framed(table: Uint8Array, state: Uint8Array): Uint8Array {
   const uint32 = (value: number): Uint8Array => new Uint8Array(Uint32Array.of(value).buffer);
   const blocks = [...(table.length === 0 ? [] : [table]), new Uint8Array(0)];
   const parts = [uint32(2), ...blocks.flatMap((block) => [uint32(block.length), block, uint32(0)]), state, uint32(0)];
-  const whole = joined(parts);
+  const whole = concatBytes(parts);
   snapshot.seal?.(whole);
   return whole;
 }

@@ -7,7 +7,7 @@ import { fileStorageParsers } from './storage-file.js';
 import { levelStorageParsers } from './storage-level.js';
 import { transportParsers } from './transport.js';
 
-/** All parsers that we wrote, by what reads them. */
+/** Every parser implemented in this repository, grouped by package. */
 export const parsers: readonly Parser[] = [
   ...protoParsers,
   ...transportParsers,

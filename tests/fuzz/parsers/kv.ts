@@ -9,9 +9,9 @@ import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
 import { parseRequest } from '../../../packages/kv/test/support/wire.js';
 import { decodeResponse } from '../../../packages/kv/src/wire/response.js';
-import { joined } from '../bytes.js';
+import { concatBytes } from '../bytes.js';
 import type { Parser } from '../parser.js';
-import { bytes, list, name, number, perhaps } from './values.js';
+import { bytes, list, name, number, maybe } from './values.js';
 
 const isDocumented = (error: unknown): boolean => error instanceof DecodeError;
 
@@ -24,13 +24,13 @@ interface Command {
 
 const commands: Parser<Command> = {
   name: 'kv command',
-  make(dice) {
-    const type = dice.pick(['set', 'delete', 'compareAndSet']);
-    const expected = dice.pick([{ absent: true } as const, { value: bytes(dice) }, { revision: number(dice) }]);
+  make(rng) {
+    const type = rng.pick(['set', 'delete', 'compareAndSet']);
+    const expected = rng.pick([{ absent: true } as const, { value: bytes(rng) }, { revision: number(rng) }]);
     return {
       type,
-      key: keyOf(dice),
-      value: type === 'delete' ? new Uint8Array(0) : bytes(dice),
+      key: keyOf(rng),
+      value: type === 'delete' ? new Uint8Array(0) : bytes(rng),
       expected: type === 'compareAndSet' ? expected : undefined,
     };
   },
@@ -55,26 +55,26 @@ const commands: Parser<Command> = {
   isDocumented,
 };
 
-/** A whole server answers the request: every call ends once, with an answer that a client can read, or as malformed. */
+/** Sends each input to the key-value service, which must return a decodable response or reject it as malformed. */
 const requests: Parser<Uint8Array> = {
   name: 'kv requests',
-  make: (dice) => kvV1.Request.encode(request(dice)).finish(),
+  make: (rng) => kvV1.Request.encode(request(rng)).finish(),
   write: (value) => value,
   async read(input) {
-    const answer = await new Promise<Uint8Array>((resolve, reject) => {
+    const encodedResponse = await new Promise<Uint8Array>((resolve, reject) => {
       const call = {
         payload: input,
         oncancel: undefined as (() => void) | undefined,
         whenRoom: (_bytes: number, ready: () => void) => ready(),
         respond: resolve,
         fail: (message: string) =>
-          reject(message.includes('mistake') ? new TypeError(message) : new DecodeError(message)),
+          reject(message.includes('internal server error') ? new TypeError(message) : new DecodeError(message)),
       };
       serve(call);
-      // A watch waits for a change until its client goes.
+      // A watch waits for a change until it is canceled.
       if (typeOf(input) === 'watch') queueMicrotask(() => (call.oncancel?.(), resolve(cancelled)));
     });
-    if (answer !== cancelled) decodeResponse(answer);
+    if (encodedResponse !== cancelled) decodeResponse(encodedResponse);
     return input;
   },
   isDocumented,
@@ -82,7 +82,7 @@ const requests: Parser<Uint8Array> = {
 
 const responses: Parser<ReturnType<typeof decodeResponse>> = {
   name: 'kv responses',
-  make: (dice) => readResponse(kvV1.Response.encode(response(dice)).finish()),
+  make: (rng) => readResponse(kvV1.Response.encode(response(rng)).finish()),
   write: (value) => written.get(value),
   read: readResponse,
   isDocumented,
@@ -95,12 +95,12 @@ interface MapSnapshot {
 
 const snapshot: Parser<MapSnapshot> = {
   name: 'kv snapshot',
-  make(dice) {
-    const keys = new Set(list(dice, 5, () => Buffer.from(keyOf(dice)).toString('latin1')));
+  make(rng) {
+    const keys = new Set(list(rng, 5, () => Buffer.from(keyOf(rng)).toString('latin1')));
     const records = [...keys]
       .toSorted()
-      .map((key) => [key, Buffer.from(bytes(dice)).toString('latin1'), number(dice)] as const);
-    return { records, latest: number(dice) };
+      .map((key) => [key, Buffer.from(bytes(rng)).toString('latin1'), number(rng)] as const);
+    return { records, latest: number(rng) };
   },
   write({ records, latest }) {
     const body = records.flatMap(([key, value, revision]) => [
@@ -111,8 +111,8 @@ const snapshot: Parser<MapSnapshot> = {
       [Uint8Array.of(0), Buffer.from('raft.kv'), Uint8Array.of(2)],
       ...(body.length === 0 ? [] : [[Uint8Array.of(1), ...body]]),
       [Uint8Array.of(2), uint64(records.length), uint64(latest)],
-    ].map(joined);
-    const whole = joined(blocks.flatMap((block) => [uint32(block.length), uint32(0), block]));
+    ].map(concatBytes);
+    const whole = concatBytes(blocks.flatMap((block) => [uint32(block.length), uint32(0), block]));
     this.seal!(whole);
     return whole;
   },
@@ -138,7 +138,7 @@ const snapshot: Parser<MapSnapshot> = {
 
 export const kvParsers: readonly Parser[] = [commands, requests, responses, snapshot];
 
-/** The bytes of each response, as clients write none. */
+/** Remembers each response's original bytes, because the client has no response encoder. */
 const written = new WeakMap<object, Uint8Array>();
 
 function readResponse(input: Uint8Array): ReturnType<typeof decodeResponse> {
@@ -158,7 +158,7 @@ function typeOf(input: Uint8Array): string | undefined {
   }
 }
 
-/** A leader whose commands are applied at once. */
+/** A stub leader that applies commands immediately. */
 function stubNode(): KvNode {
   const machine = new KvStateMachine({ maxHistoryBytes: 1000 });
   let index = 0;
@@ -170,7 +170,7 @@ function stubNode(): KvNode {
     membership: { index: 1, voters: ['1'], learners: [], outgoing: [], addresses: {} },
   };
   const refuse = async (): Promise<never> => {
-    throw new TransferError('it stays as it is');
+    throw new TransferError('not supported by the stub');
   };
   const node = {
     propose: async (command: Uint8Array) =>
@@ -180,7 +180,7 @@ function stubNode(): KvNode {
     on: () => () => {},
     snapshot: refuse,
     configure: () => {
-      throw new RaftError('RAFT_INVALID_ARGUMENT', 'no settings here');
+      throw new RaftError('RAFT_INVALID_ARGUMENT', 'the stub has no settings');
     },
     registerSession: async () => 7,
     keepSession: refuse,
@@ -188,23 +188,23 @@ function stubNode(): KvNode {
     changeMembership: refuse,
     transferLeadership: refuse,
     previewMembership: () => {
-      throw new TransferError('it stays as it is');
+      throw new TransferError('not supported by the stub');
     },
   };
   return node as unknown as KvNode;
 }
 
-function request(dice: Dice): kvV1.Request.$Properties {
-  const key = keyOf(dice);
-  const value = bytes(dice);
-  const id = number(dice) + 1;
-  const change = { add: [name(dice)], remove: [name(dice)], learners: [], addresses: { 4: 'host:7' } };
-  const body = dice.pick<kvV1.Request.$Properties>([
+function request(rng: Dice): kvV1.Request.$Properties {
+  const key = keyOf(rng);
+  const value = bytes(rng);
+  const id = number(rng) + 1;
+  const change = { add: [name(rng)], remove: [name(rng)], learners: [], addresses: { 4: 'host:7' } };
+  const body = rng.pick<kvV1.Request.$Properties>([
     { get: { key, level: { atLeast: 3 } } },
     { set: { key, value } },
     { delete: { key } },
     { compareAndSet: { key, value, expectedRevision: id } },
-    { list: { prefix: value, limit: dice.whole(0, 9) } },
+    { list: { prefix: value, limit: rng.whole(0, 9) } },
     { status: {} },
     { watch: { prefix: value } },
     { openSession: {} },
@@ -212,32 +212,32 @@ function request(dice: Dice): kvV1.Request.$Properties {
     { members: {} },
     { previewMembers: { change } },
     { changeMembers: { change, expectedIndex: id } },
-    { transferLeadership: { target: name(dice) } },
+    { transferLeadership: { target: name(rng) } },
     { snapshot: {} },
     { configure: { changes: { heartbeatIntervalMs: 7, electionTimeoutMs: { min: 1, max: 2 } } } },
   ]);
-  return { timeoutMs: dice.whole(0, 10_000), ...body, session: perhaps(dice, () => ({ id, sequence: 1 })) ?? null };
+  return { timeoutMs: rng.whole(0, 10_000), ...body, session: maybe(rng, () => ({ id, sequence: 1 })) ?? null };
 }
 
-function response(dice: Dice): kvV1.Response.$Properties {
-  const found = { found: true, value: bytes(dice), revision: number(dice) };
-  return dice.pick<kvV1.Response.$Properties>([
+function response(rng: Dice): kvV1.Response.$Properties {
+  const found = { found: true, value: bytes(rng), revision: number(rng) };
+  return rng.pick<kvV1.Response.$Properties>([
     {
-      error: { code: dice.pick(['RAFT_NOT_LEADER', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_HISTORY_GONE']), message: name(dice) },
+      error: { code: rng.pick(['RAFT_NOT_LEADER', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_HISTORY_GONE']), message: name(rng) },
     },
     { get: found },
-    { set: { revision: number(dice) } },
-    { delete: { existed: true, revision: number(dice) } },
-    { compareAndSet: { swapped: dice.chance(0.5), current: found } },
-    { list: { items: list(dice, 4, () => ({ key: keyOf(dice), value: bytes(dice), revision: 3 })), more: true } },
-    { status: { id: name(dice), term: number(dice), peers: [{ id: '2', matchIndex: 4 }] } },
-    { watch: { changes: [{ key: keyOf(dice), revision: 4 }], nextRevision: 5 } },
-    { configure: { settings: { maxPending: number(dice) } } },
+    { set: { revision: number(rng) } },
+    { delete: { existed: true, revision: number(rng) } },
+    { compareAndSet: { swapped: rng.chance(0.5), current: found } },
+    { list: { items: list(rng, 4, () => ({ key: keyOf(rng), value: bytes(rng), revision: 3 })), more: true } },
+    { status: { id: name(rng), term: number(rng), peers: [{ id: '2', matchIndex: 4 }] } },
+    { watch: { changes: [{ key: keyOf(rng), revision: 4 }], nextRevision: 5 } },
+    { configure: { settings: { maxPending: number(rng) } } },
   ]);
 }
 
-function keyOf(dice: Dice): Uint8Array {
-  return joined([Uint8Array.of(dice.whole(0, 255)), bytes(dice, 8)]);
+function keyOf(rng: Dice): Uint8Array {
+  return concatBytes([Uint8Array.of(rng.whole(0, 255)), bytes(rng, 8)]);
 }
 
 const uint32 = (value: number): Uint8Array => new Uint8Array(Uint32Array.of(value).buffer);

@@ -17,11 +17,11 @@ const decode = (input: Uint8Array): string => Buffer.from(input).toString();
 
 const peers: Parser<ReadonlyMap<string, string>> = {
   name: 'program peers',
-  make: (dice) =>
+  make: (rng) =>
     new Map(
-      [0, ...list(dice, 4, (i) => i + 1)].map((i) => [
+      [0, ...list(rng, 4, (i) => i + 1)].map((i) => [
         `${i}`,
-        `${dice.pick(['host', '127.0.0.1', '[::1]'])}:${7001 + i}`,
+        `${rng.pick(['host', '127.0.0.1', '[::1]'])}:${7001 + i}`,
       ]),
     ),
   write: (value) => encode([...value].map((each) => each.join('=')).join(',')),
@@ -31,7 +31,7 @@ const peers: Parser<ReadonlyMap<string, string>> = {
 
 const servers: Parser<readonly string[]> = {
   name: 'program servers',
-  make: (dice) => ['host:7001', ...list(dice, 3, (i) => `host-${i}:${dice.whole(1, 65_535)}`)],
+  make: (rng) => ['host:7001', ...list(rng, 3, (i) => `host-${i}:${rng.whole(1, 65_535)}`)],
   write: (value) => encode(value.join(',')),
   read: (input) => parseServers(decode(input)),
   isDocumented,
@@ -39,9 +39,9 @@ const servers: Parser<readonly string[]> = {
 
 const settings: Parser<ConfigureRequest> = {
   name: 'program settings',
-  make: (dice) => ({
+  make: (rng) => ({
     server: '2',
-    changes: { heartbeatIntervalMs: dice.whole(1, 1000), electionTimeoutMs: { min: dice.whole(1, 99), max: 100 } },
+    changes: { heartbeatIntervalMs: rng.whole(1, 1000), electionTimeoutMs: { min: rng.whole(1, 99), max: 100 } },
   }),
   write({ server, changes }) {
     const { heartbeatIntervalMs, electionTimeoutMs, ...others } = changes;
@@ -60,10 +60,10 @@ const settings: Parser<ConfigureRequest> = {
   isDocumented,
 };
 
-/** The words of a command line: `members …`, whose request is read from what the flags leave. */
+/** Parses the flags of a `members` command line, and then its positional arguments. */
 const commandLine: Parser<unknown> = {
   name: 'program arguments',
-  make: (dice) => dice.pick(['add 4=host:7004', 'remove 1', 'replace 2 5=host:7005', 'list', 'plan promote 3']),
+  make: (rng) => rng.pick(['add 4=host:7004', 'remove 1', 'replace 2 5=host:7005', 'list', 'plan promote 3']),
   write: (value) => (typeof value === 'string' ? encode(value) : undefined),
   read(input) {
     const flags = { peers: {}, json: { switch: true as const } };
@@ -76,11 +76,11 @@ const commandLine: Parser<unknown> = {
 
 const tokens: Parser<ReturnType<typeof parseTokens>> = {
   name: 'program tokens',
-  make: (dice) =>
-    list(dice, 4, () => ({
-      name: name(dice),
-      role: dice.pick(roles),
-      hash: Buffer.from(Array.from({ length: 32 }, () => dice.whole(0, 255))),
+  make: (rng) =>
+    list(rng, 4, () => ({
+      name: name(rng),
+      role: rng.pick(roles),
+      hash: Buffer.from(Array.from({ length: 32 }, () => rng.whole(0, 255))),
     })),
   write: (value) =>
     encode(value.map((one) => `${one.name} ${one.role} ${one.hash.toString('hex')} # note\r\n`).join('')),
@@ -90,7 +90,7 @@ const tokens: Parser<ReturnType<typeof parseTokens>> = {
 
 const flagNames = ['id', 'peers', 'http-hosts', 'lease-reads'];
 
-/** Writes a value as a map, a list or a plain text where its form allows that, so that mutations reach each of them. */
+/** Encodes a value as a YAML map, list or plain scalar where possible, so that mutations exercise each syntax. */
 function yamlOf(text: string): string {
   if (text.length > 100) return JSON.stringify(text);
   if (/^1=\w+,2=\w+$/.test(text)) return text.replaceAll(/,?(\d)=/g, '\n  $1: ');
@@ -100,8 +100,7 @@ function yamlOf(text: string): string {
 
 const config: Parser<ReadonlyMap<string, string>> = {
   name: 'program config',
-  make: (dice) =>
-    new Map(list(dice, 4, () => [dice.pick(flagNames), dice.pick(['007', 'one,two', '1=a,2=b', name(dice)])])),
+  make: (rng) => new Map(list(rng, 4, () => [rng.pick(flagNames), rng.pick(['007', 'one,two', '1=a,2=b', name(rng)])])),
   write: (value) => encode([...value].map(([flag, text]) => `${flag}: ${yamlOf(text)}\n`).join('')),
   read: (input) => parseConfig(decode(input), 'FILE', flagNames),
   isDocumented,

@@ -19,17 +19,17 @@ import type { HostPort } from '@raft/net';
 import type { Dice } from '../../../packages/testkit/src/simulator/shared/dice.js';
 import { packedBytes, packEntries, unpackEntries } from '../../../proto/src/entries.js';
 import type { Parser } from '../parser.js';
-import { bytes, entries, list, name, number, perhaps, snapshotMeta } from './values.js';
+import { bytes, entries, list, name, number, maybe, snapshotMeta } from './values.js';
 
 const isDocumented = (error: unknown): boolean => error instanceof DecodeError;
 
 const envelope: Parser<{ groupId: string; messages: Message[] }> = {
   name: 'proto envelope',
-  make: (dice) => ({ groupId: name(dice), messages: list(dice, 3, () => message(dice)) }),
+  make: (rng) => ({ groupId: name(rng), messages: list(rng, 3, () => message(rng)) }),
   write: ({ groupId, messages }) => encodeEnvelope(groupId, messages),
   read(input) {
     const { groupId, messages } = decodeEnvelope(input);
-    // An unknown cluster is absent from large messages that we write.
+    // The encoder omits an empty cluster UUID from large messages, so treat empty and absent alike.
     return { groupId, messages: messages.map((each) => ({ ...each, clusterUuid: each.clusterUuid || undefined })) };
   },
   isDocumented,
@@ -37,7 +37,7 @@ const envelope: Parser<{ groupId: string; messages: Message[] }> = {
 
 const packed: Parser<Entry[]> = {
   name: 'proto entries',
-  make: (dice) => entries(dice, 1),
+  make: (rng) => entries(rng, 1),
   write(value) {
     const out = new Uint8Array(packedBytes(value));
     packEntries(out, 0, value);
@@ -50,14 +50,14 @@ const packed: Parser<Entry[]> = {
 
 const hello: Parser<Hello> = {
   name: 'proto hello',
-  make: (dice) => ({
-    kind: dice.pick(['peer', 'client']),
-    clusterId: name(dice),
-    nodeId: name(dice),
-    targetId: name(dice),
-    address: name(dice),
-    identities: identities(dice),
-    foundAt: perhaps(dice, () => name(dice)),
+  make: (rng) => ({
+    kind: rng.pick(['peer', 'client']),
+    clusterId: name(rng),
+    nodeId: name(rng),
+    targetId: name(rng),
+    address: name(rng),
+    identities: identities(rng),
+    foundAt: maybe(rng, () => name(rng)),
   }),
   write: encodeHello,
   read: (input) => {
@@ -69,12 +69,12 @@ const hello: Parser<Hello> = {
 
 const helloReply: Parser<HelloReply> = {
   name: 'proto hello reply',
-  make: (dice) => ({
-    accepted: dice.chance(0.5),
-    clusterId: name(dice),
-    nodeId: name(dice),
-    reason: name(dice),
-    identities: identities(dice),
+  make: (rng) => ({
+    accepted: rng.chance(0.5),
+    clusterId: name(rng),
+    nodeId: name(rng),
+    reason: name(rng),
+    identities: identities(rng),
   }),
   write: encodeHelloReply,
   read: decodeHelloReply,
@@ -83,8 +83,8 @@ const helloReply: Parser<HelloReply> = {
 
 const calls: Parser<EncodedCall[]> = {
   name: 'proto calls',
-  make: (dice) =>
-    list(dice, 5, () => ({ id: number(dice), payload: bytes(dice), cancel: dice.chance(0.2) ? true : undefined })),
+  make: (rng) =>
+    list(rng, 5, () => ({ id: number(rng), payload: bytes(rng), cancel: rng.chance(0.2) ? true : undefined })),
   write: encodeCalls,
   // `cancel` may be false on the wire, which is the same as absent.
   read: (input) => decodeCalls(input).map((call) => ({ ...call, cancel: call.cancel || undefined })),
@@ -93,10 +93,10 @@ const calls: Parser<EncodedCall[]> = {
 
 const replies: Parser<EncodedReply[]> = {
   name: 'proto replies',
-  make: (dice) =>
-    list(dice, 5, () => {
-      const payload = perhaps(dice, () => bytes(dice));
-      return { id: number(dice), payload, error: payload === undefined ? name(dice) : undefined };
+  make: (rng) =>
+    list(rng, 5, () => {
+      const payload = maybe(rng, () => bytes(rng));
+      return { id: number(rng), payload, error: payload === undefined ? name(rng) : undefined };
     }),
   write: encodeReplies,
   read: decodeReplies,
@@ -105,7 +105,7 @@ const replies: Parser<EncodedReply[]> = {
 
 const address: Parser<HostPort> = {
   name: 'proto address',
-  make: (dice) => ({ host: dice.pick(['127.0.0.1', 'host-1', '::1', 'fe80::1%eth0']), port: dice.whole(0, 65_535) }),
+  make: (rng) => ({ host: rng.pick(['127.0.0.1', 'host-1', '::1', 'fe80::1%eth0']), port: rng.whole(0, 65_535) }),
   write: (value) => Buffer.from(formatAddress(value)),
   read: (input) => parseAddress(Buffer.from(input).toString()),
   isDocumented: (error) => error instanceof InvalidArgumentError,
@@ -113,25 +113,25 @@ const address: Parser<HostPort> = {
 
 export const protoParsers: readonly Parser[] = [envelope, packed, hello, helloReply, calls, replies, address];
 
-function identities(dice: Dice): Hello['identities'] {
-  const found = list(dice, 3, () => ({
-    groupId: name(dice),
-    clusterUuid: name(dice),
-    storeId: name(dice),
-    hasLog: dice.chance(0.5),
-    ...(dice.chance(0.5) ? { commandVersion: dice.whole(1, 9) } : {}),
+function identities(rng: Dice): Hello['identities'] {
+  const found = list(rng, 3, () => ({
+    groupId: name(rng),
+    clusterUuid: name(rng),
+    storeId: name(rng),
+    hasLog: rng.chance(0.5),
+    ...(rng.chance(0.5) ? { commandVersion: rng.whole(1, 9) } : {}),
   }));
   return found.length === 0 ? undefined : found;
 }
 
-function message(dice: Dice): Message {
-  const some = (): number => number(dice);
-  const flag = (): boolean => dice.chance(0.5);
-  const header = { from: name(dice), to: name(dice), term: some(), clusterUuid: perhaps(dice, () => name(dice)) };
-  const storeId = name(dice);
+function message(rng: Dice): Message {
+  const some = (): number => number(rng);
+  const flag = (): boolean => rng.chance(0.5);
+  const header = { from: name(rng), to: name(rng), term: some(), clusterUuid: maybe(rng, () => name(rng)) };
+  const storeId = name(rng);
   const prevLogIndex = Math.floor(some() / 2);
   const rejection = { prevLogIndex, hintIndex: some(), hintTerm: some() };
-  return dice.pick<() => Message>([
+  return rng.pick<() => Message>([
     () => ({
       type: 'requestVote',
       ...header,
@@ -149,9 +149,9 @@ function message(dice: Dice): Message {
       prevLogTerm: some(),
       leaderCommit: some(),
       round: some(),
-      entries: entries(dice, prevLogIndex + 1),
+      entries: entries(rng, prevLogIndex + 1),
       quiesce: flag(),
-      recordedStoreId: perhaps(dice, () => storeId),
+      recordedStoreId: maybe(rng, () => storeId),
     }),
     () => ({
       type: 'appendEntriesResponse',
@@ -160,17 +160,17 @@ function message(dice: Dice): Message {
       matchIndex: some(),
       storeId,
       priority: 1,
-      rejection: perhaps(dice, () => rejection),
+      rejection: maybe(rng, () => rejection),
     }),
     () => ({
       type: 'installSnapshot',
       ...header,
       round: some(),
-      snapshot: snapshotMeta(dice),
+      snapshot: snapshotMeta(rng),
       streamId: some(),
       offset: some(),
-      data: bytes(dice),
-      checksum: dice.whole(0, 2 ** 32 - 1),
+      data: bytes(rng),
+      checksum: rng.whole(0, 2 ** 32 - 1),
       done: flag(),
     }),
     () => ({
@@ -180,17 +180,17 @@ function message(dice: Dice): Message {
       streamId: some(),
       index: some(),
       offset: some(),
-      outcome: dice.pick(['continue', 'installed', 'refused', 'damaged']),
+      outcome: rng.pick(['continue', 'installed', 'refused', 'damaged']),
       storeId,
     }),
     () => ({ type: 'timeoutNow', ...header }),
     () => ({ type: 'readIndex', ...header, id: some(), lease: flag() }),
-    () => ({ type: 'readIndexResponse', ...header, id: some(), index: perhaps(dice, some) }),
+    () => ({ type: 'readIndexResponse', ...header, id: some(), index: maybe(rng, some) }),
     () => ({
       type: 'propose',
       ...header,
       id: some(),
-      commands: entries(dice, 1).map(({ type, data }) => ({ type, data })),
+      commands: entries(rng, 1).map(({ type, data }) => ({ type, data })),
     }),
     () => ({
       type: 'proposeResponse',
@@ -199,7 +199,7 @@ function message(dice: Dice): Message {
       index: some(),
       accepted: some(),
       count: some(),
-      refusal: dice.pick([undefined, 'notLeader', 'overloaded', 'transferring', 'diskFull']),
+      refusal: rng.pick([undefined, 'notLeader', 'overloaded', 'transferring', 'diskFull']),
     }),
   ])();
 }

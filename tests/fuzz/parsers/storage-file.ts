@@ -25,9 +25,9 @@ import { decodeSuperblockFile, encodeSlot } from '../../../packages/storage-file
 import { LogReader } from '../../../packages/storage-file/src/log/log-reader.js';
 import { openSnapshotFile } from '../../../packages/storage-file/src/snapshot/snapshot-reader.js';
 import { examineLog } from '../../../packages/storage-file/src/start/log-examination.js';
-import { fileOf, joined } from '../bytes.js';
+import { fileOf, concatBytes } from '../bytes.js';
 import type { Parser } from '../parser.js';
-import { bytes, entries, hardState, list, name, perhaps, snapshotMeta, termRun } from './values.js';
+import { bytes, entries, hardState, list, name, maybe, snapshotMeta, termRun } from './values.js';
 
 const identity = { clusterId: 'c', nodeId: '1', groupId: 'default', storeId: 's' };
 const frameKey = 's';
@@ -44,18 +44,18 @@ interface Log {
   readonly entries: readonly Entry[];
 }
 
-/** A segment of the log, read as a start does, and then its entries as a leader does. */
+/** Scans a log segment as recovery does, and then reads its entries as a leader does. */
 const segment: Parser<Log> = {
   name: 'simplefile log',
-  make: (dice) => {
-    const base = { index: dice.whole(0, 100), term: 0 };
-    return { hardState: hardState(dice), base, entries: entries(dice, base.index + 1) };
+  make: (rng) => {
+    const base = { index: rng.whole(0, 100), term: 0 };
+    return { hardState: hardState(rng), base, entries: entries(rng, base.index + 1) };
   },
   write({ hardState, base, entries }) {
     const encoder = new WriteEncoder(salt);
     encoder.begin(1, 0, 0);
     encoder.segment({ identity, segmentBytes, previousEnd: 0, hardState, base, last: base, frameKey });
-    // A batch for each entry, as a group that is not busy writes them.
+    // Write one batch per entry, as a lightly loaded group does.
     for (const entry of entries) encoder.batch(encodeControl({}), [entry], entry.index, batchBytesBound(0, [entry]));
     if (encoder.length > segmentBytes) return undefined;
     const file = new Uint8Array(segmentBytes);
@@ -73,7 +73,7 @@ const segment: Parser<Log> = {
       isMarkDamaged: false,
     };
     const { builder, scanned } = await examineLog(options);
-    if (scanned.length === 0) throw new StorageError('RAFT_STORAGE_CORRUPT', 'there is no log');
+    if (scanned.length === 0) throw new StorageError('RAFT_STORAGE_CORRUPT', 'no log segments found');
     const { state, index } = builder;
     const found = await new LogReader({ fileSystem, directory: '', salt, state, index }).read(
       ...([state.firstIndex, state.lastIndex, Number.POSITIVE_INFINITY] as const),
@@ -87,13 +87,13 @@ const segment: Parser<Log> = {
 
 const superblock: Parser<Superblock> = {
   name: 'simplefile superblock',
-  make: (dice) => ({
-    identity: { ...identity, nodeId: name(dice) },
-    generation: 2 * dice.whole(0, 100),
+  make: (rng) => ({
+    identity: { ...identity, nodeId: name(rng) },
+    generation: 2 * rng.whole(0, 100),
     frameKey,
-    durable: { segment: dice.whole(0, 9), offset: dice.whole(0, 1000) },
-    snapshot: perhaps(dice, () => ({ id: dice.whole(0, 9), last: termRun(dice) })),
-    hardState: perhaps(dice, () => hardState(dice)),
+    durable: { segment: rng.whole(0, 9), offset: rng.whole(0, 1000) },
+    snapshot: maybe(rng, () => ({ id: rng.whole(0, 9), last: termRun(rng) })),
+    hardState: maybe(rng, () => hardState(rng)),
   }),
   write(value) {
     const { bytes, offset } = encodeSlot(value);
@@ -107,17 +107,17 @@ const superblock: Parser<Superblock> = {
 
 const change: Parser<DirectoryChange> = {
   name: 'simplefile change',
-  make: (dice) => ({
-    what: name(dice),
-    files: list(dice, 3, () => ({
-      name: name(dice),
-      removed: dice.chance(0.5),
-      madeBytes: dice.whole(0, 2 ** 32 - 1),
-      writes: list(dice, 3, () => ({ offset: dice.whole(0, 2 ** 32 - 1), data: bytes(dice), zeros: dice.whole(0, 9) })),
+  make: (rng) => ({
+    what: name(rng),
+    files: list(rng, 3, () => ({
+      name: name(rng),
+      removed: rng.chance(0.5),
+      madeBytes: rng.whole(0, 2 ** 32 - 1),
+      writes: list(rng, 3, () => ({ offset: rng.whole(0, 2 ** 32 - 1), data: bytes(rng), zeros: rng.whole(0, 9) })),
     })),
   }),
   write: encodeChangeFile,
-  // A complete change is as good as none.
+  // A completed change decodes to undefined, which is equivalent to an empty change.
   read: (input) => decodeChangeFile(Buffer.from(input), 'change') ?? { what: '', files: [] },
   isDocumented,
   seal: (input) => sealFrames(input, PREAMBLE_BYTES, 0, saltOf('change')),
@@ -135,7 +135,7 @@ const chunkBytes = 64;
 
 const snapshot: Parser<Snapshot> = {
   name: 'simplefile snapshot',
-  make: (dice) => ({ meta: snapshotMeta(dice), data: bytes(dice, 200) }),
+  make: (rng) => ({ meta: snapshotMeta(rng), data: bytes(rng, 200) }),
   write({ meta, data }) {
     const preamble = Buffer.alloc(PREAMBLE_BYTES);
     writePreamble(preamble, snapshotMagic, FORMAT_VERSION, nonce);
@@ -175,13 +175,13 @@ const snapshot: Parser<Snapshot> = {
     const end = Buffer.alloc(8);
     writeUint64(end, 0, offset);
     put(record, record.length, data.length, Math.ceil(data.length / chunkBytes), FrameType.snapshotEnd);
-    return joined([...parts, end, preamble]);
+    return concatBytes([...parts, end, preamble]);
   },
   async read(input) {
     const reader = await openSnapshotFile(diskWith(input), 'snapshot', frameKey);
     const chunks: Uint8Array[] = [];
     for await (const chunk of reader.chunks()) chunks.push(chunk);
-    return { meta: reader.meta, data: joined(chunks) };
+    return { meta: reader.meta, data: concatBytes(chunks) };
   },
   isDocumented,
   seal: (input) => sealFrames(input, PREAMBLE_BYTES, 0, snapshotSalt),
@@ -190,7 +190,7 @@ const snapshot: Parser<Snapshot> = {
 
 export const fileStorageParsers: readonly Parser[] = [segment, superblock, change, snapshot];
 
-/** Every file of this disk has the same content. */
+/** Returns a stub file system in which every file has the given content. */
 function diskWith(content: Uint8Array): FileSystem {
   const file: Partial<File> = {
     async read(target, position) {
@@ -204,7 +204,7 @@ function diskWith(content: Uint8Array): FileSystem {
   return { open: async () => file } as unknown as FileSystem;
 }
 
-/** Makes the checksums of consecutive frames right, and what they say of their place. */
+/** Recomputes the checksums and position fields of consecutive frames. */
 function sealFrames(input: Uint8Array, start: number, segment: number, salt: number): void {
   const buffer = Buffer.from(input.buffer, input.byteOffset, input.length);
   let previous = 0;
@@ -222,13 +222,13 @@ function sealFrames(input: Uint8Array, start: number, segment: number, salt: num
       flags: buffer[at + 46]!,
       type: buffer[at + 47]! as FrameType,
     };
-    // All but the end mark counts as payload, so that it stays as it is.
+    // Treat everything but the end marker as payload, so that sealing preserves the mutated bytes.
     previous = sealFrame(buffer, at, length - FRAME_HEADER_BYTES - 1, fields, salt);
     at += length;
   }
 }
 
-/** Offsets of the fields of each frame's header: its length, those of its parts, the index and number of its entries. */
+/** Returns the offsets of the numeric fields in each frame header, such as lengths, first index and entry count. */
 function frameNumbers(input: Uint8Array): number[] {
   const view = new DataView(input.buffer, input.byteOffset, input.length);
   const found: number[] = [];

@@ -27,17 +27,17 @@ import {
 } from '../../../packages/storage-level/src/leveldb/table.js';
 import { batchesIn } from '../../../packages/storage-level/src/leveldb/write-batch.js';
 import { crc32 } from 'node:zlib';
-import { fileOf, joined, varint } from '../bytes.js';
+import { fileOf, concatBytes, varint } from '../bytes.js';
 import { defined, isMalformed, Malformed } from '../parser.js';
 import type { Parser } from '../parser.js';
-import { bytes, entries, hardState, list, name, number, perhaps, snapshotMeta, termRun } from './values.js';
+import { bytes, entries, hardState, list, name, number, maybe, snapshotMeta, termRun } from './values.js';
 
 const salt = 7;
 const isCorrupt = (error: unknown): boolean =>
   error instanceof StorageError && ['RAFT_STORAGE_CORRUPT', 'RAFT_STORAGE_IO'].includes(error.code);
 const asBuffer = (input: Uint8Array): Buffer => Buffer.from(input.buffer, input.byteOffset, input.length);
 
-/** A record of the database under its key, whose checksum covers both. */
+/** A record's checksum covers both its database key and its value. */
 const recordKey = new GroupKeys('default').record;
 const sealValue = (key: Buffer) => (input: Uint8Array) => {
   if (input.length >= 4) asBuffer(input).writeUInt32LE(crc32(input.subarray(4), crc32(key, salt)), 0);
@@ -45,14 +45,14 @@ const sealValue = (key: Buffer) => (input: Uint8Array) => {
 
 const record: Parser<GroupRecord> = {
   name: 'level record',
-  make: (dice) => ({
-    storeId: name(dice),
-    hardState: hardState(dice),
-    base: termRun(dice),
-    last: termRun(dice),
-    snapshot: perhaps(dice, () => ({ id: 1, meta: snapshotMeta(dice), bytes: number(dice), chunkBytes: 9 })),
+  make: (rng) => ({
+    storeId: name(rng),
+    hardState: hardState(rng),
+    base: termRun(rng),
+    last: termRun(rng),
+    snapshot: maybe(rng, () => ({ id: 1, meta: snapshotMeta(rng), bytes: number(rng), chunkBytes: 9 })),
   }),
-  // JSON can be read as an infinite number, and writes that as null.
+  // JSON.parse can produce Infinity, which JSON.stringify writes as null, so such a value cannot round-trip.
   write: (value) => (JSON.stringify(value).includes(':null') ? undefined : encodeRecord(salt, recordKey, value)),
   read: (input) => defined(decodeRecord(salt, recordKey, asBuffer(input)) as GroupRecord | undefined),
   isDocumented: isMalformed,
@@ -63,8 +63,8 @@ const entryKey = new GroupKeys('default').entry(1);
 
 const entry: Parser<Entry> = {
   name: 'level entry',
-  make: (dice) => entries(dice, 1, 1)[0] ?? { index: 1, term: 0, type: 0, data: new Uint8Array(0) },
-  // A term beyond 2^53 is none that an election can lead to.
+  make: (rng) => entries(rng, 1, 1)[0] ?? { index: 1, term: 0, type: 0, data: new Uint8Array(0) },
+  // No election can reach a term above 2^53, so the encoder does not need to support one.
   write: (value) => (Number.isSafeInteger(value.term) ? encodeEntry(salt, entryKey, value, 0) : undefined),
   read: (input) => defined(decodeEntry(salt, entryKey, 1, asBuffer(input))).entry,
   isDocumented: isMalformed,
@@ -85,13 +85,13 @@ const key: Parser<string> = {
 
 const superblock: Parser<Superblock> = {
   name: 'level superblock',
-  make: (dice) => ({
+  make: (rng) => ({
     format: 1,
-    databaseId: name(dice),
-    clusterId: name(dice),
-    nodeId: name(dice),
-    generation: 2 * dice.whole(0, 100),
-    writes: number(dice),
+    databaseId: name(rng),
+    clusterId: name(rng),
+    nodeId: name(rng),
+    generation: 2 * rng.whole(0, 100),
+    writes: number(rng),
   }),
   write(value) {
     const { bytes, offset } = encodeSlot(value);
@@ -108,7 +108,7 @@ const superblock: Parser<Superblock> = {
 const logHeaderBytes = 7;
 
 function logOf(records: readonly Uint8Array[]): Uint8Array {
-  const file = joined(records.flatMap((each) => [new Uint8Array(logHeaderBytes), each]));
+  const file = concatBytes(records.flatMap((each) => [new Uint8Array(logHeaderBytes), each]));
   let at = 0;
   for (const { length } of records) {
     asBuffer(file).writeUInt16LE(length, at + 4);
@@ -129,18 +129,18 @@ function sealLog(input: Uint8Array): void {
   }
 }
 
-/** A log of LevelDB, of which each record is a batch of writes. */
+/** A LevelDB write-ahead log, in which each record is a write batch. */
 const log: Parser<Uint8Array[]> = {
   name: 'leveldb log',
-  make(dice) {
+  make(rng) {
     let sequence = 1;
-    return list(dice, 4, () => {
-      const puts = list(dice, 3, () => [Uint8Array.of(1), ...text(bytes(dice)), ...text(bytes(dice))]);
+    return list(rng, 4, () => {
+      const puts = list(rng, 3, () => [Uint8Array.of(1), ...text(bytes(rng)), ...text(bytes(rng))]);
       const head = Buffer.alloc(12);
       head.writeUInt32LE(sequence, 0);
       head.writeUInt32LE(puts.length, 8);
       sequence += puts.length;
-      return joined([head, ...puts.flat()]);
+      return concatBytes([head, ...puts.flat()]);
     });
   },
   write: (value) => (value.every(({ length }) => length < 5000) && value.length < 7 ? logOf(value) : undefined),
@@ -156,24 +156,24 @@ const log: Parser<Uint8Array[]> = {
 
 const manifest: Parser<Manifest> = {
   name: 'leveldb manifest',
-  make: (dice) => ({
-    log: perhaps(dice, () => `${String(dice.whole(1, 999_999)).padStart(6, '0')}.log`),
+  make: (rng) => ({
+    log: maybe(rng, () => `${String(rng.whole(1, 999_999)).padStart(6, '0')}.log`),
     tables: new Map(
-      list(dice, 4, (i) => [
+      list(rng, 4, (i) => [
         i + 1,
-        { level: dice.whole(0, 6), smallest: tableKey(dice.whole(0, 9)), largest: tableKey(10) },
+        { level: rng.whole(0, 6), smallest: tableKey(rng.whole(0, 9)), largest: tableKey(10) },
       ]),
     ),
   }),
   write({ log, tables }) {
-    // No database has made so many files that their numbers need an exponent.
+    // Skip file numbers so large that they print with an exponent, which no real database reaches.
     if (log !== undefined && !/^\d+\.log$/.test(log)) return undefined;
     const edits = [...tables].map(([number, range]) => {
       const { level = 0 } = range as { level?: number };
       const numbers = [7, level, number, 1000].map(varint);
-      return joined([...numbers, ...text(range.smallest), ...text(range.largest)]);
+      return concatBytes([...numbers, ...text(range.smallest), ...text(range.largest)]);
     });
-    const logs = log === undefined ? [] : [joined([2, Number.parseInt(log)].map(varint))];
+    const logs = log === undefined ? [] : [concatBytes([2, Number.parseInt(log)].map(varint))];
     const file = [...logs, ...edits];
     return file.every(({ length }) => length < 1000) && file.length < 30 ? logOf(file) : undefined;
   },
@@ -182,13 +182,13 @@ const manifest: Parser<Manifest> = {
   seal: sealLog,
 };
 
-/** The keys of a table's blocks. Whatever the table is, LevelDB must be given one that it can read. */
+/** A LevelDB table, as the keys of each block. Salvaging any input must produce a table that LevelDB can read. */
 const table: Parser<Buffer[][]> = {
   name: 'leveldb table',
-  make(dice) {
+  make(rng) {
     let next = 0;
-    const block = (): Buffer[] => [0, 1, 2].slice(0, dice.whole(1, 3)).map(() => tableKey((next += dice.whole(1, 9))));
-    return [block(), ...list(dice, 2, block)];
+    const block = (): Buffer[] => [0, 1, 2].slice(0, rng.whole(1, 3)).map(() => tableKey((next += rng.whole(1, 9))));
+    return [block(), ...list(rng, 2, block)];
   },
   write(blocks) {
     const parts: Uint8Array[] = [];
@@ -198,28 +198,28 @@ const table: Parser<Buffer[][]> = {
       block.writeUInt32LE(crc32c(block, 0, block.length - 4), block.length - 4);
       parts.push(block);
       end += block.length;
-      return joined([varint(end - block.length), varint(content.length)]);
+      return concatBytes([varint(end - block.length), varint(content.length)]);
     };
     if (blocks.some((keys) => keys.length === 0)) return undefined;
     const places = blocks.map((keys) => put(blockOf(keys.map((each) => [each, new Uint8Array(3)]))));
     const meta = put(blockOf([]));
     const index = put(blockOf(blocks.map((keys, i) => [keys.at(-1)!, places[i]!])));
     const footer = Buffer.alloc(footerBytes);
-    footer.set(joined([meta, index]));
+    footer.set(concatBytes([meta, index]));
     footer.set(magic, footerBytes - magic.length);
-    return joined([...parts, footer]);
+    return concatBytes([...parts, footer]);
   },
   read(input) {
     const buffer = asBuffer(input);
     const saved = savable(buffer);
     if (saved.length > 0 && findUnreadable(saved) === undefined && layoutOf(saved) === undefined)
-      throw new TypeError('not saved');
+      throw new TypeError('salvaging produced an unreadable table');
     if (findUnreadable(buffer) !== undefined) throw new Malformed('LevelDB cannot read it');
     return defined(layoutOf(buffer)).blocks.map((block) => defined(keysOf(buffer, block)));
   },
   isDocumented: isMalformed,
   seal(input) {
-    // The blocks are where the index says, unless that was changed too.
+    // Locate the blocks through the footer, which may itself have been mutated.
     const buffer = asBuffer(input);
     for (const { offset, size } of blocksIn(buffer)) {
       const end = offset + size + 1;
@@ -230,14 +230,14 @@ const table: Parser<Buffer[][]> = {
 
 const compressed: Parser<Uint8Array> = {
   name: 'leveldb snappy',
-  make: (dice) => bytes(dice, 60),
+  make: (rng) => bytes(rng, 60),
   write: (value) => {
     const parts: Uint8Array[] = [varint(value.length)];
     for (let at = 0; at < value.length; at += 60) {
       const part = value.subarray(at, at + 60);
       parts.push(Uint8Array.of((part.length - 1) << 2), part);
     }
-    return joined(parts);
+    return concatBytes(parts);
   },
   read: (input) => defined(decompress(asBuffer(input))),
   isDocumented: isMalformed,
@@ -256,7 +256,7 @@ export const levelStorageParsers: readonly Parser[] = [
 
 const text = (value: Uint8Array): Uint8Array[] => [varint(value.length), value];
 
-/** A key as tables have it, with the number of its write. */
+/** Returns a LevelDB internal key: the user key followed by its value type and sequence number. */
 function tableKey(place: number): Buffer {
   const key = Buffer.alloc(16);
   key.write(`key ${String(place).padStart(4, '0')}`, 0, 'latin1');
@@ -265,15 +265,15 @@ function tableKey(place: number): Buffer {
   return key;
 }
 
-/** Every entry is written whole, and is in the list of offsets at the end. */
+/** Builds a block without prefix compression, in which every entry is a restart point. */
 function blockOf(entries: readonly (readonly [key: Uint8Array, value: Uint8Array])[]): Uint8Array {
   const parts = entries.map(([key, value]) =>
-    joined([varint(0), varint(key.length), varint(value.length), key, value]),
+    concatBytes([varint(0), varint(key.length), varint(value.length), key, value]),
   );
   let end = 0;
   const offsets = parts.map(({ length }) => (end += length) - length);
   if (offsets.length === 0) offsets.push(0);
-  return joined([...parts, new Uint8Array(Uint32Array.of(...offsets, offsets.length).buffer)]);
+  return concatBytes([...parts, new Uint8Array(Uint32Array.of(...offsets, offsets.length).buffer)]);
 }
 
 function blocksIn(buffer: Buffer): { offset: number; size: number }[] {
@@ -289,7 +289,7 @@ function blocksIn(buffer: Buffer): { offset: number; size: number }[] {
     [value, scale] = [0, 1];
   }
   const [meta = 0, metaSize = 0, index = 0, indexSize = 0] = numbers;
-  // The data blocks end where the meta index begins; a single one is the most usual case.
+  // The data blocks end where the meta index begins. Assume that there is only one, which is the most common case.
   return [
     { offset: 0, size: meta - trailerBytes },
     { offset: meta, size: metaSize },

@@ -13,7 +13,7 @@ import {
 } from '../../../packages/transport-tcp/src/frame.js';
 import type { FrameKind } from '../../../packages/transport-tcp/src/frame.js';
 import { FrameReader } from '../../../packages/transport-tcp/src/frame-reader.js';
-import { joined } from '../bytes.js';
+import { concatBytes } from '../bytes.js';
 import { isMalformed, Malformed } from '../parser.js';
 import type { Parser } from '../parser.js';
 import { bytes, list } from './values.js';
@@ -23,15 +23,15 @@ interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** The bytes arrive in chunks of this many. */
+/** Input is fed to the stream parsers in chunks of this size. */
 const chunkBytes = 11;
 const maxFrameBytes = 1000;
 
 const frames: Parser<Frame[]> = {
   name: 'tcp frames',
-  make: (dice) => list(dice, 4, () => ({ kind: dice.whole(1, 7), payload: bytes(dice, 40) })),
+  make: (rng) => list(rng, 4, () => ({ kind: rng.whole(1, 7), payload: bytes(rng, 40) })),
   write: (value) =>
-    joined(
+    concatBytes(
       value.flatMap(({ kind, payload }) => {
         const header = new Uint8Array(frameHeaderBytes);
         writeFrameHeader(header, kind as FrameKind, payload);
@@ -57,13 +57,13 @@ const frames: Parser<Frame[]> = {
   numbers: () => [0],
 };
 
-/** The requests of the standard services, which the gRPC transport reads itself. */
+/** The minimal protobuf reader that the gRPC transport uses for requests to the standard services. */
 const fields: Parser<{ field: number; value: Uint8Array }[]> = {
   name: 'grpc fields',
-  make: (dice) => list(dice, 5, () => ({ field: dice.whole(1, 15), value: bytes(dice) })),
+  make: (rng) => list(rng, 5, () => ({ field: rng.whole(1, 15), value: bytes(rng) })),
   write: (value) =>
     value.every(({ field }) => field < 16)
-      ? joined(value.map(({ field, value }) => bytesField(field, value)))
+      ? concatBytes(value.map(({ field, value }) => bytesField(field, value)))
       : undefined,
   read: bytesFields,
   isDocumented: (error) => error instanceof DecodeError,
@@ -71,17 +71,17 @@ const fields: Parser<{ field: number; value: Uint8Array }[]> = {
 
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
-/** Puts a header before the payload, with the payload's length in `size` bytes from `offset` on. */
+/** Prepends a header that holds the payload's length in `size` bytes at `offset`. */
 function withLength(payload: Uint8Array, headerBytes: number, offset: number, size: number): Uint8Array {
   const header = Buffer.alloc(headerBytes);
   header.writeUIntBE(payload.length, offset, size);
-  return joined([header, payload]);
+  return concatBytes([header, payload]);
 }
 
-/** The start of a connection of HTTP/2, every byte of which has to reach the session. */
+/** The first frames of an HTTP/2 connection. The transport peeks at them and must pass every byte to the session. */
 const firstFrames: Parser<Uint8Array> = {
   name: 'grpc first frames',
-  make: (dice) => joined([preface, ...list(dice, 4, () => withLength(bytes(dice, 40), 9, 0, 3))]),
+  make: (rng) => concatBytes([preface, ...list(rng, 4, () => withLength(bytes(rng, 40), 9, 0, 3))]),
   write: (value) => value,
   read(input) {
     const unread: Uint8Array[] = [];
@@ -95,18 +95,19 @@ const firstFrames: Parser<Uint8Array> = {
       unread.push(Buffer.from(input.subarray(at, at + chunkBytes)));
       socket.emit('readable');
     }
-    if (calls === 0 && input.length < 16_384) throw new Malformed('it ends within a frame');
-    if (calls !== 1 || Buffer.compare(joined(unread), input) !== 0) throw new Error('the session misses bytes');
+    if (calls === 0 && input.length < 16_384) throw new Malformed('the input ends in the middle of a frame');
+    if (calls !== 1 || Buffer.compare(concatBytes(unread), input) !== 0)
+      throw new Error('the session did not receive every byte');
     return input;
   },
   isDocumented: isMalformed,
   numbers: () => [preface.length],
 };
 
-/** The messages of a gRPC stream. However they are cut into chunks, the bytes after the last whole one are partial. */
+/** A gRPC message stream. However it is chunked, `partialBytes` must count the bytes after the last full message. */
 const requestProgress: Parser<Uint8Array> = {
   name: 'grpc request progress',
-  make: (dice) => joined(list(dice, 4, () => withLength(bytes(dice, 40), 5, 1, 4))),
+  make: (rng) => concatBytes(list(rng, 4, () => withLength(bytes(rng, 40), 5, 1, 4))),
   write: (value) => value,
   read(input) {
     const progress = new RequestProgress();
