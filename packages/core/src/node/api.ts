@@ -28,7 +28,7 @@ export interface ProposeOptions extends CallOptions {
    */
   readonly onAppended?: ((index: LogIndex) => void) | undefined;
   /**
-   * Milliseconds that the command has already spent in the caller's own queue. The node adds them to its own delay when it
+   * Milliseconds that the command has already spent in the caller's queue. The node adds them to its own delay when it
    * decides whether to reject the command with `RAFT_OVERLOADED`. They do not shorten `timeoutMs`. Default 0.
    */
   readonly waitedMs?: number | undefined;
@@ -371,8 +371,9 @@ export interface PeerStatus {
   /** The next entry to send to it (paper, figure 2). */
   readonly nextIndex: LogIndex;
   /**
-   * `probe`: the leader searches for the last common entry; `replicate`: it streams entries; `snapshot`: the next entry is
-   * compacted.
+   * - `probe`: the leader is searching for the last entry that both logs share;
+   * - `replicate`: the leader is streaming entries;
+   * - `snapshot`: the peer needs a snapshot, because its next entry was compacted.
    */
   readonly state: 'probe' | 'replicate' | 'snapshot';
   readonly inflightMessages: number;
@@ -395,8 +396,9 @@ export interface NodeEvents {
   /** A member reconnected with a different storage ID, so it has lost its log and votes. */
   readonly wiped: { readonly id: NodeId };
   /**
-   * The role, the term or the known leader changed. `reason` is a short explanation. The latest event always agrees with
-   * {@link RaftNode.status}: a node that stops or fails becomes a `follower` without a leader, before `fatal` is emitted.
+   * The role, the term or the known leader changed. `reason` is a short explanation. The latest event always agrees
+   * with {@link RaftNode.status}: a node that stops or fails becomes a `follower` without a leader, before `fatal` is
+   * emitted.
    */
   readonly role: {
     readonly role: Role;

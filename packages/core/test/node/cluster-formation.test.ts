@@ -50,7 +50,7 @@ test.each(orders)(
     for (const id of ['2', '3']) {
       expect(cluster.member(id).node.status()).toMatchObject({ role: 'follower', lastIndex: 0, leaderId: undefined });
       expect(textOf(cluster.member(id))).toContain(
-        `node 1 (127.0.0.1:7001) belongs to a cluster already, so this node begins none, and waits for its leader: if it is no member there, say "members add ${id}=127.0.0.1:700${id}"`,
+        `not bootstrapping a new cluster: node 1 (127.0.0.1:7001) already belongs to one; waiting for its leader; if this node is not a member of that cluster, run "members add ${id}=127.0.0.1:700${id}"`,
       );
     }
     const addresses = { 2: bootstrap[2], 3: bootstrap[3] };
@@ -71,7 +71,7 @@ test('a majority warns about an unreachable node, then bootstraps without it aft
   }
   await cluster.clock.advance(300 * 400 - 1);
   expect(cluster.member('1').node.status()).toMatchObject({ lastIndex: 0, membership: { voters: ['1', '2', '3'] } });
-  expect(textOf(cluster.member('1'))).toMatch(/it waits for 3 \(127.0.0.1:7003\), .* without it in 1\d\d s/);
+  expect(textOf(cluster.member('1'))).toMatch(/no response from 3 \(127.0.0.1:7003\), .* without them in 1\d\d s/);
   await cluster.clock.advance(1000);
   expect(cluster.member('1').node.status()).toMatchObject({ role: 'leader', term: 2 });
 });
@@ -145,7 +145,9 @@ test('a call that times out waiting for a leader reports why there is none', asy
   const { node } = cluster.member('1');
   const early = [watch(node.propose('a', { timeoutMs: 5000 })), watch(node.read('all', { timeoutMs: 5000 }))];
   await cluster.clock.advance(6000);
-  const why = expect.stringMatching(/: the cluster has not begun: it waits for 3 \(.*\), which may belong/) as string;
+  const why = expect.stringMatching(
+    /: cannot bootstrap the cluster yet: no response from 3 \(.*\), which may already belong/,
+  ) as string;
   expect(early.map(({ error }) => error)).toEqual([
     expect.objectContaining({ code: 'RAFT_TIMEOUT', message: why }),
     expect.objectContaining({ code: 'RAFT_TIMEOUT', message: why }),

@@ -45,8 +45,8 @@ test('a follower reports its leader, and a leader reports why it steps down', as
   await cluster.elect();
   cluster.network.isolate('1');
   await cluster.clock.advance(450);
-  expect(second).toContainEqual(['role', { role: 'follower', term: 2, leaderId: '1', reason: '1 leads' }]);
-  const reason = 'no quorum answered within the election timeout';
+  expect(second).toContainEqual(['role', { role: 'follower', term: 2, leaderId: '1', reason: '1 is the leader' }]);
+  const reason = 'no response from a quorum within the election timeout';
   expect(first).toContainEqual(['role', { role: 'follower', term: 2, leaderId: undefined, reason }]);
 });
 

@@ -17,7 +17,7 @@ const texts = ({ machine }: Member): string[] => machine.applied.map(({ command 
 const sentBy = ({ sends }: Member, type: Message['type']): Message[] =>
   sends.flat().filter((message) => message.type === type);
 
-test('a follower forwards a command to the leader, and returns the result of its own state machine', async () => {
+test('a follower forwards a command to the leader and returns the local state machine result', async () => {
   cluster = testCluster();
   await cluster.elect();
   const follower = cluster.member('2');

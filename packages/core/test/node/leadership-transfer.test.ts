@@ -111,7 +111,7 @@ test('a node with priority 0 leads if only it has the latest entries, logs this,
   await cluster.clock.until(() => role('3') === 'leader', 'node 3 leads', 2500);
   const lines = cluster
     .member('3')
-    .log.filter(({ message }) => message.includes('won the election although its priority is 0'));
+    .log.filter(({ message }) => message.includes('won the election despite priority 0'));
   expect(lines).toHaveLength(1);
   await cluster.clock.until(() => role('2') === 'leader', 'node 2 leads', 2500);
   await cluster.clock.advance(100);

@@ -18,16 +18,13 @@ const entry = (index: number, term: number, more: Partial<Entry> = {}): Entry =>
 const nobody = { voters: [], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 
 const malformed: readonly [string, Partial<AppendEntries>][] = [
-  ['entry 2 is no configuration', { entries: [entry(2, 9, { type: EntryType.configuration })] }],
-  ['entry 3 of term 8 does not fit between the terms 9 and 9', { entries: [entry(2, 9), entry(3, 8)] }],
-  ['entry 2 of term 10 does not fit between the terms 1 and 9', { entries: [entry(2, 10)] }],
-  ['entry 3 is where 2 belongs', { entries: [entry(3, 9)] }],
+  ['entry 2 is not a valid configuration', { entries: [entry(2, 9, { type: EntryType.configuration })] }],
+  ['entry 3 has term 8, expected a term between 9 and 9', { entries: [entry(2, 9), entry(3, 8)] }],
+  ['entry 2 has term 10, expected a term between 1 and 9', { entries: [entry(2, 10)] }],
+  ['expected entry 2, got entry 3', { entries: [entry(3, 9)] }],
+  ['term 9007199254740991 is too large', { term: Number.MAX_SAFE_INTEGER, prevLogTerm: 1 }],
   [
-    'its term 9007199254740991 is beyond what elections can have led to',
-    { term: Number.MAX_SAFE_INTEGER, prevLogTerm: 1 },
-  ],
-  [
-    'entry 2 is no configuration',
+    'entry 2 is not a valid configuration',
     {
       entries: [
         entry(2, 9, {
@@ -37,7 +34,7 @@ const malformed: readonly [string, Partial<AppendEntries>][] = [
       ],
     },
   ],
-  ['it follows an entry of term 10, which is later than its own, 9', { prevLogTerm: 10 }],
+  ['prevLogTerm 10 is higher than the message term 9', { prevLogTerm: 10 }],
 ];
 
 test.each(malformed)('a malformed message is dropped and logged: %s', async (why, part) => {
@@ -94,6 +91,6 @@ test('a snapshot chunk with an invalid configuration is dropped and logged', asy
   expect(cluster.member('2').log).toContainEqual({
     level: 'warn',
     message:
-      'dropped a malformed message from 3: its snapshot has no configuration: node 3 is to vote again, and is no learner',
+      'dropped a malformed message from 3: invalid snapshot configuration: node 3 is listed as a returning voter but is not a learner',
   });
 });

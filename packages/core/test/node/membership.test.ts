@@ -244,20 +244,22 @@ test('a preview shows the quorum before and after, whether joint consensus is us
     ],
   });
   expect(first.node.status().membership).toEqual(membership);
-  expect(() => cluster.member('2').node.previewMembership({ remove: ['3'] })).toThrow('node 1 at 127.0.0.1:7001 leads');
+  expect(() => cluster.member('2').node.previewMembership({ remove: ['3'] })).toThrow(
+    'send the request to node 1 at 127.0.0.1:7001',
+  );
 });
 
 test('an invalid change is rejected with a reason', async () => {
   cluster = testCluster({ options: { forward: false } });
   const first = await cluster.elect();
   const invalid: [MembershipChange, string][] = [
-    [{ remove: ['1', '2', '3'] }, 'nobody would be left to vote'],
-    [{ remove: ['9'] }, 'node 9 is no member'],
-    [{ add: ['4'], remove: ['4'] }, 'node 4 is named twice'],
-    [{ addresses: { '9': 'x' } }, 'an address was given for node 9'],
+    [{ remove: ['1', '2', '3'] }, 'the change would leave no voters'],
+    [{ remove: ['9'] }, 'cannot remove node 9: not a member'],
+    [{ add: ['4'], remove: ['4'] }, 'node 4 is listed more than once'],
+    [{ addresses: { '9': 'x' } }, 'cannot set the address of node 9'],
     [{ add: 'four' as never }, 'add must be a list of node ids'],
     [{ addresses: ['x'] as never }, 'addresses must be an object that maps node ids to addresses'],
-    [{ add: ['x'.repeat(65)] }, 'a node id has 1 to 64 characters'],
+    [{ add: ['x'.repeat(65)] }, 'must be 1-64 characters'],
   ];
   for (const [wanted, message] of invalid) {
     const outcome = await change(first, wanted);

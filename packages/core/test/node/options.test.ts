@@ -75,9 +75,7 @@ test('warns about likely misspellings of options, but not about unrelated proper
   make({ logger, ...wrong });
   const names = ['heartbeatIntervalMs', 'snapshotThresholdEntries', 'clusterId', 'maxPending'];
   expect(logged).toEqual(
-    Object.keys(wrong).map(
-      (typed, at) => `warn: there is no option ${typed}, so it has no effect: did you mean ${names[at]}?`,
-    ),
+    Object.keys(wrong).map((typed, at) => `warn: ignoring unknown option ${typed}; did you mean ${names[at]}?`),
   );
 });
 
@@ -85,7 +83,7 @@ test('warns on the console when there is no logger, including for storage option
   const warn = vi.spyOn(console, 'warn').mockReturnValue();
   try {
     memoryStorage({ maxByte: 5 } as object);
-    expect(warn.mock.calls).toEqual([['there is no option maxByte, so it has no effect: did you mean maxBytes?']]);
+    expect(warn.mock.calls).toEqual([['ignoring unknown option maxByte; did you mean maxBytes?']]);
   } finally {
     warn.mockRestore();
   }

@@ -21,7 +21,7 @@ test('NotLeader, without forwarding, names the leader and its address if they ar
     code: 'RAFT_NOT_LEADER',
     leaderId: '1',
     leaderAddress: '127.0.0.1:7001',
-    message: 'node 1 at 127.0.0.1:7001 leads: send it there',
+    message: 'not the leader; send the request to node 1 at 127.0.0.1:7001',
   });
   cluster.network.isolate('3');
   await cluster.clock.advance(1000);

@@ -16,7 +16,7 @@ const statusOf = (id: NodeId): ReturnType<Member['node']['status']> => cluster.m
 const warnings = (id: NodeId): string[] =>
   cluster.member(id).log.flatMap(({ level, message }) => (level === 'warn' ? [message] : []));
 
-/** Creates a cluster in which `apply` and `restore` hang on the nodes in `ids` until the returned function is called. */
+/** Creates a cluster in which `apply` and `restore` hang on the nodes in `ids` until the result is called. */
 function hangOn(ids: readonly NodeId[], options: (id: NodeId) => Partial<Options> = () => ({})): () => void {
   let resume = (): void => {};
   const resumed = new Promise<void>((resolve) => (resume = resolve));

@@ -66,7 +66,7 @@ export class Admin {
     return this.#host.options.forward && this.#host.raft.role !== 'leader';
   }
 
-  /** A request is never forwarded twice. If this node is not the leader, it rejects the request and the sender retries. */
+  /** Never forwards a request again. If this node is not the leader, it rejects the request and the sender retries. */
   #serve(request: AdminRequest, caller: RemoteCaller): void {
     const { options, raft, changes, transfers, digests } = this.#host;
     if (!membersOf(raft.configuration).has(caller.from)) {

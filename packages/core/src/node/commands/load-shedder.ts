@@ -5,7 +5,7 @@ import type { LogIndex } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
 
-/** Smaller backlogs never count as overload. If they are slow, the cause is a disk or link, and shedding cannot help. */
+/** Smaller backlogs never count as overload. Their delay comes from a slow disk or link, which shedding cannot fix. */
 const minBacklogEntries = 1000;
 
 /** Fraction of its timeout that a command may spend in queues. The rest covers delays that are not measured here. */

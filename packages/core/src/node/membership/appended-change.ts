@@ -25,14 +25,14 @@ export class AppendedChange {
   }
 
   /**
-   * Returns true once the change is complete, an error if it failed, or undefined while it is pending. A joint change is
-   * complete once the final, non-joint configuration is committed (thesis, section 4.3).
+   * Returns true once the change is complete, an error if it failed, or undefined while it is pending. A joint change
+   * is complete once the final, non-joint configuration is committed (thesis, section 4.3).
    */
   outcome(raft: Raft): true | RaftError | undefined {
     const { configurationIndex, commitIndex, configuration } = raft;
-    // Decide based on committed entries only. Even if another leader has overwritten the entry on this node, a node that
-    // still has it can be elected and commit it (paper, figure 8). That becomes impossible once an entry from a later
-    // term is committed at a lower index.
+    // Decide based on committed entries only. Even if another leader has overwritten the entry on this node, a node
+    // that still has it can be elected and commit it (paper, figure 8). That becomes impossible once an entry from a
+    // later term is committed at a lower index.
     if (commitIndex < this.index) {
       return (raft.termAt(commitIndex) ?? 0) > this.#term ? new ProposalDroppedError(this.index) : undefined;
     }

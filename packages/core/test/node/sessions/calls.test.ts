@@ -63,7 +63,8 @@ test('a closed or unknown session is rejected with an error that names it', asyn
   expect(ends.map(({ end }) => end)).toEqual(['done', 'done', 'done', 'RAFT_SESSION_EXPIRED']);
   expect([late, never].map(({ end }) => end)).toEqual(['RAFT_SESSION_EXPIRED', 'RAFT_SESSION_EXPIRED']);
   expect(never.error).toMatchObject({
-    message: 'session 1000 is closed or expired: open a new one, and read before you repeat',
+    message:
+      'session 1000 is closed or expired; open a new one, and check whether the command was applied before retrying',
   });
   expect(texts(cluster.member('1'))).toEqual([]);
 });

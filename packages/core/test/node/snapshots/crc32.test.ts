@@ -6,7 +6,7 @@ import { crc32 } from '../../../src/node/snapshots/crc32.js';
 const random = seededRandom(7);
 const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => Math.floor(random() * 256));
 
-test('the checksum equals that of zlib, for any length and alignment', () => {
+test('the checksum matches zlib for any length and alignment', () => {
   for (let length = 0; length < 70; length++) {
     const whole = bytes(length + 3);
     for (const start of [0, 1, 3]) {

@@ -434,7 +434,7 @@ test('a snapshot corrupted during installation is requested again, and the parti
   corrupt(follower.storage, 1);
   cluster.network.heal();
   await cluster.clock.until(() => follower.log.some(({ level }) => level === 'error'), 'the corruption is detected');
-  expect(follower.log.find(({ level }) => level === 'error')?.message).toContain('snapshot-11 is damaged');
+  expect(follower.log.find(({ level }) => level === 'error')?.message).toContain('snapshot-11 is corrupt');
   const read = watch(follower.node.read('all', { level: 'local', timeoutMs: 20_000 }));
   const taken = watch(follower.node.snapshot({ timeoutMs: 20_000 }));
   await cluster.clock.settle();
