@@ -12,7 +12,7 @@ const few: Partial<Options> = { retainedEntries: 0, snapshotThresholdEntries: 0,
 async function done<T>(promise: Promise<T>): Promise<T> {
   const outcome = watch(promise);
   await cluster.clock.advance(200);
-  if (outcome.end !== `the call failed with ${outcome.end}`) throw new Error(`it ended in ${outcome.end}`);
+  if (outcome.end !== 'done') throw new Error(`the call failed with ${outcome.end}`);
   return outcome.value as T;
 }
 

@@ -141,7 +141,7 @@ test('a partial snapshot is removed after a timeout without messages from its le
   link.lose = (message) => message.type === 'installSnapshot' && link.chunks.length > 5;
   link.sender.start('2', 3);
   await link.clock.settle();
-  await expect(link.target.storage.createSnapshot(metaAt(11))).rejects.toThrow('a snapshot is being written');
+  await expect(link.target.storage.createSnapshot(metaAt(11))).rejects.toThrow('a snapshot is already being written');
   await link.clock.advance(IDLE_MS);
   const writer = await link.target.storage.createSnapshot(metaAt(11));
   await writer.abort();
