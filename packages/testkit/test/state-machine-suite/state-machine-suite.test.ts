@@ -88,7 +88,7 @@ testSuite(
   }),
 );
 
-/** Ignores a command if `isLeftOut` returns true. */
+/** Skips a command if `shouldSkip` returns true. */
 function skipping(shouldSkip: () => boolean): Sum {
   const machine = correctMachine();
   return {
