@@ -14,13 +14,13 @@ import { rawClient, rawUnary } from '../../packages/transport-grpc/test/support/
 import { freeBasePort } from '../support/ports.js';
 import { ServerCluster } from './support/cluster.js';
 
-/** As long as the test runner waits for a test, so that no timeout expires because the machine stalls. */
+/** Matches the test timeout, so that a stall on a busy machine does not trigger any other timeout first. */
 const timeoutMs = 60_000;
 const limits = { handshakeTimeoutMs: timeoutMs, silenceTimeoutMs: timeoutMs };
 const connectors = { tcp: tcpConnector({ limits }), grpc: grpcConnector({ limits }) };
 
-/** Takes connections and says nothing, as an address does whose packets a firewall drops. */
-async function silence(): Promise<Address> {
+/** Accepts connections but never responds, which simulates a firewall that drops packets. */
+async function blackHole(): Promise<Address> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => void sockets.add(socket.on('error', () => {})));
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
@@ -33,7 +33,7 @@ async function silence(): Promise<Address> {
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only, over %s', (transport) => {
+describe.each(['tcp', 'grpc'] as const)('a client that can reach only one follower, over %s', (transport) => {
   let directory: string;
   let servers: ServerCluster;
 
@@ -81,9 +81,9 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
     return { id, address: servers.addresses[servers.ids.indexOf(id)]!, leader };
   }
 
-  /** Whatever else the client learns of is not reached. */
+  /** Creates a client that can reach only `address`. Any other server that it discovers never responds. */
   async function behind(address: Address, sessions: boolean): Promise<KvClient> {
-    const elsewhere = await silence();
+    const elsewhere = await blackHole();
     const only: Connector = {
       connect: (asked) => connectors[transport].connect(asked === address ? address : elsewhere),
     };
@@ -92,7 +92,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
     return client;
   }
 
-  it.each([true, false])('does all that a client can ask for; in sessions: %s', async (sessions) => {
+  it.each([true, false])('can perform every operation (sessions: %s)', async (sessions) => {
     const { id, address, leader } = await follower();
     const client = await behind(address, sessions);
     const { revision } = await client.set('k', '1');
@@ -115,7 +115,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
   });
 
   if (transport === 'grpc') {
-    it('may be any that speaks gRPC, one request a call', async () => {
+    it('can be a plain gRPC client that makes unary calls', async () => {
       const { id, address } = await follower();
       const client = rawClient(address);
       const call = async (method: string, request: Uint8Array): Promise<Uint8Array> =>
@@ -130,7 +130,7 @@ describe.each(['tcp', 'grpc'] as const)('a client that reaches one follower only
   }
 
   if (transport === 'tcp') {
-    it('makes every change, one after the other, though the leader is killed', async () => {
+    it('completes a sequence of writes while the leader is killed', async () => {
       const { address, leader } = await follower();
       const client = await behind(address, true);
       await client.set('k', '0');

@@ -43,7 +43,7 @@ interface Item {
   readonly revision: number;
 }
 
-/** The keys that the load has written, up to a revision. */
+/** Returns the keys that the load has written, up to a revision. */
 async function contents(of: KvClient, upTo = Number.POSITIVE_INFINITY): Promise<Item[]> {
   const items: Item[] = [];
   for await (const { key, value, revision } of of.list('k/'))
@@ -51,7 +51,7 @@ async function contents(of: KvClient, upTo = Number.POSITIVE_INFINITY): Promise<
   return items;
 }
 
-/** Callers write ever new keys before, while and after `take` makes a backup. */
+/** Writes new keys continuously before, during and after the backup that `take` makes. */
 async function underLoad<T>(take: () => Promise<T>): Promise<T> {
   const load = writeLoad(client, ledger, { callers: 16, valueBytes: 300 });
   await ledger.moreAcknowledged(800);
@@ -69,12 +69,12 @@ async function startOther(id: string, ...flags: string[]): Promise<string> {
   return address;
 }
 
-test('a directory that is copied under load becomes a new cluster, with every key up to its last entry', async () => {
+test('a directory copied under load can start a new cluster, with every key up to its last entry', async () => {
   const leader = await source.leader();
   const node = source.ids.find((id) => id !== leader) ?? '';
   const copy = join(directory, 'copy');
   const applied = await underLoad(async () => {
-    // A status has one second, which may be too little under load.
+    // A status request times out after one second, which may be too short under load, so retry.
     const status = await vi.waitUntil(() => source.status(node), { timeout: 30_000 });
     await source.stop(node);
     await cp(join(directory, node), copy, { recursive: true });
@@ -91,7 +91,7 @@ test('a directory that is copied under load becomes a new cluster, with every ke
   expect(found).toEqual(await contents(client, last));
 });
 
-test('an export that is taken under load has every key up to its revision, also where it is imported', async () => {
+test('an export taken under load contains every key up to its revision, and imports into a new cluster', async () => {
   const call = async (peers: readonly string[], args: readonly string[], input = '') =>
     run('client', args, { input, env: { RAFT_PEERS: peers.join(), RAFT_TRANSPORT: 'tcp' } });
   const [acknowledged, exported] = await underLoad(async () => {
@@ -100,7 +100,7 @@ test('an export that is taken under load has every key up to its revision, also 
   });
   expect(exported).toMatchObject({ code: 0, stderr: '' });
   const { revision } = JSON.parse(exported.stdout.trim().split('\n').at(-1) ?? '') as { revision: number };
-  // The revision is that of the last change, and the callers went on.
+  // The export's revision matches the latest change, and the load kept writing.
   expect(revision).toBeGreaterThan(acknowledged);
   const expected = await contents(client, revision);
   expect(expected.length).toBeGreaterThanOrEqual(800);

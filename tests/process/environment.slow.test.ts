@@ -196,7 +196,7 @@ describe('under node:cluster', { timeout: 60_000 }, () => {
       const ports = flag === '--http' ? `1=${address} --http ${shared}` : `1=${shared}`;
       return `--id 1 --storage inmemory --transport ${kind} --stop-on-stdin-end --peers ${ports}`.split(' ');
     });
-    // Each worker ends with its stdin, and therefore with the primary.
+    // Each worker exits when its stdin closes, so none outlives the primary.
     const primary = script(`
       import cluster from 'node:cluster';
       for (const args of ${JSON.stringify(flags)}) {
@@ -205,7 +205,7 @@ describe('under node:cluster', { timeout: 60_000 }, () => {
       }
     `);
     const program = stopAfterTest(launch(process.execPath, [primary], {}));
-    await program.says(new RegExp(`${flag} ${shared} is in use`));
+    await program.says(new RegExp(`${flag} ${shared} is already in use`));
     await program.says(/up, on/);
   });
 });

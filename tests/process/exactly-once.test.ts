@@ -6,7 +6,7 @@ import { freeBasePort } from '../support/ports.js';
 import { runExactlyOnce } from './support/exactly-once.js';
 import type { ExactlyOnceOptions } from './support/exactly-once.js';
 
-// `pnpm soak sessions` runs this file with longer figures: see scripts/soak.mjs.
+// `pnpm soak sessions` runs this file with larger parameters; see scripts/soak.mjs.
 const soak = process.env['RAFT_SOAK_SESSIONS'];
 const run: Pick<ExactlyOnceOptions, 'increments' | 'sessions' | 'kills'> =
   soak === undefined ? { increments: 3000, sessions: 16, kills: 2 } : (JSON.parse(soak) as ExactlyOnceOptions);
@@ -18,7 +18,7 @@ beforeEach(async () => {
 afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 test(
-  'exactly once: three processes count each increment of many sessions once, whatever becomes of the leader',
+  'three processes apply each increment exactly once across many sessions and leader failures',
   { timeout: 120_000 + (soak === undefined ? 0 : 1_000_000) },
   async () => {
     const options = { ...run, directory, basePort: await freeBasePort() };

@@ -6,7 +6,7 @@ import { freeBasePort } from '../support/ports.js';
 import { runFailover } from './support/failover.js';
 import type { FailoverOptions } from './support/failover.js';
 
-// `pnpm soak` runs this file with longer figures: see scripts/soak.mjs.
+// `pnpm soak` runs this file with larger parameters; see scripts/soak.mjs.
 const soak = process.env['RAFT_SOAK'];
 const runs: readonly Pick<FailoverOptions, 'transport' | 'writes' | 'callers' | 'kills' | 'valueBytes'>[] =
   soak === undefined
@@ -24,7 +24,7 @@ afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 describe('three processes with durable storage', () => {
   it.each(runs)(
-    'over $transport keep $writes acknowledged sets while the leader is killed $kills times, and then all are',
+    'keep $writes acknowledged writes over $transport through $kills leader kills and a full restart',
     { timeout: 60_000 + (soak === undefined ? 0 : 1_000_000) },
     async (run) => {
       const report = await runFailover({ ...run, directory, basePort: await freeBasePort() });

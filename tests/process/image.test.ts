@@ -20,7 +20,7 @@ const base = process.env['RAFT_BASE_IMAGE'];
 
 const works = (file: string, ...args: string[]): boolean => spawnSync(file, args).status === 0;
 
-/** A program that publishes a port of a container, as an engine does. */
+/** A script that publishes a container's port, as a container engine would. */
 const forwarder = `
   const [host, port, innerPort, innerHost] = process.argv.slice(1);
   net
@@ -35,10 +35,11 @@ test('Docker Compose accepts the compose file', (context) => {
 });
 
 test(
-  'three containers of the image, as the compose file has them, answer and keep their data',
+  'three containers configured as in the Compose file serve requests and keep their data',
   { timeout: 1_800_000 },
   async (context) => {
-    if (base === undefined) return context.skip('takes minutes: name a local image of Node.js in RAFT_BASE_IMAGE');
+    if (base === undefined)
+      return context.skip('takes minutes; set RAFT_BASE_IMAGE to a local Node.js image to run it');
     if (!works('unshare', '--net', 'ip', 'link')) return context.skip('needs root and iproute2');
     if (!works('buildah', 'inspect', '--type=image', base)) return context.skip(`needs buildah with the image ${base}`);
 
@@ -56,7 +57,7 @@ test(
         return host.start(...container(image, mounts), ...entrypoint, ...command.split(' '));
       });
 
-    // The user's machine has the published ports, and does not know the names of the containers.
+    // The user's machine sees the published ports but cannot resolve the container names.
     const user = addHost();
     for (const { ports, host } of nodes)
       await user.start(process.execPath, '-e', forwarder, ...ports[0].split(':'), host.address).says(/published/);
@@ -100,7 +101,7 @@ async function build(from: string): Promise<string> {
   return image;
 }
 
-/** A new volume (`FOLDER:PATH`) starts as a copy of that path in the image, with its owner. */
+/** Creates a volume (`FOLDER:PATH`) as a copy of that path in the image, preserving ownership. */
 function createVolume(image: string, volume: string): void {
   const [folder = '', path = ''] = volume.split(':');
   const name = buildah('from', '--pull-never', image);

@@ -11,15 +11,18 @@ import { freeBasePort } from '../support/ports.js';
 const node = (...args: readonly string[]): string =>
   execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' }).trim();
 
-/** It prints whether the copies are one, and whether an error of the other is one of the classes here. */
+/**
+ * Returns a script that prints whether two copies of the core are identical, and whether an error from the other copy
+ * passes `instanceof` checks against this copy's classes.
+ */
 const twoCopies = (other: string): string => `
   import { RaftError, StorageError, TimeoutError } from '@raft/core';
   import { StorageError as Other } from '${other}';
-  const error = new Other('RAFT_STORAGE_FULL', 'no room');
+  const error = new Other('RAFT_STORAGE_FULL', 'disk full');
   console.log(Other === StorageError, ...[RaftError, StorageError, TimeoutError].map((type) => error instanceof type));
 `;
 
-test('the repository is a package whose libraries and programs work without the workspace', () => {
+test('the repository works as a single package, with its libraries and commands, outside the workspace', () => {
   node('scripts/lib.mjs');
   const manifest = JSON.parse(read('package.json')) as {
     bin: Record<string, string>;
@@ -28,7 +31,7 @@ test('the repository is a package whose libraries and programs work without the 
   const named = Object.keys(manifest.exports).filter((path) => path !== './*' && path !== './testkit/vitest');
   const libraries = ['core', 'kv', 'proto', 'storage-file', 'storage-level', 'transport-grpc', 'transport-tcp'];
   const paths = [...named, ...libraries.map((name) => `./${name}`)].filter((path) => path !== './package.json');
-  // By its own name, a package is resolved as its users resolve it. All of it shares one copy of the core.
+  // Importing the package by its own name resolves it as users would. All subpaths share one copy of the core.
   const specifiers = paths.map((path) => join('raft-for-typescript', path));
   const script = `
     const all = await Promise.all(${JSON.stringify(specifiers)}.map((specifier) => import(specifier)));
@@ -39,7 +42,7 @@ test('the repository is a package whose libraries and programs work without the 
   for (const program of Object.values(manifest.bin)) expect(node(program, '--version')).toBe(version);
 });
 
-test('packed files, installed as `pnpm pack:all` says, are all that three nodes need', async () => {
+test('the tarballs from `pnpm pack:all`, installed as it suggests, are enough to run three nodes', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-packed-'));
   const { packageManager } = JSON.parse(read('package.json')) as { packageManager: string };
   const workflow = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'owner/raft' };
@@ -56,7 +59,7 @@ test('packed files, installed as `pnpm pack:all` says, are all that three nodes 
       writeFileSync(join(place, 'package.json'), '{ "type": "module" }');
       writeFileSync(join(place, 'counter.js'), counterProgram(storage, transport, await freeBasePort()));
       const lines = advice.split('\n').filter((line) => line.includes(storage) && line.includes(transport));
-      // The shortest: the programs need these packages too.
+      // Pick the shortest line, because the line for the commands lists these packages too.
       const install = lines.toSorted((a, b) => a.length - b.length)[0];
       run(place, `${install} --prefer-offline --no-audit --no-fund`);
       expect(run(place, 'node counter.js')).toBe('3 3 3');
@@ -66,12 +69,12 @@ test('packed files, installed as `pnpm pack:all` says, are all that three nodes 
         peerDependencies: { '@raft/core': expect.stringContaining(`>=${packed.version} <`) },
         repository: { url: 'git+https://git.example/owner/raft.git', directory: `packages/${storage}` },
       });
-      // A bundler or a linked folder can still give the storage a copy of its own.
+      // A bundler or a linked directory can still give the storage package a separate copy of the core.
       const copy = `node_modules/@raft/${storage}/node_modules/@raft/core`;
       cpSync(join(place, 'node_modules/@raft/core'), join(place, copy), { recursive: true });
       writeFileSync(join(place, 'twice.js'), twoCopies(`./${copy}/dist/index.js`));
       expect(run(place, 'node twice.js')).toBe('false true true false');
-      // Files still have the first three.
+      // The file backend still has the three increments from the first run.
       expect(run(place, 'node counter.js')).toMatch(/^([36]) \1 \1$/);
     }
     const place = join(folder, 'by-name');

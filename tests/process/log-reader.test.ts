@@ -10,14 +10,14 @@ import { launch, start } from './support/programs.js';
 import type { RunningProgram } from './support/programs.js';
 import { residentMiB } from './support/wiped.js';
 
-/** Seconds for which the reader stands still; CONTRIBUTING.md names the long run. */
+/** How long the reader stalls, in seconds. CONTRIBUTING.md describes the longer run. */
 const seconds = Number(process.env['RAFT_STALLED_SECONDS'] ?? 1);
 const maxGrowthMiB = 50;
 
 let directory: string;
 let server: RunningProgram;
 let client: KvClient;
-/** The end of the pipe that the reader of the server's log has. */
+/** The read end of the pipe that carries the server's log. */
 let reader: number;
 let logged = 0;
 
@@ -32,7 +32,7 @@ beforeEach(async () => {
   server = start('server', flags, { stderr: writer });
   client = new KvClient({ peers: [address], connector: tcpConnector(), timeoutMs: 20_000 });
   await client.set('key', 'value');
-  // A Node.js program that ends leaves a pipe that it shares in the blocking mode.
+  // When a Node.js process exits, it leaves any pipe that it shares in blocking mode.
   await launch(process.execPath, ['-e', 'process.stderr.write("")'], { stderr: writer, input: '' }).ended;
   closeSync(writer);
 });
@@ -43,10 +43,10 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** Lets the server log a line for each change of a setting, and serve beside that. */
-async function logMuch(forSeconds = Math.min(seconds, 30)): Promise<void> {
+/** Changes a setting repeatedly, which logs one line each time, while also sending reads. */
+async function floodLog(forSeconds = Math.min(seconds, 30)): Promise<void> {
   const until = performance.now() + forSeconds * 1000;
-  // Several times what the pipe and the buffer hold.
+  // Log several times as much as the pipe and the buffer can hold.
   const least = logged + 3000;
   while (performance.now() < until || logged < least) {
     const changes = Array.from({ length: 50 }, async () =>
@@ -54,7 +54,8 @@ async function logMuch(forSeconds = Math.min(seconds, 30)): Promise<void> {
     );
     await Promise.all([...changes, client.get('key')]);
   }
-  // Only once: writes stay in the log and in the history of watches, and V8 lets the heap grow to four times what stays.
+  // Write only once: writes are retained in the log and the watch history, and V8 lets the heap grow to four times the
+  // retained size.
   await client.set('key', `${logged}`);
 }
 
@@ -71,17 +72,17 @@ function readAll(): string {
 }
 
 test(
-  'a server serves on in bounded memory while nobody reads its log, and after the reader has died',
+  'a server keeps serving with bounded memory while its log reader is stalled, and after the reader exits',
   { timeout: 60_000 + seconds * 4000 },
   async (context) => {
     if (process.platform !== 'linux') context.skip('needs /proc');
     const reading = setInterval(readAll, 5);
-    await logMuch();
+    await floodLog();
     clearInterval(reading);
     const before = residentMiB(server.pid);
-    await logMuch(seconds);
+    await floodLog(seconds);
     const stalled = residentMiB(server.pid);
-    // The reader goes on, and learns what it has missed.
+    // The reader resumes and is told how many lines were dropped.
     const deadline = performance.now() + 10_000;
     let text = '';
     while (!/"dropped":[1-9]/.test(text) && performance.now() < deadline) {
@@ -89,10 +90,10 @@ test(
       text += readAll();
     }
     expect(text).toMatch(
-      /^\{"level":"warn","time":"[^"]+","event":"log_dropped","dropped":[1-9]\d*,"msg":"log lines were dropped: stderr was not read"\}$/m,
+      /^\{"level":"warn","time":"[^"]+","event":"log_dropped","dropped":[1-9]\d*,"msg":"dropped log lines because stderr was not being read"\}$/m,
     );
     closeSync(reader);
-    await logMuch();
+    await floodLog();
     const dead = residentMiB(server.pid);
     if (process.env['RAFT_STALLED_SECONDS'] !== undefined) {
       console.log(JSON.stringify({ seconds, lines: logged, residentMiB: { before, stalled, dead } }));

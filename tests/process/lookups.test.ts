@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import type { TestContext } from 'vitest';
 
-/** The name server knows near.example, denies other names, and is silent about the dead ones. */
+/** The name server resolves near.example, ignores queries for "dead" names, and returns NXDOMAIN for the rest. */
 const program = `
   import { createSocket } from 'node:dgram';
   import { once } from 'node:events';
@@ -24,13 +24,13 @@ const program = `
   const find = (name) => promisify(lookupHost)(name, {});
   const dead = ['dead-1.test', 'dead-2.test', 'dead-3.test'].map(find);
   console.log(String(await Promise.race([Promise.all(['listed.test', 'near'].map(find)), ...dead])));
-  // An exit would wait for the threads.
+  // A normal exit would wait for the blocked lookup threads.
   process.kill(process.pid, 'SIGKILL');`;
 
-/** Runs a module in a network of its own, where the system waits half a minute for the name server on loopback. */
+/** Runs a module in a private network namespace, with a name server on loopback and a 30-second DNS timeout. */
 function runInOwnNetwork(context: TestContext, source: string): { stdout: string; stderr: string } {
   if (spawnSync('unshare', ['-nm', 'ip', 'link', 'set', 'lo', 'up']).status !== 0) {
-    context.skip('needs root, unshare and iproute2, for a network and files of its own');
+    context.skip('needs root, unshare and iproute2 to create network and mount namespaces');
   }
   const cwd = mkdtempSync(join(tmpdir(), 'raft-lookups-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -42,11 +42,11 @@ function runInOwnNetwork(context: TestContext, source: string): { stdout: string
   return { stdout, stderr };
 }
 
-test("while dead names block the system's look-ups, those of the hosts file and of search domains are found", (context) => {
+test('resolves names from the hosts file and search domains while other lookups block the system resolver', (context) => {
   expect(runInOwnNetwork(context, program)).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
 });
 
-test('raft-client ends within seconds although the name server is silent', (context) => {
+test('raft-client exits within seconds even if the name server does not respond', (context) => {
   const client = fileURLToPath(new URL('../../apps/client/dist/main.js', import.meta.url));
   const source = `
     import { spawnSync } from 'node:child_process';

@@ -8,23 +8,23 @@ import { runBenchmark } from './support/bench.js';
 
 interface Measured {
   readonly name: string;
-  /** Time as a multiple of that of a fixed loop. */
+  /** Run time relative to a fixed calibration loop. */
   readonly ratio: number;
-  /** Bytes of memory that an entry takes for a moment. */
+  /** Bytes of temporary memory allocated per entry. */
   readonly bytes: number;
 }
 
-// Ratios differ by half between processors, so this commit is measured on the same one. Name a later one when a change makes
-// something faster, or is worth its price.
+// Ratios vary by up to 50% between CPUs, so the baseline commit is measured on the same machine. Move the baseline
+// forward when a change is faster, or when a slowdown is justified.
 const baseline = '4223ae3';
 const margin = 1.3;
-/** The log takes 10 to 12 bytes from run to run. */
+/** The log's allocation varies between 10 and 12 bytes from run to run. */
 const noise = { ratio: 0, bytes: 2 };
 
 const measure = (build: string): Promise<Measured[]> => runBenchmark('micro', ['--build', build]);
 
-it('the consensus, the codec and the log take no third more time or memory than they did', async (context) => {
-  if (!knowsCommit(baseline)) context.skip(`this clone does not reach back to ${baseline}`);
+it('the Raft core, the codec and the log use at most 30% more time and memory than the baseline', async (context) => {
+  if (!knowsCommit(baseline)) context.skip(`this clone does not contain commit ${baseline}`);
   const directory = mkdtempSync(join(tmpdir(), 'raft-micro-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const earlier = join(directory, baseline);

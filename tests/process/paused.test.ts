@@ -9,7 +9,7 @@ const read = async (client: KvClient): Promise<string> => {
   return new TextDecoder().decode(found?.value);
 };
 
-test('a leader whose process was paused answers no lease read from the state that it had before', async () => {
+test('a leader that was paused does not serve a stale lease read when it resumes', async () => {
   const cluster = new ServerCluster({
     transport: 'tcp',
     storage: 'inmemory',
@@ -34,17 +34,17 @@ test('a leader whose process was paused answers no lease read from the state tha
     expect(await read(near)).toBe('before');
     cluster.pause(paused);
     await far.set('key', 'after');
-    // It waits in the paused process's socket, and is the first that it sees.
-    const answer = read(near);
+    // The request waits in the paused process's socket, so it is the first thing that the process handles.
+    const response = read(near);
     cluster.continue(paused);
-    expect(await answer).toBe('after');
+    expect(await response).toBe('after');
   } finally {
     for (const client of clients) client.close();
     await cluster.killAll();
   }
 }, 60_000);
 
-test('with --quiesce an idle leader sends no heartbeats, and is replaced all the same when it hangs', async () => {
+test('with --quiesce an idle leader sends no heartbeats, but is still replaced when it hangs', async () => {
   const cluster = new ServerCluster({
     transport: 'tcp',
     storage: 'inmemory',
@@ -64,7 +64,7 @@ test('with --quiesce an idle leader sends no heartbeats, and is replaced all the
       last = JSON.stringify((await client.status(address)).sent);
       return last === before;
     };
-    // Ten heartbeat intervals lie between two looks.
+    // Poll every ten heartbeat intervals.
     await expect.poll(isSilent, { interval: 200, timeout: 20_000 }).toBe(true);
     cluster.pause(leader);
     const follower = cluster.addresses.find((other) => other !== address)!;

@@ -20,14 +20,14 @@ function simulate(args: readonly string[], env: Record<string, string> = {}): { 
 const hashes = (lines: readonly string[]): string[] => lines.filter((line) => /^\d+ [0-9a-f]{16}$/.test(line)).sort();
 
 describe('simulated clusters', () => {
-  it('of five keep their promises in 300 storms, which have met every fault and every feature', () => {
+  it('of five nodes keep their invariants over 300 seeds that cover every fault and feature', () => {
     const { code, lines } = simulate(['--from', '1001', '--seeds', '300', '--nodes', '5', '--demand-coverage']);
     if (code !== 0) throw new Error(lines.join('\n'));
     console.log(lines.at(-1));
     expect(lines.at(-1)).toMatch(/^300 seeds passed in .* leader changes, .* operations checked$/);
   }, 900_000);
 
-  it('do the same in every process, however Node is set', () => {
+  it('are deterministic across processes and Node.js options', () => {
     const plain = simulate(['--seeds', '12', '--hashes']);
     expect(hashes(plain.lines)).toHaveLength(12);
     const other = simulate(['--seeds', '12', '--hashes', '--workers', '1'], {
@@ -36,7 +36,7 @@ describe('simulated clusters', () => {
     expect(hashes(other.lines)).toEqual(hashes(plain.lines));
   }, 300_000);
 
-  it('tell which one does not come to an end, when it is run again too, and what has happened in it', () => {
+  it('report the seed that timed out, with its event log, also when it is rerun alone', () => {
     for (const [from, seeds] of [
       ['7', '2'],
       ['8', '1'],
@@ -44,15 +44,15 @@ describe('simulated clusters', () => {
       const { code, lines } = simulate(['--from', from, '--seeds', seeds, '--seed-timeout', '30']);
       expect([code, ...lines]).toEqual([
         1,
-        expect.stringMatching(/^seed [78] failed: it did not come to an end in time$/),
-        expect.stringMatching(/^to see it again: pnpm simulate --from [78] --seeds 1$/),
-        expect.stringMatching(/^all events up to then: reports/),
+        expect.stringMatching(/^seed [78] failed: the run timed out$/),
+        expect.stringMatching(/^to reproduce: pnpm simulate --from [78] --seeds 1$/),
+        expect.stringMatching(/^partial event log: reports/),
       ]);
       expect(readFileSync(join(root, lines[2]!.replace(/^.*: /, '')), 'utf8')).toContain('profile {');
     }
   });
 
-  it('tell in which one their thread ended, as when its memory is exhausted', () => {
+  it('report the seed whose worker thread crashed, for example from running out of memory', () => {
     const source = `import { isMainThread, parentPort as port } from 'node:worker_threads';
       const failing = (work) => (task) => { if (task.run?.seed === 8) throw new Error('no memory'); work(task); };
       if (!isMainThread) port.on = (event, work) => port.addListener(event, failing(work));`;
@@ -61,15 +61,15 @@ describe('simulated clusters', () => {
     });
     expect([code, ...lines]).toEqual([
       1,
-      'seed 8 failed: its thread ended: no memory',
-      'to see it again: pnpm simulate --from 8 --seeds 1',
-      'all events up to then: reports/simulation-8.log',
+      'seed 8 failed: the worker thread crashed: no memory',
+      'to reproduce: pnpm simulate --from 8 --seeds 1',
+      'partial event log: reports/simulation-8.log',
     ]);
   });
 
-  it('refuse options that cannot work', () => {
+  it('reject invalid options', () => {
     expect(simulate(['--nodes', '0'])).toMatchObject({ code: 2 });
-    expect(simulate(['--seeds', 'many']).lines[0]).toContain('--seeds must be a whole number');
+    expect(simulate(['--seeds', 'many']).lines[0]).toContain('--seeds must be an integer');
     expect(simulate(['--colour']).code).toBe(2);
   });
 });

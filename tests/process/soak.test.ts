@@ -10,14 +10,14 @@ import type { MemoryOptions } from './support/memory.js';
 import { runWiped } from './support/wiped.js';
 import type { WipedOptions } from './support/wiped.js';
 
-// `pnpm soak members`, `wiped` and `memory` run one of these with longer figures: see scripts/soak.mjs.
-interface Asked {
+// `pnpm soak members`, `wiped` and `memory` run one of these tests with larger parameters; see scripts/soak.mjs.
+interface SoakRun {
   readonly members?: MembersOptions;
   readonly wiped?: WipedOptions;
   readonly memory?: MemoryOptions;
 }
 const asked = process.env['RAFT_SOAK_RUN'];
-const soak = asked === undefined ? null : (JSON.parse(asked) as Asked);
+const soak = asked === undefined ? null : (JSON.parse(asked) as SoakRun);
 const timeout = soak === null ? 180_000 : 3_600_000;
 
 let directory: string;
@@ -32,13 +32,13 @@ async function place(): Promise<{ directory: string; basePort: number }> {
   return { directory, basePort: await freeBasePort() };
 }
 
-function tell(report: unknown): void {
+function printReport(report: unknown): void {
   if (soak !== null) console.log(JSON.stringify(report, undefined, 2));
 }
 
 type Run<Options> = Omit<Options, 'directory' | 'basePort'>;
 
-describe.runIf(soak === null || soak.members)('the members of a cluster under load', () => {
+describe.runIf(soak === null || soak.members)('membership changes under load', () => {
   const small: Run<MembersOptions>[] = [
     {
       transport: 'tcp',
@@ -50,14 +50,14 @@ describe.runIf(soak === null || soak.members)('the members of a cluster under lo
     },
   ];
   it.each(soak?.members ? [soak.members] : small)(
-    'become five, three and all others, over $transport with $storage, with the leader killed in each step',
+    'grow to five, shrink to three and replace all nodes while the leader is killed, over $transport with $storage',
     { timeout },
     async (run) => {
       const report = await runMembers({ ...run, ...(await place()) });
-      tell(report);
+      printReport(report);
       expect(report.members).toEqual(['6', '7', '8']);
       expect(report.acknowledged).toBeGreaterThan(6 * run.writesPerStep);
-      // How long things take is of no account in CI, where other tests go on beside.
+      // Timing is not checked in CI, where other tests run concurrently.
       if (soak !== null) expect(report.longestGapMs).toBeLessThanOrEqual(report.fourElectionTimeoutsMs);
     },
   );
@@ -77,27 +77,27 @@ describe.runIf(soak === null || soak.wiped)('a node that was wiped', () => {
     },
   ];
   it.each(soak?.wiped ? [soak.wiped] : small)(
-    'is brought back by a snapshot of $bytes bytes over $transport with $storage while writes go on',
+    'is restored from a snapshot of $bytes bytes over $transport with $storage while writes continue',
     { timeout },
     async (run) => {
       const report = await runWiped({ ...run, ...(await place()) });
-      tell(report);
+      printReport(report);
       expect(report.writesDuring).toBeGreaterThan(0);
     },
   );
 });
 
-describe.runIf(soak === null || soak.memory)('many writes with snapshots on', () => {
+describe.runIf(soak === null || soak.memory)('many writes with snapshots enabled', () => {
   const flags = ['--snapshot-threshold', '1000', '--retained-entries', '100'];
   const small: Run<MemoryOptions>[] = [
     { transport: 'tcp', storage: 'simplefile', writes: 5000, callers: 64, valueBytes: 256, keys: 1000, flags },
   ];
   it.each(soak?.memory ? [soak.memory] : small)(
-    'leave memory and disk bounded, over $transport with $storage ($writes writes)',
+    'keep memory and disk usage bounded, over $transport with $storage ($writes writes)',
     { timeout },
     async (run) => {
       const report = await runMemory({ ...run, ...(await place()) });
-      tell(report);
+      printReport(report);
       expect(report.snapshotIndex).toBeGreaterThan(0);
       expect(report.samples).toHaveLength(10);
     },

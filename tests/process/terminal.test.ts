@@ -25,50 +25,54 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test('raft-client on a terminal without arguments is a prompt, which keeps its connection and its history', async (context) => {
+test('raft-client starts a prompt on a terminal, which reuses its connection and saves its history', async (context) => {
   if (spawnSync('script', ['--version']).error !== undefined) context.skip('needs script (Debian package bsdutils)');
   const env = { HOME: directory, RAFT_PEERS: address, TERM: 'xterm' };
   const terminal = launch('script', ['-qec', `'${process.execPath}' '${clientFile}'`, '/dev/null'], { env });
   onTestFinished(() => terminal.kill('SIGKILL'));
-  const type = async (keys: string, answer: RegExp): Promise<RegExpExecArray> => {
+  const type = async (keys: string, response: RegExp): Promise<RegExpExecArray> => {
     terminal.child.stdin?.write(keys);
-    return terminal.says(answer);
+    return terminal.says(response);
   };
   await terminal.says(/> /);
   const [, first] = await type('set "a key" \'a "value"\' --output json\r', /"revision":(\d+)\}/);
   await type('get "a key"\r', /^a "value"\r$/m);
-  // Another connection would have a session of its own, whose beginning is an entry too.
+  // A new connection would open a new session, which would take up a log entry and skip a revision.
   const next = Number(first) + 1;
   await type('set other 1 --output json\r', new RegExp(`"revision":${next}\\}`));
-  await type('get "open\r', /raft-client: the text after " has no end/);
+  await type('get "open\r', /raft-client: unterminated quote: missing closing "/);
   await type('transfer-l', /transfer-l/);
   await type('\t', /transfer-leader /);
   terminal.child.stdin?.write('\u0003');
   await type('watch other\r', /watch other\s+$/);
-  // Ends the watch, and not the prompt.
+  // Ctrl-C stops the watch but not the prompt.
   await type('\u0003', /other\s+\S*> \S*$/);
-  await type('get missing\r', /raft-client: the key missing is not there/);
+  await type('get missing\r', /raft-client: key missing not found/);
   terminal.child.stdin?.write('exit\r');
   expect((await terminal.ended).code).toBe(0);
   const history = readFileSync(join(directory, '.raft_client_history'), 'utf8').split('\n');
   expect([history[1], history.at(-2)]).toEqual(['get "a key"', 'exit']);
 });
 
-test('raft-client without arguments and without a terminal says what it needs', async () => {
+test('raft-client reports a missing command if it has no arguments and no terminal', async () => {
   const { code, stdout, stderr } = await run('client', []);
-  expect([code, stdout, stderr]).toEqual([2, '', expect.stringMatching(/^raft-client: say what to do: one of get, /)]);
+  expect([code, stdout, stderr]).toEqual([
+    2,
+    '',
+    expect.stringMatching(/^raft-client: missing command: expected one of get, /),
+  ]);
 });
 
-/** Sources all scripts, and shows what a function of them offers for the words in `$@`, of which the last is not complete. */
+/** Scripts that source all completions and print the candidates for the words in `$@`, the last being partial. */
 const shells = {
   bash: `eval "$CLIENT"; eval "$SERVER"; eval "$CLUSTER"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1))
     "_\${1/-/_}"; echo "\${COMPREPLY[@]}"`,
-  // Only an interactive shell has these functions.
+  // Stub the functions that exist only in an interactive shell.
   zsh: `compdef() { : }; compadd() { shift; print -r -- \${(M)@:#$words[CURRENT]*} }; _files() { : }
     eval "$CLIENT"; eval "$SERVER"; eval "$CLUSTER"; words=("$@"); CURRENT=$#; "_\${1/-/_}"`,
 };
 
-test.for(['bash', 'zsh'] as const)('%s completes the command lines of the three programs', async (shell, context) => {
+test.for(['bash', 'zsh'] as const)('%s completes the command lines of all three commands', async (shell, context) => {
   if (spawnSync(shell, ['--version']).error !== undefined) context.skip(`needs ${shell}`);
   const scripts = await Promise.all(
     (['client', 'server', 'cluster'] as const).map(async (name) => run(name, ['completion', shell])),
@@ -89,18 +93,18 @@ test.for(['bash', 'zsh'] as const)('%s completes the command lines of the three 
   expect(complete('raft-server storage re')).toBe('repair recover');
   expect(complete('raft-server --id 1 --snapshot-threshold')).toBe('--snapshot-threshold --snapshot-threshold-bytes');
   expect(complete('raft-cluster --no')).toBe('--nodes');
-  // The name of a file is up to the shell.
+  // File names are left to the shell's default completion.
   expect(complete('raft-client import m')).toBe('');
 });
 
-test('zsh on a terminal completes commands, flags and files, set up as the manual says', async (context) => {
+test('zsh on a terminal completes commands, flags and files with the documented setup', async (context) => {
   for (const tool of ['zsh', 'script'])
     if (spawnSync(tool, ['--version']).error !== undefined) context.skip(`needs ${tool}`);
   const home = mkdtempSync(join(directory, 'zsh-'));
   const lines = ['autoload -U compinit', 'compinit -u -D', "PS1='ready> '"];
   for (const name of ['client', 'server', 'cluster'] as const) {
     writeFileSync(join(home, name), (await run(name, ['completion', 'zsh'])).stdout);
-    // In place of the program, a function shows what the line has become.
+    // Replace the command with a function that prints the completed arguments.
     lines.push(`source ~/${name}`, `raft-${name}() { print "<$*>" }`);
   }
   writeFileSync(join(home, '.zshrc'), lines.join('\n'));

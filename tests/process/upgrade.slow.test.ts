@@ -11,7 +11,7 @@ import { ServerCluster } from './support/cluster.js';
 import { Ledger, verifyLedger, writeLoad } from './support/load.js';
 import { buildEarlier, knowsCommit } from '../../scripts/earlier.mjs';
 
-/** Each works with the data and the nodes of all before it. */
+/** Each release must be compatible with the data and the nodes of all earlier ones. */
 const releases = read('tests/process/releases.txt').match(/^\w+/gm) ?? [];
 const earliest = releases[0] ?? '';
 const tried = process.env['RAFT_RELEASES'] === 'all' ? releases : [...new Set([earliest, releases.at(-1) ?? ''])];
@@ -30,13 +30,13 @@ describe.each(tried)('three servers of %s with data', (release) => {
     { transport: 'tcp', storage: 'simplefile', connector: tcpConnector },
     { transport: 'grpc', storage: 'level', connector: grpcConnector },
   ] as const)(
-    'are replaced one by one under load, over $transport with $storage, and go back the same way',
+    'can be upgraded and rolled back one by one under load, over $transport with $storage',
     { timeout: 120_000 },
     async ({ transport, storage, connector }, context) => {
-      if (!knowsCommit(release)) context.skip(`this clone does not reach back to ${release}`);
+      if (!knowsCommit(release)) context.skip(`this clone does not contain commit ${release}`);
       const old = join(directory, release);
       const place = { transport, storage, directory: `${old}-${storage}`, basePort: await freeBasePort() };
-      // Snapshots of all versions come into it.
+      // Use a low threshold so that every version takes snapshots.
       const cluster = new ServerCluster({
         ...place,
         flags: ['--snapshot-threshold', '300', '--retained-entries', '10'],
@@ -61,7 +61,7 @@ describe.each(tried)('three servers of %s with data', (release) => {
         await replaceAll();
         const uuids = async (): Promise<Set<unknown>> =>
           new Set(await Promise.all(cluster.ids.map(async (id) => (await cluster.status(id))?.clusterUuid)));
-        // The cluster gets its UUID when no old member is left.
+        // The cluster gets its UUID once all members are upgraded.
         await expect.poll(uuids, { timeout: 20_000 }).toEqual(new Set([expect.stringMatching(/^[0-9a-f-]{36}$/)]));
         await replaceAll(old);
         const gapMs = Math.round(ledger.longestGap());
@@ -69,10 +69,10 @@ describe.each(tried)('three servers of %s with data', (release) => {
         await cluster.converged();
         await verifyLedger(client, ledger, valueBytes);
         console.log(
-          `${release}, ${transport}, ${storage}: ${ledger.acknowledged.size} sets acknowledged, none lost; ${gapMs} ms the longest gap`,
+          `${release}, ${transport}, ${storage}: ${ledger.acknowledged.size} writes acknowledged, none lost; longest gap ${gapMs} ms`,
         );
       } finally {
-        await load.stop().catch(() => 'told by the checks');
+        await load.stop().catch(() => 'already reported by the assertions above');
         await client[Symbol.asyncDispose]();
         await cluster.killAll();
       }
@@ -82,10 +82,10 @@ describe.each(tried)('three servers of %s with data', (release) => {
 
 describe(`servers of ${earliest}`, () => {
   it.for(['tcp', 'grpc'] as const)(
-    'are no members that another cluster would take, over %s: they do not say whose data they have',
+    'cannot be added to another cluster over %s, because they do not report which cluster their data belongs to',
     { timeout: 120_000 },
     async (transport, context) => {
-      if (!knowsCommit(earliest)) context.skip(`this clone does not reach back to ${earliest}`);
+      if (!knowsCommit(earliest)) context.skip(`this clone does not contain commit ${earliest}`);
       const made = async (name: string, size: number): Promise<ServerCluster> => {
         const place = { directory: join(directory, `${name}-${transport}`), basePort: await freeBasePort() };
         return new ServerCluster({ transport, storage: 'simplefile', size, ...place });
@@ -103,7 +103,7 @@ describe(`servers of ${earliest}`, () => {
         await ours.leader();
         await expect.poll(async () => (await ours.status('1'))?.clusterUuid, { timeout: 20_000 }).toBeTruthy();
         const change = { add: ['4'], addresses: { 4: theirs.addresses[3] ?? '' } };
-        await expect(client.changeMembers(change)).rejects.toThrow(/does not say whose data it has/);
+        await expect(client.changeMembers(change)).rejects.toThrow(/did not report which cluster its data belongs to/);
         expect((await client.members()).voters).toEqual(ours.ids);
       } finally {
         await client[Symbol.asyncDispose]();

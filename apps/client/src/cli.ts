@@ -132,7 +132,7 @@ async function perform(
   } catch (error) {
     // Skip further diagnosis: the slow transfer explains the failure, and probes would queue behind it.
     if (error instanceof RaftError && wasStillMoving(error)) {
-      error.message = error.message.replace(/(raise|increase) the timeout/, 'increase --timeout');
+      error.message = error.message.replace('raise the timeout', 'increase --timeout');
       throw error;
     }
     if (!(error instanceof TimeoutError)) throw error;

@@ -21,7 +21,7 @@ beforeAll(async () => {
   env = { RAFT_PEERS: Object.values(peers).join(','), RAFT_TRANSPORT: 'grpc', RAFT_TIMEOUT: '30000' };
   await fleet.leader();
   await makeSteady(Object.values(peers), 'grpc');
-  // The first leader may have stepped down before that.
+  // The first leader may have stepped down before the timeout was raised.
   await fleet.leader();
 });
 afterAll(async () => {
@@ -40,7 +40,7 @@ async function client(...args: string[]): Promise<{ code: number; stdout: string
   return outcome;
 }
 
-/** A new member has to answer before it is added. */
+/** Starts a node and waits for it, because a new member must be reachable before it is added. */
 async function startJoining(id: string): Promise<void> {
   fleet.startJoining(id);
   await fleet.eventually(`node ${id} is not up`, 30_000, (all) => all.find((one) => one.id === id));
@@ -55,8 +55,8 @@ async function members(): Promise<Listed['membership']> {
   return (JSON.parse((await client('members', 'list', '--output', 'json')).stdout) as Listed).membership;
 }
 
-describe('raft-client looks after a cluster', () => {
-  it('adds a learner, promotes it, and takes a member out, each as planned', async () => {
+describe('cluster administration with raft-client', () => {
+  it('previews a change, adds a learner, promotes it, and removes a member', async () => {
     await startJoining('4');
     const { index } = await members();
     const plan = await client('members', 'plan', 'add', `4=${fleet.address('4')}`);
@@ -75,12 +75,12 @@ describe('raft-client looks after a cluster', () => {
     expect((await client('members', 'promote', '4')).stdout).toMatch(/^4 +voter +127/m);
     expect((await client('members', 'remove', '1')).code).toBe(0);
     expect((await members()).voters).toEqual(['2', '3', '4']);
-    // Node 4 is known though it was not named.
+    // Node 4 is discovered even though it is not in --peers.
     expect((await client('status')).stdout).toMatch(new RegExp(`^${fleet.address('4')} +4 +`, 'm'));
     expect((await client('set', 'k', 'v')).code).toBe(0);
   });
 
-  it('moves a member to another address, where it has to answer', async () => {
+  it('moves a member to a new address only if it is reachable there', async () => {
     const before = fleet.address('5');
     const after = fleet.address('6');
     await startJoining('5');
@@ -93,7 +93,10 @@ describe('raft-client looks after a cluster', () => {
     try {
       await moved.says(/up, on/);
       const { code, stdout, stderr } = await client('members', 'add-learner', `5=${after}`);
-      expect([code, stderr]).toEqual([0, `raft-client: node 5 is a member at ${before}: this moves it to ${after}\n`]);
+      expect([code, stderr]).toEqual([
+        0,
+        `raft-client: node 5 is already a member at ${before}; moving it to ${after}\n`,
+      ]);
       expect(stdout).toMatch(new RegExp(`^5 +learner +${after}$`, 'm'));
       expect((await client('members', 'remove', '5')).code).toBe(0);
     } finally {
@@ -102,7 +105,7 @@ describe('raft-client looks after a cluster', () => {
     }
   });
 
-  it('hands the leadership over, and takes snapshots', async () => {
+  it('transfers leadership and takes snapshots', async () => {
     const { voters } = await members();
     const leader = await fleet.leader();
     const target = voters.find((id) => id !== leader) ?? '';
@@ -114,13 +117,13 @@ describe('raft-client looks after a cluster', () => {
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^ADDRESS +INDEX +OUTCOME\n\S+ +\d+ +ok\n$/)]);
   });
 
-  it('finds that all members have the same state', async () => {
+  it('confirms that all members have the same state', async () => {
     const { code, stdout } = await client('check');
     expect([code, stdout]).toEqual([0, expect.stringMatching(/\nall members agree at index \d+\n$/)]);
     expect(stdout.match(/^\w+ +agrees +[\da-f]{16}$/gm)).toHaveLength((await members()).voters.length);
   });
 
-  it('changes the settings of a running server, or of all, and says what holds', async () => {
+  it('changes the settings of one or all running servers, and shows the resulting values', async () => {
     const [id = '', ...others] = (await members()).voters;
     const settingsOf = async (...args: string[]): Promise<unknown> => {
       const { servers } = JSON.parse((await client('configure', ...args, '--output', 'json')).stdout);
@@ -129,19 +132,19 @@ describe('raft-client looks after a cluster', () => {
     const changed = await client('configure', id, 'max-pending=5000', 'heartbeat-interval=60');
     expect([changed.code, changed.stderr]).toEqual([0, '']);
     expect(changed.stdout).toMatch(new RegExp(`^heartbeat-interval +60\nelection-timeout +${steadyTimeout}\n`, 'm'));
-    expect(changed.stdout).toMatch(/\nuntil a server restarts: then its flags hold\n$/);
+    expect(changed.stdout).toMatch(/\nchanges last until a server restarts and reverts to its flags\n$/);
     expect(await settingsOf(id)).toEqual([5000]);
     expect(await settingsOf(others[0] ?? '')).toEqual([100_000]);
     expect((await client('configure', '--all', 'max-pending=6000')).code).toBe(0);
     expect(new Set((await settingsOf()) as number[])).toEqual(new Set([6000]));
   });
 
-  it('rejects settings that one server cannot take, in the words of the command line, and changes none', async () => {
+  it('changes nothing if one server rejects a setting, and uses command-line names in the error', async () => {
     const [id = ''] = (await members()).voters;
     expect((await client('configure', id, 'election-timeout=4000-5000')).code).toBe(0);
     const reasons = {
       'heartbeat-interval=2100': `election-timeout.min must be at least twice heartbeat-interval (4200), not 4000 (${fleet.address(id)})`,
-      'heartbeat-interval=0': 'heartbeat-interval must be from 1 to 600000 while the node runs, not 0',
+      'heartbeat-interval=0': 'heartbeat-interval must be between 1 and 600000 at runtime, not 0',
     };
     const { stdout: before } = await client('configure');
     for (const [change, reason] of Object.entries(reasons)) {
@@ -153,30 +156,27 @@ describe('raft-client looks after a cluster', () => {
     expect((await client('configure', id, `election-timeout=${steadyTimeout}`)).code).toBe(0);
   });
 
-  it('takes the snapshot of a node that is named by its id, and knows which there are', async () => {
+  it('takes a snapshot by node ID, and rejects an unknown ID', async () => {
     const [id = ''] = (await members()).voters;
     const { code, stdout } = await client('snapshot', id);
     expect([code, stdout]).toEqual([0, expect.stringMatching(`\n${fleet.address(id)} +\\d+ +ok\n$`)]);
     const unknown = await client('snapshot', '99');
-    expect([unknown.code, unknown.stderr]).toEqual([
-      2,
-      expect.stringMatching('no server that answers knows a node 99'),
-    ]);
+    expect([unknown.code, unknown.stderr]).toEqual([2, expect.stringMatching('no reachable server knows node 99')]);
   });
 
-  it('promotes members only: a node that is named by mistake does not get into the membership', async () => {
+  it('refuses to promote a node that is not a member', async () => {
     const before = await members();
     for (const words of [
       ['promote', '77'],
       ['plan', 'promote', '77'],
     ]) {
       const { code, stderr } = await client('members', ...words, '--timeout', '3000');
-      expect([code, stderr]).toEqual([2, expect.stringMatching('node 77 is no member: add it with its address')]);
+      expect([code, stderr]).toEqual([2, expect.stringMatching('node 77 is not a member; add it with')]);
     }
     expect(await members()).toEqual(before);
   });
 
-  it('reads at every level, on whatever server', async () => {
+  it('reads at every consistency level from any server', async () => {
     await client('set', 'level', 'v');
     const { stdout } = await client('get', 'level', '--output', 'json');
     const { revision } = JSON.parse(stdout) as { revision: number };
@@ -189,12 +189,12 @@ describe('raft-client looks after a cluster', () => {
     expect((await client('list', 'level', '--consistency', 'local')).code).toBe(0);
   });
 
-  it('watches a key until it is interrupted, and goes on from a revision', async () => {
-    // A quarter of it is waited for each server that answers nothing: the first has been removed.
+  it('watches a key until interrupted, and resumes from a revision', async () => {
+    // The client waits a quarter of the timeout for each unresponsive server, and the first one has been removed.
     const quickly = ['--timeout', '4000'];
     const watching = start('client', ['watch', 'watched', '--output', 'json', ...quickly], { env, input: '' });
     await client('set', 'other', '1');
-    // It begins with what comes after it has begun.
+    // A watch only sees changes made after it starts, so keep writing until one appears.
     for (let n = 0; !watching.output().includes('watched'); n++) {
       await client('set', 'watched', String(n));
     }
@@ -209,22 +209,22 @@ describe('raft-client looks after a cluster', () => {
     expect(again).toEqual({ code: 0, stdout: `${revision}\tput\twatched\t${change.value}\n`, stderr: '' });
   });
 
-  it('says of a watch that what it asks for is forgotten, with a code of its own', async () => {
-    // A node that was brought up from a snapshot does not know what came before; here nobody else is asked.
+  it('reports a timeout with its error code if a watch cannot reach any server', async () => {
+    // No server listens at this address, and the client knows no other.
     const { code, stderr } = await run('client', ['watch', 'k', '--from-revision', '1', '--output', 'json'], {
       env: { ...env, RAFT_PEERS: fleet.address('9'), RAFT_TIMEOUT: '300' },
     });
     expect([code, (JSON.parse(stderr) as { error: { code: string } }).error.code]).toEqual([1, 'RAFT_TIMEOUT']);
   });
 
-  it('says that there is no leader, and does not wait for one as long as a change may take', async () => {
+  it('reports a missing leader without waiting for the longer membership change timeout', async () => {
     const [first = '', ...others] = (await members()).voters;
-    // It has to miss its leader, or its majority, well before the client gives up.
+    // The node must notice the loss of its leader or its quorum well before the client times out.
     expect((await client('configure', first, 'election-timeout=250-500')).code).toBe(0);
     await Promise.all(others.map(async (id) => fleet.kill(id)));
     const args = ['members', 'remove', first, '--peers', fleet.address(first)];
     const outcome = { stderr: '' };
-    // Without a timeout of its own, which a change would get whole.
+    // Do not set a timeout, because an explicit one would also apply to the membership change.
     const code = await runClient(args, {
       env: { RAFT_TRANSPORT: 'grpc' },
       directory,
@@ -234,7 +234,7 @@ describe('raft-client looks after a cluster', () => {
     expect([code, outcome.stderr]).toEqual([
       1,
       expect.stringMatching(
-        /^raft-client: not done within 5000 ms: no leader is known: the servers' logs say whose vote/,
+        /^raft-client: timed out after 5000 ms: no known leader; see the server logs for which votes/,
       ),
     ]);
   });

@@ -31,7 +31,7 @@ it('names the members that differ or were not checked, and exits with 1', async 
   });
 });
 
-it('prints whole digests and the same fields for every member as JSON', async () => {
+it('prints full digests and the same fields for every member as JSON', async () => {
   const { output, exitCode } = await run('json');
   const members = checked.members.map((member) => ({ digest: null, reason: null, ...member }));
   expect([exitCode, JSON.parse(output as string)]).toEqual([1, { ok: false, index: 42, members }]);

@@ -25,12 +25,12 @@ async function startServers(transport: 'tcp' | 'grpc', size: number): Promise<vo
   servers = new ServerCluster({ transport, storage: 'inmemory', directory, basePort, size, flags });
   servers.startAll();
   await servers.leader();
-  // Even a server that is alone steps down when it has stood still for an election timeout.
+  // Even a single server steps down if it stalls for an election timeout.
   await makeSteady(servers.addresses, transport);
   await servers.leader();
 }
 
-/** How the client is called: as a program, or its function, which takes a hundredth of the time. */
+/** Runs the client as a subprocess, or in-process, which is about 100 times faster. */
 type Call = (args: readonly string[]) => Promise<Outcome>;
 
 const env = (): Record<string, string> => ({ RAFT_PEERS: servers.addresses.join(','), RAFT_TRANSPORT: used });
@@ -60,7 +60,7 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
   beforeAll(async () => startServers(transport, 1));
   afterAll(async () => servers.killAll());
 
-  it('sets and gets, in both forms', async () => {
+  it('sets and gets a key with both command syntaxes', async () => {
     expect(await program(['--op', 'set', '--key', 'mykey', '--value', 'hello raft'])).toEqual({
       code: 0,
       stdout: 'ok\n',
@@ -74,7 +74,7 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
     ]);
   });
 
-  it('shows the servers, also those that do not answer', async () => {
+  it('shows the status of all servers, including unreachable ones', async () => {
     const [address] = servers.addresses;
     const peers = `${address},127.0.0.1:1`;
     const { code, stdout } = await program(['status', '--peers', peers, '--timeout', '2000']);
@@ -96,20 +96,20 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
     ]);
   });
 
-  it('exits with 1 when no server answers: certainly not done', async () => {
+  it('exits with 1 (not applied) when no server is reachable', async () => {
     const args = ['set', 'k', 'v', '--peers', '127.0.0.1:1', '--timeout', '300'];
     expect(await program(args)).toMatchObject({
       code: 1,
       stdout: '',
-      stderr: expect.stringMatching(/^raft-client: not done within 300 ms: .*\n$/) as string,
+      stderr: expect.stringMatching(/^raft-client: timed out after 300 ms: .*\n$/) as string,
     });
     expect(JSON.parse((await program([...args, '--output', 'json'])).stderr)).toEqual({
-      error: { code: 'RAFT_TIMEOUT', exitCode: 1, message: expect.stringMatching(/^not done within/) as string },
+      error: { code: 'RAFT_TIMEOUT', exitCode: 1, message: expect.stringMatching(/^timed out after/) as string },
     });
     expect((await program(['status', '--peers', '127.0.0.1:1', '--timeout', '300'])).code).toBe(1);
   });
 
-  it('puts a load on the cluster', async () => {
+  it('benchmarks the cluster', async () => {
     const args = ['bench', '--clients', '8', '--value-size', '64', '--keys', '10'];
     // The warm-up includes the first connection and its session, which are slow on a busy machine.
     const [code, report] = await asJson(program, [...args, '--reads', '0.5', '--warm-up', '1', '--duration', '1.5']);
@@ -141,23 +141,23 @@ describe('raft-client', () => {
   beforeAll(async () => startServers('tcp', 1));
   afterAll(async () => servers.killAll());
 
-  it('exits with 4 when the key is not there', async () => {
+  it('exits with 4 when the key does not exist', async () => {
     expect(await inProcess(['get', 'none'])).toEqual({
       code: 4,
       stdout: '',
-      stderr: 'raft-client: the key none is not there\n',
+      stderr: 'raft-client: key none not found\n',
     });
     expect(await asJson(inProcess, ['get', 'none'])).toEqual([4, { found: false, key: 'none', encoding: 'utf8' }]);
     expect((await inProcess(['delete', 'none'])).code).toBe(4);
   });
 
-  it('deletes', async () => {
+  it('deletes a key', async () => {
     await inProcess(['set', 'gone', 'x']);
     expect(await inProcess(['delete', 'gone'])).toMatchObject({ code: 0, stdout: 'ok\n' });
     expect((await inProcess(['get', 'gone'])).code).toBe(4);
   });
 
-  it('compares and sets', async () => {
+  it('performs a compare-and-set', async () => {
     const [, set] = await asJson(inProcess, ['cas', 'c', 'one', '--absent']);
     const { revision } = set as { revision: number };
     expect(set).toEqual({ done: true, revision: expect.any(Number) as number });
@@ -179,7 +179,7 @@ describe('raft-client', () => {
     ]);
   });
 
-  it('lists by prefix, in order and in pieces', async () => {
+  it('lists keys by prefix, in order and in pages', async () => {
     for (const key of ['l/b', 'l/a', 'l/c', 'm']) await inProcess(['set', key, `of ${key}`]);
     expect((await inProcess(['list', 'l/'])).stdout).toBe('l/a\tof l/a\nl/b\tof l/b\nl/c\tof l/c\n');
     expect(await asJson(inProcess, ['list', 'l/', '--limit', '2', '--after', 'l/a'])).toMatchObject([
@@ -192,7 +192,7 @@ describe('raft-client', () => {
     ]);
   });
 
-  it('takes and gives bytes that are no text', async () => {
+  it('writes and reads binary data', async () => {
     expect((await inProcess(['set', '/wA=', 'gIGC', '--encoding', 'base64'])).code).toBe(0);
     expect((await inProcess(['get', '/wA=', '--encoding', 'base64'])).stdout).toBe('gIGC\n');
     expect(await asJson(inProcess, ['get', '/wA=', '--encoding', 'base64'])).toMatchObject([
@@ -209,7 +209,7 @@ describe('raft-client', () => {
     expect((await inProcess(['list', 'lines'])).stdout).toBe('lines\t"a\\nb"\n');
   });
 
-  it('keeps to the limits, and says so', async () => {
+  it('enforces the key and value size limits', async () => {
     const file = join(directory, 'value');
     await writeFile(file, Buffer.alloc(2 ** 20, 'x'));
     expect(await inProcess(['set', 'large', '--value-file', file])).toMatchObject({ code: 0 });
@@ -218,43 +218,45 @@ describe('raft-client', () => {
     expect(await inProcess(['set', 'large', '--value-file', file])).toEqual({
       code: 2,
       stdout: '',
-      stderr: 'raft-client: the value has 1048577 bytes: at most 1048576 are allowed\n',
+      stderr: 'raft-client: the value is too large: 1048577 bytes (the limit is 1048576)\n',
     });
     expect((await inProcess(['set', 'k'.repeat(4097), 'v'])).code).toBe(2);
     expect((await inProcess(['get', ''])).code).toBe(2);
     expect(await inProcess(['set', 'k', '--value-file', join(directory, 'none')])).toMatchObject({
       code: 2,
-      stderr: `raft-client: --value-file ${join(directory, 'none')} cannot be read (ENOENT): name another\n`,
+      stderr: `raft-client: cannot read --value-file ${join(directory, 'none')} (ENOENT)\n`,
     });
   });
 });
 
-describe('an outcome that is not known', () => {
+describe('an unknown outcome', () => {
   beforeAll(async () => startServers('tcp', 2));
   afterAll(async () => servers.killAll());
 
-  it('has an exit code of its own', async () => {
+  it('has a dedicated exit code', async () => {
     const leader = await servers.leader();
-    // The leader is left alone with the command in its log, and goes on to lead for an election timeout.
+    // The leader appends the command but cannot commit it, and remains leader for one election timeout.
     await servers.kill(leader === '1' ? '2' : '1');
-    // In a session it would be tried again, and none can be opened here.
+    // Use --no-session: a session cannot be opened without a quorum, and it would make the client retry.
     const args = ['set', 'k', 'v', '--no-session', '--transport', 'tcp', '--timeout', '500', '--peers'];
-    // A program would take a good part of that time to start.
+    // Run in-process, because spawning the client would use up much of the election timeout.
     const outcome = await inProcess([...args, servers.addresses[Number(leader) - 1] ?? '']);
     expect(outcome).toMatchObject({
       code: 3,
       stdout: '',
-      stderr: expect.stringMatching(/^raft-client: .* may or may not be done, read before you repeat it\n$/) as string,
+      stderr: expect.stringMatching(
+        /^raft-client: .* may or may not have been applied, so check before retrying\n$/,
+      ) as string,
     });
   });
 });
 
-describe('wrong usage', () => {
+describe('usage errors', () => {
   it.each([
     [['put', 'k', 'v'], /^raft-client: unknown command "put": use one of get, .*\n$/],
-    [['get', 'k', '--transport', 'udp'], /^raft-client: --transport "udp" is unknown: use grpc or tcp\n$/],
+    [['get', 'k', '--transport', 'udp'], /^raft-client: invalid --transport "udp": must be grpc or tcp\n$/],
     [['set', 'k'], /^raft-client: set needs a value: .*\n$/],
-  ])('%j is one line and exit code 2', async (args, line) => {
+  ])('%j prints one line and exits with 2', async (args, line) => {
     const { code, stdout, stderr } = await run('client', args);
     expect([code, stdout]).toEqual([2, '']);
     expect(stderr).toMatch(line);

@@ -1,4 +1,4 @@
-import { setImmediate as turn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { OverloadedError } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { runLoad } from '../src/commands/load.js';
@@ -6,8 +6,8 @@ import { runLoad } from '../src/commands/load.js';
 const request = { clients: 4, valueSize: 16, durationMs: 100, warmUpMs: 20, keys: 10, reads: 0 };
 
 describe('the load generator', () => {
-  it('keeps one operation of each caller under way, over a bounded number of keys', async () => {
-    let underWay = 0;
+  it('keeps one operation in flight per caller, over a bounded number of keys', async () => {
+    let inFlight = 0;
     let most = 0;
     const keys = new Set<string>();
     const report = await runLoad(request, {
@@ -15,9 +15,9 @@ describe('the load generator', () => {
       async write(key, value) {
         keys.add(Buffer.from(key).toString());
         expect(value).toHaveLength(16);
-        most = Math.max(most, ++underWay);
-        await turn();
-        underWay -= 1;
+        most = Math.max(most, ++inFlight);
+        await nextTick();
+        inFlight -= 1;
       },
     });
     expect(most).toBe(4);
@@ -30,7 +30,7 @@ describe('the load generator', () => {
     expect(report.p99Ms).toBeGreaterThanOrEqual(report.p50Ms);
   });
 
-  it('counts errors by their code and leaves them out of the latencies', async () => {
+  it('counts errors by code and excludes them from the latencies', async () => {
     const report = await runLoad(request, {
       read: async () => undefined,
       write: async () => {
@@ -48,10 +48,10 @@ describe('the load generator', () => {
     expect(report.errors).toBeLessThan(60);
   });
 
-  it('mixes reads in', async () => {
+  it('mixes reads with writes', async () => {
     const report = await runLoad(
       { ...request, warmUpMs: 0, reads: 0.5 },
-      { read: async () => turn(), write: async () => turn() },
+      { read: async () => nextTick(), write: async () => nextTick() },
     );
     expect(report.reads?.count).toBeGreaterThan(0);
     expect(report.writes).toBeGreaterThan(0);

@@ -13,7 +13,7 @@ function losing(delivered: 'no' | 'maybe'): AdministeredCluster {
   return { configure: lose, snapshot: lose } as unknown as AdministeredCluster;
 }
 
-describe('exit code 1 means that nothing was done', () => {
+describe('exit code 1 means that the request was not applied', () => {
   it('for a leadership transfer', () => {
     expect(exitCodeOf(new TransferError('refused'))).toBe(1);
     expect(exitCodeOf(new TransferError('not confirmed', { maybeDone: true }))).toBe(3);

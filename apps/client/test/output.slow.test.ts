@@ -28,7 +28,7 @@ const options: CommonOptions = {
   output: 'json',
 };
 
-describe('a listing', () => {
+describe('list', () => {
   const bytes = (text: string): Uint8Array => Buffer.from(text);
   const request = { command: 'list', prefix: bytes(''), after: undefined, level: undefined } as const;
 
@@ -43,13 +43,13 @@ describe('a listing', () => {
     [0, 5],
     [5, 5],
     [2001, 2000],
-  ])('of %i items, %i at most, is printed while it is read, as one document', async (there, limit) => {
+  ])('streams %i items with a limit of %i as one JSON document', async (there, limit) => {
     const taken = { count: 0 };
     const parts: string[] = [];
     const print = async (part: string): Promise<void> => {
       const { count } = taken;
       await sleep(1);
-      // Whoever reads slowly is waited for.
+      // A slow reader applies backpressure.
       expect([taken.count, count < there]).toEqual([count, true]);
       parts.push(part);
     };
@@ -74,7 +74,7 @@ describe('bench', () => {
     reads: 0,
   } as const;
 
-  it('shows a line each second, and ends with what it has found when it is interrupted', async () => {
+  it('prints progress every second, and reports partial results when interrupted', async () => {
     const ended = new AbortController();
     const lines: string[] = [];
     const client = {
@@ -93,11 +93,11 @@ describe('bench', () => {
     expect([exitCode, report.seconds < 30, report.writes > 0]).toEqual([0, true, true]);
   });
 
-  it('shows no second twice when the process has stood still', async () => {
+  it('does not print the same second twice after the process stalls', async () => {
     const ended = new AbortController();
     const seconds: number[] = [];
     const client = { get: async () => undefined, set: async () => sleep(1, { revision: 1 }) };
-    // From 0.9 to 1.6 s, which is nearer to the second line's time than to that of the first.
+    // Block from 0.9 s to 1.6 s, which is closer to the time of the second progress line than the first.
     setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700), 900);
     await bench(request, client, options, {
       interrupted: () => ended.signal,
@@ -106,13 +106,13 @@ describe('bench', () => {
     expect(seconds[1]).toBeGreaterThan(seconds[0]!);
   });
 
-  it('counts the writes that have no answer after an interrupt as of unknown outcome', async () => {
+  it('counts writes that are still in flight after an interrupt as unknown outcomes', async () => {
     const client = { get: async () => undefined, set: () => new Promise<never>(() => {}) };
     const { output, exitCode } = await bench(request, client, options, { interrupted: () => AbortSignal.abort() });
     expect([exitCode, JSON.parse(String(output))]).toMatchObject([3, { errorCodes: { RAFT_UNKNOWN_OUTCOME: 2 } }]);
   });
 
-  it('says by its exit code that writes may or may not be done', async () => {
+  it('exits with 3 if any write has an unknown outcome', async () => {
     let writes = 0;
     const client = {
       get: async () => undefined,
@@ -130,7 +130,7 @@ describe('bench', () => {
   });
 });
 
-describe('the output of the program', () => {
+describe('command output', () => {
   let directory: string;
   let server: ServerCluster;
   let env: Record<string, string>;
@@ -157,21 +157,21 @@ describe('the output of the program', () => {
     await rm(directory, { recursive: true, force: true });
   });
 
-  it('cannot be written to a full disk: the exit code says so', async (context) => {
+  it('exits with 6 if the disk is full', async (context) => {
     if (!existsSync('/dev/full')) context.skip('this system has no /dev/full');
     const full = await open('/dev/full', 'w');
     try {
       const { code, stderr } = await start('client', ['get', 'large'], { env, input: '', stdout: full.fd }).ended;
-      expect([code, stderr]).toEqual([6, 'raft-client: the output cannot be written (ENOSPC)\n']);
+      expect([code, stderr]).toEqual([6, 'raft-client: cannot write output (ENOSPC)\n']);
     } finally {
       await full.close();
     }
   });
 
-  it('is not cut short in silence by a disk that has room for a part of it', async (context) => {
+  it('reports an error instead of silently truncating if the disk fills up during a write', async (context) => {
     if (process.platform === 'win32') context.skip('needs a shell with ulimit');
     const file = join(directory, 'part');
-    // Beyond this size, in blocks, a write takes what fits, like one to a disk that fills up.
+    // A write past this limit (in blocks) is partial, as on a disk that fills up.
     const command = `ulimit -f 100; exec "$0" "$1" get large > "$2"`;
     const child = spawn('sh', ['-c', command, process.execPath, clientProgram, file], {
       env: { ...process.env, ...env },
@@ -179,10 +179,10 @@ describe('the output of the program', () => {
     let stderr = '';
     child.stderr.on('data', (text) => (stderr += String(text)));
     const [code] = (await once(child, 'close')) as [number];
-    expect([code, stderr]).toEqual([6, 'raft-client: the output cannot be written (EFBIG)\n']);
+    expect([code, stderr]).toEqual([6, 'raft-client: cannot write output (EFBIG)\n']);
   });
 
-  it('is what a benchmark has measured so far, after Ctrl-C', async () => {
+  it("prints a benchmark's partial results after Ctrl-C", async () => {
     const program = start('client', ['bench', '--duration', '600', '--warm-up', '0', '--clients', '1'], { env });
     const around = { env, directory, stdout: () => {}, stderr: () => {} };
     await expect.poll(async () => runClient(['get', 'bench/00000001'], around), { timeout: 20_000 }).toBe(0);
@@ -191,14 +191,17 @@ describe('the output of the program', () => {
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^writes {2}[\d.]+\/s/m)]);
   });
 
-  it('names what a benchmark has tried when no server answers', async () => {
+  it('lists the servers that a benchmark tried if none is reachable', async () => {
     const address = `127.0.0.1:${await freeBasePort()}`;
     const args = ['bench', '--peers', address, '--duration', '0.3', '--warm-up', '0', '--timeout', '300'];
     const { code, stderr } = await start('client', args, { env }).ended;
-    expect([code, stderr]).toEqual([1, expect.stringContaining(`over tcp: ${address} (connection refused); see that`)]);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringContaining(`over tcp: ${address} (connection refused); check that`),
+    ]);
   });
 
-  it('names what a watch has tried after the usual timeout, while it goes on trying', async () => {
+  it('lists the servers that a watch tried after the default timeout, and keeps trying', async () => {
     const address = `127.0.0.1:${await freeBasePort()}`;
     const interrupt = new AbortController();
     const lines: string[] = [];
@@ -209,10 +212,13 @@ describe('the output of the program', () => {
       interrupted: () => interrupt.signal,
       stderr: (line) => interrupt.abort(lines.push(line)),
     });
-    expect([code, lines]).toEqual([0, [expect.stringMatching(/\(connection refused\); see that .*; still trying\n$/)]]);
+    expect([code, lines]).toEqual([
+      0,
+      [expect.stringMatching(/\(connection refused\); check that .*; still trying\n$/)],
+    ]);
   });
 
-  it('may lose its reader, as before head: nothing is said, but by the exit code', async () => {
+  it('exits silently with 6 if the reader closes the pipe, as head does', async () => {
     const program = start('client', ['get', 'large'], { env, input: '' });
     program.child.stdout?.once('data', () => program.child.stdout?.destroy());
     expect(await program.ended).toMatchObject({ code: 6, stderr: '' });

@@ -6,7 +6,7 @@ import { UsageError, variables } from '@raft/cli';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { flagsOf, parseCommandLine, startCommand } from '@raft/cli/internal';
 import type { CommandLine, Environment } from '@raft/cli/internal';
-import { localPlaces } from '../src/connection/local-clusters.js';
+import { localCandidates } from '../src/connection/local-clusters.js';
 import { readCommon } from '../src/flags/options.js';
 import { program as client, readRequest } from '../src/flags/commands.js';
 import type { Request } from '../src/flags/request.js';
@@ -36,7 +36,7 @@ function changed(
   return { command: 'members', action: 'change', dryRun, change, expected, failIfBehind, allowUnreachable: false };
 }
 
-describe('a command of raft-client', () => {
+describe('a raft-client command', () => {
   const good: [args: string[], request: Request][] = [
     [['get', 'k'], { command: 'get', key: bytes('k'), level: undefined }],
     [['--op', 'get', '--key', 'k'], { command: 'get', key: bytes('k'), level: undefined }],
@@ -118,11 +118,11 @@ describe('a command of raft-client', () => {
       { command: 'bench', clients: 256, valueSize: 256, durationMs: 500, warmUpMs: 1000, keys: 10_000, reads: 0.25 },
     ],
   ];
-  it.each(good)('is read from %j', async (args, expected) => {
+  it.each(good)('is parsed from %j', async (args, expected) => {
     expect(await request(...args)).toEqual(expected);
   });
 
-  it('takes keys and values in base64', async () => {
+  it('accepts keys and values in base64', async () => {
     expect(readRequest(await parse(['set', '/w==', 'AAE']), 'base64')).toEqual({
       command: 'set',
       key: Buffer.from([255]),
@@ -130,85 +130,91 @@ describe('a command of raft-client', () => {
     });
     const invalid = await parse(['get', 'a b']);
     expect(() => readRequest(invalid, 'base64')).toThrow(
-      new UsageError('the key "a b" is not base64: correct it, or use --encoding utf8'),
+      new UsageError('the key "a b" is not valid base64; fix it, or use --encoding utf8'),
     );
   });
 
   const all =
     'get, set, delete, cas, list, watch, export, import, status, members, transfer-leader, snapshot, check, configure, bench';
   const bad: [args: string[], message: string][] = [
-    [[], `say what to do: one of ${all}; see ${program} --help`],
+    [[], `missing command: expected one of ${all}; see ${program} --help`],
     [['put', 'k'], `unknown command "put": use one of ${all}`],
     [['--op', 'toString'], `unknown command "toString": use one of ${all}`],
     [['get'], `get needs a key: ${program} get KEY`],
     [
       ['get', 'k', '--consistency', 'at-least'],
-      '--consistency "at-least" is unknown: use linearizable, lease, local, at-least=REVISION or bounded-staleness=MS',
+      'invalid --consistency "at-least": must be linearizable, lease, local, at-least=REVISION or bounded-staleness=MS',
     ],
-    [['watch'], `watch needs a key or --prefix P, one of them: ${program} watch KEY`],
-    [['watch', 'k', '--prefix', 'p'], `watch needs a key or --prefix P, one of them: ${program} watch KEY`],
+    [['watch'], `watch needs either a key or --prefix P: ${program} watch KEY`],
+    [['watch', 'k', '--prefix', 'p'], `watch needs either a key or --prefix P: ${program} watch KEY`],
     [
       ['configure', 'max-pending=5'],
-      `configure needs a server for its changes: ${program} configure ID|HOST:PORT NAME=VALUE, or --all`,
+      `configure needs a server to change: ${program} configure ID|HOST:PORT NAME=VALUE, or --all`,
     ],
-    [['configure', '2', '--all'], '2 and --all: name one server, or all'],
-    [['configure', '2', '3'], 'configure has no use for "3": name one server, or --all; settings are NAME=VALUE'],
+    [['configure', '2', '--all'], 'cannot use both a server (2) and --all'],
+    [
+      ['configure', '2', '3'],
+      'unexpected argument "3"; configure takes one server or --all, and settings as NAME=VALUE',
+    ],
     [
       ['configure', '2', 'hartbeat-interval=5'],
-      '"hartbeat-interval" is no setting that can change while a server runs: did you mean heartbeat-interval?',
+      '"hartbeat-interval" is not a setting that can be changed at run time; did you mean heartbeat-interval?',
     ],
-    [['configure', '2', 'max-pending=x'], 'max-pending is "x": give a whole number'],
-    [['configure', '2', 'max-pending=1', 'max-pending=2'], 'max-pending is given twice: give it once'],
+    [['configure', '2', 'max-pending=x'], 'invalid max-pending "x": must be an integer'],
+    [['configure', '2', 'max-pending=1', 'max-pending=2'], 'max-pending is specified twice'],
     [
       ['configure', '2', 'election-timeout=500'],
-      'election-timeout is "500": give min-max in milliseconds, such as 500-1000',
+      'invalid election-timeout "500": must be min-max in milliseconds, such as 500-1000',
     ],
-    [['members', 'list', '1'], 'members list has no use for "1": leave it out'],
-    [['members', 'add', '4'], 'invalid member "4": write ID=HOST:PORT, such as 4=127.0.0.1:7604'],
-    [['members', 'remove', '1=h:1'], '"1=h:1" is no id of a node: give the id alone, such as 4'],
-    [['members', 'remove', '1', '1'], '1 is named twice: name each member once'],
+    [['members', 'list', '1'], 'unexpected argument "1"; members list takes no arguments'],
+    [['members', 'add', '4'], 'invalid member "4": expected ID=HOST:PORT, such as 4=127.0.0.1:7604'],
+    [['members', 'remove', '1=h:1'], 'invalid node ID "1=h:1": pass only the ID, such as 4'],
+    [['members', 'remove', '1', '1'], 'member 1 is listed twice'],
     [
       ['members', 'replace', '1', '1=h:4'],
-      'node 1 cannot take its own place: give the new node an id that was never used, or members move 1=HOST:PORT',
+      'cannot replace node 1 with itself; give the new node an unused ID, or run members move 1=HOST:PORT',
     ],
     [
       ['members', 'replace', '1'],
       'members replace needs the old node and the new one: members replace OLD NEW=HOST:PORT',
     ],
     [['get', 'a', 'b'], 'unexpected argument "b"; quote values that contain spaces'],
-    [['get', 'a', '--value', 'b'], 'get has no flag --value: leave it out'],
-    [['get', 'a', '--key', 'b'], 'the key is given twice, also as --key: give it once'],
+    [['get', 'a', '--value', 'b'], 'get does not accept --value'],
+    [['get', 'a', '--key', 'b'], 'the key was given both as an argument and as --key; specify it only once'],
     [['get', 'a', '--kye', 'b'], 'unknown flag --kye: did you mean --key?'],
-    [['set', 'k', '-xyz'], `unknown flag --xyz: put -- before a text that starts with -, or see ${program} --help`],
+    [
+      ['set', 'k', '-xyz'],
+      `unknown flag --xyz: put -- before an argument that starts with -, or see ${program} --help`,
+    ],
     [['get', '--key'], '--key needs a value (use = if the value starts with -)'],
-    [['get', '--key', 'a', '--key', 'b'], '--key is given 2 times: give it once'],
+    [['get', '--key', 'a', '--key', 'b'], '--key was given 2 times; specify it only once'],
     [['set', 'k'], `set needs a value: ${program} set KEY VALUE, or --value-file FILE`],
-    [['set', 'k', 'v', '--value-file', 'f'], 'a value and --value-file: give one of them'],
-    [['cas', 'k', 'v'], 'cas needs to know what must be there: one of --absent, --expect VALUE, --expect-revision N'],
+    [['set', 'k', 'v', '--value-file', 'f'], 'cannot use both a value and --value-file'],
+    [['cas', 'k', 'v'], 'cas needs exactly one condition: --absent, --expect VALUE or --expect-revision N'],
     [
       ['cas', 'k', 'v', '--absent', '--expect', 'u'],
-      'cas needs to know what must be there: one of --absent, --expect VALUE, --expect-revision N',
+      'cas needs exactly one condition: --absent, --expect VALUE or --expect-revision N',
     ],
     [
       ['cas', 'k', 'v', '--expect-revision', '1.5'],
-      '--expect-revision is "1.5": give a whole number from 1 to 9007199254740991',
+      'invalid --expect-revision "1.5": must be an integer from 1 to 9007199254740991',
     ],
-    [['bench', '--clients', '0'], '--clients is "0": give a whole number from 1 to 100000'],
-    [['bench', '--reads', '2'], '--reads is "2": give a number from 0 to 1'],
+    [['bench', '--clients', '0'], 'invalid --clients "0": must be an integer from 1 to 100000'],
+    [['bench', '--reads', '2'], 'invalid --reads "2": must be a number from 0 to 1'],
   ];
-  it.each(bad)('is refused: %j', async (args, message) => {
+  it.each(bad)('is rejected: %j', async (args, message) => {
     await expect(request(...args)).rejects.toThrow(new UsageError(message));
   });
 });
 
-describe('the options of raft-client', () => {
+describe('raft-client options', () => {
   let directory: string;
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-client-'));
   });
   afterEach(async () => rm(directory, { recursive: true, force: true }));
 
-  it('have their defaults, and leave the cluster to be found', async () => {
+  it('have defaults, and leave the servers to be discovered', async () => {
     expect(readCommon(await parse([]))).toEqual({
       addresses: undefined,
       transport: undefined,
@@ -219,50 +225,50 @@ describe('the options of raft-client', () => {
     });
   });
 
-  it('come from the environment, unless told otherwise', async () => {
+  it('come from the environment unless a flag overrides them', async () => {
     const env = { RAFT_PEERS: '1=h:1, 2=[::1]:2', RAFT_TRANSPORT: 'tcp' };
     expect(readCommon(await parse([], env))).toMatchObject({ addresses: ['h:1', '[::1]:2'], transport: 'tcp' });
     expect(readCommon(await parse(['--peers', 'g:1'], env))).toMatchObject({ addresses: ['g:1'], transport: 'tcp' });
     const wrong = await parse([], { RAFT_PEERS: 'host' });
-    expect(() => readCommon(wrong)).toThrow(/^RAFT_PEERS: "host" is not an address: /);
+    expect(() => readCommon(wrong)).toThrow(/^RAFT_PEERS: invalid address "host": /);
   });
 
-  it('have variables that no program calls unknown', () => {
+  it('have environment variables that all commands recognize', () => {
     expect(variables).toEqual(
       expect.arrayContaining(flagsOf(client, []).map(({ name }) => name.toUpperCase().replaceAll('-', '_'))),
     );
   });
 
-  it('look for the cluster that raft-cluster has noted, then at the usual ports', async () => {
+  it('search the cluster that raft-cluster recorded, then the default ports', async () => {
     const usual = ['127.0.0.1:7601-7603', '127.0.0.1:50051-50053', '127.0.0.1:8001-8003'];
-    expect(localPlaces(directory).map(({ name }) => name)).toEqual(usual);
+    expect(localCandidates(directory).map(({ name }) => name)).toEqual(usual);
     await mkdir(join(directory, '.raft-cluster'));
     const file = join(directory, '.raft-cluster', 'cluster.json');
     await writeFile(file, '{"version":1,"transport":"tcp","nodes":[{"id":"1","address":"127.0.0.1:9"}]}');
-    const [noted, ...others] = localPlaces(directory);
-    expect(noted).toEqual({
+    const [recorded, ...others] = localCandidates(directory);
+    expect(recorded).toEqual({
       name: join('.raft-cluster', 'cluster.json'),
       addresses: ['127.0.0.1:9'],
       transport: 'tcp',
     });
     expect(others.map(({ name }) => name)).toEqual(usual);
     await writeFile(file, '{}');
-    expect(() => localPlaces(directory)).toThrow(/cluster.json names no cluster: /);
+    expect(() => localCandidates(directory)).toThrow(/cluster.json is not a valid cluster state file; /);
   });
 
   const bad: [args: string[], message: string][] = [
-    [['--peers', 'host'], '--peers: "host" is not an address: write host:port, such as 127.0.0.1:7601'],
-    [['--peers', ','], '--peers: "" is not an address: write host:port, such as 127.0.0.1:7601'],
-    [['--peers', '1=h:1,1=h:2'], '--peers names node 1 twice: name each server once'],
+    [['--peers', 'host'], '--peers: invalid address "host": must be host:port, such as 127.0.0.1:7601'],
+    [['--peers', ','], '--peers: invalid address "": must be host:port, such as 127.0.0.1:7601'],
+    [['--peers', '1=h:1,1=h:2'], '--peers lists node 1 twice'],
     [['--peers', 'h:70000'], '--peers: invalid port 70000 in "h:70000": must be 1-65535'],
-    [['--peers', '1=h:1,2=h:1'], '--peers names h:1 twice: name each server once'],
-    [['--peers', ''], '--peers is empty: give it a value or leave it out'],
-    [['--transport', 'inmemory'], '--transport "inmemory" is unknown: use grpc or tcp'],
-    [['--output', 'xml'], '--output "xml" is unknown: use text, json or raw'],
-    [['--encoding', 'hex'], '--encoding "hex" is unknown: use utf8 or base64'],
-    [['--timeout', '5s'], '--timeout is "5s": give a whole number from 1 to 3600000'],
+    [['--peers', '1=h:1,2=h:1'], '--peers lists h:1 twice'],
+    [['--peers', ''], '--peers is empty; set a value or omit it'],
+    [['--transport', 'inmemory'], 'invalid --transport "inmemory": must be grpc or tcp'],
+    [['--output', 'xml'], 'invalid --output "xml": must be text, json or raw'],
+    [['--encoding', 'hex'], 'invalid --encoding "hex": must be utf8 or base64'],
+    [['--timeout', '5s'], 'invalid --timeout "5s": must be an integer from 1 to 3600000'],
   ];
-  it.each(bad)('refuse %j', async (args, message) => {
+  it.each(bad)('reject %j', async (args, message) => {
     const line = await parse(args);
     expect(() => readCommon(line)).toThrow(new UsageError(message));
   });

@@ -9,7 +9,7 @@ import { startLink } from '../../../tests/support/link.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { runClient } from '../src/cli.js';
 
-/** The link needs 6.4 s for it: more than the default timeout. */
+/** Takes 6.4 s to transfer over the link, which is longer than the default timeout. */
 const value = 'v'.repeat(800_000);
 
 function onCall(call: Call): void {
@@ -24,7 +24,7 @@ function onCall(call: Call): void {
 describe.concurrent.each([
   ['tcp', tcpTransport],
   ['grpc', grpcTransport],
-] as const)('a long value on a slow link over %s', (transport, makeTransport) => {
+] as const)('a large value on a slow link over %s', (transport, makeTransport) => {
   async function client({ onTestFinished }: TestContext, args: string[], bitsPerSecond = 1_000_000) {
     const listen = `127.0.0.1:${await freeBasePort()}`;
     const server = makeTransport({ nodeId: '1', clusterId: 'raft', listen, onCall });
@@ -50,16 +50,16 @@ describe.concurrent.each([
     context.expect(set).toEqual({ code: 0, stdout: 'ok\n', stderr: '' });
   });
 
-  it('is cut off by --timeout, and said to move unless only pings do', async (context) => {
+  it('times out with --timeout, and reports an ongoing transfer unless only pings were exchanged', async (context) => {
     const [get, set, arrived] = await Promise.all([
       client(context, ['get', 'k', '--timeout', '7000'], 400_000),
       client(context, ['set', 'k', value, '--timeout', '7000'], 400_000),
       client(context, ['set', 'unanswered', value, '--timeout', '7000'], Infinity),
     ]);
     const reason =
-      'raft-client: not done within 7000 ms: bytes were still moving to or from ADDRESS: give more time with --timeout';
+      'raft-client: timed out after 7000 ms: timed out while still transferring data to or from ADDRESS: increase --timeout';
     context.expect([get.code, get.stderr]).toEqual([1, `${reason}\n`]);
     context.expect([set.code, set.stderr]).toEqual([3, context.expect.stringContaining(reason)]);
-    context.expect([arrived.code, arrived.stderr]).toEqual([3, context.expect.stringContaining('gave no answer')]);
+    context.expect([arrived.code, arrived.stderr]).toEqual([3, context.expect.stringContaining('did not respond')]);
   });
 });

@@ -1,7 +1,7 @@
 import { RaftError } from '@raft/core';
 import type { KvStatus } from '@raft/kv';
 import { expect, test } from 'vitest';
-import { askAll, statusTable, explainNoLeader } from '../src/commands/status.js';
+import { fetchStatuses, statusTable, explainNoLeader } from '../src/commands/status.js';
 
 const membership = { index: 1, voters: ['1'], learners: [], outgoing: [], addresses: {} };
 const status: KvStatus = {
@@ -24,49 +24,51 @@ const status: KvStatus = {
   removed: false,
 };
 
-test('a slow disk is named behind the row of its server, in the columns of always', () => {
+test("appends a slow-disk warning to the server's row without changing the columns", () => {
   const rowOf = (writeMs: number): string | undefined =>
     statusTable([{ address: 'a:1', status: { ...status, writeMs } }]).split('\n')[1];
   expect(rowOf(3)).toMatch(/1\.0\.0$/);
   expect(rowOf(1234.5)).toBe(`${rowOf(3)}  slow disk: a write takes 1235 ms`);
 });
 
-test('a server that demands a token is not shown as one that does not answer', async () => {
+test('does not show a server that requires a token as unreachable', async () => {
   const errors = [new RaftError('RAFT_UNAUTHENTICATED', 'no token'), new RaftError('RAFT_CHANNEL_LOST', 'nobody')];
   const client = { status: async (at: string) => Promise.reject(errors[Number(at)]!) };
-  const rows = statusTable(await askAll(['0', '1'], client)).split('\n');
+  const rows = statusTable(await fetchStatuses(['0', '1'], client)).split('\n');
   expect(rows.slice(1)).toEqual([
     expect.stringMatching(/refused +no token$/),
     expect.stringMatching(/unreachable +nobody$/),
   ]);
 });
 
-test('where nothing could be done, the servers tell whether they lack a leader or were removed', async () => {
+test('explains a failure by whether the servers have no leader or were removed', async () => {
   const alone = { ...status, leaderId: undefined };
   const removed = { ...alone, removed: true };
-  const why = async (...answers: (KvStatus | undefined)[]): Promise<string | undefined> => {
-    const client = { status: async (at: string) => answers[Number(at)] ?? Promise.reject(new Error('no answer')) };
-    return explainNoLeader(Object.keys(answers), client);
+  const why = async (...responses: (KvStatus | undefined)[]): Promise<string | undefined> => {
+    const client = { status: async (at: string) => responses[Number(at)] ?? Promise.reject(new Error('no answer')) };
+    return explainNoLeader(Object.keys(responses), client);
   };
-  expect(await why(removed, undefined)).toBe('node 1 was removed from the cluster: name its members with --peers');
-  expect(await why(removed, alone)).toBe("no leader is known: the servers' logs say whose vote is missing");
+  expect(await why(removed, undefined)).toBe(
+    'node 1 was removed from the cluster; pass the current members in --peers',
+  );
+  expect(await why(removed, alone)).toBe('no known leader; see the server logs for which votes are missing');
   const waiting = { ...alone, membership: { ...membership, voters: [] } };
-  expect(await why(waiting)).toMatch(/^node 1 takes part in no cluster yet: the log there says why/);
-  expect(await why(waiting, alone)).toMatch(/^no leader is known/);
+  expect(await why(waiting)).toMatch(/^node 1 is not part of a cluster yet; see the server log/);
+  expect(await why(waiting, alone)).toMatch(/^no known leader/);
   expect(await why(alone, status)).toBeUndefined();
   expect(await why(undefined)).toBeUndefined();
 });
 
-test('a server that has answered is not asked again at the address that its cluster knows it by', async () => {
+test('does not query a server again at its address in the membership', async () => {
   const membership = { ...status.membership, addresses: { [status.id]: 'inside:1', other: 'inside:2' } };
   const lost = new RaftError('RAFT_CHANNEL_LOST', 'no such name');
   const client = {
     status: async (at: string) => (at === 'outside:1' ? { ...status, membership } : Promise.reject(lost)),
   };
-  expect((await askAll(['outside:1'], client)).map(({ address }) => address)).toEqual(['outside:1', 'inside:2']);
+  expect((await fetchStatuses(['outside:1'], client)).map(({ address }) => address)).toEqual(['outside:1', 'inside:2']);
 });
 
-test('a former member that only an outdated server remembers is not asked', async () => {
+test('does not query a former member that only an outdated server remembers', async () => {
   const outdated = { ...status, id: '1', membership: { ...status.membership, index: 7, addresses: { 5: 'gone:1' } } };
   const current = { ...status, id: '2', membership: { ...status.membership, index: 9, addresses: { 4: 'new:1' } } };
   const statuses = new Map<string, typeof status>([
@@ -74,5 +76,5 @@ test('a former member that only an outdated server remembers is not asked', asyn
     ['b:1', current],
   ]);
   const client = { status: async (at: string) => statuses.get(at) ?? Promise.reject(new Error('unreachable')) };
-  expect((await askAll(['a:1', 'b:1'], client)).map(({ address }) => address)).toEqual(['a:1', 'b:1', 'new:1']);
+  expect((await fetchStatuses(['a:1', 'b:1'], client)).map(({ address }) => address)).toEqual(['a:1', 'b:1', 'new:1']);
 });

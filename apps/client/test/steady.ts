@@ -2,12 +2,12 @@ import { tmpdir } from 'node:os';
 import { expect } from 'vitest';
 import { runClient } from '../src/cli.js';
 
-/** Longer than a busy machine lets a process stand still. */
+/** An election timeout that is longer than any stall on a busy machine. */
 export const steadyTimeout = '5000-6000';
 
 /**
- * Keeps running servers from elections that no test has asked for. They start with a short election timeout, as their
- * first election would take this long otherwise.
+ * Raises the election timeout of running servers to prevent unexpected elections. Servers start with a short timeout so
+ * that their first election is fast.
  */
 export async function makeSteady(addresses: readonly string[], transport: 'tcp' | 'grpc'): Promise<void> {
   let said = '';

@@ -20,8 +20,8 @@ test('--token-file skips comments and blank lines, in UTF-8 and UTF-16', async (
   expect(await read('#Zx9-generated-password\n')).toBe('#Zx9-generated-password');
 });
 
-test('--token-file says why a file is unusable', async () => {
+test('--token-file reports why a file is unusable', async () => {
   await expect(read('#todo\n')).rejects.toThrow('--token-file contains only comments');
   await expect(read(Buffer.from('raft_é', 'latin1'))).rejects.toThrow('--token-file is not valid UTF-8');
-  await expect(read('raft_one\nraft_two\n')).rejects.toThrow('--token-file holds no token');
+  await expect(read('raft_one\nraft_two\n')).rejects.toThrow('--token-file does not contain a valid token');
 });

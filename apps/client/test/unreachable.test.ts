@@ -12,7 +12,7 @@ import { freeBasePort } from '../../../tests/support/ports.js';
 import { Attempts } from '../src/connection/attempts.js';
 import { runClient } from '../src/cli.js';
 import { findCluster } from '../src/connection/local-clusters.js';
-import type { Place } from '../src/connection/local-clusters.js';
+import type { Candidate } from '../src/connection/local-clusters.js';
 import { startCommand } from '@raft/cli/internal';
 import type { TransportName } from '../src/connection/transports.js';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
@@ -33,7 +33,7 @@ async function client(...args: string[]): Promise<{ code: number; stdout: string
   return outcome;
 }
 
-/** A server that serves one client, and has it already. */
+/** Starts a server that is already at its limit of one client. */
 async function fullServer(transport: TransportName): Promise<string> {
   const listen = `127.0.0.1:${await freeBasePort()}`;
   const options = { nodeId: '1', clusterId: 'raft', listen, limits: { maxClients: 1 } };
@@ -62,53 +62,56 @@ async function listener(connected: () => void = () => {}): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-describe('a client that reaches no server', () => {
-  it('says whom it has tried, and why each did not answer', async () => {
+describe('a client that cannot reach any server', () => {
+  it('lists the addresses it tried and why each failed', async () => {
     const port = await freeBasePort();
     const peers = `127.0.0.1:${port},127.0.0.1:${port + 1}`;
     for (const transport of ['grpc', 'tcp']) {
       const { code, stderr } = await client('get', 'k', '--peers', peers, '--transport', transport, '--timeout', '500');
       expect([code, stderr]).toEqual([
         1,
-        `raft-client: not done within 500 ms: no server answers over ${transport}: 127.0.0.1:${port} (connection refused), ` +
-          `127.0.0.1:${port + 1} (connection refused); see that they run, and that --peers and --transport are theirs\n`,
+        `raft-client: timed out after 500 ms: no server is reachable over ${transport}: 127.0.0.1:${port} (connection refused), ` +
+          `127.0.0.1:${port + 1} (connection refused); check that the servers are running and that --peers and --transport are correct\n`,
       ]);
     }
   });
 
-  it.each(['status', 'snapshot', 'configure --all'])('says so after %s too', async (command) => {
+  it.each(['status', 'snapshot', 'configure --all'])('reports the same for %s', async (command) => {
     const address = `127.0.0.1:${await freeBasePort()}`;
     const { code, stderr } = await client(...command.split(' '), '--peers', address, '--transport', 'tcp');
-    expect([code, stderr]).toEqual([1, expect.stringContaining(`over tcp: ${address} (connection refused); see that`)]);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringContaining(`over tcp: ${address} (connection refused); check that`),
+    ]);
   });
 
-  it.each(['grpc', 'tcp'] as const)('reads the reason of a server that refuses it over %s', async (transport) => {
+  it.each(['grpc', 'tcp'] as const)('reports why a server rejected it over %s', async (transport) => {
     const listen = await fullServer(transport);
     const args = ['set', 'k', 'v', '--peers', listen, '--transport', transport, '--timeout', '1000'];
     const { code, stderr } = await client(...args);
     expect([code, stderr]).toEqual([
       1,
-      expect.stringContaining(`${listen} (1 clients are connected, more are not served)`),
+      expect.stringContaining(`${listen} (the server is at capacity: 1 clients are connected, more are not allowed)`),
     ]);
-    const places = [{ name: 'here', addresses: [listen], transport }];
-    await expect(findCluster({ places, transport, timeoutMs: 1, note: () => {} })).rejects.toThrow(
-      `; ${listen} refuses: 1 clients are connected, more are not served`,
+    const candidates = [{ name: 'here', addresses: [listen], transport }];
+    await expect(findCluster({ candidates, transport, timeoutMs: 1, note: () => {} })).rejects.toThrow(
+      `; ${listen} rejected the connection: the server is at capacity: 1 clients are connected, more are not allowed`,
     );
   });
 
-  it('says where it has looked for a cluster, and how to start one', async () => {
-    const places = [{ name: 'here', addresses: [`127.0.0.1:${await freeBasePort()}`], transport: 'tcp' }] as const;
-    await expect(findCluster({ places, transport: undefined, timeoutMs: 1, note: () => {} })).rejects.toThrow(
-      `not done within 1 ms: no cluster answers on this machine; looked at here: start one with ${startCommand('raft-cluster')}, or say `,
+  it('reports where it looked for a cluster, and how to start one', async () => {
+    const candidates = [{ name: 'here', addresses: [`127.0.0.1:${await freeBasePort()}`], transport: 'tcp' }] as const;
+    await expect(findCluster({ candidates, transport: undefined, timeoutMs: 1, note: () => {} })).rejects.toThrow(
+      `timed out after 1 ms: no cluster found on this machine; tried here; start a cluster with ${startCommand('raft-cluster')}, or specify `,
     );
     const address = await listener();
-    const taken = [{ ...places[0], addresses: [...places[0].addresses, address] }];
-    await expect(findCluster({ places: taken, transport: 'tcp', timeoutMs: 1, note: () => {} })).rejects.toThrow(
-      `no cluster answers on this machine over tcp; ${address} (closed by the other side); looked at here: start one with `,
+    const taken = [{ ...candidates[0], addresses: [...candidates[0].addresses, address] }];
+    await expect(findCluster({ candidates: taken, transport: 'tcp', timeoutMs: 1, note: () => {} })).rejects.toThrow(
+      `no cluster found on this machine over tcp; ${address} (closed by the other side); tried here; start a cluster with `,
     );
   });
 
-  it('names those that it cannot reach beside what the others answer', async () => {
+  it('lists unreachable servers next to the error from the reachable ones', async () => {
     const cluster = { addresses: ['h:1', 'h:2'], transport: 'tcp' } as const;
     const attempts = new Attempts(cluster, {
       connect: (address) => ({
@@ -122,11 +125,11 @@ describe('a client that reaches no server', () => {
     });
     await Promise.allSettled(cluster.addresses.map(async (one) => attempts.connect(one).request(new Uint8Array())));
     expect(await attempts.explain('no leader is known')).toBe(
-      'no leader is known; not reached over tcp: h:2 (connect ETIMEDOUT)',
+      'no leader is known; unreachable over tcp: h:2 (connect ETIMEDOUT)',
     );
   });
 
-  it('says of servers that it reaches, and that do not answer in time, that they need more of it', async () => {
+  it('suggests a longer timeout if the servers are reachable but slow', async () => {
     const attempts = new Attempts(
       { addresses: ['h:1'], transport: 'tcp' },
       {
@@ -139,16 +142,22 @@ describe('a client that reaches no server', () => {
     );
     await expect(attempts.connect('h:1').request(new Uint8Array())).rejects.toThrow('did not answer');
     expect(await attempts.explain('')).toBe(
-      'no server answers over tcp: h:1 (reached, but gave no answer in time); ' +
-        'the servers may be busy, or the link slow: give more time with --timeout',
+      'no server is reachable over tcp: h:1 (connected, but did not respond in time); ' +
+        'the servers may be busy or the network slow: increase --timeout',
     );
   });
 
   it.each([
-    ['error:0A00010B:SSL routines:ssl3_get_record:wrong version number', /; they speak no TLS: leave out --tls-ca/],
-    ['self-signed certificate in certificate chain', /; another authority has signed .*: give it as --tls-ca$/],
-    ["IP: 127.0.0.1 is not in the cert's list: ", /; their certificates do not name these hosts: /],
-  ])('says what to do about %s', async (why, advice) => {
+    [
+      'error:0A00010B:SSL routines:ssl3_get_record:wrong version number',
+      /; the servers do not use TLS: remove --tls-ca/,
+    ],
+    [
+      'self-signed certificate in certificate chain',
+      /; their certificates are signed by a different CA: pass that CA as --tls-ca$/,
+    ],
+    ["IP: 127.0.0.1 is not in the cert's list: ", /; their certificates are not valid for these hosts: /],
+  ])('suggests a fix for %s', async (why, advice) => {
     const error = new ChannelError('RAFT_CHANNEL_LOST', `cannot reach h:1: ${why}`, 'no');
     const connector = { connect: () => ({ closed: false, request: async () => Promise.reject(error), close() {} }) };
     const attempts = new Attempts({ addresses: ['h:1'], transport: 'tcp' }, connector);
@@ -156,11 +165,11 @@ describe('a client that reaches no server', () => {
     expect(await attempts.explain('')).toMatch(advice);
   });
 
-  it('asks nobody over the other transport who does not answer, or answers with an error', async () => {
+  it('does not probe the other transport after a timeout or an error response', async () => {
     const errors = [
-      ['RAFT_TIMEOUT', 'gave no answer within 1000 ms'],
+      ['RAFT_TIMEOUT', 'did not respond within 1000 ms'],
       ['RAFT_ABORTED', 'the request was aborted'],
-      ['RAFT_CHANNEL_REFUSED', 'refused: 1 clients are connected, more are not served'],
+      ['RAFT_CHANNEL_REFUSED', 'refused: the server is at capacity: 1 clients are connected, more are not allowed'],
     ] as const;
     let connections = 0;
     const address = await listener(() => void connections++);
@@ -180,14 +189,14 @@ describe('a client that reaches no server', () => {
     expect(await connectionsAfter('RAFT_CHANNEL_LOST', 'any text', 'otherTransport')).toBeGreaterThan(0);
   });
 
-  it('names the transport of the one server that runs', async () => {
+  it('reports the transport of the only running server', async () => {
     const port = await freeBasePort();
     const addresses = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`] as const;
     const onCall = (call: Call): void => call.respond(encodeError(new RaftError('RAFT_UNAUTHENTICATED', 'no token')));
     const server = grpcTransport({ nodeId: '1', clusterId: 'raft', listen: addresses[1], onCall });
     await server.start();
     closing.push(async () => server.close());
-    // The check of what a server speaks has a second, which a busy machine may miss.
+    // Protocol detection times out after one second, which a busy machine may exceed, so poll.
     const explain = async (): Promise<string> => {
       const attempts = new Attempts({ addresses, transport: 'tcp' }, tcpConnector());
       for (const channel of addresses.map((address) => attempts.connect(address))) {
@@ -200,11 +209,11 @@ describe('a client that reaches no server', () => {
     await expect
       .poll(explain, { timeout: 8000 })
       .toBe(
-        `no server answers over tcp: ${addresses[0]} (connection refused), ${addresses[1]} speaks grpc; add --transport grpc`,
+        `no server is reachable over tcp: ${addresses[0]} (connection refused), ${addresses[1]} uses grpc; add --transport grpc`,
       );
   });
 
-  it('knows a server that speaks the other transport, and does not wait for it', async () => {
+  it('detects a server that uses the other transport without waiting for the timeout', async () => {
     const basePort = await freeBasePort();
     for (const [at, transport] of (['grpc', 'tcp'] as const).entries()) {
       const other = transport === 'grpc' ? 'tcp' : 'grpc';
@@ -221,25 +230,29 @@ describe('a client that reaches no server', () => {
       await servers.leader();
       const [address = ''] = servers.addresses;
       const outcome = await client('set', 'k', 'v', '--peers', address, '--transport', other, '--timeout', '60000');
-      const stderr = `raft-client: ${address} speaks ${transport}, not ${other}: add --transport ${transport}\n`;
+      const stderr = `raft-client: ${address} uses ${transport}, not ${other}: add --transport ${transport}\n`;
       expect(outcome).toEqual({ code: 1, stdout: '', stderr });
       for (const command of ['status', 'snapshot'])
         expect(await client(command, '--peers', address, '--transport', other)).toEqual(outcome);
-      // Without --peers it is found, whichever it speaks; what does not answer is passed over.
-      const noted: Place = { name: 'cluster.json', addresses: [`127.0.0.1:${basePort + 5}`], transport: 'grpc' };
-      const place: Place = { name: 'here', addresses: [`127.0.0.1:${basePort + 6}`, address], transport: other };
+      // Without --peers, discovery finds the server on either transport and skips unresponsive addresses.
+      const recorded: Candidate = { name: 'cluster.json', addresses: [`127.0.0.1:${basePort + 5}`], transport: 'grpc' };
+      const candidate: Candidate = {
+        name: 'here',
+        addresses: [`127.0.0.1:${basePort + 6}`, address],
+        transport: other,
+      };
       const notes: string[] = [];
       const search = { timeoutMs: 20_000, note: (text: string) => void notes.push(text) };
-      const found = await findCluster({ ...search, places: [noted, place], transport: undefined });
-      expect(found).toMatchObject({ addresses: place.addresses, transport });
-      const twice = { ...search, places: [place, { ...place, name: 'there' }], transport };
+      const found = await findCluster({ ...search, candidates: [recorded, candidate], transport: undefined });
+      expect(found).toMatchObject({ addresses: candidate.addresses, transport });
+      const twice = { ...search, candidates: [candidate, { ...candidate, name: 'there' }], transport };
       expect(await findCluster(twice)).toMatchObject({ name: 'here' });
       expect(notes).toEqual([
-        `uses the cluster at here (${transport}); that of cluster.json does not answer`,
-        `uses the cluster at here (${transport}); there is another at there: choose with --peers`,
+        `using the cluster at here (${transport}); the cluster in cluster.json is not responding`,
+        `using the cluster at here (${transport}); another is running at there: choose one with --peers`,
       ]);
-      await expect(findCluster({ ...search, timeoutMs: 1, places: [place], transport: other })).rejects.toThrow(
-        `no cluster answers on this machine over ${other}; the one at here speaks ${transport}: use --transport ${transport}`,
+      await expect(findCluster({ ...search, timeoutMs: 1, candidates: [candidate], transport: other })).rejects.toThrow(
+        `no cluster found on this machine over ${other}; the cluster at here uses ${transport}: add --transport ${transport}`,
       );
     }
   });

@@ -14,6 +14,6 @@ it.each([
   expect(splitWords(line)).toEqual(words);
 });
 
-it('the prompt names a quote without an end', () => {
-  expect(() => splitWords("set k 'v")).toThrow(new UsageError("the text after ' has no end: close it with another '"));
+it('the prompt reports an unterminated quote', () => {
+  expect(() => splitWords("set k 'v")).toThrow(new UsageError("unterminated quote: missing closing '"));
 });

@@ -24,10 +24,10 @@ async function valuesOf(args: string[], env = {}, of = program): Promise<Command
   return values;
 }
 
-describe('the file of tokens', () => {
+describe('the token file', () => {
   const [reader, writer] = [makeToken(), makeToken()];
 
-  it('gives each token its role, and holds none of them', async () => {
+  it('maps each token to its role without storing the token', async () => {
     const path = join(directory, 'tokens');
     writeFileSync(
       path,
@@ -43,7 +43,7 @@ describe('the file of tokens', () => {
     close();
   });
 
-  /** Opens a file with the reader's token. The test calls `poll` in the place of the timer. */
+  /** Opens a file that contains the reader's token. The test calls `poll` instead of the timer. */
   async function opened() {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     const path = join(directory, 'tokens');
@@ -54,7 +54,7 @@ describe('the file of tokens', () => {
     return { ...file, path, log };
   }
 
-  it('revokes all tokens when it has stayed without one, and is rejected so at the start', async () => {
+  it('revokes all tokens when the file stays empty, and rejects an empty file at startup', async () => {
     const { tokens, poll, path, log } = await opened();
     const grant = tokens(reader);
     writeFileSync(path, '');
@@ -62,13 +62,13 @@ describe('the file of tokens', () => {
     expect(grant?.role).toBe('read');
     await poll();
     expect([grant?.role, tokens(reader)]).toEqual([undefined, undefined]);
-    expect(log).toEqual([`warn --auth-tokens ${path} has no token any more: every client is rejected`]);
-    await expect(openTokenFile(path, () => {})).rejects.toThrow('has no token: make one with');
+    expect(log).toEqual([`warn --auth-tokens ${path} no longer contains any tokens: all clients will be rejected`]);
+    await expect(openTokenFile(path, () => {})).rejects.toThrow('contains no tokens; create one with');
   });
 
-  it('is tried again after a failure, which is logged once', async () => {
+  it('retries a failed reload and logs the failure once', async () => {
     const { tokens, poll, path, log } = await opened();
-    // The repair leaves inode, size and time as they are, as chmod does. Modes would not stop root.
+    // Keep the inode, size and mtime unchanged, as a chmod fix would. File modes cannot be used: root ignores them.
     const write = (text: string): void => {
       writeFileSync(path, text);
       utimesSync(path, 1, 1);
@@ -81,7 +81,7 @@ describe('the file of tokens', () => {
     expect(log.map((line) => line.split(' ')[0])).toEqual(['error', 'info']);
   });
 
-  it('is read again when it changes: what connections hold changes with it, and a broken file changes nothing', async () => {
+  it('reloads on change, updates the grants of open connections, and ignores an invalid file', async () => {
     const path = join(directory, 'tokens');
     const replace = (text: string): void => {
       writeFileSync(`${path}.new`, text);
@@ -111,21 +111,21 @@ describe('the file of tokens', () => {
     await lines(2);
     expect(tokens(reader)).toEqual({ name: 'app', role: 'admin' });
     expect(log).toEqual([
-      `info read ${path} again`,
-      expect.stringMatching(/^error --auth-tokens .*: line 1 is not .*; the tokens from before stay valid$/),
+      `info reloaded ${path}`,
+      expect.stringMatching(/^error --auth-tokens .*: line 1 is invalid: .*; keeping the previous tokens$/),
     ]);
     close();
   });
 
   it.each<[string, string]>([
-    ['a token itself', `app read ${reader}`],
+    ['a raw token', `app read ${reader}`],
     ['an unknown role', tokenLine('app', 'read', reader).replace('read', 'root')],
     ['too many words', `${tokenLine('app', 'read', reader)} ${writer}`],
     ['a password', 'hunter2hunter2'],
-  ])('is rejected with %s, whose line is named and not shown', (_, line) => {
+  ])('rejects %s, reporting the line number but not the content', (_, line) => {
     const parse = (): unknown => parseTokens(`\n${line}`, 'FILE');
     const command = `${startCommand('raft-server')} token --name NAME --role read|write|admin`;
-    const message = `FILE: line 2 is not "name role hash", as \`${command}\` prints it`;
+    const message = `FILE: line 2 is invalid: expected "name role hash", as printed by \`${command}\``;
     expect(parse).toThrow(expect.objectContaining({ message }));
   });
 });
@@ -134,7 +134,7 @@ describe('raft-server token', () => {
   const run = async (...args: string[]): Promise<string> =>
     runToken(readTokenOptions(await valuesOf(args, {}, tokenProgram)));
 
-  it('prints a token, and the line that makes it valid', async () => {
+  it('prints a token and its line for the token file', async () => {
     const [token = '', line = ''] = (await run('--name', 'app', '--role', 'write')).split('\n');
     // 24 random bytes.
     expect(token).toMatch(/^raft_[\w-]{32}$/);
@@ -150,18 +150,18 @@ describe('raft-server token', () => {
     close();
   });
 
-  it('needs a name and a role', async () => {
-    await expect(run('--role', 'write')).rejects.toThrow('--name is missing');
-    await expect(run('--name', 'app')).rejects.toThrow('--role is missing: give read, write or admin');
+  it('requires a name and a role', async () => {
+    await expect(run('--role', 'write')).rejects.toThrow('--name is required');
+    await expect(run('--name', 'app')).rejects.toThrow('--role is required: specify read, write or admin');
     await expect(run('--name', 'app', '--role', 'root')).rejects.toThrow(
-      '--role "root" is unknown: use read, write or admin',
+      'invalid --role "root": must be read, write or admin',
     );
-    await expect(run('--name', 'a b', '--role', 'read')).rejects.toThrow('--name: "a b" cannot be a name');
+    await expect(run('--name', 'a b', '--role', 'read')).rejects.toThrow('--name: invalid name "a b"');
   });
 });
 
-describe("the cluster's token", () => {
-  it('is worth a warning where every user of the machine can read its file', async () => {
+describe('the cluster token', () => {
+  it('triggers a warning if its file is world-readable', async () => {
     const path = join(directory, 'open-secret');
     const risksOf = async (mode: number): Promise<string[]> => {
       writeFileSync(path, 'secret');
@@ -172,11 +172,11 @@ describe("the cluster's token", () => {
     };
     expect(await risksOf(0o600)).toEqual([]);
     expect(await risksOf(0o644)).toEqual([
-      `--cluster-token-file ${path} can be read by every user of this machine: chmod 600 ${path}`,
+      `--cluster-token-file ${path} is readable by all users; run chmod 600 ${path}`,
     ]);
   });
 
-  it('comes from a file, or from the environment', async () => {
+  it('is read from a file or from the environment', async () => {
     const path = join(directory, 'secret');
     writeFileSync(path, 'a long random text\r\nthe one before\n');
     const read = async (args: string[], env = {}): Promise<unknown> =>
@@ -195,14 +195,14 @@ describe("the cluster's token", () => {
     await expect(read(['--cluster-token-file', path])).rejects.toThrow(`--cluster-token-file ${path} is empty`);
   });
 
-  it('is never taken from the command line, where others see it', async () => {
+  it('is rejected on the command line, where other users could see it', async () => {
     await expect(valuesOf(['--cluster-token', 'my-secret'])).rejects.toThrow(
-      /^--cluster-token would show the secret to others: use --cluster-token-file FILE, or the environment variable RAFT_CLUSTER_TOKEN$/,
+      /^--cluster-token would expose the secret to other users; use --cluster-token-file FILE, or the environment variable RAFT_CLUSTER_TOKEN$/,
     );
   });
 });
 
-describe('a port that strangers reach', () => {
+describe('the warning about an exposed port', () => {
   const open: Exposure = {
     listen: '0.0.0.0:7001',
     needsTls: false,
@@ -215,29 +215,29 @@ describe('a port that strangers reach', () => {
 
   it.each<[string, Partial<Exposure>, RegExp | undefined]>([
     [
-      'without anything',
+      'with no protection',
       {},
-      /^ANYONE who reaches 0\.0\.0\.0:7001 can read, write, remove members and connect as a peer: .*neither TLS nor --auth-tokens nor --cluster-token-file/,
+      /^ANYONE who can reach 0\.0\.0\.0:7001 can read, write, remove members and connect as a peer: .*not protected by TLS or --auth-tokens or --cluster-token-file/,
     ],
     [
-      'with tokens of clients only',
+      'with client tokens only',
       { authTokens: 'f' },
-      /can connect as a peer, .* neither TLS nor --cluster-token-file\./,
+      /can connect as a peer and .* not protected by TLS or --cluster-token-file\./,
     ],
     [
-      "with the cluster's token only",
+      'with the cluster token only',
       { clusterToken },
-      /can read, write and remove members: .* neither TLS nor --auth-tokens\./,
+      /can read, write and remove members: .* not protected by TLS or --auth-tokens\./,
     ],
     ['with both', { clusterToken, authTokens: 'f' }, undefined],
     [
-      "with both, while the cluster's token is optional",
+      'with both, while the cluster token is optional',
       { clusterToken, authTokens: 'f', clusterTokenOptional: true },
-      /can connect as a peer, .*Leave out --cluster-token-optional/,
+      /can connect as a peer and .*Remove --cluster-token-optional/,
     ],
     ['with TLS', { needsTls: true }, undefined],
-    ['as asked for', { insecure: true }, undefined],
-    ['of a name', { listen: 'host-1:7001' }, /host-1:7001/],
+    ['with --insecure', { insecure: true }, undefined],
+    ['on a host name', { listen: 'host-1:7001' }, /host-1:7001/],
     ['on loopback', { listen: '127.0.0.1:7001' }, undefined],
     ['on loopback, IPv6', { listen: '[::1]:7001' }, undefined],
     ['on loopback, by name', { listen: 'localhost:7001' }, undefined],
@@ -253,13 +253,13 @@ describe('a port that strangers reach', () => {
     ['--http 0.0.0.0:7101 --insecure', false],
     ['--http 127.0.0.1:7101', false],
     ['--priority 1', false],
-  ])('of the status pages: %s', async (flags, warns) => {
+  ])('for the status pages: %s', async (flags, warns) => {
     const options = readOptions(await valuesOf(`--id 1 --peers 1=h:1 ${flags}`.split(' ')));
-    expect(describeHttpExposure(options)?.startsWith('ANYONE who reaches --http 0.0.0.0:7101') ?? false).toBe(warns);
+    expect(describeHttpExposure(options)?.startsWith('ANYONE who can reach --http 0.0.0.0:7101') ?? false).toBe(warns);
   });
 });
 
-it('names for the status pages are read from a list', async () => {
+it('parses --http-hosts as a list of host names', async () => {
   const values = await valuesOf(['--id', '1', '--peers', '1=h:1', '--http-hosts', 'Status.example, other,']);
   expect(readOptions(values).httpHosts).toEqual(['status.example', 'other']);
 });

@@ -21,13 +21,13 @@ const make = async (nodes: Readonly<Record<string, string>>, clients: readonly s
   makeCertificates({ directory, nodes: new Map(Object.entries(nodes)), clients, days: 30 });
 
 describe('raft-server certs', () => {
-  test('makes certificates that servers and clients accept', async () => {
+  test('creates certificates that servers and clients accept', async () => {
     const lines = await make({ 1: 'host-1', 2: '2001:db8::7' }, ['alice']);
     expect(lines.map((line) => line.replaceAll(`${directory}/`, '').replace(/ until .*/, ''))).toEqual([
-      'made ca.pem, ca.key: authority, valid',
-      'made node-1.pem, node-1.key: node 1, valid',
-      'made node-2.pem, node-2.key: node 2, valid',
-      'made alice.pem, alice.key: client, valid',
+      'created ca.pem, ca.key: CA, valid',
+      'created node-1.pem, node-1.key: node 1, valid',
+      'created node-2.pem, node-2.key: node 2, valid',
+      'created alice.pem, alice.key: client, valid',
     ]);
     const file = (name: string): { name: string; path: string } => ({ name, path: join(directory, name) });
     const node = { ca: file('ca.pem'), cert: file('node-2.pem'), key: file('node-2.key') };
@@ -41,17 +41,17 @@ describe('raft-server certs', () => {
     await expect(openTlsFiles(client, { nodeId: 'alice' })).rejects.toThrow(/it is for clients only/);
   });
 
-  test('does not keep what has expired', async () => {
+  test('rejects an expired certificate', async () => {
     await make({ 1: 'host-1' });
     const later = Date.now() + 31 * 86_400_000;
     vi.spyOn(Date, 'now').mockReturnValue(later);
     await expect(make({ 1: 'host-1' })).rejects.toThrow(
-      /node-1.pem expired on .*: move it and \S+ away to get new ones$/,
+      /node-1.pem expired on .*; remove it and \S+ to generate new ones$/,
     );
     vi.restoreAllMocks();
   });
 
-  test('keys are for their owner alone', async () => {
+  test('makes keys readable only by their owner', async () => {
     await make({ 1: 'host-1' }, ['client']);
     for (const name of await readdir(directory)) {
       const mode = (await stat(join(directory, name))).mode & 0o777;
@@ -59,7 +59,7 @@ describe('raft-server certs', () => {
     }
   });
 
-  test('another call adds to the files and changes none', async () => {
+  test('adds certificates on a second run without changing existing files', async () => {
     await make({ 1: 'host-1' });
     const texts = async (): Promise<Map<string, string>> =>
       new Map(
@@ -73,7 +73,7 @@ describe('raft-server certs', () => {
     expect((await make({ 1: 'host-1', 4: 'host-4' })).map((line) => line.split(' ')[0])).toEqual([
       'kept',
       'kept',
-      'made',
+      'created',
     ]);
     const after = await texts();
     expect([...after.keys()].toSorted()).toEqual([
@@ -87,19 +87,21 @@ describe('raft-server certs', () => {
     expect([...before].filter(([name, text]) => after.get(name) !== text)).toEqual([]);
 
     await expect(make({ 1: 'host-9' })).rejects.toThrow(
-      /node-1.pem is there and does not name host-9: move it and \S+ away/,
+      /node-1.pem already exists and is not valid for host-9; remove it and \S+ to/,
     );
     await rm(join(directory, 'node-4.pem'));
-    await expect(make({ 4: 'host-4' })).rejects.toThrow(/node-4.key is there already, without its other half: move it/);
+    await expect(make({ 4: 'host-4' })).rejects.toThrow(
+      /node-4.key already exists without its matching key or certificate; remove it/,
+    );
   });
 
-  test('an error names a directory that cannot be made', async (context) => {
-    if (!existsSync('/proc/self')) context.skip('needs /proc, where nobody can make anything');
+  test('reports a directory that cannot be created', async (context) => {
+    if (!existsSync('/proc/self')) context.skip('needs /proc, where directories cannot be created');
     directory = '/proc/none/certs';
-    await expect(make({ 1: 'host-1' })).rejects.toThrow(/^\/proc\/none\/certs cannot be made \(E\w+\): choose another/);
+    await expect(make({ 1: 'host-1' })).rejects.toThrow(/^cannot create \/proc\/none\/certs \(E\w+\); choose another/);
   });
 
-  test('openssl finds them in order', async (context) => {
+  test('creates certificates that openssl verifies', async (context) => {
     if (spawnSync('openssl', ['version']).status !== 0) context.skip('needs openssl');
     await make({ 1: 'host-1' }, ['client']);
     const verify = (...args: string[]): string =>

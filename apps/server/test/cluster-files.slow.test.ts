@@ -30,12 +30,12 @@ async function options(...args: string[]): Promise<ClusterOptions> {
   return readClusterOptions(given);
 }
 
-describe('a process that was started', () => {
-  it('is told from another one of the same number, which gets no signal', async () => {
+describe('process identity', () => {
+  it('does not signal a different process with the same PID', async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     try {
       const known = identify(child.pid ?? 0);
-      if (known === undefined) throw new Error('the child does not run');
+      if (known === undefined) throw new Error('the child process is not running');
       expect(isRunning(known)).toBe(true);
       expect(signal({ ...known, started: 'another time' }, 'SIGKILL')).toBe(false);
       expect(isRunning(known)).toBe(true);
@@ -50,7 +50,7 @@ describe('a process that was started', () => {
 });
 
 describe('the layout of a cluster', () => {
-  it('gives each node its ports', async () => {
+  it('assigns ports to each node', async () => {
     const { nodes } = await layOut(await options('--nodes', '2'));
     expect(nodes).toEqual([
       { id: '1', address: `127.0.0.1:${basePort}`, http: `127.0.0.1:${basePort + 100}` },
@@ -58,30 +58,30 @@ describe('the layout of a cluster', () => {
     ]);
   });
 
-  it('names the ports that are busy', async () => {
+  it('reports the ports that are in use', async () => {
     const server = createServer().listen(basePort + 1, '127.0.0.1');
     try {
       await once(server, 'listening');
       const { port } = server.address() as AddressInfo;
       await expect(layOut(await options())).rejects.toThrow(
-        `127.0.0.1:${port} in use: stop what listens there, or choose another --base-port`,
+        `127.0.0.1:${port} already in use; stop the process that is listening there, or choose another --base-port`,
       );
     } finally {
       server.close();
     }
   });
 
-  it('does not start beside processes that run', async () => {
+  it('refuses to start while a previous cluster is running', async () => {
     const state = await layOut(await options('--nodes', '1'));
     const own = identify(process.pid);
-    if (own === undefined) throw new Error('this process does not run');
+    if (own === undefined) throw new Error('cannot identify this process');
     await writeState(directory, { ...state, nodes: state.nodes.map((node) => ({ ...node, process: own })) });
     await expect(layOut(await options())).rejects.toThrow(
-      `a cluster runs in ${directory} already (process ${own.pid})`,
+      `a cluster is already running in ${directory} (process ${own.pid})`,
     );
   });
 
-  it('keeps the data of another shape apart, and removes all when told to, with nothing else', async () => {
+  it('uses a separate data directory per cluster size, and removes only cluster files with --fresh', async () => {
     const [three, five] = [await options('--nodes', '3'), await options('--nodes', '5', '--fresh')];
     expect([dataFolder(three), dataFolder(five)]).toEqual([`3-nodes-${basePort}`, `5-nodes-${basePort}`]);
     await writeState(directory, await layOut(three));
@@ -91,56 +91,56 @@ describe('the layout of a cluster', () => {
     expect(await readdir(directory)).toEqual(['mine.txt']);
   });
 
-  it('wipes no directory that is not a cluster’s', async () => {
+  it('refuses to wipe a directory that does not belong to a cluster', async () => {
     await writeFile(join(directory, 'mine.txt'), '');
-    await expect(layOut(await options('--fresh'))).rejects.toThrow(/holds mine.txt and no cluster.json/);
+    await expect(layOut(await options('--fresh'))).rejects.toThrow(/contains mine.txt and no cluster.json/);
     expect(await readdir(directory)).toEqual(['mine.txt']);
   });
 
-  it('refuses a cluster.json that is none', async () => {
+  it('rejects an invalid cluster.json', async () => {
     await writeFile(join(directory, 'cluster.json'), '{');
-    await expect(layOut(await options())).rejects.toThrow(/cluster.json is not a cluster's/);
+    await expect(layOut(await options())).rejects.toThrow(/cluster.json is not a valid cluster state file/);
   });
 });
 
-describe('the options of a cluster', () => {
+describe('cluster options', () => {
   const bad: [args: string[], message: RegExp][] = [
-    [['--transport', 'inmemory'], /^--transport inmemory reaches no other process: use grpc or tcp$/],
-    [['--transport', 'udp'], /^--transport "udp" is unknown/],
-    [['--storage', 'disk'], /^--storage "disk" is unknown: use inmemory, simplefile or level$/],
-    [['--nodes', '10'], /^--nodes is "10": give a whole number of nodes from 1 to 9$/],
+    [['--transport', 'inmemory'], /^--transport inmemory cannot connect separate processes; use grpc or tcp$/],
+    [['--transport', 'udp'], /^invalid --transport "udp"/],
+    [['--storage', 'disk'], /^invalid --storage "disk": must be inmemory, simplefile or level$/],
+    [['--nodes', '10'], /^invalid --nodes "10": must be an integer from 1 to 9 nodes$/],
     [['halt'], /^unknown command "halt": use one of start, stop$/],
   ];
-  it.each(bad)('refuse %j', async (args, message) => {
+  it.each(bad)('rejects %j', async (args, message) => {
     await expect(options(...args)).rejects.toThrow(message);
   });
 });
 
 describe('stopping', () => {
-  it('signals only the processes that were started', async () => {
+  it('signals only the processes that the cluster started', async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     try {
-      const [known, strange] = [identify(child.pid ?? 0), identify(other.pid ?? 0)];
-      if (known === undefined || strange === undefined) throw new Error('the children do not run');
+      const [known, unrelated] = [identify(child.pid ?? 0), identify(other.pid ?? 0)];
+      if (known === undefined || unrelated === undefined) throw new Error('the child processes are not running');
       const state = await layOut(await options('--nodes', '2'));
-      const processes = [known, { ...strange, started: 'another time' }];
+      const processes = [known, { ...unrelated, started: 'another time' }];
       const nodes = state.nodes.flatMap((node, at) => {
         const identity = processes[at];
         return identity === undefined ? [] : [{ ...node, process: identity }];
       });
       await writeState(directory, { ...state, nodes });
-      expect(await stopCluster(directory)).toBe(`the cluster in ${directory} is stopped`);
-      expect([isRunning(known), isRunning(strange)]).toEqual([false, true]);
+      expect(await stopCluster(directory)).toBe(`stopped the cluster in ${directory}`);
+      expect([isRunning(known), isRunning(unrelated)]).toEqual([false, true]);
       expect(await readState(directory)).toEqual(withoutProcesses(state));
-      expect(await stopCluster(directory)).toBe(`no cluster runs in ${directory}`);
+      expect(await stopCluster(directory)).toBe(`no cluster is running in ${directory}`);
     } finally {
       child.kill('SIGKILL');
       other.kill('SIGKILL');
     }
   });
 
-  it('says when there was none', async () => {
+  it('reports that no cluster was started', async () => {
     expect(await stopCluster(directory)).toBe(`no cluster was started in ${directory}`);
   });
 });

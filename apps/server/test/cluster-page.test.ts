@@ -14,7 +14,7 @@ const layout: ClusterState = { version: 1, clusterId: 'local', transport: 'tcp',
 
 let page: HttpServer;
 let processes: NodeProcesses;
-/** What happened to the processes. */
+/** Records the signals and events of the fake processes. */
 let log: string[];
 
 beforeEach(async () => {
@@ -58,7 +58,7 @@ async function post(route: string, headers: Record<string, string> = {}): Promis
   });
 }
 
-it('does to a node what its state allows', async () => {
+it("allows only the actions that are valid in the node's current state", async () => {
   const codes = [];
   for (const action of ['start', 'pause', 'pause', 'resume', 'kill', 'kill', 'start', 'explode'])
     codes.push(await post(`/node?id=1&action=${action}`));
@@ -69,7 +69,7 @@ it('does to a node what its state allows', async () => {
   expect(processes.states).toEqual({ '1': 'running', '2': 'running' });
 });
 
-it('isolates a node until it is reconnected, or its process ends', async () => {
+it('isolates a node until it is reconnected or its process exits', async () => {
   const codes = [];
   for (const action of ['reconnect', 'isolate', 'isolate', 'reconnect', 'isolate'])
     codes.push(await post(`/node?id=1&action=${action}`));
@@ -81,12 +81,12 @@ it('isolates a node until it is reconnected, or its process ends', async () => {
   expect(processes.isolated).toEqual([]);
 });
 
-it('answers a request that it cannot read, and goes on', async () => {
+it('responds to a malformed request and keeps serving', async () => {
   expect(await post('//')).toBe(500);
   expect(await post('/node?id=9&action=kill')).toBe(409);
 });
 
-it('obeys no page of another origin', async () => {
+it('rejects cross-origin requests', async () => {
   for (const headers of [
     { origin: 'http://evil.example' },
     { host: 'evil.example' },
@@ -96,13 +96,13 @@ it('obeys no page of another origin', async () => {
   expect(log).toEqual([]);
 });
 
-it('takes another port if its own is in use', async () => {
+it('falls back to another port if the default is in use', async () => {
   const other = await servePage(layout, processes, Number(page.address.split(':')[1]));
   expect(other.address).not.toBe(page.address);
   await other.close();
 });
 
-it('reads its certificates anew until it is closed', async () => {
+it('reloads its certificates until it is closed', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const directory = mkdtempSync(join(tmpdir(), 'raft-page-'));
   onTestFinished(() => {
@@ -118,13 +118,13 @@ it('reads its certificates anew until it is closed', async () => {
   write();
   await vi.waitFor(() => {
     vi.advanceTimersByTime(1000);
-    expect(log).toContain('read new certificates, for new connections');
+    expect(log).toContain('reloaded TLS certificates for new connections');
   }, 5000);
   await other.close();
   expect(vi.getTimerCount()).toBe(0);
 });
 
-it('counts as ended only when nobody wanted that', async () => {
+it('reports that all nodes have exited only if none was killed from the page', async () => {
   await post('/node?id=1&action=kill');
   processes.all[1]?.kill('SIGKILL');
   await expect.poll(() => processes.states).toEqual({ '1': 'ended', '2': 'ended' });

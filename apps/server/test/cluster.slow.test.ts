@@ -23,12 +23,12 @@ beforeEach(async () => {
 afterEach(async () => {
   program?.kill('SIGKILL');
   await program?.ended;
-  // Most tests have stopped theirs, and a program takes its time to start.
+  // Most tests have already stopped their cluster, so skip the cost of spawning the command.
   if ((await processes().catch(() => [])).some(isRunning)) await cluster('stop');
   await rm(cwd, { recursive: true, force: true });
 });
 
-/** Quick elections, and ports of its own. */
+/** Short election timeouts and dedicated ports. */
 const flags = (): string[] => [
   ...['--base-port', String(basePort), '--heartbeat-interval', '50', '--election-timeout', '250-500'],
 ];
@@ -44,8 +44,8 @@ function inForeground(...args: string[]): RunningProgram {
 
 async function client(...args: string[]): Promise<[code: Outcome['code'], output: string]> {
   const { code, stdout, stderr } = await run('client', args, { cwd });
-  // Tests that run beside these have servers on the usual ports, which the client mentions.
-  const note = /^raft-client: uses the cluster at \.raft-cluster.*; there is another at .*\n/;
+  // Concurrent tests may run servers on the default ports, which makes the client print a notice.
+  const note = /^raft-client: using the cluster at \.raft-cluster.*; another is running at .*\n/;
   return [code, stdout + stderr.replace(note, '')];
 }
 
@@ -61,9 +61,11 @@ async function allEnded(nodes: readonly ProcessIdentity[]): Promise<boolean> {
 }
 
 describe('raft-cluster', () => {
-  it('shows who leads, serves a client without flags, tells of a death, and ends all at Ctrl-C', async () => {
+  it('shows the leader, serves a client without flags, reports a killed node, and stops on Ctrl-C', async () => {
     const running = inForeground('--transport', 'tcp');
-    const [, leader] = await running.says(/node (\d) leads in term \d+; a key was written in .* ms and read in .* ms/);
+    const [, leader] = await running.says(
+      /node (\d) is the leader in term \d+; a test key was written in .* ms and read in .* ms/,
+    );
     await running.says(/stop with Ctrl-C, or with: node .*cluster\.js stop/);
     expect(running.output()).toMatch(new RegExp(`node ${leader} +127.0.0.1:\\d+ +leader +process \\d+ +http://`));
     const nodes = await processes();
@@ -72,7 +74,7 @@ describe('raft-cluster', () => {
     expect(await client('--op', 'get', '--key', 'mykey')).toEqual([0, 'hello raft\n']);
 
     process.kill(nodes[0]?.pid ?? 0, 'SIGKILL');
-    await running.says(/node 1 \(process \d+\) ended with SIGKILL: see .*node-1\.log/);
+    await running.says(/node 1 \(process \d+\) exited with SIGKILL; see .*node-1\.log/);
     expect(await client('get', 'mykey')).toEqual([0, 'hello raft\n']);
 
     running.kill('SIGINT');
@@ -82,21 +84,21 @@ describe('raft-cluster', () => {
     expect(await processes()).toEqual([]);
   });
 
-  it('encrypts everything with certificates of its own, which a client finds', async () => {
+  it('encrypts all traffic with generated certificates, which the client finds automatically', async () => {
     const running = inForeground('--tls', '--transport', 'tcp', '--nodes', '1');
     await running.says(/1 node, transport tcp with TLS, /);
     expect(await client('set', 'mykey', 'hello raft')).toEqual([0, 'ok\n']);
     const place = ['--transport', 'tcp', '--peers', `127.0.0.1:${basePort}`];
     expect(await client('get', 'mykey', ...place)).toEqual([
       1,
-      `raft-client: 127.0.0.1:${basePort} speaks TLS: add --tls-ca, --tls-cert and --tls-key\n`,
+      `raft-client: 127.0.0.1:${basePort} uses TLS: add --tls-ca, --tls-cert and --tls-key\n`,
     ]);
     const file = (name: string): string => join('.raft-cluster', 'certs', name);
     const files = ['--tls-ca', file('ca.pem'), '--tls-cert', file('client.pem'), '--tls-key', file('client.key')];
     expect(await client('get', 'mykey', ...place, ...files)).toEqual([0, 'hello raft\n']);
   });
 
-  it('keeps its data until it is told to start afresh', async () => {
+  it('keeps its data across restarts unless --fresh is passed', async () => {
     expect(await cluster(...flags(), '--nodes', '1', '--transport', 'tcp', '--detach')).toMatchObject({ code: 0 });
     await client('set', 'k', 'v');
     expect((await cluster('stop')).code).toBe(0);
@@ -107,14 +109,14 @@ describe('raft-cluster', () => {
     expect((await client('get', 'k'))[0]).toBe(4);
   });
 
-  it('says so when its output cannot be written, and runs all the same', async (context) => {
+  it('reports that stdout cannot be written and keeps running', async (context) => {
     if (!existsSync('/dev/full')) context.skip('needs /dev/full');
     const stdout = openSync('/dev/full', 'w');
     try {
       const args = [...flags(), '--nodes', '1', '--transport', 'tcp', '--storage', 'inmemory', '--detach'];
       const { code, stderr } = await run('cluster', args, { cwd, stdout });
       expect(stderr).toMatch(
-        /^raft-cluster: the output cannot be written \(ENOSPC\)\nraft-cluster: the cluster runs .*\n$/,
+        /^raft-cluster: cannot write output \(ENOSPC\)\nraft-cluster: the cluster is still running .*\n$/,
       );
       expect(code).toBe(1);
       expect((await processes()).map(isRunning)).toEqual([true]);
@@ -133,7 +135,7 @@ describe('raft-cluster', () => {
     expect(await allEnded(nodes)).toBe(true);
   });
 
-  it('runs in the background until it is stopped, and only once', async () => {
+  it('runs in the background until stopped, and rejects a second start', async () => {
     const started = await cluster(...flags(), '--storage', 'inmemory', '--detach');
     expect(started).toMatchObject({ code: 0, stderr: '' });
     expect(started.stdout).toMatch(/stop with: node .*cluster\.js stop\n$/);
@@ -142,14 +144,17 @@ describe('raft-cluster', () => {
     expect(await client('set', 'k', 'v')).toEqual([0, 'ok\n']);
 
     const again = await cluster(...flags(), '--storage', 'inmemory');
-    expect([again.code, again.stderr]).toEqual([2, expect.stringMatching(/^raft-cluster: a cluster runs in .*\n$/)]);
+    expect([again.code, again.stderr]).toEqual([
+      2,
+      expect.stringMatching(/^raft-cluster: a cluster is already running in .*\n$/),
+    ]);
 
     const stopped = await cluster('stop');
-    expect([stopped.code, stopped.stdout]).toEqual([0, expect.stringMatching(/^the cluster in .* is stopped\n$/)]);
+    expect([stopped.code, stopped.stdout]).toEqual([0, expect.stringMatching(/^stopped the cluster in .*\n$/)]);
     expect(nodes.map(isRunning)).toEqual([false, false, false]);
   });
 
-  it('is stopped from elsewhere when it is in the foreground', async () => {
+  it('can be stopped from another terminal while in the foreground', async () => {
     const running = inForeground('--storage', 'inmemory', '--transport', 'tcp', '--nodes', '1');
     await running.says(/stop with Ctrl-C/);
     const nodes = await processes();
@@ -158,19 +163,19 @@ describe('raft-cluster', () => {
     expect(nodes.map(isRunning)).toEqual([false]);
   });
 
-  it('says why a node did not start, and leaves nothing running', async () => {
+  it('reports why a node failed to start, and leaves nothing running', async () => {
     const { code, stderr } = await cluster('--base-port', String(basePort), '--election-timeout', '5-1');
     expect(stderr).toMatch(
-      /^raft-cluster: node \d ended with exit code 2: raft-server: --election-timeout is "5-1": give .*\n$/,
+      /^raft-cluster: node \d exited with exit code 2: raft-server: invalid --election-timeout "5-1": must be .*\n$/,
     );
     expect(code).toBe(1);
     expect(await processes()).toEqual([]);
   });
 
-  it('ends when every node has ended', async () => {
+  it('exits when all nodes have exited', async () => {
     const running = inForeground('--storage', 'inmemory', '--transport', 'tcp', '--nodes', '2');
     await running.says(/stop with Ctrl-C/);
     for (const { pid } of await processes()) process.kill(pid, 'SIGKILL');
-    expect(await running.ended).toMatchObject({ code: 1, stderr: 'raft-cluster: every node has ended\n' });
+    expect(await running.ended).toMatchObject({ code: 1, stderr: 'raft-cluster: all nodes have exited\n' });
   });
 });

@@ -24,13 +24,13 @@ id: 007
 peers:
   007: 127.0.0.1:7001
   2: 127.0.0.1:7002
-cluster-id: 1.10  # a text, although it looks like a number
+cluster-id: 1.10  # a string, although it looks like a number
 http-hosts: [one.example, two.example]
 lease-reads: yes
 `;
 
-describe('the file of --config', () => {
-  it('gives flags their values, as texts, lists and maps', async () => {
+describe('the --config file', () => {
+  it('sets flags from strings, lists and maps', async () => {
     expect(readOptions(await read(cluster))).toMatchObject({
       id: '007',
       clusterId: '1.10',
@@ -48,7 +48,7 @@ describe('the file of --config', () => {
     expect(readOptions(await read(json))).toMatchObject({ id: '1', heartbeatIntervalMs: 20, leaseReads: true });
   });
 
-  it('comes after the environment, which comes after the command line', async () => {
+  it('has lower precedence than the environment and the command line', async () => {
     const values = await read('priority: 1\nhttp: h:1\nlisten: l:1', ['--priority', '3'], {
       RAFT_PRIORITY: '2',
       RAFT_HTTP: 'h:2',
@@ -57,31 +57,31 @@ describe('the file of --config', () => {
   });
 
   it.each([
-    ['heartbeat: 1', /raft\.yaml: heartbeat is unknown there: did you mean heartbeat-interval\?$/],
-    ['config: more.yaml', /raft\.yaml: config is unknown there/],
-    ['id: [', /raft\.yaml is not YAML: .* at line 1/],
-    ['just a text', /raft\.yaml has no flags: write lines such as "id: 1"$/],
-    ['peers: { 1: { host: a } }', /raft\.yaml: peers is too deep/],
-    ['id: 1\nid: 2', /raft\.yaml is not YAML: Map keys must be unique/],
-  ])('is refused with the place and what to do: %s', async (text, message) => {
+    ['heartbeat: 1', /raft\.yaml: unknown option heartbeat; did you mean heartbeat-interval\?$/],
+    ['config: more.yaml', /raft\.yaml: unknown option config/],
+    ['id: [', /raft\.yaml is not valid YAML: .* at line 1/],
+    ['just a text', /raft\.yaml must map flag names to values, such as "id: 1"$/],
+    ['peers: { 1: { host: a } }', /raft\.yaml: peers is nested too deeply/],
+    ['id: 1\nid: 2', /raft\.yaml is not valid YAML: Map keys must be unique/],
+  ])('is rejected with the location and a fix: %s', async (text, message) => {
     await expect(read(text)).rejects.toThrow(message);
   });
 
   it('is rejected before its depth or length can exhaust the parser', async () => {
-    await expect(read(`id: ${'['.repeat(100)}`)).rejects.toThrow(/raft\.yaml is too deep/);
+    await expect(read(`id: ${'['.repeat(100)}`)).rejects.toThrow(/raft\.yaml is nested too deeply/);
     await expect(read(`id: [${'a,'.repeat(5000)}]`)).rejects.toThrow(/raft\.yaml is too long/);
   });
 
-  it('is named in errors about its values, and when it cannot be read', async () => {
+  it('is named in errors about invalid values and read failures', async () => {
     const values = await read(`${cluster}priority: much`);
-    expect(() => readOptions(values)).toThrow(/^--config .*raft\.yaml: priority/);
+    expect(() => readOptions(values)).toThrow(/^invalid --config .*raft\.yaml: priority/);
     await expect(readFlags(program, [], { RAFT_CONFIG: join(directory, 'none') }, '1')).rejects.toThrow(
-      /^RAFT_CONFIG .*none cannot be read \(ENOENT\)$/,
+      /^cannot read RAFT_CONFIG .*none \(ENOENT\)$/,
     );
   });
 
   it.each(['tls-ca', 'tls-cert', 'tls-key', 'auth-tokens', 'cluster-token-file'])(
-    'is printed with %s only if that names a file',
+    'is printed with the value of %s only if that value is an existing file',
     async (flag) => {
       const print = async (path: string) => describeConfig(program, await read('', [`--${flag}`, path]));
       expect(await print('a secret')).toContain(`\n${flag}: "(no such file)" # --${flag}\n`);
@@ -89,7 +89,7 @@ describe('the file of --config', () => {
     },
   );
 
-  it('is what --print-config writes, with the source of each value', async () => {
+  it('can be generated with --print-config, which shows the source of each value', async () => {
     const values = await read(cluster, ['--priority', '3'], { RAFT_HTTP: '127.0.0.1:0' });
     const printed = describeConfig(program, values);
     expect(printed).toMatch(/^priority: "3" # --priority$/m);

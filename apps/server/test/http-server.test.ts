@@ -17,14 +17,14 @@ function pipeline(count: number, path = '/events'): Socket {
   return socket.resume();
 }
 
-it('refuses a port that is taken', async () => {
+it('rejects a port that is in use', async () => {
   server = await openHttpServer('127.0.0.1:0', () => {});
   await expect(openHttpServer(server.address, () => {})).rejects.toThrow(
-    new UsageError(`--http ${server.address} is in use: choose another port`),
+    new UsageError(`--http ${server.address} is already in use; choose another port`),
   );
 });
 
-it('answers a probe however many connections ask nothing', async () => {
+it('responds to a health probe despite many idle connections', async () => {
   server = await openHttpServer('127.0.0.1:0', (_request, response) => void response.end());
   for (let i = 0; i < 300; i++) await once(pipeline(0), 'connect');
   expect((await fetch(`http://${server.address}/healthz`)).status).toBe(200);
@@ -37,7 +37,7 @@ it('closes a connection with more than 32 requests in flight', async () => {
   expect(requests).toBe(32);
 });
 
-it('answers a probe however many answers are stuck, and closes no viewer for it', async () => {
+it('responds to a health probe despite many stalled responses, without evicting a viewer', async () => {
   const stream = new LiveStream({ report: () => ({ clusterId: 'c', nodes: [] }), release: () => {} });
   const sockets: Socket[] = [];
   server = await openHttpServer('127.0.0.1:0', async ({ url, socket }, response) => {

@@ -3,8 +3,8 @@ import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { openHttpServer } from '../src/node/http-server.js';
 
-// The timeout is below the half minute that Node.js would take by itself.
-test('--http ends a request whose headers do not come', { timeout: 25_000 }, async () => {
+// The test timeout is below the 30 seconds that Node.js would take by default.
+test('--http times out a request with incomplete headers', { timeout: 25_000 }, async () => {
   const server = await openHttpServer('127.0.0.1:0', async (_request, response) => void response.end());
   onTestFinished(async () => server.close());
   const socket = connect(Number(server.address.split(':')[1]), '127.0.0.1');

@@ -39,7 +39,7 @@ async function flags(of: Program, args: readonly string[], env: Record<string, s
   return values;
 }
 
-test('each pod starts a server with variables that it has', async () => {
+test("each pod's environment is a valid server configuration", async () => {
   const { replicas } = (read('stateful-set.yaml') as Workload).spec;
   const { env } = containerOf('stateful-set.yaml');
   for (let pod = 0; pod < replicas; pod++) {
@@ -51,14 +51,14 @@ test('each pod starts a server with variables that it has', async () => {
   }
 });
 
-test('the job that recovers a cluster has arguments of the offline tool, and the directory of the pods', async () => {
+test("the recovery job has valid arguments and uses the pods' data directory", async () => {
   const { args } = containerOf('recover.yaml');
   expect(args[0]).toBe('storage');
   const { directory } = readStorageOptions(await flags(storageProgram, args.slice(1), {}), '');
   expect(containerOf('stateful-set.yaml').env).toContainEqual({ name: 'RAFT_DATA', value: directory });
 });
 
-test('the manifests have the fields of their kinds, and no others', () => {
+test('the manifests match the Kubernetes schemas', () => {
   const kinds: Readonly<Record<string, string>> = {
     'service.yaml': 'core/v1.Service',
     'stateful-set.yaml': 'apps/v1.StatefulSet',
@@ -78,13 +78,13 @@ test('the manifests have the fields of their kinds, and no others', () => {
   expect([stdout, status]).toEqual(['', 0]);
 });
 
-test('kubectl makes one set of manifests of them, with every secret that a pod reads', (context) => {
+test('kubectl kustomize builds the manifests with every secret that a pod reads', (context) => {
   const copy = join(directory, 'kubernetes');
   cpSync(folder, copy, { recursive: true });
   mkdirSync(join(copy, 'secrets'), { recursive: true });
   const { secretGenerator } = read('kustomization.yaml') as { secretGenerator: [{ files: string[] }] };
   for (const file of secretGenerator[0].files) writeFileSync(join(copy, file), 'secret');
-  // This command reads files alone, and looks for no cluster.
+  // This command only reads files and does not contact a cluster.
   const built = spawnSync('kubectl', ['kustomize', copy], {
     encoding: 'utf8',
     env: { ...process.env, KUBECONFIG: '/dev/null' },

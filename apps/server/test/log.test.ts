@@ -3,7 +3,7 @@ import { read, repositoryFiles } from '../../../tests/repo/files.js';
 import { createLog } from '../src/node/log.js';
 import { describeError } from '../src/usage-error.js';
 
-/** An output whose reader can stall and go. */
+/** An output stream whose reader can stall or disconnect. */
 function fakeOutput() {
   let onError: () => void = () => {};
   const waiting: (() => void)[] = [];
@@ -15,7 +15,7 @@ function fakeOutput() {
       onError = listener;
     },
     breakPipe: () => onError(),
-    goOn() {
+    resume() {
       output.stalled = false;
       output.writableLength = 0;
       for (const done of waiting.splice(0)) done();
@@ -35,7 +35,7 @@ function fakeOutput() {
 }
 
 describe('the log', () => {
-  it('writes text for people, one event a line', () => {
+  it('writes human-readable text, one event per line', () => {
     const output = fakeOutput();
     const { logger } = createLog('info', output, { node: '1' }, 'text');
     logger('info', 'up', { voters: ['1'], listen: 'host:1' });
@@ -46,24 +46,24 @@ describe('the log', () => {
     ]);
   });
 
-  it('gives the advice of a library in the form that started the program, as errors do', () => {
+  it('rewrites suggested commands to match how the server was invoked, in logs and errors', () => {
     vi.stubEnv('npm_config_user_agent', 'npm/10.8.2 node/v20.20.2');
     vi.stubEnv('npm_package_name', 'another');
     onTestFinished(() => void vi.unstubAllEnvs());
     const output = fakeOutput();
     const log = createLog('info', output, {});
-    log.logger('warn', 'no leader: "raft-server storage recover" begins anew');
-    log.line('raft-server: damaged. `raft-server storage repair` repairs it');
+    log.logger('warn', 'no leader: "raft-server storage recover" starts a new cluster');
+    log.line('raft-server: corrupt. `raft-server storage repair` repairs it');
     expect([JSON.parse(output.lines[0]!).msg, output.lines[1]]).toEqual([
-      'no leader: "npx raft-server storage recover" begins anew',
-      'raft-server: damaged. `npx raft-server storage repair` repairs it\n',
+      'no leader: "npx raft-server storage recover" starts a new cluster',
+      'raft-server: corrupt. `npx raft-server storage repair` repairs it\n',
     ]);
     expect(describeError(new Error('see `raft-server storage repair`'), 1, 'raft-server storage', false)).toBe(
       'raft-server storage: see `npx raft-server storage repair`',
     );
   });
 
-  it('writes one JSON object a line, with level, time and fields', () => {
+  it('writes one JSON object per line, with level, time and fields', () => {
     const output = fakeOutput();
     createLog('info', output, { node: '1' }).logger('warn', 'hear, hear', { port: 7 });
     expect(output.lines).toHaveLength(1);
@@ -76,7 +76,7 @@ describe('the log', () => {
     });
   });
 
-  it('takes the event name from the fields, whatever the message says', () => {
+  it('takes the event name from the fields, not from the message', () => {
     const output = fakeOutput();
     const { logger } = createLog('info', output, {});
     logger('info', 'reworded', { event: 'role' });
@@ -96,7 +96,7 @@ describe('the log', () => {
     expect(new Set(logged)).toEqual(new Set(documented));
   });
 
-  it('leaves out what is below its level', () => {
+  it('omits messages below the log level', () => {
     const output = fakeOutput();
     const log = createLog('warn', output, {});
     log.logger('info', 'no');
@@ -105,7 +105,7 @@ describe('the log', () => {
     expect(output.lines[0]).toContain('cause');
   });
 
-  it('drops lines when the reader stalls, in bounded memory, and says how many', () => {
+  it('drops lines to bound memory when the reader stalls, and reports the count', () => {
     const output = fakeOutput();
     const log = createLog('info', output, {});
     output.stalled = true;
@@ -118,16 +118,16 @@ describe('the log', () => {
     expect(output.lines[1]).toContain('again');
   });
 
-  it('says how many lines were dropped as soon as there is room, without waiting for another line', () => {
+  it('reports dropped lines as soon as the buffer drains, without waiting for another line', () => {
     const output = fakeOutput();
     const log = createLog('info', output, {});
     output.stalled = true;
     for (let at = 0; at < 1000; at++) log.logger('info', 'x'.repeat(1000));
-    output.goOn();
+    output.resume();
     expect(output.lines).toEqual([expect.stringMatching(/"dropped":7\d\d,/)]);
   });
 
-  it('writes nothing to a reader who has gone, and does not wait for him', async () => {
+  it('stops writing and does not wait after the reader disconnects', async () => {
     const output = fakeOutput();
     const log = createLog('info', output, {});
     output.breakPipe();
@@ -137,7 +137,7 @@ describe('the log', () => {
     expect(output.lines).toEqual([]);
   });
 
-  it('gives a stalled reader a limited time at the end', async () => {
+  it('times out a flush if the reader is stalled', async () => {
     const output = fakeOutput();
     const log = createLog('info', output, {});
     output.stalled = true;
@@ -145,7 +145,7 @@ describe('the log', () => {
     await log.flush(5);
   });
 
-  it('puts plain lines on one line', () => {
+  it('collapses plain text onto one line', () => {
     const output = fakeOutput();
     createLog('silent', output, {}).line('raft-server: first\n  second');
     expect(output.lines).toEqual(['raft-server: first second\n']);

@@ -11,7 +11,7 @@ import { freeBasePort } from '../../../tests/support/ports.js';
 // Two of these fit in a page of V8's heap, and leave a quarter of it empty.
 const value = Buffer.alloc(100_000, 'v');
 
-it('a server whose map fills its memory warns, then refuses writes, reads and deletes on, and has all after a restart', async () => {
+it('a server that runs out of memory warns, rejects writes, still serves reads and deletes, and keeps its data on restart', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'raft-memory-'));
   const address = `127.0.0.1:${await freeBasePort()}`;
   let program: RunningProgram | undefined;
@@ -30,25 +30,27 @@ it('a server whose map fills its memory warns, then refuses writes, reads and de
 
   program = serve();
   const written = new Set<string>();
-  let refusal: unknown;
-  for (let n = 0; refusal === undefined && n < 2000; n += 8) {
+  let rejection: unknown;
+  for (let n = 0; rejection === undefined && n < 2000; n += 8) {
     const keys = Array.from({ length: 8 }, (_, place) => `k${n + place}`);
     const writing = keys.map(async (key) => client.set(key, value).then(() => written.add(key)));
     for (const outcome of await Promise.allSettled(writing)) {
-      if (outcome.status === 'rejected') refusal = outcome.reason;
+      if (outcome.status === 'rejected') rejection = outcome.reason;
     }
   }
-  expect(refusal).toMatchObject({
+  expect(rejection).toMatchObject({
     code: 'RAFT_MEMORY_FULL',
-    message: expect.stringMatching(/of 128 MiB\): delete keys, or start the nodes with more: --max-memory/) as string,
+    message: expect.stringMatching(
+      /of 128 MiB\); delete keys, or restart the nodes with more memory: --max-memory/,
+    ) as string,
   });
-  expect(program.output()).toMatch(/"level":"warn".*three quarters of the memory are in use/);
+  expect(program.output()).toMatch(/"level":"warn".*memory usage is above 75%/);
   expect(written.size).toBeGreaterThan(200);
 
   expect((await client.get('k0'))?.value.length).toBe(value.length);
   expect(await client.delete('k0')).toMatchObject({ existed: true });
   written.delete('k0');
-  // The program runs in a process of its own, which gets its signals and ends with it.
+  // With --max-memory, the server runs in a child process, which receives forwarded signals and exits with its parent.
   program.kill('SIGTERM');
   expect((await program.ended).code).toBe(0);
 
@@ -56,7 +58,7 @@ it('a server whose map fills its memory warns, then refuses writes, reads and de
   const found = new Set<string>();
   for await (const { key } of client.list('k')) found.add(Buffer.from(key).toString());
   expect(found).toEqual(written);
-  // How many make room depends on the garbage that is there besides.
+  // The number of deletes needed to free enough memory depends on how much garbage is on the heap.
   let isTaken = false;
   for (const key of written) {
     await client.delete(key);

@@ -17,14 +17,14 @@ const three = '1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003';
 const good = ['--id', '1', '--peers', three];
 
 describe('the command line of raft-server', () => {
-  it('has an environment variable for each flag, which no program takes for a misspelt one', () => {
+  it('recognizes the environment variable of every flag', () => {
     const names = flagsOf(program)
       .map(({ name }) => name)
       .map((flag) => `RAFT_${flag.toUpperCase().replaceAll('-', '_')}`);
     expect(describeUnknownVariables(Object.fromEntries(names.map((name) => [name, 'x'])))).toBeUndefined();
   });
 
-  it('has defaults for all but the id and the peers', async () => {
+  it('has defaults for everything except --id and --peers', async () => {
     const { transport: _transport, storage: _storage, ...options } = await parse(good);
     expect(options).toEqual({
       id: '1',
@@ -62,7 +62,7 @@ describe('the command line of raft-server', () => {
     });
   });
 
-  it('starts a node that waits to be added', async () => {
+  it('accepts --join for a node that waits to be added', async () => {
     expect(await parse(['--id', '4', '--join', '--listen', '127.0.0.1:7004'])).toMatchObject({
       id: '4',
       peers: undefined,
@@ -74,14 +74,14 @@ describe('the command line of raft-server', () => {
   });
 
   it.each([
-    [['--id', '4', '--join'], /--join needs an address to listen on/],
-    [[...good, '--join'], /--join and --peers: .* leave one of them out/],
-    [['--id', '4', '--join', '--listen', 'a:1', '--transport', 'inmemory'], /reaches no cluster to join/],
-  ])('refuses %j', async (args, why) => {
+    [['--id', '4', '--join'], /--join requires an address/],
+    [[...good, '--join'], /--join cannot be combined with --peers/],
+    [['--id', '4', '--join', '--listen', 'a:1', '--transport', 'inmemory'], /cannot join a cluster/],
+  ])('rejects %j', async (args, why) => {
     await expect(parse(args)).rejects.toThrow(why);
   });
 
-  it('takes every flag', async () => {
+  it('parses every flag', async () => {
     const options = await parse([
       ...['--id', 'a.b', '--peers', 'a.b=[::1]:7001, c=host:7002', '--transport=tcp', '--storage', 'simplefile'],
       ...['--data', '/x', '--listen', '0.0.0.0:7001', '--cluster-id', 'c1', '--heartbeat-interval', '20'],
@@ -119,7 +119,7 @@ describe('the command line of raft-server', () => {
     });
   });
 
-  it('takes limits of connections, and leaves the others to the transport', async () => {
+  it('parses connection limits, and leaves unset ones to the transport', async () => {
     const given = ['--max-clients', '10', '--max-per-address', '5', '--idle-timeout', '7'];
     const more = ['--silence-timeout', '8', '--frame-timeout', '9', '--max-client-request-bytes', '1024'];
     expect((await parse(good)).limits).toEqual({});
@@ -143,13 +143,13 @@ describe('the command line of raft-server', () => {
       handshakeTimeoutMs: 5,
       peerTimeoutMs: 6,
     });
-    await expect(parse([...good, '--max-frame-bytes', '1000'])).rejects.toThrow('bytes from 8388608');
+    await expect(parse([...good, '--max-frame-bytes', '1000'])).rejects.toThrow('from 8388608 to 2147483647 bytes');
     await expect(parse([...good, '--max-clients', '0'])).rejects.toThrow(
-      '--max-clients is "0": give a whole number of connections from 1 to 1000000',
+      'invalid --max-clients "0": must be an integer from 1 to 1000000 connections',
     );
   });
 
-  it('is completed by the environment, and goes before it', async () => {
+  it('falls back to the environment, and takes precedence over it', async () => {
     const env = { RAFT_ID: '2', RAFT_PEERS: three, RAFT_ELECTION_TIMEOUT: '300-600', RAFT_STOP_ON_STDIN_END: 'true' };
     expect(await parse([], env)).toMatchObject({
       id: '2',
@@ -166,92 +166,92 @@ describe('the command line of raft-server', () => {
   });
 
   const bad: [args: readonly string[], message: string][] = [
-    [[], '--id is missing: give the id of this node, such as 1'],
-    [['--id', '1'], '--peers is missing: give "1=host:port,2=host:port", or --join'],
-    [['--id', '4', '--peers', three], '--id 4 is not in --peers: use one of 1, 2, 3, or add it to --peers'],
+    [[], '--id is required: specify the ID of this node, such as 1'],
+    [['--id', '1'], '--peers is required: specify "1=host:port,2=host:port", or --join'],
+    [['--id', '4', '--peers', three], '--id 4 is not in --peers; use one of 1, 2, 3, or add it to --peers'],
     [['--id'], '--id needs a value (use = if the value starts with -)'],
-    [['--id='], '--id is empty: give it a value or leave it out'],
-    [[...good, '--id', '2'], '--id is given 2 times: give it once'],
+    [['--id='], '--id is empty; set a value or omit it'],
+    [[...good, '--id', '2'], '--id was given 2 times; specify it only once'],
     [[...good, '--idd', '2'], 'unknown flag --idd: did you mean --id?'],
     [[...good, 'start'], `unknown argument "start": see ${startCommand('raft-server')} --help`],
     [
       ['--id', '1', '--peers', '127.0.0.1:7001'],
-      '--peers: "127.0.0.1:7001" is not id=host:port: write --peers "1=host:port,2=host:port"',
+      '--peers: invalid peer "127.0.0.1:7001"; use --peers "1=host:port,2=host:port"',
     ],
-    [['--id', '1', '--peers', ','], '--peers: "" is not id=host:port: write --peers "1=host:port,2=host:port"'],
-    [['--id', '1', '--peers', '1=7001'], '--peers: "7001" is not an address: write host:port, such as 127.0.0.1:7601'],
+    [['--id', '1', '--peers', ','], '--peers: invalid peer ""; use --peers "1=host:port,2=host:port"'],
+    [['--id', '1', '--peers', '1=7001'], '--peers: invalid address "7001": must be host:port, such as 127.0.0.1:7601'],
     [
       ['--id', '1', '--peers', '1=::1:7001'],
-      '--peers: "::1:7001" is not an address: write host:port, such as 127.0.0.1:7601',
+      '--peers: invalid address "::1:7001": must be host:port, such as 127.0.0.1:7601',
     ],
     [['--id', '1', '--peers', '1=a:0'], '--peers: invalid port 0 in "a:0": must be 1-65535'],
     [['--id', '1', '--peers', '1=a:65536'], '--peers: invalid port 65536 in "a:65536": must be 1-65535'],
-    [['--id', '1', '--peers', '1=a:1,1=b:1'], '--peers names id 1 twice: give each node an id of its own'],
-    [
-      ['--id', '1', '--peers', '1=a:1,2=A:1'],
-      '--peers gives A:1 to both 1 and 2: give each node an address of its own',
-    ],
+    [['--id', '1', '--peers', '1=a:1,1=b:1'], '--peers lists ID 1 twice; each node needs a unique ID'],
+    [['--id', '1', '--peers', '1=a:1,2=A:1'], '--peers assigns A:1 to both 1 and 2; each node needs a unique address'],
     [
       ['--id', 'a/b', '--peers', 'a/b=a:1'],
-      '--peers: "a/b" cannot be a name: use 1 to 64 letters, digits, ".", "_" and "-", the first a letter or digit',
+      '--peers: invalid name "a/b": must be 1-64 letters, digits, ".", "_" or "-", starting with a letter or digit',
     ],
-    [[...good, '--transport', 'udp'], '--transport "udp" is unknown: use grpc, tcp or inmemory'],
-    [[...good, '--transport', 'toString'], '--transport "toString" is unknown: use grpc, tcp or inmemory'],
+    [[...good, '--transport', 'udp'], 'invalid --transport "udp": must be grpc, tcp or inmemory'],
+    [[...good, '--transport', 'toString'], 'invalid --transport "toString": must be grpc, tcp or inmemory'],
     [
       [...good, '--transport', 'inmemory'],
-      '--transport inmemory reaches no other process, but --peers names 3 nodes: use grpc or tcp, or name one node',
+      '--transport inmemory cannot connect separate processes, but --peers lists 3 nodes; use grpc or tcp, or list one node',
     ],
-    [[...good, '--storage', 'disk'], '--storage "disk" is unknown: use inmemory, simplefile or level'],
-    [[...good, '--storage', 'level'], '--storage level needs a directory for its files: add --data DIR'],
-    [[...good, '--storage', 'simplefile'], '--storage simplefile needs a directory for its files: add --data DIR'],
-    [[...good, '--data', 'x'], '--storage inmemory writes nothing to x: use simplefile or level, or leave --data out'],
+    [[...good, '--storage', 'disk'], 'invalid --storage "disk": must be inmemory, simplefile or level'],
+    [[...good, '--storage', 'level'], '--storage level requires a data directory; add --data DIR'],
+    [[...good, '--storage', 'simplefile'], '--storage simplefile requires a data directory; add --data DIR'],
+    [
+      [...good, '--data', 'x'],
+      '--storage inmemory would not write anything to x; use simplefile or level, or remove --data',
+    ],
     [
       [...good, '--cluster-id', 'a b'],
-      '--cluster-id: "a b" cannot be a name: use 1 to 64 letters, digits, ".", "_" and "-", the first a letter or digit',
+      '--cluster-id: invalid name "a b": must be 1-64 letters, digits, ".", "_" or "-", starting with a letter or digit',
     ],
-    [[...good, '--listen', 'here'], '--listen: "here" is not an address: write host:port, such as 127.0.0.1:7601'],
+    [[...good, '--listen', 'here'], '--listen: invalid address "here": must be host:port, such as 127.0.0.1:7601'],
     [[...good, '--listen', 'a:0'], '--listen: invalid port 0 in "a:0": must be 1-65535'],
-    [[...good, '--http', '8080'], '--http: "8080" is not an address: write host:port, such as 127.0.0.1:7601'],
+    [[...good, '--http', '8080'], '--http: invalid address "8080": must be host:port, such as 127.0.0.1:7601'],
     [
       [...good, '--heartbeat-interval', '-1'],
-      '--heartbeat-interval is "-1": give a whole number of milliseconds from 1 to 600000',
+      'invalid --heartbeat-interval "-1": must be an integer from 1 to 600000 milliseconds',
     ],
     [
       [...good, '--heartbeat-interval', '1.5'],
-      '--heartbeat-interval is "1.5": give a whole number of milliseconds from 1 to 600000',
+      'invalid --heartbeat-interval "1.5": must be an integer from 1 to 600000 milliseconds',
     ],
     [
       [...good, '--election-timeout', '500'],
-      '--election-timeout is "500": give min-max, a whole number of milliseconds from 1 to 600000 each and min below max, such as 500-1000',
+      'invalid --election-timeout "500": must be min-max, two integers from 1 to 600000 milliseconds with min less than max, such as 500-1000',
     ],
     [
       [...good, '--election-timeout', '900-500'],
-      '--election-timeout is "900-500": give min-max, a whole number of milliseconds from 1 to 600000 each and min below max, such as 500-1000',
+      'invalid --election-timeout "900-500": must be min-max, two integers from 1 to 600000 milliseconds with min less than max, such as 500-1000',
     ],
     [
       [...good, '--heartbeat-interval', '300'],
       'the heartbeat interval of 300 ms is too long for an election timeout of 500-1000 ms: use --heartbeat-interval 250 or less, or --election-timeout 600-1200',
     ],
-    [[...good, '--max-key-bytes', '0'], '--max-key-bytes is "0": give a whole number of bytes from 1 to 65536'],
+    [[...good, '--max-key-bytes', '0'], 'invalid --max-key-bytes "0": must be an integer from 1 to 65536 bytes'],
     [
       [...good, '--max-value-bytes', 'big'],
-      '--max-value-bytes is "big": give a whole number of bytes from 1 to 2097152',
+      'invalid --max-value-bytes "big": must be an integer from 1 to 2097152 bytes',
     ],
-    [[...good, '--log-level', 'loud'], '--log-level "loud" is unknown: use debug, info, warn, error or silent'],
+    [[...good, '--log-level', 'loud'], 'invalid --log-level "loud": must be debug, info, warn, error or silent'],
   ];
-  it.each(bad)('refuses %j', async (args, message) => {
+  it.each(bad)('rejects %j', async (args, message) => {
     await expect(parse(args)).rejects.toThrow(new UsageError(message));
     expect(message).not.toContain('\n');
   });
 
-  it('names the variable when that is what is wrong', async () => {
+  it('names the environment variable that has an invalid value', async () => {
     const env = { RAFT_TRANSPORT: 'udp', RAFT_PEERS: three };
     await expect(parse(['--id', '1'], env)).rejects.toThrow(
-      new UsageError('RAFT_TRANSPORT "udp" is unknown: use grpc, tcp or inmemory'),
+      new UsageError('invalid RAFT_TRANSPORT "udp": must be grpc, tcp or inmemory'),
     );
-    await expect(parse(['--id', '1'], { RAFT_PEERS: 'x' })).rejects.toThrow(/^RAFT_PEERS: "x" is not id=host:port/);
+    await expect(parse(['--id', '1'], { RAFT_PEERS: 'x' })).rejects.toThrow(/^RAFT_PEERS: invalid peer "x"/);
     await expect(parse(good, { RAFT_STOP_ON_STDIN_END: 'perhaps' })).rejects.toThrow(
-      new UsageError('RAFT_STOP_ON_STDIN_END is "perhaps": say true or false'),
+      new UsageError('invalid RAFT_STOP_ON_STDIN_END "perhaps": must be true or false'),
     );
   });
 });

@@ -6,20 +6,21 @@ import { checkSameCluster } from '../src/node/other-cluster.js';
 const directory = 'data';
 const other = new ChannelError(
   'RAFT_CHANNEL_REFUSED',
-  'it belongs to the cluster b, and this node to the cluster a',
+  'it belongs to cluster b, but this node belongs to cluster a',
   'no',
   { failure: 'otherCluster' },
 );
 
-/** Node 2 with data, of a cluster with the members 1 to 3; `answers`: who answers at which address. */
+/** Runs the check for node 2 in a cluster of nodes 1 to 3. `responses` maps each address to its probe result. */
 async function check(
-  answers: Readonly<Record<Address, MemberIdentity | ChannelError>>,
+  responses: Readonly<Record<Address, MemberIdentity | ChannelError>>,
   own: Parameters<typeof checkSameCluster>[1],
 ): Promise<void> {
   const probe = async (address: Address): Promise<ReadonlyMap<string, MemberIdentity>> => {
-    const answer = answers[address] ?? new ChannelError('RAFT_CHANNEL_LOST', `nobody listens at ${address}`, 'no');
-    if (answer instanceof ChannelError) throw answer;
-    return new Map([['default', answer]]);
+    const response =
+      responses[address] ?? new ChannelError('RAFT_CHANNEL_LOST', `nothing is listening at ${address}`, 'no');
+    if (response instanceof ChannelError) throw response;
+    return new Map([['default', response]]);
   };
   const peers = new Map(Object.entries({ 1: 'peer:1', 2: 'peer:2', 3: 'peer:3' }));
   await checkSameCluster({ probe }, own, { id: '2', directory, peers, timeoutMs: 10_000 });
@@ -27,21 +28,21 @@ async function check(
 
 const named = { clusterUuid: 'a', groupId: 'default', stores: { 1: 'a1', 2: 'a2', 3: 'a3' } };
 
-test('data of another cluster are refused, also where that cluster is alive elsewhere', async () => {
-  await expect(check({ 'peer:1': other, 'peer:3': other }, named)).rejects.toThrow('are of two clusters');
+test('rejects data from another cluster, even if that cluster is running elsewhere', async () => {
+  await expect(check({ 'peer:1': other, 'peer:3': other }, named)).rejects.toThrow('belong to different clusters');
   const empty = { clusterUuid: '', storeId: 'new' };
-  await expect(check({ 'peer:1': other, 'peer:3': empty }, named)).rejects.toThrow('are of two clusters');
+  await expect(check({ 'peer:1': other, 'peer:3': empty }, named)).rejects.toThrow('belong to different clusters');
   await check({ 'peer:1': other, 'peer:3': { clusterUuid: 'a', storeId: 'a3' } }, named);
   await check({}, named);
 });
 
-test('data of a cluster that has no UUID are recognized by the storage ids of its members', async () => {
+test('identifies a cluster without a UUID by the storage IDs of its members', async () => {
   const unnamed = { ...named, clusterUuid: '' };
   const theirs = { 'peer:1': { clusterUuid: 'b', storeId: 'b1' }, 'peer:3': { clusterUuid: 'b', storeId: 'b3' } };
   await expect(check(theirs, unnamed)).rejects.toThrow(
-    'peer:1 answers, but it belongs to the cluster b, and the data to one that an earlier version began. Name the',
+    'peer:1 belongs to cluster b, but the data belongs to a cluster created by an earlier version. Use the',
   );
-  // The cluster has its UUID since this node was stopped, and one of the members another disk.
+  // The cluster got its UUID after this node stopped, and one member's disk was replaced.
   await check({ ...theirs, 'peer:3': { clusterUuid: 'b', storeId: 'a3' } }, unnamed);
   await check({ 'peer:1': { clusterUuid: '', storeId: 'x' } }, unnamed);
   await check(theirs, { clusterUuid: '', groupId: 'default', stores: {} });

@@ -13,7 +13,7 @@ const directory = mkdtempSync(join(tmpdir(), 'raft-prometheus-'));
 const needed = 'needs promtool and prometheus (Debian package prometheus)';
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('each alert is raised by its fault, and none by a quiet cluster', (context) => {
+test('each fault fires its alert, and a healthy cluster fires none', (context) => {
   const tested = spawnSync('promtool', ['test', 'rules', 'alert-cases.yaml'], { cwd: deploy, encoding: 'utf8' });
   if (tested.error !== undefined) return context.skip(needed);
   expect([tested.status, tested.stderr]).toEqual([0, '']);
@@ -45,16 +45,18 @@ test('Prometheus finds data for every query of the dashboard', async (context) =
     for (const deadline = Date.now() + 40_000; waiting.size > 0 && Date.now() < deadline; await sleep(200)) {
       await run('client', ['set', 'key', 'value', ...client]);
       for (const expr of waiting) {
-        const answer = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(expr)}`).catch(() => {});
-        const { data } = (answer?.ok === true ? await answer.json() : {}) as {
+        const response = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(expr)}`).catch(
+          () => {},
+        );
+        const { data } = (response?.ok === true ? await response.json() : {}) as {
           data?: { result: { value: [number, string] }[] };
         };
-        // A quantile of nothing is no number.
+        // The quantile of an empty histogram is NaN.
         if (data?.result.some(({ value }) => value[1] !== 'NaN')) waiting.delete(expr);
       }
     }
     expect([...waiting]).toEqual([]);
-    // Only a leader has the metrics of peers.
+    // Only the leader exports peer metrics.
     const leader = targets[cluster.ids.indexOf(await cluster.leader())];
     const input = await (await fetch(`http://${leader}/metrics`)).text();
     expect(spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' })).toMatchObject({

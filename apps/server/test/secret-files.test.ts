@@ -38,7 +38,7 @@ describe('the cluster token', () => {
 
   it.each([
     ['a comment after it', `${secret}\n\n  # keep it secret\n#\n`, [secret], undefined],
-    ['a ruler', `${secret}\n${'#'.repeat(40)}\n`, [secret], undefined],
+    ['a line of # characters', `${secret}\n${'#'.repeat(40)}\n`, [secret], undefined],
     ['a Ctrl-Z', `${secret}\r\n\u001A`, [secret], undefined],
     ['CR line endings', `${secret}\r# old:\rother\r`, [secret, 'other'], undefined],
     ['a # inside it', 'one # two\n', ['one # two'], undefined],
@@ -67,7 +67,7 @@ describe('the cluster token', () => {
     ['Latin-1', Buffer.from(`${secret}é\n`, 'latin1'), 'is not valid UTF-8'],
     ['truncated UTF-16', Buffer.from(`\uFEFF${secret}`, 'utf16le').subarray(0, -1), 'is not valid UTF-16LE'],
     ['a NUL', `${secret}\n\0`, 'contains NUL characters'],
-  ])('is rejected, without being shown, in a file with %s', async (_, content, reason) => {
+  ])('is rejected, without being revealed, in a file with %s', async (_, content, reason) => {
     const message = await read(fileWith(content)).then(JSON.stringify, String);
     expect(message).toContain(reason);
     expect(message).not.toContain(secret);
@@ -79,13 +79,13 @@ describe('the cluster token', () => {
     await expect(read(path)).rejects.toThrow(`--cluster-token-file ${path} is larger than 1 MiB`);
   });
 
-  it('is rejected in a device that never ends', async (context) => {
+  it('is rejected if the file is an endless device', async (context) => {
     if (!existsSync('/dev/zero')) context.skip('needs /dev/zero');
     await expect(read('/dev/zero')).rejects.toThrow('is larger than 1 MiB');
   });
 });
 
-describe('the file of --auth-tokens', () => {
+describe('the --auth-tokens file', () => {
   it.each(encodings)('is read from %s, and `token --add-to` keeps that encoding', async (_, encode) => {
     const first = makeToken();
     const file = fileWith(encode(`# clients\r${tokenLine('first', 'read', first)}`));

@@ -27,7 +27,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-/** A single node that elects itself, quickly. */
+/** Starts a single node with a short election timeout. */
 function single(args: readonly string[], options: RunOptions = {}, electionTimeout = '50-100'): RunningProgram {
   const own = ['--id', '1', '--peers', `1=127.0.0.1:${port}`, '--http', `127.0.0.1:${port + 100}`];
   const quickly = ['--heartbeat-interval', '20', '--election-timeout', electionTimeout];
@@ -36,8 +36,11 @@ function single(args: readonly string[], options: RunOptions = {}, electionTimeo
   return program;
 }
 
-/** Waits until the node leads and has nothing left to write: the first leader records the cluster's UUID in a second entry. */
-async function leads(): Promise<Record<string, unknown>> {
+/**
+ * Waits until the node is the leader and has nothing left to write. The first leader appends a second entry to record
+ * the cluster UUID.
+ */
+async function waitForLeader(): Promise<Record<string, unknown>> {
   for (let attempt = 0; attempt < 500; attempt++) {
     const response = await fetch(`http://127.0.0.1:${port + 100}/status`).catch(() => undefined);
     const status = (await response?.json()) as Record<string, unknown> | undefined;
@@ -45,14 +48,14 @@ async function leads(): Promise<Record<string, unknown>> {
       return status;
     await sleep(20);
   }
-  throw new Error(`it does not lead: ${running.map((program) => program.output()).join('\n')}`);
+  throw new Error(`the node did not become leader: ${running.map((program) => program.output()).join('\n')}`);
 }
 
 describe('a single node', () => {
-  it('works alone with everything in memory, without a port', async () => {
+  it('runs entirely in memory, without a port', async () => {
     const program = single(['--transport', 'inmemory', '--storage', 'inmemory']);
     await program.says(/up, without a port: inmemory stays in this process/);
-    expect(await leads()).toMatchObject({
+    expect(await waitForLeader()).toMatchObject({
       id: '1',
       clusterId: 'raft',
       leaderId: '1',
@@ -68,28 +71,28 @@ describe('a single node', () => {
   });
 
   it.each([
-    ['warns once that strangers may reach it', [], 1],
-    ['does not warn where that is meant', ['--insecure'], 0],
+    ['warns once if its port is open to unauthenticated clients', [], 1],
+    ['does not warn with --insecure', ['--insecure'], 0],
   ])('%s', async (_, flags, warnings) => {
-    // This spelling of the loopback address is not known as one.
+    // The server does not recognize this form of the address as loopback.
     const listen = ['--listen', `[::ffff:127.0.0.1]:${port}`, '--advertise', `127.0.0.1:${port}`];
     const program = single([...listen, ...flags]);
-    await leads();
+    await waitForLeader();
     program.kill('SIGTERM');
     const { stderr } = await program.ended;
-    expect(stderr.match(/"level":"warn".*ANYONE who reaches/g) ?? []).toHaveLength(warnings);
+    expect(stderr.match(/"level":"warn".*ANYONE who can reach/g) ?? []).toHaveLength(warnings);
   });
 
   it.each(['simplefile', 'level'])(
-    'stops cleanly at SIGINT and when stdin ends, and keeps its term: %s',
+    'stops cleanly on SIGINT and when stdin closes, and keeps its term: %s',
     async (storage) => {
       const durable = ['--transport', 'tcp', '--storage', storage, '--data', join(directory, 'new', 'data')];
       const first = single([...durable]);
-      const { term } = await leads();
+      const { term } = await waitForLeader();
       first.kill('SIGINT');
       expect(await first.ended).toMatchObject({ code: 0 });
       const second = single([...durable, '--stop-on-stdin-end']);
-      expect((await leads())['term']).toBeGreaterThan(Number(term));
+      expect((await waitForLeader())['term']).toBeGreaterThan(Number(term));
       second.child.stdin?.end();
       expect(await second.ended).toMatchObject({ code: 0 });
     },
@@ -104,7 +107,7 @@ describe('a single node', () => {
         for (;;) writeSync(pipe, Buffer.alloc(4096));
       }).toThrow(/EAGAIN/);
       const program = single(['--transport', 'inmemory', '--log-level', 'debug'], { stderr: pipe });
-      await leads();
+      await waitForLeader();
       program.kill('SIGTERM');
       expect((await program.ended).code).toBe(0);
     } finally {
@@ -112,13 +115,13 @@ describe('a single node', () => {
     }
   });
 
-  it('goes on when the reader of its log goes', async () => {
+  it('keeps running when stderr is closed', async () => {
     const program = single(['--transport', 'inmemory', '--log-level', 'debug']);
     program.child.stdout?.destroy();
-    await leads();
+    await waitForLeader();
     program.child.stderr?.destroy();
     await sleep(50);
-    await leads();
+    await waitForLeader();
     program.kill('SIGTERM');
     expect(await program.ended).toMatchObject({ code: 0 });
   });
@@ -126,18 +129,19 @@ describe('a single node', () => {
 
 describe('a node whose disk fails', () => {
   it.for([
-    ['simplefile', '/\\d+\\.log at \\d+: EFBIG'],
-    // LevelDB's own file, or the one beside it, whichever is written to first.
+    ['simplefile', '/\\d+\\.log at offset \\d+: EFBIG'],
+    // Either LevelDB's log or the raft-level file fails, depending on which is written first.
     ['level', '(: .*\\.log: File too large|/raft-level: EFBIG)'],
   ])(
-    'ends within five seconds; its last line names the file and the cause: %s',
+    'exits within five seconds, with the file and the cause in its last log line: %s',
     async ([storage = '', cause], context) => {
       const data = join(directory, 'data');
       const durable = ['--transport', 'tcp', '--storage', storage, '--data', data];
-      // On a busy machine a short timeout would end its term, and the next one's vote would fail before the client's command.
+      // On a busy machine, a short timeout could start a new election, and writing the vote would fail before the
+      // client's command does.
       const program = single(durable, {}, '1000-2000');
-      await leads();
-      // No file may be written from its second byte on: every write from now on fails.
+      await waitForLeader();
+      // Limit the file size to one byte, so that every further write fails.
       const limited = spawnSync('prlimit', ['--pid', String(program.pid), '--fsize=1:1']);
       if (limited.error !== undefined) return context.skip('needs prlimit (Debian package util-linux)');
       const failedAt = performance.now();
@@ -158,42 +162,42 @@ describe('a node whose disk fails', () => {
       expect(stderr.trimEnd().split('\n').at(-1)).toMatch(
         new RegExp(`^raft-server: node 1 stopped: the storage failed: cannot write ${data}${cause}`),
       );
-      // What was damaged by nothing opens again.
+      // The failed write corrupted nothing, so the storage opens again.
       const again = single(durable);
-      await leads();
+      await waitForLeader();
       again.kill('SIGTERM');
       expect((await again.ended).code).toBe(0);
     },
   );
 
-  it('does not start on damage, and names file and offset', async () => {
+  it('refuses to start with a corrupt log, and reports the file and offset', async () => {
     const data = join(directory, 'data');
     const durable = ['--transport', 'tcp', '--storage', 'simplefile', '--data', data];
     const program = single(durable);
-    await leads();
+    await waitForLeader();
     program.kill('SIGTERM');
     await program.ended;
     const name = (await readdir(data)).find((file) => file.endsWith('.log'));
     const file = join(data, name ?? '');
     const bytes = await readFile(file);
-    // Within the first record, with good ones after it.
+    // Corrupt the first record, which is followed by intact ones.
     bytes.writeUInt8(bytes.readUInt8(90) ^ 1, 90);
     await writeFile(file, bytes);
     const { code, stderr } = await single(durable).ended;
     expect(code).toBe(1);
-    expect(stderr.trimEnd().split('\n').at(-1)).toMatch(new RegExp(`^raft-server: ${file} is damaged at offset \\d+`));
+    expect(stderr.trimEnd().split('\n').at(-1)).toMatch(new RegExp(`^raft-server: ${file} is corrupt at offset \\d+`));
   });
 });
 
-test('a data directory may be named by way of one that is not there yet', async () => {
+test('a data directory path may go through a directory that does not exist yet', async () => {
   const data = `${directory}/missing/../data`;
   await prepareDirectory(data, 'simplefile');
   expect(await readdir(data)).toEqual([]);
 });
 
-describe('what cannot start', () => {
-  /** One line, exit code 2, no stack trace. */
-  async function refuses(args: readonly string[], line: string | RegExp): Promise<void> {
+describe('refuses to start with', () => {
+  /** Expects a one-line error without a stack trace, and exit code 2. */
+  async function expectUsageError(args: readonly string[], line: string | RegExp): Promise<void> {
     const { code, stdout, stderr } = await run('server', args);
     expect(stdout).toBe('');
     if (typeof line === 'string') expect(stderr).toBe(`raft-server: ${line}\n`);
@@ -208,33 +212,36 @@ describe('what cannot start', () => {
   }
   const peers = (): string => `1=127.0.0.1:${port},2=127.0.0.1:${port + 1}`;
 
-  it('an id that is not in --peers', async () => {
-    await refuses(['--id', '3', '--peers', peers()], '--id 3 is not in --peers: use one of 1, 2, or add it to --peers');
+  it('an ID that is not in --peers', async () => {
+    await expectUsageError(
+      ['--id', '3', '--peers', peers()],
+      '--id 3 is not in --peers; use one of 1, 2, or add it to --peers',
+    );
   });
 
   it('an unknown flag', async () => {
-    await refuses(['--id', '3', '--peer', peers()], 'unknown flag --peer: did you mean --peers?');
+    await expectUsageError(['--id', '3', '--peer', peers()], 'unknown flag --peer: did you mean --peers?');
   });
 
   it('simplefile without --data', async () => {
-    await refuses(
+    await expectUsageError(
       ['--id', '1', '--peers', peers(), '--storage', 'simplefile'],
-      '--storage simplefile needs a directory for its files: add --data DIR',
+      '--storage simplefile requires a data directory; add --data DIR',
     );
   });
 
   it.each([
     ['simplefile', 'level'],
     ['level', 'simplefile'],
-  ])('a directory of %s, with %s', async (before, after) => {
+  ])('a %s directory and --storage %s', async (before, after) => {
     const data = join(directory, 'data');
     const program = single(['--transport', 'tcp', '--storage', before, '--data', data]);
-    await leads();
+    await waitForLeader();
     program.kill('SIGTERM');
     await program.ended;
-    await refuses(
+    await expectUsageError(
       ['--id', '1', '--peers', peers(), '--transport', 'tcp', '--storage', after, '--data', data],
-      `--data ${data} holds data of --storage ${before}, not of ${after}: use that, or another directory`,
+      `--data ${data} contains data for --storage ${before}, not ${after}; use that backend, or another directory`,
     );
   });
 
@@ -242,7 +249,7 @@ describe('what cannot start', () => {
     const server = createServer().listen(port, '127.0.0.1');
     try {
       await once(server, 'listening');
-      await refuses(
+      await expectUsageError(
         [
           '--id',
           '1',
@@ -255,7 +262,7 @@ describe('what cannot start', () => {
           '--data',
           join(directory, 'data'),
         ],
-        `--listen 127.0.0.1:${port} is in use: stop what listens there, or choose another port`,
+        `--listen 127.0.0.1:${port} is already in use; stop the process that is listening there, or choose another port`,
       );
       expect(await readdir(join(directory, 'data'))).toEqual([]);
     } finally {
@@ -263,70 +270,72 @@ describe('what cannot start', () => {
     }
   });
 
-  it('an address that is not of this machine', async () => {
-    await refuses(
+  it('an address that does not belong to this machine', async () => {
+    await expectUsageError(
       ['--id', '1', '--peers', peers(), '--transport', 'tcp', '--listen', '192.0.2.1:7001'],
       /^raft-server: --listen: cannot listen on 192\.0\.2\.1:7001: .*EADDRNOTAVAIL.*\n$/,
     );
   });
 
-  it('a status page whose port is in use', async () => {
+  it('an --http port that is in use', async () => {
     const server = createServer().listen(port, '127.0.0.1');
     try {
       await once(server, 'listening');
-      await refuses(
+      await expectUsageError(
         ['--id', '1', '--peers', `1=127.0.0.1:${port}`, '--transport', 'inmemory', '--http', `127.0.0.1:${port}`],
-        `--http 127.0.0.1:${port} is in use: choose another port`,
+        `--http 127.0.0.1:${port} is already in use; choose another port`,
       );
     } finally {
       server.close();
     }
   });
 
-  it('a data directory that is a file, and one that cannot be made', async () => {
+  it('a data directory that is a file or cannot be created', async () => {
     const file = join(directory, 'file');
     await writeFile(file, '');
     const args = ['--id', '1', '--peers', peers(), '--storage', 'simplefile', '--data'];
-    await refuses([...args, file], `--data ${file} is a file: name a directory`);
-    await refuses(
+    await expectUsageError([...args, file], `--data ${file} is a file, not a directory`);
+    await expectUsageError(
       [...args, join(file, 'data')],
-      `--data ${join(file, 'data')} cannot be made (ENOTDIR): make it, or choose another`,
+      `--data ${join(file, 'data')} cannot be created (ENOTDIR); create it manually, or choose another directory`,
     );
   });
 
-  it('a data directory that cannot be written to', async () => {
-    // Root may write everywhere but here.
+  it('a data directory that is not writable', async () => {
+    // Even root cannot write to /proc/1.
     const target = process.getuid?.() === 0 ? '/proc/1' : '/usr';
-    await refuses(
+    await expectUsageError(
       ['--id', '1', '--peers', peers(), '--storage', 'simplefile', '--data', join(target, 'raft-data')],
-      new RegExp(`^raft-server: --data ${target}/raft-data cannot be made \\(E\\w+\\): make it, or choose another\\n$`),
+      new RegExp(
+        `^raft-server: --data ${target}/raft-data cannot be created \\(E\\w+\\); create it manually, or choose another directory\\n$`,
+      ),
     );
   });
 
-  it('a data directory of another node, of another cluster, and one that is in use', async () => {
+  it('a data directory that is in use or belongs to another node or cluster', async () => {
     const data = join(directory, 'data');
     const durable = ['--storage', 'simplefile', '--data', data, '--transport', 'tcp', '--peers', peers()];
     const owner = single(['--storage', 'simplefile', '--data', data, '--transport', 'tcp']);
-    await leads();
-    await refuses(
+    await waitForLeader();
+    await expectUsageError(
       ['--id', '2', ...durable],
-      `--data: ${data} is in use by another storage, in this process or another: stop that one, or use another directory`,
+      `--data: ${data} is in use by this or another process; stop the node that is using it, or use a different directory`,
     );
     owner.kill('SIGTERM');
     await owner.ended;
-    await refuses(
+    await expectUsageError(
       ['--id', '2', ...durable],
-      `--data: ${data} belongs to node 1, not to node 2: give each its own directory`,
+      `--data: ${data} belongs to node 1, not to node 2; use a separate directory for each node`,
     );
-    await refuses(
+    await expectUsageError(
       ['--id', '1', ...durable, '--cluster-id', 'other'],
-      `--data: ${data} belongs to cluster raft, not to cluster other: give each its own directory`,
+      `--data: ${data} belongs to cluster raft, not to cluster other; use a separate directory for each cluster`,
     );
   });
 });
 
-describe('the programs', () => {
-  it('are started by a shell as well as by node', () => {
+describe('the commands', () => {
+  it('print their version when run with node', () => {
     const { status, stdout } = spawnSync(process.execPath, ['apps/server/dist/main.js', '--version'], {
       encoding: 'utf8',
     });

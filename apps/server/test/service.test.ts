@@ -13,7 +13,7 @@ test('systemd accepts the unit', (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'raft-unit-'));
   try {
     const file = join(directory, 'raft-server.service');
-    // The program need not be installed here.
+    // The server may not be installed on this machine.
     writeFileSync(file, unit.replace('/usr/local/bin/raft-server', '/bin/true'));
     const verified = spawnSync('systemd-analyze', ['verify', file], { encoding: 'utf8' });
     if (verified.error !== undefined) return context.skip('needs systemd-analyze (Debian package systemd)');
@@ -23,7 +23,7 @@ test('systemd accepts the unit', (context) => {
   }
 });
 
-test('the unit starts the server with flags that it has', async () => {
+test('the unit passes valid flags to the server', async () => {
   const [, line = ''] = /^ExecStart=\S+ (.*)$/m.exec(unit) ?? [];
   const args = line.replace('--config /etc/raft/raft.yaml', '--id 1 --peers 1=127.0.0.1:7001').split(' ');
   const values = await readFlags(program, args, {}, '1');
@@ -31,7 +31,7 @@ test('the unit starts the server with flags that it has', async () => {
   expect(readOptions(values)).toMatchObject({ storageName: 'simplefile', directory: '/var/lib/raft' });
 });
 
-test('the compose file starts three servers with flags that they have', async () => {
+test('the Compose file passes valid flags to three servers', async () => {
   const text = readFileSync(join(import.meta.dirname, '../deploy/compose.yaml'), 'utf8');
   const { services } = parse(text, { merge: true }) as { services: Record<string, { command: string }> };
   const nodes = Object.values(services).map(async ({ command }) => {
@@ -47,8 +47,8 @@ test('the compose file starts three servers with flags that they have', async ()
   expect(await Promise.all(nodes)).toMatchObject(['1', '2', '3'].map((id) => ({ id, directory: '/data' })));
 });
 
-test('Compose accepts its file', (context) => {
-  // These commands read files alone, and need no engine.
+test('Docker Compose accepts the Compose file', (context) => {
+  // These commands only read files and do not need a Docker daemon.
   const compose = [['docker-compose'], ['docker', 'compose']].find(
     ([program = '', ...args]) => spawnSync(program, [...args, 'version']).status === 0,
   );

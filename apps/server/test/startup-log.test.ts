@@ -6,7 +6,7 @@ import { logStartup } from '../src/node/startup-log.js';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** A node that replays its log, and answers reads when it has applied it. */
+/** A node that is replaying its log and serves reads only after it has applied all entries. */
 function replayingNode() {
   const status = {
     state: 'running',
@@ -24,12 +24,12 @@ function replayingNode() {
   return Object.assign(node, { api: { status: () => node.status, barrier } });
 }
 
-it('says how far the log is applied, and is ready only when a read is answered', async () => {
+it('reports replay progress, and is ready only after a read succeeds', async () => {
   const node = replayingNode();
   const readiness = new Readiness(node.api);
   const checks = Promise.all([readiness.check(), readiness.check()]);
   await vi.advanceTimersByTimeAsync(1000);
-  const reason = 'entry 3 of 10 is applied';
+  const reason = 'applying the log: at entry 3 of 10';
   expect(await checks).toEqual([reason, reason]);
   expect(node.reads).toBe(1);
   node.status = { ...node.status, appliedIndex: 10 };
@@ -38,7 +38,7 @@ it('says how far the log is applied, and is ready only when a read is answered',
   expect(await readiness.check()).toBe('no leader is known');
 });
 
-it('logs the progress of a long start, then once that reads are answered', async () => {
+it('logs the progress of a slow startup, then logs readiness once', async () => {
   const node = replayingNode();
   const lines: string[] = [];
   const stop = logStartup(
@@ -48,10 +48,10 @@ it('logs the progress of a long start, then once that reads are answered', async
     (waitsFor) => void lines.push(`up ${waitsFor}`),
   );
   await vi.advanceTimersByTimeAsync(11_000);
-  expect(lines).toEqual(['not ready yet: entry 3 of 10 is applied', 'not ready yet: entry 3 of 10 is applied']);
+  expect(lines).toEqual(['not ready yet: applied 3 of 10 entries', 'not ready yet: applied 3 of 10 entries']);
   node.status = { ...node.status, appliedIndex: 10 };
   await vi.advanceTimersByTimeAsync(11_000);
-  expect(lines.slice(2)).toEqual(['up undefined', 'ready: reads are answered']);
+  expect(lines.slice(2)).toEqual(['up undefined', 'ready: serving reads']);
   stop();
 });
 
@@ -59,7 +59,7 @@ it.each([
   { voters: [], appliedIndex: 10, early: ['a cluster to add it'], late: ['a cluster to add it'] },
   { voters: ['1', '2'], appliedIndex: 10, early: [], late: ['a leader'] },
   { voters: ['1', '2'], appliedIndex: 3, early: [], late: [] },
-])('is up without a leader only if others have to help: $late', async ({ voters, appliedIndex, early, late }) => {
+])('is up without a leader only if it depends on other nodes: $late', async ({ voters, appliedIndex, early, late }) => {
   const node = replayingNode();
   node.status = {
     ...node.status,
@@ -79,13 +79,13 @@ it.each([
   expect(ups).toEqual(early);
   await vi.advanceTimersByTimeAsync(3000);
   expect(ups).toEqual(late);
-  expect(lines).toEqual(appliedIndex === 3 ? ['not ready yet: entry 3 of 10 is applied'] : []);
+  expect(lines).toEqual(appliedIndex === 3 ? ['not ready yet: applied 3 of 10 entries'] : []);
   node.status = { ...node.status, leaderId: '2', appliedIndex: 10 };
   await vi.advanceTimersByTimeAsync(1000);
-  expect([ups.length, lines.at(-1)]).toEqual([1, 'ready: reads are answered']);
+  expect([ups.length, lines.at(-1)]).toEqual([1, 'ready: serving reads']);
 });
 
-it('is up in the end when every read is too slow', async () => {
+it('is eventually up even if every read times out', async () => {
   const status = { ...replayingNode().status, appliedIndex: 10 };
   const node = { status: () => status, barrier: () => Promise.reject(new Error('not in time')) };
   const ups: unknown[] = [];

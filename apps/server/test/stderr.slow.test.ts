@@ -7,8 +7,8 @@ import { queryObjects } from 'node:v8';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { NonBlockingOutput } from '../src/node/stderr.js';
 
-test('attempts to write to a stalled reader leave nothing in memory', async (context) => {
-  if (process.platform !== 'linux') context.skip('only Linux writes the log in this way');
+test('retrying writes to a stalled reader does not leak memory', async (context) => {
+  if (process.platform !== 'linux') context.skip('non-blocking stderr is only used on Linux');
   const directory = mkdtempSync(join(tmpdir(), 'raft-stderr-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   execFileSync('mkfifo', [join(directory, 'pipe')]);

@@ -29,7 +29,7 @@ const configuration = {
   addresses: { 1: 'h:1', 2: 'h:2', 3: 'h:3' },
 };
 
-/** The storage of a node that was stopped: a configuration and some commands, each of 100 bytes, of these terms. */
+/** Creates the storage of a stopped node, with a configuration entry and one 100-byte command per term in `terms`. */
 async function stopped(
   name: string,
   terms: readonly number[],
@@ -60,14 +60,14 @@ interface Ended {
 
 async function tool(...args: string[]): Promise<Ended> {
   const given = await readFlags(program, args, {}, '');
-  if (typeof given === 'string') throw new Error('it shows its help');
+  if (typeof given === 'string') throw new Error('unexpected help output');
   const lines: string[] = [];
   const code = await runStorage(readStorageOptions(given, 'now'), (line) => void lines.push(line));
   return { code, lines };
 }
 
-/** Why it does not do what it is asked. */
-async function refusal(...args: string[]): Promise<string> {
+/** Runs the command, expects a usage error, and returns its message. */
+async function rejection(...args: string[]): Promise<string> {
   const error: unknown = await tool(...args).catch((thrown: unknown) => thrown);
   expect(error).toBeInstanceOf(UsageError);
   return (error as Error).message;
@@ -79,7 +79,7 @@ async function asJson(...args: string[]): Promise<readonly [code: number, output
 }
 
 /** Flips a bit in a command's data. */
-async function damage(directory: string, text: string, below = '.'): Promise<void> {
+async function corrupt(directory: string, text: string, below = '.'): Promise<void> {
   const place = join(directory, below);
   for (const name of (await readdir(place)).filter((name) => name.endsWith('.log'))) {
     const file = join(place, name);
@@ -90,11 +90,11 @@ async function damage(directory: string, text: string, below = '.'): Promise<voi
     await writeFile(file, bytes);
     return;
   }
-  throw new Error(`nothing like ${text} lies in ${directory}`);
+  throw new Error(`${text} not found in ${directory}`);
 }
 
 describe('raft-server storage', () => {
-  it('dumps every record, one a line', async () => {
+  it('dumps one record per line', async () => {
     const directory = await stopped('dump', [1, 1, 2]);
     const [code, records] = await asJson('dump', '--data', directory);
     expect(code).toBe(0);
@@ -110,76 +110,76 @@ describe('raft-server storage', () => {
     expect(lines).toHaveLength(records.length + 1);
   });
 
-  it('verifies: 0 when all is well, 1 with the place when it is not', async () => {
+  it('verify exits with 0 for an intact storage, and with 1 and the location for a corrupt one', async () => {
     const directory = await stopped('verify', [1, 1, 2, 2, 2]);
-    const well = await tool('verify', '--data', directory);
-    expect(well.code).toBe(0);
-    expect(well.lines.join('\n')).toMatch(
-      /^identity +node 1 of cluster c, store \S+\ngroup +default\nhard state term 2, vote for 2/,
+    const healthy = await tool('verify', '--data', directory);
+    expect(healthy.code).toBe(0);
+    expect(healthy.lines.join('\n')).toMatch(
+      /^identity +node 1 of cluster c, store \S+\ngroup +default\nhard state term 2, voted for 2/,
     );
-    expect(well.lines.at(-1)).toMatch(/^\d+ records, all is well$/);
-    await damage(directory, '1-1');
+    expect(healthy.lines.at(-1)).toMatch(/^\d+ records, no problems$/);
+    await corrupt(directory, '1-1');
     const bad = await tool('verify', '--data', directory);
     expect(bad.code).toBe(1);
-    expect(bad.lines.join('\n')).toMatch(/DAMAGED .*\.log.*; a start refuses/);
+    expect(bad.lines.join('\n')).toMatch(/CORRUPT .*\.log.*; the node will refuse to start/);
     const [code, [found]] = await asJson('verify', '--data', directory);
     expect([code, found!['ok']]).toEqual([1, false]);
     expect((await tool('dump', '--data', directory)).code).toBe(1);
   });
 
-  it('tells where two logs part', async () => {
+  it('reports where two logs diverge', async () => {
     const left = await stopped('left', [1, 1, 2, 2]);
     const right = await stopped('right', [1, 1, 3], '2');
     const { code, lines } = await tool('diff', '--data', left, '--other', right);
     expect(code).toBe(1);
     expect(lines.slice(2)).toEqual([
-      'the same from 1 to 3',
-      'they part at entry 4: its term is 2 in the first, 3 in the second',
+      'identical from 1 to 3',
+      'the logs diverge at entry 4: its term is 2 in the first, 3 in the second',
     ]);
     const shorter = await stopped('shorter', [1, 1], '3');
     const [same, [output]] = await asJson('diff', '--data', left, '--other', shorter);
     expect([same, output!['same'], output!['parting']]).toEqual([0, { from: 1, to: 3 }, null]);
   });
 
-  it('compares what is whole of a damaged log, tells of the damage, and does not call the logs the same', async () => {
+  it('compares the intact part of a corrupt log, reports the corruption, and exits with 1', async () => {
     const whole = await stopped('whole', [1, 1, 2, 2]);
-    const damaged = await stopped('damaged', [1, 1, 2, 2], '2');
-    await damage(damaged, '2-2');
+    const corrupted = await stopped('damaged', [1, 1, 2, 2], '2');
+    await corrupt(corrupted, '2-2');
     for (const [left, right] of [
-      [whole, damaged],
-      [damaged, whole],
+      [whole, corrupted],
+      [corrupted, whole],
     ] as const) {
       const { code, lines } = await tool('diff', '--data', left, '--other', right);
-      expect([code, lines.at(-1)]).toEqual([1, 'the same from 1 to 3; one goes on to 5']);
-      expect(lines.join('\n')).toMatch(/^DAMAGED, .*\.log is damaged at offset/m);
+      expect([code, lines.at(-1)]).toEqual([1, 'identical from 1 to 3; one log continues to 5']);
+      expect(lines.join('\n')).toMatch(/^CORRUPT, .*\.log is corrupt at offset/m);
       const [failed, [output]] = await asJson('diff', '--data', left, '--other', right);
       expect([failed, output!['same']]).toEqual([1, { from: 1, to: 3 }]);
     }
   });
 
-  it('repairs only when it is told to, keeps a copy, and says what is lost', async () => {
+  it('repairs only with --apply, keeps a backup, and reports what is lost', async () => {
     const directory = await stopped('repair', [1, 1, 2, 2, 2]);
     expect((await tool('repair', '--data', directory)).lines).toEqual(['there is nothing to repair']);
-    await damage(directory, '2-3');
+    await corrupt(directory, '2-3');
     const dry = await tool('repair', '--data', directory);
     expect(dry.code).toBe(0);
     expect(dry.lines.join('\n')).toContain('the log loses entr');
-    expect(dry.lines.at(-1)).toBe('nothing was changed: add --apply to do it');
+    expect(dry.lines.at(-1)).toBe('nothing was changed; add --apply to make these changes');
     expect((await tool('verify', '--data', directory)).code).toBe(1);
     const copy = join(root, 'copy');
     const done = await tool('repair', '--data', directory, '--apply', '--copy-to', copy);
-    expect(done.lines.join('\n')).toContain(`a copy of what is changed is in ${copy}`);
+    expect(done.lines.join('\n')).toContain(`the original files are backed up in ${copy}`);
     expect((await readdir(copy)).length).toBeGreaterThan(0);
     expect((await tool('verify', '--data', directory)).code).toBe(0);
   });
 
-  it('recovers a cluster from one node, when it is told to, under another id', async () => {
+  it('recovers a cluster from one node under a new ID, only with --apply', async () => {
     const directory = await stopped('recover', [1, 1, 2]);
     const dry = await tool('recover', '--data', directory, '--new-cluster-id', 'next');
-    expect([dry.code, dry.lines.at(-1)]).toEqual([0, 'nothing was changed: add --apply to do it']);
-    expect(dry.lines).toContain('start this one with --cluster-id next --peers 1=h:1');
+    expect([dry.code, dry.lines.at(-1)]).toEqual([0, 'nothing was changed; add --apply to make these changes']);
+    expect(dry.lines).toContain('start this node with --cluster-id next --peers 1=h:1');
     expect(dry.lines.join('\n')).toMatch(/entries 3 to 4 may never have been committed/);
-    expect(dry.lines.join('\n')).toMatch(/IS LOST.*whose last entry has the latest term/);
+    expect(dry.lines.join('\n')).toMatch(/IS LOST.*whose last entry has the highest term/);
     const [code, [output]] = await asJson('recover', '--data', directory, '--new-cluster-id', 'next', '--apply');
     expect(code).toBe(0);
     expect(output!['configuration']).toMatchObject({ voters: ['1'], addresses: { 1: 'h:1' } });
@@ -189,7 +189,7 @@ describe('raft-server storage', () => {
     await storage.close();
   });
 
-  it('does the same with a level storage', async () => {
+  it('supports the same commands with the level backend', async () => {
     const level = async (...args: string[]): Promise<readonly [code: number, text: string]> => {
       const { code, lines } = await tool(...args, '--storage', 'level');
       return [code, lines.join('\n')];
@@ -198,25 +198,31 @@ describe('raft-server storage', () => {
     const other = await stopped('level-other', [1, 1, 3], '2', levelStorage);
     expect(await level('verify', '--data', directory)).toEqual([
       0,
-      expect.stringMatching(/^identity +node 1 of cluster c, store \S+\n[^]*entries 1 to 6, [^]*all is well$/),
+      expect.stringMatching(/^identity +node 1 of cluster c, store \S+\n[^]*entries 1 to 6, [^]*no problems$/),
     ]);
     expect(await level('dump', '--data', directory)).toEqual([0, expect.stringMatching(/ entry +6 +2 +command /)]);
     expect(await level('diff', '--data', directory, '--other', other)).toEqual([
       1,
-      expect.stringMatching(/they part at entry 4: its term is 2 in the first, 3 in the second$/),
+      expect.stringMatching(/the logs diverge at entry 4: its term is 2 in the first, 3 in the second$/),
     ]);
-    await damage(directory, '2-3', 'db');
+    await corrupt(directory, '2-3', 'db');
     expect(await level('verify', '--data', directory)).toEqual([
       1,
-      expect.stringMatching(/DAMAGED .*\.log is damaged/),
+      expect.stringMatching(/CORRUPT .*\.log is corrupt/),
     ]);
     expect(await level('dump', '--data', directory)).toEqual([1, expect.stringMatching(/\.log +\d+ +\d+ +damaged /)]);
-    await expect(level('recover', '--data', directory, '--new-cluster-id', 'next')).rejects.toThrow(/is damaged/);
+    await expect(level('recover', '--data', directory, '--new-cluster-id', 'next')).rejects.toThrow(/is corrupt/);
     const copy = join(root, 'level-copy');
     const repair = ['repair', '--data', directory, '--copy-to', copy];
-    expect(await level(...repair)).toEqual([0, expect.stringMatching(/nothing was changed: add --apply to do it$/)]);
+    expect(await level(...repair)).toEqual([
+      0,
+      expect.stringMatching(/nothing was changed; add --apply to make these changes$/),
+    ]);
     expect((await level('verify', '--data', directory))[0]).toBe(1);
-    expect(await level(...repair, '--apply')).toEqual([0, expect.stringContaining('as one that has lost its storage')]);
+    expect(await level(...repair, '--apply')).toEqual([
+      0,
+      expect.stringContaining('like a node that lost its storage'),
+    ]);
     expect(await readdir(copy)).toEqual(['db', 'raft-level']);
     expect((await level('verify', '--data', directory))[0]).toBe(0);
 
@@ -230,23 +236,23 @@ describe('raft-server storage', () => {
     await expect(level('verify', '--data', other)).rejects.toThrow(/ is in use: stop the server first$/);
     await storage.close();
     await expect(level('verify', '--data', root)).rejects.toThrow(
-      /^not a storage directory: .* holds no data of simplefile or level$/,
+      /^not a storage directory: .* contains no simplefile or level data$/,
     );
-    // What it holds is seen.
+    // The backend is detected automatically.
     expect((await tool('verify', '--data', other)).code).toBe(0);
     const [, [parted]] = await asJson('diff', '--data', other, '--other', await stopped('file-other', [1, 1, 3]));
     expect(parted!['same']).toEqual({ from: 1, to: 4 });
   });
 
   it.each([
-    [['recover', '--data', 'x'], /--new-cluster-id is missing/],
-    [['recover', '--data', 'x', '--new-cluster-id', 'n', '--peers', '2=h:2'], /--peers lacks node 1/],
-    [['repair', '--data', 'x', '--other', 'y'], /repair has no flag --other/],
-    [['diff', '--data', 'x'], /--other is missing/],
-    [['verify'], /--data is missing/],
-    [['--data', 'x'], /say what to do/],
-    [['verify', '--data', 'x', '--storage', 'inmemory'], /leaves nothing to look into/],
-  ])('refuses %j', async (args, why) => {
+    [['recover', '--data', 'x'], /--new-cluster-id is required/],
+    [['recover', '--data', 'x', '--new-cluster-id', 'n', '--peers', '2=h:2'], /--peers must include node 1/],
+    [['repair', '--data', 'x', '--other', 'y'], /repair does not accept --other/],
+    [['diff', '--data', 'x'], /--other is required/],
+    [['verify'], /--data is required/],
+    [['--data', 'x'], /missing command/],
+    [['verify', '--data', 'x', '--storage', 'inmemory'], /stores nothing on disk to inspect/],
+  ])('rejects %j', async (args, why) => {
     const directory = await stopped(`bad-${Math.random()}`, [1]);
     const placed = args.map((arg) => (arg === 'x' ? directory : arg));
     const refused: unknown = await tool(...placed).catch((error: unknown) => error);
@@ -254,7 +260,7 @@ describe('raft-server storage', () => {
     expect((refused as Error).message).toMatch(why);
   });
 
-  it('refuses a directory in use, and one that holds nothing, as a program', async () => {
+  it('exits with 2 for a directory that is in use or missing', async () => {
     const directory = await stopped('used', [1]);
     const storage = fileStorage({ directory });
     await storage.open({ clusterId: 'c', nodeId: '1', groupId: 'default' });
@@ -282,9 +288,9 @@ describe('raft-server storage', () => {
     expect(run('verify', '--data', join(root, 'nothing')).status).toBe(2);
   });
 
-  it('tells what fails as one JSON object when it is asked for JSON, also of a wrong command line', async () => {
+  it('reports errors, including usage errors, as one JSON object with JSON output', async () => {
     const directory = await stopped('json', [1, 1, 2]);
-    await damage(directory, '1-1');
+    await corrupt(directory, '1-1');
     const run = (...args: string[]): unknown[] => {
       const env = { ...process.env, RAFT_OUTPUT: 'json' };
       const program = ['apps/server/dist/main.js', 'storage', ...args];
@@ -293,33 +299,37 @@ describe('raft-server storage', () => {
     };
     const recover = ['recover', '--data', directory, '--new-cluster-id', 'next'];
     const code = 'RAFT_STORAGE_CORRUPT';
-    expect(run(...recover)).toEqual([1, '', { code, message: expect.stringMatching(/is damaged at/), exitCode: 1 }]);
+    expect(run(...recover)).toEqual([1, '', { code, message: expect.stringMatching(/is corrupt at/), exitCode: 1 }]);
     const usage = (message: RegExp): unknown => ({ code: null, message: expect.stringMatching(message), exitCode: 2 });
     expect(run('verify', '--data', root, '--output', 'json')).toEqual([2, '', usage(/^not a storage directory: /)]);
     expect(run('verify', '--dat', root)).toEqual([2, '', usage(/^unknown flag --dat/)]);
-    expect(run('verify', '--data', root, '--output=json', '--apply')).toEqual([2, '', usage(/has no flag --apply/)]);
+    expect(run('verify', '--data', root, '--output=json', '--apply')).toEqual([
+      2,
+      '',
+      usage(/does not accept --apply/),
+    ]);
   });
 
-  it('calls a directory that is none a wrong command line, and says which kind it is when that is wrong', async () => {
+  it('reports a usage error for a non-storage directory or a mismatched backend', async () => {
     const directory = await stopped('kind', [1]);
     const empty = join(root, 'empty');
     await mkdir(empty);
     for (const command of ['dump', 'verify', 'repair']) {
-      expect(await refusal(command, '--data', empty)).toBe(`not a storage directory: ${empty} is empty`);
-      expect(await refusal(command, '--data', `${empty}/none`)).toMatch(
+      expect(await rejection(command, '--data', empty)).toBe(`not a storage directory: ${empty} is empty`);
+      expect(await rejection(command, '--data', `${empty}/none`)).toMatch(
         /^not a storage directory: .*none does not exist$/,
       );
-      expect(await refusal(command, '--data', join(directory, 'store'))).toMatch(/store is a file$/);
-      expect(await refusal(command, '--data', directory, '--storage', 'level')).toBe(
-        `${directory} holds a storage of simplefile, not of --storage level: leave that out, or say simplefile`,
+      expect(await rejection(command, '--data', join(directory, 'store'))).toMatch(/store is a file$/);
+      expect(await rejection(command, '--data', directory, '--storage', 'level')).toBe(
+        `${directory} contains simplefile data, which does not match --storage level; omit the option, or set it to simplefile`,
       );
     }
-    expect(await refusal('diff', '--data', directory, '--other', empty)).toMatch(
+    expect(await rejection('diff', '--data', directory, '--other', empty)).toMatch(
       /^not a storage directory: .*empty is empty/,
     );
   });
 
-  it('looks at all groups of a database, or at the one that is named', async () => {
+  it('inspects all groups of a database, or the one selected with --group', async () => {
     const directory = join(root, 'groups');
     const database = levelDatabase({ directory });
     for (const [groupId, last] of [
@@ -342,45 +352,45 @@ describe('raft-server storage', () => {
       return lines.join('\n');
     };
     expect(await text('verify')).toMatch(
-      /^identity +of 2 groups\ngroup +orders\n[^]*entries 1 to 3[^]*\ngroup +users\n[^]*entries 1 to 2[^]*all is well$/,
+      /^identity +of 2 groups\ngroup +orders\n[^]*entries 1 to 3[^]*\ngroup +users\n[^]*entries 1 to 2[^]*no problems$/,
     );
     const ofUsers = await text('verify', '--group', 'users');
     expect(ofUsers).toMatch(/^identity +node 1 of cluster c, store \S+\ngroup +users\n/);
     expect(ofUsers).not.toContain('orders');
     expect(await text('dump')).toMatch(/group orders[^]*group users/);
     expect(await text('dump', '--group', 'users')).not.toContain('group orders');
-    const named = `${directory} holds the groups orders, users: name one`;
-    expect(await refusal('diff', '--data', directory, '--other', directory)).toBe(
-      `${directory} is given twice: name two`,
+    const named = `${directory} contains multiple groups (orders, users); select one`;
+    expect(await rejection('diff', '--data', directory, '--other', directory)).toBe(
+      `cannot compare ${directory} with itself`,
     );
-    expect(await refusal('recover', '--data', directory, '--new-cluster-id', 'next')).toBe(`${named} with --group`);
-    expect(await refusal('verify', '--data', directory, '--group', 'x')).toBe(
-      `${directory} holds no group x: it has orders, users`,
+    expect(await rejection('recover', '--data', directory, '--new-cluster-id', 'next')).toBe(`${named} with --group`);
+    expect(await rejection('verify', '--data', directory, '--group', 'x')).toBe(
+      `${directory} does not contain group x; available groups: orders, users`,
     );
     const recovered = await text('recover', '--group', 'users', '--new-cluster-id', 'next');
     expect(recovered).toMatch(/append entry 4 of term 2 to group orders[^]*append entry 3 of term 2 to group users/);
     const other = await stopped('one-group', [1]);
-    expect(await refusal('verify', '--data', other, '--group', 'x')).toBe(`${other} holds no group x: it has default`);
+    expect(await rejection('verify', '--data', other, '--group', 'x')).toBe(`${other} contains group default, not x`);
   });
 
-  it('knows a level storage with an interrupted change', async () => {
+  it('detects a level storage with an interrupted change', async () => {
     const directory = await stopped('interrupted', [1], '1', levelStorage);
     await mkdir(join(directory, 'change'));
     expect((await tool('verify', '--data', directory)).code).toBe(0);
   });
 
-  it('does not call damaged what was never written to', async () => {
+  it('does not report a storage that was never written as corrupt', async () => {
     const directory = await stopped('kept', [1]);
     const inspector = await inspectFileStorage({ directory });
-    // A node of a level storage may stop before it writes anything.
+    // A node with the level backend may stop before it writes anything.
     const unwritten = Object.create(inspector, { identity: { value: undefined } }) as StorageInspector;
     unwritten.verify = () => inspector.verify();
     const lines: string[] = [];
     const options = { asJson: false } as StorageOptions;
     expect(await verify(unwritten, options, (line) => void lines.push(line))).toBe(0);
     expect([lines[0], lines.at(-1)]).toEqual([
-      'identity   none yet: nothing was ever written',
-      expect.stringMatching(/all is well$/),
+      'identity   none (nothing has been written yet)',
+      expect.stringMatching(/no problems$/),
     ]);
     await inspector.close();
   });

@@ -8,15 +8,15 @@ export interface ClusterOptions {
   readonly storage: 'inmemory' | 'simplefile' | 'level';
   /** Holds the nodes' data. */
   readonly directory: string;
-  /** The first of ports of which ten are free, and ten more a hundred above. */
+  /** The first of ten free ports. Ten more are free starting at `basePort + 100`. */
   readonly basePort: number;
   readonly size?: number;
   readonly flags?: readonly string[];
-  /** For the status, where the servers ask for a token. */
+  /** The token for status requests, if the servers require one. */
   readonly token?: string;
 }
 
-/** The part of `/status` that tests look at. */
+/** The subset of `/status` that tests use. */
 export interface Status {
   readonly id: string;
   readonly clusterUuid?: string;
@@ -29,7 +29,7 @@ export interface Status {
   readonly snapshotIndex: number;
 }
 
-/** Server processes that a test starts, kills and restarts, each by its id. */
+/** Server processes that a test can start, kill and restart by node ID. */
 export class ServerCluster {
   readonly ids: readonly string[];
   readonly addresses: readonly string[];
@@ -42,10 +42,10 @@ export class ServerCluster {
     this.addresses = this.ids.map((_, at) => `127.0.0.1:${options.basePort + at}`);
   }
 
-  /** `root`: the checkout whose server it is; default this one. */
+  /** Starts a node. `root` selects the checkout to run the server from, and defaults to this one. */
   start(id: string, root?: string): void {
     const { transport, storage, directory, flags = [] } = this.#options;
-    if (this.#running.has(id)) throw new Error(`node ${id} runs already`);
+    if (this.#running.has(id)) throw new Error(`node ${id} is already running`);
     const peers = this.ids.map((id, at) => `${id}=${this.addresses[at]}`).join(',');
     const place = ['--id', id, '--peers', peers, '--transport', transport, '--http', this.#http(id)];
     const data = storage === 'inmemory' ? [] : ['--data', join(directory, id)];
@@ -58,7 +58,7 @@ export class ServerCluster {
     for (const id of this.ids) this.start(id);
   }
 
-  /** Kills a node at once and waits until it is gone. */
+  /** Kills a node with SIGKILL and waits for it to exit. */
   async kill(id: string): Promise<void> {
     const program = this.#running.get(id);
     program?.kill('SIGKILL');
@@ -66,7 +66,7 @@ export class ServerCluster {
     this.#running.delete(id);
   }
 
-  /** Ends a node in good order. */
+  /** Stops a node gracefully. */
   async stop(id: string): Promise<void> {
     const program = this.#running.get(id);
     program?.kill('SIGTERM');
@@ -74,7 +74,7 @@ export class ServerCluster {
     this.#running.delete(id);
   }
 
-  /** The process of a node stands still until it is continued. */
+  /** Suspends a node's process until `continue` is called. */
   pause(id: string): void {
     this.#running.get(id)?.kill('SIGSTOP');
   }
@@ -87,7 +87,7 @@ export class ServerCluster {
     await Promise.all([...this.#running.keys()].map(async (id) => this.kill(id)));
   }
 
-  /** Undefined while the node does not answer. */
+  /** Returns undefined if the node does not respond. */
   async status(id: string): Promise<Status | undefined> {
     try {
       const { token } = this.#options;
@@ -99,7 +99,7 @@ export class ServerCluster {
     }
   }
 
-  /** Waits until a node leads that a majority knows as leader. */
+  /** Waits until a majority agrees on a leader. */
   async leader(timeoutMs = 20_000): Promise<string> {
     return this.#eventually('no leader', timeoutMs, (all) => {
       const votes = (id: string): number => all.filter(({ leaderId }) => leaderId === id).length;
@@ -130,7 +130,7 @@ export class ServerCluster {
     }
   }
 
-  /** What the nodes say of themselves and the ends of their logs: for the message of a test that fails. */
+  /** Formats the nodes' statuses and the tails of their logs for a failure message. */
   describe(known: readonly Status[]): string {
     const logs = [...this.#running].map(([id, program]) => `--- node ${id}\n${program.output().slice(-2000)}`);
     return `${JSON.stringify(known)}\n${logs.join('\n')}`;

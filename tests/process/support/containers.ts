@@ -5,7 +5,7 @@ import type { RunningProgram } from './programs.js';
 
 export interface Host {
   readonly address: string;
-  /** Starts a program in the host's network. It ends with the test at the latest, and so does all that it has started. */
+  /** Starts a process in the host's network. The process and its descendants are killed when the test ends. */
   start(...command: string[]): RunningProgram;
 }
 
@@ -13,7 +13,7 @@ export const buildah = (...args: string[]): string => execFileSync('buildah', ar
 
 const ip = (line: string): void => void execFileSync('ip', line.split(' '));
 
-/** Returns a function that adds a host to a network which has no route to this machine or beyond. It lasts as long as the test. */
+/** Creates an isolated network for the duration of the test, and returns a function that adds a host to it. */
 export function isolatedNetwork(): () => Host {
   const hub = addNamespace('hub');
   ip(`-n ${hub} link add name hub up type bridge`);
@@ -37,7 +37,7 @@ function addNamespace(name: string): string {
 }
 
 function startIn(namespace: string, command: readonly string[]): RunningProgram {
-  // The kernel ends all processes of a PID namespace with its first one.
+  // The kernel kills all processes in a PID namespace when the first one exits.
   const contained = ['unshare', '--pid', '--kill-child', '--mount-proc', 'timeout', '600', ...command];
   const program = launch('nsenter', [`--net=/run/netns/${namespace}`, ...contained], { input: '' });
   onTestFinished(async () => {
@@ -47,11 +47,11 @@ function startIn(namespace: string, command: readonly string[]): RunningProgram 
   return program;
 }
 
-/** Makes a container for the time of the test, and returns the start of a command line that runs a program in it. */
+/** Creates a container for the duration of the test, and returns the command prefix that runs a process in it. */
 export function container(image: string, volumes: readonly string[]): string[] {
   const name = buildah('from', '--pull-never', image);
   onTestFinished(() => void buildah('rm', name));
-  // Of two mounts on one path buildah takes either, so its own have to go: the image's volume, and /etc/hosts.
+  // With two mounts on one path, buildah may use either, so disable its own: the image's volume and /etc/hosts.
   buildah('config', '--volume=/data-', name);
   const flags = volumes.map((volume) => `--volume=${volume}`);
   return ['buildah', 'run', '--isolation=chroot', '--no-hosts', ...flags, name, '--'];

@@ -16,7 +16,7 @@ export interface CounterOptions {
   readonly snapshotThresholdEntries: number;
 }
 
-/** What a call to a process ended in, when not in a value. `LOST`: the process died before it answered. */
+/** The error of a failed call to a process. The code `LOST` means that the process exited before it responded. */
 export class CallError extends Error {
   readonly code: string;
 
@@ -26,7 +26,7 @@ export class CallError extends Error {
   }
 }
 
-interface Answer {
+interface IpcResponse {
   readonly id?: number;
   readonly value?: unknown;
   readonly error?: { readonly code?: string; readonly message: string };
@@ -37,7 +37,7 @@ interface Member {
   readonly waiting: Map<number, { resolve: (value: unknown) => void; reject: (error: Error) => void }>;
 }
 
-/** Three processes that count; each call goes to one of them. */
+/** Three processes that replicate a counter. Each call is sent to one of them. */
 export class CounterCluster {
   readonly ids: readonly string[] = ['1', '2', '3'];
   readonly #options: CounterOptions;
@@ -45,8 +45,7 @@ export class CounterCluster {
   #nextCall = 1;
 
   constructor(options: CounterOptions) {
-    if (!existsSync(built))
-      throw new Error(`${built} is not there: build it with "pnpm build", then run the tests again`);
+    if (!existsSync(built)) throw new Error(`${built} does not exist; run "pnpm build", then run the tests again`);
     this.#options = options;
   }
 
@@ -60,10 +59,10 @@ export class CounterCluster {
     const options = { id, peers, directory: join(directory, id), snapshotThresholdEntries };
     const child = fork(program, [JSON.stringify(options)], { execArgv: [] });
     const member: Member = { child, waiting: new Map() };
-    child.on('message', (answer: Answer) => settle(member, answer));
+    child.on('message', (response: IpcResponse) => settle(member, response));
     child.on('exit', () => {
       if (this.#members.get(id) === member) this.#members.delete(id);
-      for (const { reject } of member.waiting.values()) reject(new CallError('LOST', `process ${id} ended`));
+      for (const { reject } of member.waiting.values()) reject(new CallError('LOST', `process ${id} exited`));
       member.waiting.clear();
     });
     await Promise.race([
@@ -93,7 +92,7 @@ export class CounterCluster {
     return this.#call(id, { call: 'propose', command, options }) as Promise<string>;
   }
 
-  /** All commands that were counted, in order: a linearizable read. */
+  /** Returns all applied commands in order, using a linearizable read. */
   commands(id: string, options: CallOptions): Promise<string[]> {
     return this.#call(id, { call: 'commands', options }) as Promise<string[]>;
   }
@@ -102,7 +101,7 @@ export class CounterCluster {
     return this.#call(id, { call: 'status' }) as Promise<NodeStatus>;
   }
 
-  /** Waits until a node leads. */
+  /** Waits until a node is the leader. */
   async leader(timeoutMs = 20_000): Promise<string> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
@@ -113,14 +112,14 @@ export class CounterCluster {
         );
         if (role === 'leader') return id;
       }
-      if (performance.now() > deadline) throw new Error(`nobody led within ${timeoutMs} ms`);
+      if (performance.now() > deadline) throw new Error(`no leader within ${timeoutMs} ms`);
       await sleep(20);
     }
   }
 
   #call(to: string, message: object): Promise<unknown> {
     const member = this.#members.get(to);
-    if (member === undefined) return Promise.reject(new CallError('LOST', `process ${to} does not run`));
+    if (member === undefined) return Promise.reject(new CallError('LOST', `process ${to} is not running`));
     const id = this.#nextCall++;
     return new Promise((resolve, reject) => {
       member.waiting.set(id, { resolve, reject });
@@ -131,7 +130,7 @@ export class CounterCluster {
   }
 }
 
-function settle({ waiting }: Member, { id, value, error }: Answer): void {
+function settle({ waiting }: Member, { id, value, error }: IpcResponse): void {
   if (id === undefined) return;
   const call = waiting.get(id);
   waiting.delete(id);

@@ -1,5 +1,6 @@
-// One member of a cluster that counts, as a process of its own: tcp, durable files, snapshots every few thousand entries. Its parent
-// starts it with its options as JSON, and calls the node by messages {id, call, options, …}, answered by {id, value} or {id, error}.
+// One node of a replicated counter, run as a separate process with TCP, file storage and periodic snapshots. The parent
+// passes the options as JSON and sends IPC requests {id, call, options, …}, which get a response of {id, value} or {id,
+// error}.
 import { createNode } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { tcpTransport } from '@raft/transport-tcp';
@@ -9,7 +10,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const codec = { encode: (text) => encoder.encode(text), decode: (bytes) => decoder.decode(bytes) };
 
-/** Counts commands and remembers all of them, in order: a command that is applied twice is counted twice. */
+/** All applied commands in order, so that a command that is applied twice appears twice. */
 let commands = [];
 const stateMachine = {
   codec,

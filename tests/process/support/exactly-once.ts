@@ -3,36 +3,43 @@ import { CallError, CounterCluster } from './counter-cluster.js';
 import type { CounterOptions } from './counter-cluster.js';
 
 export interface ExactlyOnceOptions extends CounterOptions {
-  /** Distinct increments, over all sessions. */
+  /** Total number of distinct increments across all sessions. */
   readonly increments: number;
   readonly sessions: number;
-  /** How many times the leader is killed, evenly over the increments. */
+  /** Number of times the leader is killed, at even intervals. */
   readonly kills: number;
 }
 
 export interface ExactlyOnceReport {
   readonly acknowledged: number;
-  /** Given up by their callers while the outcome was not known, and found to be done, or not. */
+  /** Increments that were abandoned with an unknown outcome, split by whether they were applied. */
   readonly givenUp: { readonly done: number; readonly notDone: number };
-  /** Proposals beyond the first of each increment. */
+  /** Number of retries and duplicate proposals. */
   readonly repeated: number;
   readonly counter: number;
   readonly kills: number;
-  /** The latest snapshot of each node in the end. */
+  /** The final snapshot index of each node. */
   readonly snapshots: readonly number[];
   readonly seconds: number;
 }
 
-/** Commands of one session that are under way at the same time. */
+/** Maximum in-flight commands per session. */
 const PIPELINE = 4;
 const ATTEMPT_MS = 2000;
 const GIVE_UP = new Set(['RAFT_UNKNOWN_OUTCOME', 'LOST']);
-const AGAIN = new Set([...GIVE_UP, 'RAFT_TIMEOUT', 'RAFT_NODE_STOPPED', 'RAFT_PROPOSAL_DROPPED', 'RAFT_OVERLOADED']);
+const RETRYABLE = new Set([
+  ...GIVE_UP,
+  'RAFT_TIMEOUT',
+  'RAFT_NODE_STOPPED',
+  'RAFT_PROPOSAL_DROPPED',
+  'RAFT_OVERLOADED',
+]);
 
 /**
- * Three processes with durable files count what many sessions tell them, while the leader is killed again and again. Every increment is
- * proposed again, to any of the processes, until it is acknowledged; some are given up when their outcome is not known, and some proposed
- * to two processes at once. Throws when an increment counted twice, or an acknowledged one not at all, or gave two results.
+ * Increments a durable three-process counter from many sessions while the leader is killed repeatedly. Each increment
+ * is retried on random processes until it is acknowledged. Some are abandoned when their outcome is unknown, and some
+ * are sent to two processes concurrently. Throws if an increment is applied twice, is acknowledged but lost, or returns
+ * two different results.
  */
 export async function runExactlyOnce(options: ExactlyOnceOptions): Promise<ExactlyOnceReport> {
   const cluster = new CounterCluster(options);
@@ -48,14 +55,14 @@ export async function runExactlyOnce(options: ExactlyOnceOptions): Promise<Exact
     await Promise.all([...sessions, killLeaders(cluster, ledger, options)]);
     const seconds = (performance.now() - begun) / 1000;
     const counted = await agreed(cluster);
-    return { ...judge(ledger, counted), kills: options.kills, snapshots: await snapshots(cluster), seconds };
+    return { ...verifyCounts(ledger, counted), kills: options.kills, snapshots: await snapshots(cluster), seconds };
   } finally {
     await cluster.killAll();
   }
 }
 
 interface Ledger {
-  /** By name, with its result. */
+  /** The result of each acknowledged command. */
   readonly acknowledged: Map<string, string>;
   readonly givenUp: Set<string>;
   proposals: number;
@@ -75,7 +82,7 @@ async function someNode({ running }: CounterCluster): Promise<string> {
 
 async function runSession(cluster: CounterCluster, ledger: Ledger, name: string, increments: number): Promise<void> {
   const session = await register(cluster);
-  /** Sequence numbers that have not come to their end. */
+  /** Sequence numbers that are still in flight. */
   const open = new Set<number>();
   let next = 1;
   const caller = async (): Promise<void> => {
@@ -95,7 +102,7 @@ async function register(cluster: CounterCluster): Promise<number> {
     try {
       return await cluster.register(await someNode(cluster), { timeoutMs: ATTEMPT_MS });
     } catch (error) {
-      if (!isCode(error, AGAIN)) throw error;
+      if (!isCode(error, RETRYABLE)) throw error;
       await sleep(20);
     }
   }
@@ -113,13 +120,13 @@ async function increment(cluster: CounterCluster, ledger: Ledger, command: strin
       const tries = Math.random() < 0.05 ? [propose(), propose()] : [propose()];
       const outcomes = await Promise.allSettled(tries);
       const results = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
-      if (new Set(results).size > 1) throw new Error(`${command} gave two results: ${results.join(', ')}`);
+      if (new Set(results).size > 1) throw new Error(`${command} returned two results: ${results.join(', ')}`);
       const failed = outcomes.find(({ status }) => status === 'rejected');
       if (results[0] === undefined) throw (failed as PromiseRejectedResult).reason;
       ledger.acknowledged.set(command, results[0]);
       return;
     } catch (error) {
-      if (!isCode(error, AGAIN)) throw error;
+      if (!isCode(error, RETRYABLE)) throw error;
       if (isCode(error, GIVE_UP) && Math.random() < 0.2) return void ledger.givenUp.add(command);
       await sleep(5);
     }
@@ -131,7 +138,7 @@ async function killLeaders(cluster: CounterCluster, ledger: Ledger, options: Exa
   for (let kill = 1; kill <= options.kills; kill++) {
     const due = Math.floor((kill * options.increments) / (options.kills + 1));
     for (const deadline = performance.now() + 120_000; ended() < due; await sleep(5)) {
-      if (performance.now() > deadline) throw new Error(`${ended()} of ${due} increments came to an end in time`);
+      if (performance.now() > deadline) throw new Error(`only ${ended()} of ${due} increments completed in time`);
     }
     const leader = await cluster.leader();
     await cluster.kill(leader);
@@ -140,11 +147,11 @@ async function killLeaders(cluster: CounterCluster, ledger: Ledger, options: Exa
   }
 }
 
-/** What all nodes have counted in the end. */
+/** Returns the applied commands after checking that all nodes agree on them. */
 async function agreed(cluster: CounterCluster): Promise<string[]> {
   const [first, ...others] = await Promise.all(cluster.ids.map((id) => cluster.commands(id, { timeoutMs: 30_000 })));
   for (const other of others) {
-    if (JSON.stringify(other) !== JSON.stringify(first)) throw new Error('the nodes have counted different things');
+    if (JSON.stringify(other) !== JSON.stringify(first)) throw new Error('the nodes applied different commands');
   }
   return first ?? [];
 }
@@ -154,17 +161,17 @@ async function snapshots(cluster: CounterCluster): Promise<number[]> {
   return all.map(({ snapshotIndex }) => snapshotIndex);
 }
 
-function judge({ acknowledged, givenUp, proposals }: Ledger, counted: readonly string[]) {
+function verifyCounts({ acknowledged, givenUp, proposals }: Ledger, counted: readonly string[]) {
   const places = new Map(counted.map((command, at) => [command, at + 1]));
   if (places.size !== counted.length) throw new Error(`${counted.length - places.size} increments counted twice`);
   for (const [command, result] of acknowledged) {
     const is = `${command} is number ${places.get(command)}`;
-    if (result !== is) throw new Error(`it was acknowledged that ${result}, but ${is}`);
+    if (result !== is) throw new Error(`the acknowledged result was "${result}", but ${is}`);
   }
   const done = [...givenUp].filter((command) => places.has(command)).length;
   if (counted.length !== acknowledged.size + done) {
     throw new Error(
-      `${counted.length} are counted, ${acknowledged.size} were acknowledged and ${done} found to be done`,
+      `${counted.length} increments were applied, but ${acknowledged.size} were acknowledged and ${done} applied after being abandoned`,
     );
   }
   return {

@@ -8,10 +8,10 @@ import { ServerCluster } from './cluster.js';
 
 export interface FailoverOptions {
   readonly transport: 'tcp' | 'grpc';
-  /** Sets that have to be acknowledged. */
+  /** Number of writes that must be acknowledged. */
   readonly writes: number;
   readonly callers: number;
-  /** How many times the leader is killed, evenly over the writes. */
+  /** Number of times the leader is killed, at even intervals. */
   readonly kills: number;
   readonly valueBytes: number;
   readonly directory: string;
@@ -21,17 +21,17 @@ export interface FailoverOptions {
 
 export interface FailoverReport {
   readonly acknowledged: number;
-  /** Ended as unknown: may be there or not. */
+  /** Writes with an unknown outcome, which may or may not have been applied. */
   readonly unknown: number;
-  /** Ended as certainly not done, and were set again. */
+  /** Writes that were definitely not applied, and were retried. */
   readonly refused: number;
   readonly seconds: number;
   readonly writesPerSecond: number;
-  /** For each kill, milliseconds until a write was acknowledged that had begun after it. */
+  /** For each kill, milliseconds until the first write that started after it was acknowledged. */
   readonly outagesMs: readonly number[];
-  /** Milliseconds from the start of all nodes after all were killed until everything had been read. */
+  /** Milliseconds from restarting the whole cluster until all keys were read back. */
   readonly restartMs: number;
-  /** Keys of unknown outcome that turned out to be there. */
+  /** Writes with an unknown outcome that turned out to be applied. */
   readonly unknownDone: number;
 }
 
@@ -40,19 +40,19 @@ const connectors: Readonly<Record<FailoverOptions['transport'], () => Connector>
   grpc: grpcConnector,
 };
 
-/** How each set ended. */
+/** The outcome of each write. */
 interface Ledger {
   readonly acknowledged: Set<number>;
   readonly unknown: Set<number>;
   refused: number;
-  /** Of the latest acknowledged set: when it began. */
+  /** The latest start time of any acknowledged write. */
   latestBegin: number;
 }
 
 /**
- * Three durable servers take sets of ever new keys from many callers, while the leader is killed and restarted again and
- * again. Afterwards every acknowledged value has to be there, and again after all three were killed at once and restarted.
- * Throws when one is missing, is another, or when the cluster does not come back.
+ * Writes new keys to three durable servers from many callers while the leader is repeatedly killed and restarted. Then
+ * verifies every acknowledged value, kills and restarts all three servers, and verifies again. Throws if a value is
+ * missing or wrong, or if the cluster does not recover.
  */
 export async function runFailover(options: FailoverOptions): Promise<FailoverReport> {
   const cluster = new ServerCluster({ ...options, storage: 'simplefile' });
@@ -94,7 +94,7 @@ export async function runFailover(options: FailoverOptions): Promise<FailoverRep
   }
 }
 
-/** Writes on until the last kill is over, as only a write shows that it is. */
+/** Keeps writing until after the last kill, because only a successful write shows that the cluster has recovered. */
 async function write(
   client: KvClient,
   ledger: Ledger,
@@ -123,7 +123,7 @@ async function writeOne(client: KvClient, ledger: Ledger, n: number, valueBytes:
       if (!(error instanceof RaftError)) throw error;
       if (error.code === 'RAFT_UNKNOWN_OUTCOME') return void ledger.unknown.add(n);
       if (error.code === 'RAFT_INVALID_ARGUMENT') throw error;
-      // Certainly not done, so the same key can be set again without a doubt about which set is there.
+      // The write was definitely not applied, so it is safe to retry with the same key.
       ledger.refused += 1;
       await sleep(20);
     }
@@ -153,7 +153,7 @@ async function eventually(what: string, timeoutMs: number, reached: () => boolea
   }
 }
 
-/** Reads everything back; returns how many of unknown outcome are there. */
+/** Reads all keys back. Returns how many writes with an unknown outcome were applied. */
 async function verify(client: KvClient, ledger: Ledger, { valueBytes }: FailoverOptions): Promise<number> {
   const found = new Map<string, Uint8Array>();
   for await (const { key, value } of client.list('k/')) found.set(Buffer.from(key).toString(), value);
@@ -161,11 +161,13 @@ async function verify(client: KvClient, ledger: Ledger, { valueBytes }: Failover
     Buffer.from(valueOf(n, valueBytes)).equals(found.get(keyOf(n)) ?? Buffer.alloc(0));
   const lost = [...ledger.acknowledged].filter((n) => !isThere(n));
   if (lost.length > 0)
-    throw new Error(`${lost.length} acknowledged sets are lost, the first of ${keyOf(lost[0] ?? 0)}`);
+    throw new Error(`${lost.length} acknowledged writes were lost, starting with ${keyOf(lost[0] ?? 0)}`);
   const known = ledger.acknowledged.size;
   const unknownDone = [...ledger.unknown].filter(isThere).length;
   if (found.size !== known + unknownDone) {
-    throw new Error(`${found.size} keys are there, but ${known} were acknowledged and ${unknownDone} may have been`);
+    throw new Error(
+      `found ${found.size} keys, but expected ${known} acknowledged and ${unknownDone} with an unknown outcome`,
+    );
   }
   return unknownDone;
 }
@@ -174,7 +176,7 @@ function keyOf(n: number): string {
   return `k/${String(n).padStart(9, '0')}`;
 }
 
-/** Differs for each key, all the way through. */
+/** Returns a value that is filled with a pattern unique to the key. */
 function valueOf(n: number, bytes: number): Uint8Array {
   return Buffer.alloc(bytes, `${n};`);
 }

@@ -14,13 +14,13 @@ export interface FleetOptions {
   readonly transport: 'tcp' | 'grpc';
   readonly storage: 'inmemory' | 'simplefile' | 'level';
   readonly directory: string;
-  /** The first of ports of which ten are free, and ten more a hundred above. */
+  /** The first of ten free ports. Ten more are free starting at `basePort + 100`. */
   readonly basePort: number;
-  /** For each server. */
+  /** Additional flags for every server. */
   readonly flags?: readonly string[];
 }
 
-/** Servers that come and go: founders of a cluster and those that join it later. Ids are the digits from 1 to 9. */
+/** A changing set of servers, which either bootstrap a cluster or join it later. Node IDs are 1 to 9. */
 export class ServerFleet {
   readonly #options: FleetOptions;
   readonly #running = new Map<string, RunningProgram>();
@@ -39,7 +39,7 @@ export class ServerFleet {
     this.#start(id, ['--peers', named.join(',')]);
   }
 
-  /** An empty one that waits to be added. */
+  /** Starts an empty node that waits to be added to the cluster. */
   startJoining(id: string): void {
     this.#start(id, ['--join', '--listen', this.address(id)]);
   }
@@ -67,7 +67,7 @@ export class ServerFleet {
     this.#running.delete(id);
   }
 
-  /** Kills it and takes its memory away. */
+  /** Kills a node and deletes its data. */
   async wipe(id: string): Promise<void> {
     await this.kill(id);
     await rm(join(this.#options.directory, id), { recursive: true, force: true });
@@ -86,7 +86,7 @@ export class ServerFleet {
     }
   }
 
-  /** The node that leads in the latest term. */
+  /** Waits for a leader, and returns the one with the highest term. */
   async leader(timeoutMs = 30_000): Promise<string> {
     return this.eventually('no leader', timeoutMs, (all) => {
       const leaders = all.filter(({ role }) => role === 'leader').toSorted((a, b) => b.term - a.term);

@@ -1,4 +1,4 @@
-// Prints how many of 32 MiB that pass through a node are left after collections of the young generation alone.
+// Passes 32 MiB through a node, and prints how many MiB survive young-generation garbage collections.
 //   node --expose-gc --no-concurrent-array-buffer-sweeping garbage.mjs snapshot|reads
 import { createNode } from '@raft/core';
 import { encodeSet, kvService, KvStateMachine } from '@raft/kv';

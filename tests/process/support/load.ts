@@ -2,11 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RaftError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 
-/** How each set ended, and when. */
+/** Records the outcome and timing of each write. */
 export class Ledger {
   readonly acknowledged = new Set<number>();
   readonly unknown = new Set<number>();
-  /** Milliseconds of each set that was acknowledged. */
+  /** The latency of each acknowledged write. */
   latenciesMs: number[] = [];
   refused = 0;
   next = 0;
@@ -21,14 +21,14 @@ export class Ledger {
     this.#latestAt = now;
   }
 
-  /** The longest time without an acknowledged set since it was asked the last time, in milliseconds. */
+  /** Returns the longest gap between acknowledged writes since the previous call, in milliseconds. */
   longestGap(): number {
     const gap = Math.max(this.#longestGapMs, performance.now() - this.#latestAt);
     this.#longestGapMs = 0;
     return gap;
   }
 
-  /** Of the sets that were acknowledged since it was asked the last time, in milliseconds. */
+  /** Returns a latency percentile of the writes acknowledged since the previous call, in milliseconds. */
   percentile(fraction: number): number {
     const sorted = this.latenciesMs.toSorted((a, b) => a - b);
     this.latenciesMs = [];
@@ -39,7 +39,8 @@ export class Ledger {
     const due = this.acknowledged.size + count;
     const deadline = performance.now() + timeoutMs;
     while (this.acknowledged.size < due) {
-      if (performance.now() > deadline) throw new Error(`no ${count} more writes within ${timeoutMs} ms`);
+      if (performance.now() > deadline)
+        throw new Error(`${count} more writes were not acknowledged within ${timeoutMs} ms`);
       await sleep(5);
     }
   }
@@ -48,11 +49,11 @@ export class Ledger {
 export interface LoadOptions {
   readonly callers: number;
   readonly valueBytes: number;
-  /** Milliseconds between two sets of a caller. Default none. */
+  /** Milliseconds that each caller waits between writes. Defaults to no pause. */
   readonly pauseMs?: number;
 }
 
-/** Callers that set ever new keys until they are stopped. */
+/** Starts callers that keep writing new keys until they are stopped. */
 export function writeLoad(client: KvClient, ledger: Ledger, options: LoadOptions): { stop(): Promise<void> } {
   let isStopped = false;
   const caller = async (): Promise<void> => {
@@ -62,7 +63,7 @@ export function writeLoad(client: KvClient, ledger: Ledger, options: LoadOptions
     }
   };
   const callers = Promise.all(Array.from({ length: options.callers }, caller));
-  // Told by `stop`; until then nobody looks.
+  // Avoid an unhandled rejection: `stop` reports the error.
   callers.catch(() => {});
   return {
     async stop() {
@@ -88,7 +89,7 @@ async function writeOne(
     } catch (error) {
       if (!(error instanceof RaftError) || error.code === 'RAFT_INVALID_ARGUMENT') throw error;
       if (error.code === 'RAFT_UNKNOWN_OUTCOME') return void ledger.unknown.add(n);
-      // Certainly not done, so the same key can be set again without a doubt about which set is there.
+      // The write was definitely not applied, so it is safe to retry with the same key.
       ledger.refused += 1;
       if (isStopped()) return;
       await sleep(20);
@@ -96,24 +97,25 @@ async function writeOne(
   }
 }
 
-/** Reads everything back. Throws when an acknowledged set is missing, or is another. */
+/** Reads all keys back. Throws if an acknowledged write is missing or has the wrong value. */
 export async function verifyLedger(client: KvClient, ledger: Ledger, valueBytes: number): Promise<void> {
   const found = new Set<number>();
   for await (const { key, value } of client.list('k/', { timeoutMs: 60_000 })) {
     const n = Number(Buffer.from(key).toString().slice(2));
-    if (!Buffer.from(valueOf(n, valueBytes)).equals(value)) throw new Error(`${keyOf(n)} has a value that nobody set`);
+    if (!Buffer.from(valueOf(n, valueBytes)).equals(value))
+      throw new Error(`${keyOf(n)} has a value that was never written`);
     found.add(n);
   }
   const lost = [...ledger.acknowledged].filter((n) => !found.has(n));
   if (lost.length > 0)
-    throw new Error(`${lost.length} acknowledged sets are lost, the first of ${keyOf(lost[0] ?? 0)}`);
+    throw new Error(`${lost.length} acknowledged writes were lost, starting with ${keyOf(lost[0] ?? 0)}`);
 }
 
 function keyOf(n: number): string {
   return `k/${String(n).padStart(9, '0')}`;
 }
 
-/** Differs for each key, all the way through. */
+/** Returns a value that is filled with a pattern unique to the key. */
 function valueOf(n: number, bytes: number): Uint8Array {
   return Buffer.alloc(bytes, `${n};`);
 }

@@ -9,23 +9,23 @@ export interface MembersOptions extends FleetOptions {
   readonly valueBytes: number;
   /** Writes that have to be acknowledged between two steps. */
   readonly writesPerStep: number;
-  /** Milliseconds: the larger end of the servers' election timeout. */
+  /** The upper bound of the servers' election timeout, in milliseconds. */
   readonly electionTimeoutMs: number;
 }
 
 export interface MembersReport {
   readonly acknowledged: number;
-  /** Ended as unknown although they were made in a session. */
+  /** Writes whose outcome was unknown even though they used a session. */
   readonly unknown: number;
   readonly seconds: number;
-  /** What was done, how long it took, and the longest time meanwhile in which no write was acknowledged. */
+  /** Each step with its duration and its longest gap between acknowledged writes. */
   readonly steps: readonly { readonly step: string; readonly ms: number; readonly longestGapMs: number }[];
   readonly longestGapMs: number;
   readonly fourElectionTimeoutsMs: number;
   readonly members: readonly string[];
 }
 
-/** A step changes the members; the leader is killed while it is under way, and comes back afterwards unless it was removed. */
+/** A membership change. The leader is killed during the change, and restarted unless the step removes it. */
 interface Step {
   readonly name: string;
   readonly start: readonly string[];
@@ -40,8 +40,8 @@ const steps: readonly Step[] = [
 ];
 
 /**
- * Three servers under load become five, three, and three others; in each step the leader is killed. Throws when an acknowledged
- * write is lost, or the cluster does not get where it should.
+ * Grows a loaded cluster from three servers to five, shrinks it to three, and replaces all three, killing the leader in
+ * each step. Throws if an acknowledged write is lost or a change does not complete.
  */
 export async function runMembers(options: MembersOptions): Promise<MembersReport> {
   const fleet = new ServerFleet(options);
@@ -97,8 +97,8 @@ async function take(step: Step, fleet: ServerFleet, client: KvClient, ledger: Le
     addresses: Object.fromEntries(step.add.map((id) => [id, fleet.address(id)])),
   };
   const leader = await fleet.leader();
-  const changing = changeSurely(client, change);
-  // In the midst of it, as far as that can be told from outside.
+  const changing = changeWithRetries(client, change);
+  // Wait for a few writes, so that the leader is likely to be killed in the middle of the change.
   await ledger.moreAcknowledged(20);
   await fleet.kill(leader);
   await ledger.moreAcknowledged(20);
@@ -107,8 +107,8 @@ async function take(step: Step, fleet: ServerFleet, client: KvClient, ledger: Le
   for (const id of step.remove) await fleet.kill(id);
 }
 
-/** Asks again until the members are what they should be: the leader that was asked first is dead by then. */
-async function changeSurely(client: KvClient, change: Parameters<KvClient['changeMembers']>[0]): Promise<void> {
+/** Retries a membership change until it has taken effect, because the first attempt's leader gets killed. */
+async function changeWithRetries(client: KvClient, change: Parameters<KvClient['changeMembers']>[0]): Promise<void> {
   const deadline = performance.now() + 120_000;
   for (;;) {
     try {

@@ -9,21 +9,21 @@ export interface MemoryOptions extends FleetOptions {
   readonly writes: number;
   readonly callers: number;
   readonly valueBytes: number;
-  /** Keys that are written again and again. */
+  /** Number of keys, which are overwritten repeatedly. */
   readonly keys: number;
 }
 
 export interface MemoryReport {
   readonly writes: number;
   readonly seconds: number;
-  /** After each tenth of the writes: the most that a node has in memory, and on its disk. */
+  /** The highest memory and disk usage of any node, sampled after each tenth of the writes. */
   readonly samples: readonly { readonly writes: number; readonly rssMiB: number; readonly directoryMiB: number }[];
   readonly snapshotIndex: number;
-  /** Milliseconds from the start of all nodes, after all were killed, until a read is answered. */
+  /** Milliseconds from restarting the whole cluster until a read succeeds. */
   readonly restartMs: number;
 }
 
-/** Writes to few keys for long, with snapshots on; tells what memory and disk do, and how long a restart takes. */
+/** Overwrites a few keys many times with snapshots enabled. Reports memory usage, disk usage and restart time. */
 export async function runMemory(options: MemoryOptions): Promise<MemoryReport> {
   const fleet = new ServerFleet(options);
   const ids = ['1', '2', '3'];
@@ -50,7 +50,7 @@ export async function runMemory(options: MemoryOptions): Promise<MemoryReport> {
     const restarted = performance.now();
     for (const id of ids) fleet.restart(id);
     const found = await client.get(keyOf(0));
-    if (found?.value.length !== options.valueBytes) throw new Error('what was written is lost');
+    if (found?.value.length !== options.valueBytes) throw new Error('a written value was lost');
     return {
       writes: options.writes,
       seconds,
@@ -79,7 +79,7 @@ function keyOf(n: number): string {
   return `m/${String(n).padStart(9, '0')}`;
 }
 
-/** Files that go meanwhile do not count. */
+/** Returns the size of a directory, ignoring files that are deleted during the scan. */
 function directoryBytes(directory: string): number {
   let bytes = 0;
   for (const entry of readdirSync(directory, { recursive: true, withFileTypes: true })) {

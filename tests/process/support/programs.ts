@@ -13,13 +13,13 @@ export type ProgramName = keyof typeof programs;
 
 const here = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** All packages have the same. */
+/** All packages share the same version. */
 export const { version } = JSON.parse(readFileSync(join(here, 'apps/client/package.json'), 'utf8')) as {
   version: string;
 };
 
 export interface Outcome {
-  /** A signal's name when one ended it. */
+  /** The exit code, or the name of the signal that terminated the process. */
   readonly code: number | NodeJS.Signals;
   readonly stdout: string;
   readonly stderr: string;
@@ -28,37 +28,37 @@ export interface Outcome {
 export interface RunningProgram {
   readonly child: ChildProcess;
   readonly pid: number;
-  /** Resolves once the program has ended and all it wrote is there. */
+  /** Resolves once the process has exited and all of its output has been collected. */
   readonly ended: Promise<Outcome>;
-  /** What it has written to stdout and stderr so far. */
+  /** Returns the output on stdout and stderr so far. */
   output(): string;
-  /** Resolves with the first match in what it writes; rejects when it ends without one, or after `timeoutMs`. */
+  /** Resolves with the first match in the output. Rejects if the process exits first, or after `timeoutMs`. */
   says(pattern: RegExp, timeoutMs?: number): Promise<RegExpExecArray>;
   kill(signal: NodeJS.Signals): void;
 }
 
 export interface RunOptions {
-  /** The checkout whose programs are run. Default this one. */
+  /** The checkout to run the commands from. Defaults to this one. */
   readonly root?: string;
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Written to stdin, which is then closed. Without it stdin stays open and empty. */
   readonly input?: string | Uint8Array;
-  /** File descriptors that stand for stdout and stderr; what is written there is not seen here. */
+  /** File descriptors to use for stdout and stderr. Output that goes to them is not captured. */
   readonly stdout?: number;
   readonly stderr?: number;
-  /** Another user than this one, as whom only root may start something. */
+  /** The user to run as. Requires root. */
   readonly uid?: number;
 }
 
-/** Starts a built program; whoever does so ends it. Throws when it has not been built. */
+/** Starts a built command, which the caller must stop. Throws if it has not been built.  */
 export function start(name: ProgramName, args: readonly string[], options: RunOptions = {}): RunningProgram {
   return launch(process.execPath, [fileOf(name, options.root), ...args], options);
 }
 
-/** The same with a line as people type it, such as `raft-server --id 1 --peers "1=…"`: a shell reads it. */
+/** Like {@link start}, but runs a command line such as `raft-server --id 1 --peers "1=…"` in a shell. */
 export function startLine(line: string, options: RunOptions = {}): RunningProgram {
-  // A program by itself takes the place of the shell, and gets the signals.
+  // A standalone command replaces the shell with `exec`, so that it receives signals directly.
   const exec = line.startsWith('raft-') ? 'exec ' : '';
   const aliases = (Object.keys(programs) as ProgramName[]).map(
     (name) => `alias raft-${name}='${exec}"${process.execPath}" "${fileOf(name)}"'`,
@@ -69,10 +69,10 @@ export function startLine(line: string, options: RunOptions = {}): RunningProgra
 function fileOf(name: ProgramName, root: string = here): string {
   const file = join(root, programs[name]);
   if (existsSync(file)) return file;
-  throw new Error(`${file} is not there: build it with "pnpm build", then run the tests again`);
+  throw new Error(`${file} does not exist; run "pnpm build", then run the tests again`);
 }
 
-/** Starts any other program. */
+/** Starts an arbitrary executable. */
 export function launch(file: string, args: readonly string[], options: RunOptions): RunningProgram {
   const own = Object.entries(process.env).filter(([variable]) => !/^(RAFT_|npm_|VITEST|NODE_)/.test(variable));
   const child = spawn(file, [...args], {
@@ -86,7 +86,7 @@ export function launch(file: string, args: readonly string[], options: RunOption
   return watch(child);
 }
 
-/** Runs a built program to its end. */
+/** Runs a built command to completion. */
 export async function run(name: ProgramName, args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
   return start(name, args, { input: '', ...options }).ended;
 }
@@ -122,10 +122,10 @@ function watch(child: ChildProcess): RunningProgram {
           if (found) finish(() => resolve(found));
         };
         const fail = (why: string): void => finish(() => reject(new Error(`${pattern} ${why}:\n${output()}`)));
-        const timer = setTimeout(() => fail(`was not said within ${timeoutMs} ms`), timeoutMs);
+        const timer = setTimeout(() => fail(`did not appear within ${timeoutMs} ms`), timeoutMs);
         listeners.add(look);
         ended.then(
-          () => fail('was not said before the end'),
+          () => fail('did not appear before the process exited'),
           (error: unknown) => fail(String(error)),
         );
         look();

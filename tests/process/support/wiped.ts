@@ -5,11 +5,11 @@ import type { FleetOptions } from './fleet.js';
 import { Ledger, verifyLedger, writeLoad } from './load.js';
 
 export interface WipedOptions extends FleetOptions {
-  /** Of values, in the map before a node is wiped. */
+  /** Total size of the values in the store before a node is wiped. */
   readonly bytes: number;
   readonly callers: number;
   readonly valueBytes: number;
-  /** Milliseconds between two writes of a caller while it is measured. */
+  /** Milliseconds that each caller waits between writes during the measurement. */
   readonly pauseMs: number;
   /** Writes that are measured before the node is wiped. */
   readonly writesBefore: number;
@@ -23,13 +23,13 @@ export interface WipedReport {
   readonly p99BeforeMs: number;
   readonly p99DuringMs: number;
   readonly leaderRssBeforeMiB: number;
-  /** The most that was seen. */
+  /** The peak value. */
   readonly leaderRssDuringMiB: number;
 }
 
 const fillBytes = 64 * 1024;
 
-/** A node that was wiped is brought back by a snapshot while writes go on. Throws when that does not come about. */
+/** Wipes a node and waits for a snapshot to restore it while writes continue. Throws if it does not catch up. */
 export async function runWiped(options: WipedOptions): Promise<WipedReport> {
   const fleet = new ServerFleet(options);
   const peers = Object.fromEntries(['1', '2', '3'].map((id) => [id, fleet.address(id)]));
@@ -40,7 +40,7 @@ export async function runWiped(options: WipedOptions): Promise<WipedReport> {
     await fill(client, options.bytes);
     const leader = await fleet.leader();
     const wiped = leader === '1' ? '2' : '1';
-    // From here on the log does not reach back to the beginning.
+    // Compact the logs, so that the wiped node can only catch up from a snapshot.
     for (const id of Object.keys(peers)) await client.snapshot(id, { timeoutMs: 600_000 });
     const load = writeLoad(client, ledger, options);
     try {
@@ -97,7 +97,7 @@ async function fill(client: KvClient, bytes: number): Promise<void> {
   await Promise.all(Array.from({ length: 16 }, caller));
 }
 
-/** Resident memory of a process, looked at ten times a second. */
+/** Samples the resident memory of a process ten times per second. */
 class MemoryWatch {
   readonly before: number;
   #most: number;
@@ -111,14 +111,14 @@ class MemoryWatch {
     }, 100);
   }
 
-  /** Gives the most that was seen, in MiB. */
+  /** Stops sampling and returns the peak, in MiB. */
   stop(): number {
     clearInterval(this.#timer);
     return this.#most;
   }
 }
 
-/** Not a number where the system does not tell. */
+/** Returns NaN if the system does not report resident memory. */
 export function residentMiB(pid: number): number {
   try {
     const [, kiB] = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];

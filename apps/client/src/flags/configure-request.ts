@@ -69,5 +69,5 @@ function readSetting(word: string): [SettingName, number | { min: number; max: n
     );
   }
   if (/^\d{1,15}$/.test(text)) return [setting, Number(text)];
-  throw new UsageError(`invalid ${setting} ${JSON.stringify(text)}: must be a whole number`);
+  throw new UsageError(`invalid ${setting} ${JSON.stringify(text)}: must be an integer`);
 }

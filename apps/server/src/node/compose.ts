@@ -150,7 +150,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   };
 }
 
-/** Maximum time to wait for the leadership transfer during shutdown. */
+/** Maximum time to wait for leadership transfer during shutdown. */
 const maxTransferMs = 3000;
 
 /** Transfers leadership before shutdown, so that failover does not have to wait for an election timeout. */

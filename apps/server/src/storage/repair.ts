@@ -40,7 +40,7 @@ export async function recover(inspector: StorageInspector, options: StorageOptio
   const { identity } = inspector;
   if (newClusterId === undefined) {
     throw new UsageError(
-      '--new-cluster-id is missing: the new cluster needs a different ID so that it rejects the old nodes',
+      '--new-cluster-id is required: the new cluster needs a different ID so that it rejects the old nodes',
     );
   }
   const group = onlyGroup((await inspector.verify()).groups, options.directory);

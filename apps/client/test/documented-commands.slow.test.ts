@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run, start } from '../../../tests/process/support/programs.js';
 import { close, listen, lockIsTaken, lockUsualPorts } from '../../../tests/support/usual-ports.js';
 
-// The commands of the manual as they stand there. They need fixed ports.
+// Runs the documented commands verbatim, which requires fixed ports.
 const manualPorts = { grpc: [50_051, 50_052, 50_053], tcp: [8001, 8002, 8003] };
-/** Where the client looks as well: a cluster of somebody else there would be found, and written to. */
+/** The client also probes these ports, and would write to an unrelated cluster that is running there. */
 const clusterPorts = [7601, 7602, 7603];
 
 let unlock: (() => Promise<void>) | undefined;
@@ -28,7 +28,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-/** The words of a command line as a shell makes them; only double quotes are special. */
+/** Splits a command line into words like a shell. Only double quotes are special. */
 function words(line: string): string[] {
   return [...line.matchAll(/(?:[^\s"]|"[^"]*")+/g)].map(([word]) => word.replaceAll('"', ''));
 }
@@ -38,23 +38,24 @@ const servers = {
   tcp: '--id N --peers "1=127.0.0.1:8001,2=127.0.0.1:8002,3=127.0.0.1:8003" --transport tcp --storage inmemory',
 };
 
-describe('the commands of the manual, letter by letter', () => {
+describe('the documented commands, verbatim', () => {
   it.for([
     ['grpc', ''],
     ['tcp', ' --transport tcp'],
   ] as const)(
-    'three servers over %s, and a client that is not told where they are',
+    'start three servers over %s, which the client finds without --peers',
     async ([transport, flag], context) => {
       if (unlock === undefined) context.skip(lockIsTaken);
-      if (taken !== undefined) context.skip(`port ${taken} is taken, which the manual or raft-cluster uses`);
-      // Whatever happens to this test, they end with it.
+      if (taken !== undefined)
+        context.skip(`port ${taken} is in use, but the documented commands or raft-cluster need it`);
+      // Make sure that the servers exit with this test, however it ends.
       const env = { RAFT_STOP_ON_STDIN_END: 'true' };
       const running = ['1', '2', '3'].map((id) => start('server', words(servers[transport].replace('N', id)), { env }));
       try {
-        const patient = { cwd: directory, env: { RAFT_TIMEOUT: '20000' } };
-        const set = await run('client', words(`--op set --key mykey --value "hello raft"${flag}`), patient);
+        const options = { cwd: directory, env: { RAFT_TIMEOUT: '20000' } };
+        const set = await run('client', words(`--op set --key mykey --value "hello raft"${flag}`), options);
         expect(set).toEqual({ code: 0, stdout: 'ok\n', stderr: '' });
-        const get = await run('client', words(`--op get --key mykey${flag}`), patient);
+        const get = await run('client', words(`--op get --key mykey${flag}`), options);
         expect(get).toEqual({ code: 0, stdout: 'hello raft\n', stderr: '' });
       } finally {
         for (const server of running) server.kill('SIGKILL');

@@ -48,14 +48,14 @@ async function isFree(port: number): Promise<boolean> {
   });
 }
 
-describe('commands as they are documented', () => {
-  it('a single node in memory, whose address is only a name', async () => {
+describe('documented command lines', () => {
+  it('start a single in-memory node with an arbitrary address', async () => {
     const program = typed('raft-server --id 1 --peers "1=local-test" --transport inmemory --storage inmemory');
     await program.says(/leader in term/);
     expect((await stop(program)).code).toBe(0);
   });
 
-  it('three servers that are started by hand', async (context) => {
+  it('start three servers manually', async (context) => {
     onTestFinished((await lockUsualPorts()) ?? expect.unreachable(lockIsTaken));
     const busy = (await Promise.all([50051, 50052, 50053].map(isFree))).includes(false);
     if (busy) context.skip('one of the ports 50051 to 50053 is in use');
@@ -79,45 +79,46 @@ describe('a data directory', () => {
   const server = (): string =>
     `raft-server --id 1 --peers 1=127.0.0.1:${port} --transport inmemory --election-timeout 200-300`;
 
-  it('is the one that is meant, but where only the name to the letter has data, that one', async () => {
+  it('expands ~, but uses the literal path if only that one has data', async () => {
     const first = typed(`${server()} --storage simplefile --data=~/raft`);
     await first.says(/leader in term/);
     await stop(first);
     expect(await readdir(directory)).toEqual(['raft']);
 
-    // What an earlier version made of the same line.
+    // Recreate the directory that an earlier version made for the same command line.
     await mkdir(join(directory, '~'));
     expect(spawnSync('mv', ['raft', '~/raft'], { cwd: directory }).status).toBe(0);
     const second = typed(`${server()} --storage simplefile --data=~/raft`);
     await second.says(/leader in term/);
     expect(second.output()).toContain(
-      `--data means ${directory}/raft, but the data are in \\"${directory}/~/raft\\", the name to the letter`,
+      `--data resolves to ${directory}/raft, but the data is in the literal path \\"${directory}/~/raft\\", which is used instead`,
     );
     await stop(second);
     expect(await readdir(directory)).toEqual(['~']);
 
     await cp(`${directory}/~/raft`, `${directory}/raft`, { recursive: true });
     expect((await typed(`${server()} --storage simplefile --data=~/raft`).ended).stderr).toMatch(
-      /^raft-server: --data: there are data in .* and also in .*: move away those that are out of date\n$/,
+      /^raft-server: --data: found data in both .* and the literal path .*; move the outdated directory away\n$/,
     );
   });
 
-  it('is not made under the name of a variable that nothing replaced', async () => {
+  it('is not created if its path contains an unexpanded variable', async () => {
     const { code, stderr } = await typed(`${server()} --storage simplefile --data='$HOME/raft'`).ended;
     expect([code, stderr]).toEqual([
       2,
-      'raft-server: --data: nothing has replaced $HOME in $HOME/raft: write the directory in full\n',
+      'raft-server: --data: $HOME was not expanded in $HOME/raft; use the full path\n',
     ]);
     expect(await readdir(directory)).toEqual([]);
   });
 
-  it.for(['simplefile', 'level'])('may lie in one that may only be entered: %s', async (storage, context) => {
+  it.for(['simplefile', 'level'])('may be inside a directory that is not readable: %s', async (storage, context) => {
     const [above, data] = [join(directory, 'above'), join(directory, 'above', 'data')];
     await mkdir(data, { recursive: true });
-    // Root may read everything: another user runs the server then.
+    // Root can read everything, so run the server as another user in that case.
     const other = process.getuid?.() === 0 ? { uid: 65_534 } : {};
     if (other.uid !== undefined) {
-      if ((await run('server', ['-v'], other)).code !== 0) context.skip('another user may not run the programs here');
+      if ((await run('server', ['-v'], other)).code !== 0)
+        context.skip('other users cannot run the commands on this machine');
       await chown(data, other.uid, other.uid);
       await chmod(directory, 0o711);
     }
@@ -133,11 +134,11 @@ describe('a data directory', () => {
   });
 });
 
-describe('a node with data', () => {
+describe('a node with existing data', () => {
   const line = (rest: string): string =>
     `raft-server --id 1 --transport tcp --election-timeout 200-300 --storage simplefile --data data ${rest}`;
 
-  it('that founded a cluster does not go on with it when it is to join another', async () => {
+  it('rejects --join if it bootstrapped a cluster', async () => {
     const peers = `1=127.0.0.1:${port}`;
     const founder = typed(line(`--peers ${peers}`));
     await founder.says(/leader in term/);
@@ -146,17 +147,17 @@ describe('a node with data', () => {
     expect(await typed(join).ended).toMatchObject({
       code: 2,
       stderr:
-        `raft-server: --join: data has the data of node 1 of cluster raft, which began with --peers ${peers}: ` +
-        'start it with --peers to go on there, or begin anew with another directory or this one emptied\n',
+        `raft-server: cannot use --join: data contains the data of node 1 of cluster raft, which was bootstrapped with --peers ${peers}; ` +
+        'use --peers to resume in that cluster, or an empty directory to join another\n',
     });
-    // Earlier versions left no word of it: they go on as they did.
+    // Data from earlier versions has no marker file, so the node resumes as it did before.
     await rm(`${directory}/data/FOUNDED`);
     const old = typed(join);
     await old.says(/leader in term/);
     await stop(old);
   });
 
-  it('that was added to a cluster is started again with --join', async () => {
+  it('can restart with --join if it was added to a cluster', async () => {
     const founder = typed(line(`--peers 1=127.0.0.1:${port}`));
     await founder.says(/leader in term/);
     const second = `raft-server --id 2 --join --listen 127.0.0.1:${port + 1} --transport tcp --storage level --data other`;
@@ -166,54 +167,54 @@ describe('a node with data', () => {
     expect(await run('client', [...to, 'members', 'add', `2=127.0.0.1:${port + 1}`])).toMatchObject({ code: 0 });
     await stop(joined);
     const again = typed(second);
-    await again.says(/--join: the node goes on in the cluster that its data are from/);
-    // It knows a leader, or is elected itself.
+    await again.says(/--join: resuming in the cluster that the stored data belongs to/);
+    // The node finds a leader or is elected itself.
     await again.says(/"leaderId":"[12]"/);
-    // The first one is told that --peers does not say who takes part.
+    // The first node logs that --peers differs from the stored membership.
     await stop(founder);
     const restarted = typed(line(`--peers 1=127.0.0.1:${port}`));
-    const [, fields] = await restarted.says(/\{([^{}]*)"msg":"--peers is not the membership that the data hold/);
+    const [, fields] = await restarted.says(/\{([^{}]*)"msg":"--peers differs from the stored membership/);
     expect(fields).toContain(
       `"membership":"1=127.0.0.1:${port},2=127.0.0.1:${port + 1}","peers":"1=127.0.0.1:${port}"`,
     );
   });
 });
 
-describe('what the programs say', () => {
-  it.each(['storage', 'certs', 'token'])('to `help %s` is the help of that command', async (command) => {
+describe('command output', () => {
+  it.each(['storage', 'certs', 'token'])('`help %s` prints the help of that subcommand', async (command) => {
     const [before, after] = await Promise.all([run('server', ['help', command]), run('server', [command, 'help'])]);
     expect(after.stdout).toMatch(new RegExp(`^raft-server ${command} `));
     expect([before.code, before.stdout]).toEqual([0, after.stdout]);
   });
 
-  it('names variables that are unknown, and a priority that elects late', async () => {
+  it('warns about unknown variables and about priority 0', async () => {
     const program = typed('raft-server --id 1 --peers 1=a:1 --transport inmemory --priority 0', {
       env: { RAFT_ELCTION_TIMEOUT: '5-9', RAFT_CLUSTER_NODES: '3' },
     });
     await program.says(
-      /"msg":"a variable that is unknown here: RAFT_ELCTION_TIMEOUT \(did you mean RAFT_ELECTION_TIMEOUT\?\)"/,
+      /"msg":"unknown environment variable: RAFT_ELCTION_TIMEOUT \(did you mean RAFT_ELECTION_TIMEOUT\?\)"/,
     );
-    await program.says(/--priority 0: this node campaigns only when nobody has led for four election timeouts/);
+    await program.says(/--priority 0: this node campaigns only after four election timeouts without a leader/);
     await stop(program);
     expect((await typed('raft-server --id 1', { env: { RAFT_PEER: '1=a:1' } }).ended).stderr).toMatch(
-      /^raft-server: --peers is missing: .*; a variable that is unknown here: RAFT_PEER \(did you mean RAFT_PEERS\?\)\n$/,
+      /^raft-server: --peers is required: .*; unknown environment variable: RAFT_PEER \(did you mean RAFT_PEERS\?\)\n$/,
     );
   });
 
-  it('that cannot be written is an error, and a reader who goes is not told so', async (context) => {
+  it('reports a failed write to stdout, but stays silent if the reader closed the pipe', async (context) => {
     if (!existsSync('/dev/full')) context.skip('needs /dev/full');
     const storage = fileStorage({ directory: join(directory, 'data') });
     await storage.open({ clusterId: 'c', nodeId: '1', groupId: 'default' });
     await storage.close();
     expect((await typed('(raft-server storage dump --data data; echo $? >&2) > /dev/full').ended).stderr).toBe(
-      'raft-server storage: the output cannot be written (ENOSPC)\n1\n',
+      'raft-server storage: cannot write output (ENOSPC)\n1\n',
     );
     for (const name of ['raft-server', 'raft-cluster']) {
       expect((await typed(`(${name} completion bash; echo $? >&2) > /dev/full`).ended).stderr).toBe(
-        `${name}: the output cannot be written (ENOSPC)\n1\n`,
+        `${name}: cannot write output (ENOSPC)\n1\n`,
       );
     }
-    // The reader has gone before anything is written.
+    // The reader exits before anything is written.
     expect((await typed('(sleep 0.1; raft-server storage dump --data data; echo $? >&2) | true').ended).stderr).toBe(
       '1\n',
     );
@@ -222,8 +223,8 @@ describe('what the programs say', () => {
 });
 
 describe('raft-cluster', () => {
-  it('finds the leader where a browser would not look, and names the commands of installed packages', async (context) => {
-    // fetch refuses them all.
+  it('finds the leader on ports that fetch blocks, and suggests npx commands when installed', async (context) => {
+    // `fetch` blocks all of these ports.
     for (const httpPort of [6666, 6667, 6668, 6669, 10080]) {
       const basePort = httpPort - httpPortOffset;
       if (!(await isFree(httpPort)) || !(await isFree(basePort))) continue;
@@ -235,10 +236,10 @@ describe('raft-cluster', () => {
       expect(await stop(cluster)).toMatchObject({ code: 0, stdout: expect.not.stringContaining('pnpm') });
       return;
     }
-    context.skip('every port of this kind is in use');
+    context.skip('all of these ports are in use');
   });
 
-  it('knows a process in every time zone', async (context) => {
+  it('identifies a process regardless of the time zone', async (context) => {
     if (spawnSync('ps', ['-o', 'lstart=', '-p', String(process.pid)]).status !== 0) context.skip('needs ps');
     const { TZ } = process.env;
     try {

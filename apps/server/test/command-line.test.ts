@@ -8,14 +8,14 @@ import { readFlags } from '../src/flags/flags.js';
 import { program, readOptions } from '../src/node/options.js';
 import { program as storageProgram } from '../src/storage/options.js';
 
-/** What a shell makes of the text, without its variables. */
+/** Splits text into words like a shell, without expanding variables. */
 function split(text: string): string[] {
   return [...text.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g)].map(([word]) =>
     word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
   );
 }
 
-/** `NAME=value … arguments`, as one types them after the program's name; `\r` in a value stands for the character. */
+/** Parses `NAME=value … arguments` as a command line. `\r` in a value stands for a carriage return. */
 async function read(text: string): Promise<Record<string, unknown> | string> {
   const words = split(text);
   const at = words.findIndex((word) => !/^[A-Z_]+=/.test(word));
@@ -35,7 +35,7 @@ async function read(text: string): Promise<Record<string, unknown> | string> {
 describe('raft-server', () => {
   const one = '--id 1 --peers 1=a:1';
   const disk = `${one} --storage level`;
-  /** Typed after the program's name, and what it is taken for: some options, or a message. */
+  /** Each command line with its expected options or error message. */
   const table: [typed: string, result: Record<string, unknown> | string | RegExp][] = [
     [`${one} --lease-reads`, { leaseReads: true }],
     [`${one} --lease-reads=yes`, { leaseReads: true }],
@@ -43,10 +43,10 @@ describe('raft-server', () => {
     [`${one} --lease-reads=TRUE`, { leaseReads: true }],
     [`${one} --lease-reads on`, { leaseReads: true }],
     [`${one} --lease-reads=no`, { leaseReads: false }],
-    [`${one} --lease-reads=maybe`, '--lease-reads is "maybe": say true or false'],
+    [`${one} --lease-reads=maybe`, 'invalid --lease-reads "maybe": must be true or false'],
     [`RAFT_LEASE_READS=yes ${one}`, { leaseReads: true }],
     [`RAFT_LEASE_READS=Off ${one}`, { leaseReads: false }],
-    [`RAFT_LEASE_READS=maybe ${one}`, 'RAFT_LEASE_READS is "maybe": say true or false'],
+    [`RAFT_LEASE_READS=maybe ${one}`, 'invalid RAFT_LEASE_READS "maybe": must be true or false'],
     ['--id 4 --join=1 --listen a:4', { peers: undefined }],
     ['-id 1 -peers=1=a:1', { id: '1' }],
     [`${one} --Lease_Reads`, { leaseReads: true }],
@@ -59,14 +59,14 @@ describe('raft-server', () => {
         ]),
       },
     ],
-    ['--id 1 --peers 1=a:1,,2=b:2', '--peers: "" is not id=host:port: write --peers "1=host:port,2=host:port"'],
+    ['--id 1 --peers 1=a:1,,2=b:2', '--peers: invalid peer ""; use --peers "1=host:port,2=host:port"'],
     [
       '--id 1 --peers 1=localhost:7001,2=127.0.0.1:7001',
-      '--peers gives 127.0.0.1:7001, the same as localhost:7001, to both 1 and 2: give each node an address of its own',
+      '--peers assigns 127.0.0.1:7001 (the same as localhost:7001) to both 1 and 2; each node needs a unique address',
     ],
     ['--id 1 --peers 1=127.0.0.1:7001,2=[::1]:7001', { id: '1' }],
     ['--id 1 --peers 1=local-test --transport inmemory', { listen: 'local-test' }],
-    ['--id 1 --peers 1=local-test', '--peers: "local-test" is not an address: write host:port, such as 127.0.0.1:7601'],
+    ['--id 1 --peers 1=local-test', '--peers: invalid address "local-test": must be host:port, such as 127.0.0.1:7601'],
     [`${disk} --data=~/raft`, { directory: join(homedir(), 'raft') }],
     [`RAFT_DATA=/data\\r ${disk}`, { directory: '/data' }],
     [`RAFT_DATA='"/data"' ${disk}`, { directory: '/data' }],
@@ -89,7 +89,7 @@ describe('raft-server', () => {
     else expect(found).toMatchObject(result);
   });
 
-  it('is English wherever it runs', async () => {
+  it('prints English messages in any locale', async () => {
     const { LC_ALL } = process.env;
     process.env['LC_ALL'] = 'de_DE.UTF-8';
     try {
@@ -101,7 +101,7 @@ describe('raft-server', () => {
     }
   });
 
-  it('and the other programs have no variable that would be told to be unknown', () => {
+  it('recognizes the environment variables of all commands', () => {
     const own = [program, storageProgram, clusterProgram].flatMap((one) =>
       flagsOf(one).map(({ name }) => `${one.envPrefix}${name.toUpperCase().replaceAll('-', '_')}`),
     );

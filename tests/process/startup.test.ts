@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { root } from '../repo/files.js';
 
-/** The files that Node.js loads before a program runs: what it imports, but not on demand. */
-function loadedAtOnce(program: string): string[] {
+/** Returns the files that Node.js loads at startup: static imports, but not dynamic ones. */
+function loadedAtStartup(program: string): string[] {
   const found = new Set([join(root, program)]);
   for (const file of found) {
     const imports = readFileSync(file, 'utf8').matchAll(/\b(?:from|import) ?"(\.\/[^"]+)"/g);
@@ -13,17 +13,17 @@ function loadedAtOnce(program: string): string[] {
   return [...found];
 }
 
-// The time until a program runs grows with both. yargs accounts for about 250 kB.
-// The server has the map and its log beside what the client has.
+// Startup time grows with both the file count and the total size. yargs accounts for about 250 kB. The server is larger
+// than the client because it also includes the key-value store and logging.
 it.each([
   ['apps/client/dist/main.js', 6, 850_000],
   ['apps/server/dist/main.js', 16, 1_400_000],
   ['apps/server/dist/cluster.js', 16, 950_000],
-])('%s loads at most %i files and %i bytes, and nothing of a choice that was not made', (program, files, bytes) => {
-  const loaded = loadedAtOnce(program);
+])('%s loads at most %i files and %i bytes at startup, and no optional modules', (program, files, bytes) => {
+  const loaded = loadedAtStartup(program);
   expect(loaded.length).toBeLessThanOrEqual(files);
   expect(loaded.reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(bytes);
   expect(loaded.filter((file) => /\/(transport|storage|config-text)-/.test(file))).toEqual([]);
-  // One character that is not ASCII doubles what Node.js reads and keeps of a file.
+  // A single non-ASCII character doubles the memory that Node.js uses for a file's source.
   expect(loaded.filter((file) => statSync(file).size !== readFileSync(file, 'utf8').length)).toEqual([]);
 });

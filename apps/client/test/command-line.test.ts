@@ -24,7 +24,7 @@ beforeAll(async () => {
   });
   server.startAll();
   await server.leader();
-  // A hole of 3 GB, more than can be read in one go, takes no room.
+  // A sparse 3 GB file, which is too large to read at once but uses no disk space.
   const large = await open(join(directory, 'large'), 'w');
   await large.truncate(3e9);
   await large.close();
@@ -35,7 +35,10 @@ afterAll(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-/** `ADDRESS` stands for the server's, `DIR` for a directory; variables may stand before the command, in double quotes if need be. */
+/**
+ * Parses a command line. `ADDRESS` is replaced with the server's address and `DIR` with a directory. Variable
+ * assignments may precede the command, and may use double quotes.
+ */
 function parse(line: string): { args: string[]; env: Record<string, string> } {
   const [address = ''] = server.addresses;
   const words = [...line.matchAll(/(?:[^ "]|"[^"]*")+/g)].map(([word]) =>
@@ -61,27 +64,27 @@ async function typed(line: string): Promise<Outcome> {
   return outcome;
 }
 
-/** What is typed after `raft-client`, the exit code, and the output: of stdout, else of stderr. */
+/** Each command line with its exit code and output (stdout, or stderr if stdout is empty). */
 const table: readonly (readonly [line: string, code: number, output: string | RegExp])[] = [
-  // The other spelling of flags
+  // Alternative flag spellings
   ['-op get -key k', 0, 'v\n'],
   ['--OP=get --Key k', 0, 'v\n'],
   ['GET k', 0, 'v\n'],
-  // Switches
+  // Boolean flags
   ['cas new-1 v --absent=yes', 0, 'ok\n'],
   ['cas new-2 v --absent=TRUE --no-session=1', 0, 'ok\n'],
-  ['cas new-3 v --absent=no', 2, /^raft-client: cas needs to know what must be there: /],
-  ['set k v --no-session=maybe', 2, 'raft-client: --no-session is "maybe": say true or false\n'],
-  // What .env files and Windows leave
+  ['cas new-3 v --absent=no', 2, /^raft-client: cas needs exactly one condition: /],
+  ['set k v --no-session=maybe', 2, 'raft-client: invalid --no-session "maybe": must be true or false\n'],
+  // Quotes and line endings left by .env files and Windows
   [`RAFT_PEERS="'1=ADDRESS'\r" get k`, 0, 'v\n'],
   [`RAFT_TRANSPORT='tcp' get k`, 0, 'v\n'],
-  ['RAFT_PEERS= get k', 2, 'raft-client: RAFT_PEERS is empty: give it a value or leave it out\n'],
-  ['RAFT_TIMEOUT=5s get k', 2, 'raft-client: RAFT_TIMEOUT is "5s": give a whole number from 1 to 3600000\n'],
-  // Misspelt names
+  ['RAFT_PEERS= get k', 2, 'raft-client: RAFT_PEERS is empty; set a value or omit it\n'],
+  ['RAFT_TIMEOUT=5s get k', 2, 'raft-client: invalid RAFT_TIMEOUT "5s": must be an integer from 1 to 3600000\n'],
+  // Misspelled names
   ['gte k', 2, /^raft-client: unknown command "gte": did you mean get\? /],
   ['get k --timout 500', 2, 'raft-client: unknown flag --timout: did you mean --timeout?\n'],
   ['RAFT_PEER=h:1 get none', 4, /^raft-client: .*RAFT_PEER \(did you mean RAFT_PEERS\?\)\n/],
-  ['RAFT_ELECTION_TIMEOUT=500 RAFT_CLUSTER_NODES=5 get none', 4, 'raft-client: the key none is not there\n'],
+  ['RAFT_ELECTION_TIMEOUT=500 RAFT_CLUSTER_NODES=5 get none', 4, 'raft-client: key none not found\n'],
   [
     'get k --kye --output json',
     ...[2, '{"error":{"code":null,"message":"unknown flag --kye: did you mean --key?","exitCode":2}}\n'],
@@ -90,18 +93,18 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   ['get k --peers ADDRESS,', 0, 'v\n'],
   ['get k --peers "1=ADDRESS, "', 0, 'v\n'],
   ['members plan add 4=127.0.0.1:4,5=127.0.0.1:5', 0, /^after +2 +3: 1, 4, 5 /m],
-  ['members plan add 4=127.0.0.1:4 4=127.0.0.1:5', 2, 'raft-client: 4 is named twice: name each member once\n'],
-  ['members plan add 4=host', 2, /^raft-client: members: "host" is not an address: write host:port, /],
-  ['members plan add ?=127.0.0.1:4', 2, /^raft-client: members: "\?" cannot be a name: /],
+  ['members plan add 4=127.0.0.1:4 4=127.0.0.1:5', 2, 'raft-client: member 4 is listed twice\n'],
+  ['members plan add 4=host', 2, /^raft-client: members: invalid address "host": must be host:port, /],
+  ['members plan add ?=127.0.0.1:4', 2, /^raft-client: members: invalid name "\?": /],
   ['members plan move 1=127.0.0.1:9', 0, /^after +1 +1: 1 /m],
   [
     'members plan move 7=127.0.0.1:9',
-    ...[2, 'raft-client: node 7 is no member: add it with its address, members add 7=127.0.0.1:9\n'],
+    ...[2, 'raft-client: node 7 is not a member; add it with: members add 7=127.0.0.1:9\n'],
   ] as const,
   // Values
   ['get k --output raw', 0, 'v'],
-  ['set k v --output raw', 2, 'raft-client: --output raw gives the bytes of one value: with get, not with set\n'],
-  ['set k --value-file DIR/large', 2, /^raft-client: --value-file \S+ has more than 2097152 bytes: /],
+  ['set k v --output raw', 2, 'raft-client: --output raw is only supported by get, not by set\n'],
+  ['set k --value-file DIR/large', 2, /^raft-client: --value-file \S+ is larger than the limit of 2097152 bytes\n$/],
   // Help
   ['-v', 0, `${version}\n`],
   ['version', 0, `${version}\n`],
@@ -109,7 +112,7 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   ['help', 0, /^raft-client COMMAND … \[options\]\n/],
 ];
 
-describe('what is typed after raft-client', () => {
+describe('raft-client command lines', () => {
   it.each(table)('%s', async (line, code, output) => {
     const outcome = await typed(line);
     expect([outcome.code, outcome.stdout || outcome.stderr]).toEqual([
@@ -118,16 +121,16 @@ describe('what is typed after raft-client', () => {
     ]);
   });
 
-  it('says of a member that is added at another address that this is a move', async () => {
+  it('reports that adding an existing member at a new address moves it', async () => {
     const { code, stdout, stderr } = await typed('members plan add 1=127.0.0.1:9');
     expect([code, stderr]).toEqual([
       0,
-      `raft-client: node 1 is a member at ${server.addresses[0]}: this moves it to 127.0.0.1:9\n`,
+      `raft-client: node 1 is already a member at ${server.addresses[0]}; moving it to 127.0.0.1:9\n`,
     ]);
     expect(stdout).toMatch(/^after +1 +1: 1 /m);
   });
 
-  it('gets hints in English whatever the language of the system', async () => {
+  it('prints English hints in any locale', async () => {
     const { code, stderr } = await run('client', ['get', 'k', '--xyz'], { env: { LC_ALL: 'de_DE.UTF-8' } });
     expect([code, stderr]).toEqual([
       2,

@@ -26,8 +26,8 @@ async function startServer(...flags: string[]) {
   return { server, address, env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp' } };
 }
 
-describe('the built programs', () => {
-  it.each(['client', 'server', 'cluster'] as const)('raft-%s has help in English, and a version', async (name) => {
+describe('the built commands', () => {
+  it.each(['client', 'server', 'cluster'] as const)('raft-%s prints its version and English help', async (name) => {
     const options = { env: { LC_ALL: 'de_DE.UTF-8' } };
     const [h, help, v, word] = await Promise.all(
       ['-h', 'help', '-v', 'version'].map(async (argument) => run(name, [argument], options)),
@@ -37,7 +37,7 @@ describe('the built programs', () => {
     expect([help, word]).toEqual([h, v]);
   });
 
-  it('raft-cluster names commands in the form that started it', async () => {
+  it('raft-cluster suggests commands that match how it was invoked', async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'raft-typed-'));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
     const env = {
@@ -52,21 +52,23 @@ describe('the built programs', () => {
     expect((await cluster.ended).code).toBe(0);
   });
 
-  it('raft-client names the other transport, and what it has tried when the server is gone', async () => {
+  it('raft-client reports a transport mismatch, and the addresses it tried when the server is down', async () => {
     const { server, address, env } = await startServer();
     expect(await run('client', ['get', 'k', '--transport', 'grpc'], { env })).toMatchObject({
       code: 1,
-      stderr: `raft-client: ${address} speaks tcp, not grpc: add --transport tcp\n`,
+      stderr: `raft-client: ${address} uses tcp, not grpc: add --transport tcp\n`,
     });
     server.kill('SIGKILL');
     await server.ended;
     expect(await run('client', ['get', 'k', '--timeout', '500'], { env })).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining(`no server answers over tcp: ${address} (connection refused); see that they run`),
+      stderr: expect.stringContaining(
+        `no server is reachable over tcp: ${address} (connection refused); check that the servers are running`,
+      ),
     });
   });
 
-  it('raft-client says what to do about a server that has all its clients', async () => {
+  it('raft-client suggests a fix when the server is at its client limit', async () => {
     const { env } = await startServer('--max-clients', '1');
     await run('client', ['set', 'key', 'seen'], { env });
     await untilTestEnds(start('client', ['watch', 'key', '--from-revision', '1'], { env })).says(/seen/);

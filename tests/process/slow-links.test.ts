@@ -9,7 +9,7 @@ import { startLink } from '../support/link.js';
 import { eventually } from '../cluster/support/eventually.js';
 
 const link = { roundTripMs: 200, bitsPerSecond: 8_000_000 };
-/** The link needs two election timeouts and more for it. */
+/** Takes more than two election timeouts to transfer over the link. */
 const valueBytes = 4_000_000;
 const electionTimeoutMs = { min: 1200, max: 1800 };
 
@@ -17,7 +17,7 @@ test.concurrent.for([
   { name: 'tcp', makeTransport: tcpTransport },
   { name: 'grpc', makeTransport: grpcTransport },
 ])(
-  'a value that a slow and long link carries for seconds unseats no leader: $name',
+  'a large value on a slow, high-latency link does not cause an election: $name',
   async ({ makeTransport }, { expect, onTestFinished }) => {
     const ids: readonly NodeId[] = ['1', '2', '3'];
     const transports = ids.map((nodeId) => makeTransport({ nodeId, clusterId: 'links', listen: '127.0.0.1:0' }));
@@ -42,7 +42,7 @@ test.concurrent.for([
     });
     for (const node of nodes) await node.start();
     const isLeader = (node: (typeof nodes)[number]): boolean => node.status().role === 'leader';
-    await eventually(() => nodes.some(isLeader), 'one leads');
+    await eventually(() => nodes.some(isLeader), 'a leader is elected');
     const leader = nodes.find(isLeader)!;
     await leader.propose(encodeSet('before', 'x'));
     const { term } = leader.status();
