@@ -17,7 +17,7 @@ describe('repair', () => {
     expect(chooseRepair({ log, snapshot })).toBe(action);
   });
 
-  test('moves past every term in which the node may have voted, and commits no removed entry', () => {
+  test('advances past every term in which the node may have voted, and caps the commit index at the end of the log', () => {
     const known = { term: 3, votedFor: 'b', commitIndex: 20 };
     expect(hardStateAfterLoss(known, 7, 10)).toEqual({ term: 8, votedFor: undefined, commitIndex: 10 });
     expect(hardStateAfterLoss(known, 1, 30)).toEqual({ term: 4, votedFor: undefined, commitIndex: 20 });
@@ -35,7 +35,7 @@ describe('recovery', () => {
     snapshotIndex: 10,
   };
 
-  test('appends an entry in a new term to every group, with one cluster UUID', () => {
+  test('appends an entry in a new term to every group, using the same cluster UUID', () => {
     const orders = { ...users, groupId: 'orders', last: { index: 20, term: 6 } };
     const { plan, changes } = planRecovery(before, [orders, users], options);
     expect(plan).toMatchObject({ after: { ...before, clusterId: 'new' }, commitIndex: 8, lastIndex: 10 });
@@ -49,7 +49,7 @@ describe('recovery', () => {
     expect(second).toBe(first);
   });
 
-  test('refuses a snapshot that is ahead of the log', () => {
+  test('rejects a snapshot that is ahead of the log', () => {
     expect(() => planRecovery(before, [{ ...users, snapshotIndex: 11 }], options)).toThrow(
       expect.objectContaining({ code: 'RAFT_STORAGE_CORRUPT' }),
     );

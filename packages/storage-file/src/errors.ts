@@ -30,7 +30,7 @@ export async function withContext<T>(action: string, run: () => Promise<T>, brok
   }
 }
 
-export interface DamagePlace {
+export interface CorruptionLocation {
   readonly path: string;
   readonly offset: number;
   /** The log entries that the corruption makes unreadable. */
@@ -38,10 +38,10 @@ export interface DamagePlace {
 }
 
 /** A `RAFT_STORAGE_CORRUPT` error that carries the location of the corruption. */
-export class DamageError extends CorruptionError {
-  readonly place: DamagePlace;
+export class FileCorruptionError extends CorruptionError {
+  readonly place: CorruptionLocation;
 
-  constructor(place: DamagePlace, why: string) {
+  constructor(place: CorruptionLocation, why: string) {
     const { path, offset, entries } = place;
     const which = entries
       ? ` (entries ${entries.to === undefined ? `${entries.from} and later` : `${entries.from} to ${entries.to}`})`
@@ -52,11 +52,11 @@ export class DamageError extends CorruptionError {
 }
 
 /** Creates the error for log corruption that affects entries `nextIndex` to `lastIndex`, or to an unknown end. */
-export function logDamage(
+export function logCorruption(
   { path, brokenAt, nextIndex }: { readonly path: string; readonly brokenAt: number; readonly nextIndex: number },
   why: string,
   lastIndex?: number,
-): DamageError {
+): FileCorruptionError {
   const to = lastIndex === undefined || lastIndex < nextIndex ? undefined : lastIndex;
-  return new DamageError({ path, offset: brokenAt, entries: { from: nextIndex, to } }, why);
+  return new FileCorruptionError({ path, offset: brokenAt, entries: { from: nextIndex, to } }, why);
 }

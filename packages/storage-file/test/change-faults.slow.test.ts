@@ -14,12 +14,15 @@ const members = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, sto
 const configuration = { ...members, clusterUuid: 'c' };
 const directory = '/data';
 const segmentBytes = 128 * 1024;
-/** RAFT_FAULTS=all fails every operation in every way; without it, one in some that read, and others of those that change for each way. */
+/**
+ * RAFT_FAULTS=all injects every kind of fault at every operation. By default, operations are sampled, with a different
+ * sample of the mutating operations for each kind of fault.
+ */
 const everyCase = process.env['RAFT_FAULTS'] === 'all';
 const stride = 3;
 
 interface Case {
-  /** Of a sound directory with 60 entries in several segments, some after a snapshot of 30. */
+  /** Corrupts a healthy directory that has 60 entries in several segments and a snapshot at index 30. */
   damage(disk: SimulatedDisk): void;
   work(inspector: StorageInspector, copyTo: string): Promise<unknown>;
 }
@@ -31,9 +34,12 @@ const repair = (inspector: StorageInspector, copyTo: string): Promise<unknown> =
 
 const cases: Readonly<Record<string, Case>> = {
   'a recovery': { damage: () => undefined, work: recovery },
-  'a repair that cuts the log': { damage: (disk) => flip(disk, '0000000002.log', 60_000), work: repair },
-  'a repair that begins the log after the snapshot': { damage: (disk) => erase(disk, '0000000001.log'), work: repair },
-  "a repair that makes the store's file": { damage: (disk) => disk.lose('/data/store'), work: repair },
+  'a repair that truncates the log': { damage: (disk) => flip(disk, '0000000002.log', 60_000), work: repair },
+  'a repair that starts a new log after the snapshot': {
+    damage: (disk) => erase(disk, '0000000001.log'),
+    work: repair,
+  },
+  'a repair that rebuilds the superblock': { damage: (disk) => disk.lose('/data/store'), work: repair },
 };
 
 function flip(disk: SimulatedDisk, name: string, offset: number): void {
@@ -59,7 +65,7 @@ async function makeDisk({ damage }: Case): Promise<{ disk: SimulatedDisk; storeI
   return { disk, storeId };
 }
 
-/** What a start of either cluster finds, or why it refuses. */
+/** Opens the storage with the old or the new cluster id. Returns its contents, or the error that prevented startup. */
 async function start(disk: SimulatedDisk, storeId: string): Promise<Started | RaftError> {
   try {
     return await startAs(disk, 'c', storeId);
@@ -83,7 +89,7 @@ async function startAs(disk: SimulatedDisk, clusterId: string, storeId: string):
   return { clusterId, isOld: restored.storeId === storeId, content };
 }
 
-/** Resolves when the work has ended, one way or another, or the process has. */
+/** Runs the repair or recovery until it succeeds, fails or is killed. */
 async function run(disk: SimulatedDisk, { work }: Case, copyTo: string): Promise<'done' | 'failed' | 'killed'> {
   const all = async (): Promise<'done' | 'failed'> => {
     try {
@@ -110,14 +116,14 @@ function end(disk: SimulatedDisk, kind: Fault): void {
   disk.failAt(0, kind);
 }
 
-/** As comparable as can be: an error by what is wrong. */
+/** Converts a startup result or error to a string for comparison. */
 function outcome(found: Started | RaftError): string {
   return found instanceof RaftError ? `${found.code} ${found.message}` : JSON.stringify(found);
 }
 
-describe('storage-file: a repair or a recovery is atomic', { timeout: 180_000 }, () => {
+describe('storage-file: repair and recovery are atomic', { timeout: 180_000 }, () => {
   for (const [name, one] of Object.entries(cases)) {
-    test(`${name}, whichever I/O fails`, async () => {
+    test(`${name} is atomic no matter which I/O operation fails`, async () => {
       const { disk: made, storeId } = await makeDisk(one);
       const found = async (disk: SimulatedDisk): Promise<string> => outcome(await start(disk, storeId));
       const changed = made.clone(seededRandom(0));
@@ -129,7 +135,7 @@ describe('storage-file: a repair or a recovery is atomic', { timeout: 180_000 },
       for (const [way, kind] of faults.entries()) {
         const next = (at: number): number => {
           if (everyCase) return at + 1;
-          // What only reads is read alike, again and again.
+          // The initial read-only operations are repetitive, so sample them more sparsely.
           return at < firstChange ? Math.min(at + 17, firstChange + (way % stride)) : at + stride;
         };
         for (let at = 1; ; at = next(at)) {
@@ -141,10 +147,13 @@ describe('storage-file: a repair or a recovery is atomic', { timeout: 180_000 },
           const state = await found(disk);
           const isDone = state === after;
           assert(isDone || state === before, `${kind} at operation ${at}: ${state}`);
-          assert(isDone || ended !== 'done', `${kind} at operation ${at}: it was done, but is not`);
-          // Whatever is left of it, it can be done in the end.
+          assert(
+            isDone || ended !== 'done',
+            `${kind} at operation ${at}: reported success, but the change was not applied`,
+          );
+          // Rerunning the change must succeed, whatever the failed attempt left behind.
           if (!isDone) assert.equal(await run(disk, one, '/copy2'), 'done', `${kind} at operation ${at}`);
-          assert.equal(await found(disk), after, `${kind} at operation ${at}, done again`);
+          assert.equal(await found(disk), after, `${kind} at operation ${at}, after a rerun`);
           const key = `${ended}, ${isDone ? 'done' : 'not done'}`;
           counts.set(key, (counts.get(key) ?? 0) + 1);
         }

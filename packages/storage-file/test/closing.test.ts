@@ -21,7 +21,10 @@ function metaOf(index: number): SnapshotMeta {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A disk on which every operation of a snapshot's file takes a turn of the event loop, and what was done to one out of turn. */
+/**
+ * Creates a disk on which every snapshot file operation takes one event-loop iteration. `wrong` records operations that
+ * overlap with or follow the file's `close`.
+ */
 function slowDisk(): { disk: SimulatedDisk; fileSystem: FileSystem; wrong: string[] } {
   const disk = new SimulatedDisk(seededRandom(1));
   const wrong: string[] = [];
@@ -57,14 +60,14 @@ function slowDisk(): { disk: SimulatedDisk; fileSystem: FileSystem; wrong: strin
   return { disk, fileSystem: { ...fileSystem, open }, wrong };
 }
 
-describe('storage-file: closed while a snapshot is written', () => {
-  const make = (fileSystem: FileSystem, said: string[]): Storage =>
-    fileStorage({ directory, segmentBytes: 128 * 1024, fileSystem, logger: (_, message) => void said.push(message) });
+describe('storage-file: closing while a snapshot is being written', () => {
+  const make = (fileSystem: FileSystem, output: string[]): Storage =>
+    fileStorage({ directory, segmentBytes: 128 * 1024, fileSystem, logger: (_, message) => void output.push(message) });
 
-  test('writes in progress end before the file is closed, and later ones are rejected', async () => {
+  test('waits for pending writes before closing the file, and rejects later ones', async () => {
     const { disk, fileSystem, wrong } = slowDisk();
-    const said: string[] = [];
-    const storage = make(fileSystem, said);
+    const output: string[] = [];
+    const storage = make(fileSystem, output);
     await storage.open(identity);
     const writer = await storage.createSnapshot(metaOf(5));
     const committed = writer.write(new Uint8Array(600_000)).then(() => writer.commit());
@@ -73,26 +76,26 @@ describe('storage-file: closed while a snapshot is written', () => {
       (error: { code?: string }) => error.code,
     );
     await storage.close();
-    assert.deepEqual([wrong, said, disk.open], [[], [], []]);
+    assert.deepEqual([wrong, output, disk.open], [[], [], []]);
     const { snapshot } = await storage.open(identity);
     assert.equal(await outcome, snapshot ? 'committed' : closed.code);
     await storage.close();
   });
 
-  test('the same holds while the snapshot file is being created', async () => {
+  test('closes cleanly while the snapshot file is being created', async () => {
     const { disk, fileSystem, wrong } = slowDisk();
-    const said: string[] = [];
-    const storage = make(fileSystem, said);
+    const output: string[] = [];
+    const storage = make(fileSystem, output);
     await storage.open(identity);
     const begun = storage.createSnapshot(metaOf(5));
     await storage.close();
-    assert.deepEqual([wrong, said, disk.open], [[], [], []]);
+    assert.deepEqual([wrong, output, disk.open], [[], [], []]);
     const writer = await begun;
     await assert.rejects(writer.write(new Uint8Array(1)), closed);
     await assert.rejects(writer.commit(), closed);
   });
 
-  test('the next snapshot is rejected until the file of an aborted one is removed', async () => {
+  test('rejects a new snapshot until the file of the aborted one is removed', async () => {
     const fileSystem = new SimulatedDisk(seededRandom(1)).fileSystem();
     let refused: Promise<void> | undefined;
     const remove: FileSystem['remove'] = async (path) => {
@@ -110,7 +113,7 @@ describe('storage-file: closed while a snapshot is written', () => {
   });
 });
 
-test('storage-file: a file is closed only after its operations in progress, since its descriptor may be reused', async () => {
+test('storage-file: waits for pending operations before closing a file, because its descriptor may be reused', async () => {
   const real = mkdtempSync(join(tmpdir(), 'raft-storage-file-'));
   try {
     const file = await nodeFileSystem.open(join(real, 'file'), 'create');

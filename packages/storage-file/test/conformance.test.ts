@@ -10,7 +10,7 @@ import { SimulatedDisk } from './support/simulated-disk.js';
 
 const segmentBytes = 128 * 1024;
 
-/** Damages a file of the log or a snapshot in its data. */
+/** Flips a bit in the data section of a segment or snapshot file. */
 function flip(bytes: Buffer): void {
   bytes[5000]! ^= 1;
 }

@@ -11,7 +11,7 @@ import type { Fault } from './support/simulated-disk.js';
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 const directory = '/data';
 
-/** Some 30 writes over several segments, with truncations, a snapshot and compactions. */
+/** Returns about 30 writes that span several segments and include truncations, snapshots and compactions. */
 function scenario(): Step[] {
   const steps: Step[] = [];
   const append = (batch: Extract<Step, { type: 'append' }>['batch']): void =>
@@ -44,16 +44,16 @@ function scenario(): Step[] {
 }
 
 interface Outcome {
-  /** Steps that were acknowledged, of those that change the log; the later ones were refused or never answered. */
+  /** The number of acknowledged steps. Later steps were rejected or never completed. */
   readonly acknowledged: number;
   readonly snapshot: number;
-  /** The storage broke, or its process was killed. */
+  /** Whether the storage failed or its process was killed. */
   readonly ended: boolean;
-  /** Refusals since the disk was full, after which the storage went on. */
+  /** The number of disk-full rejections after which the storage kept running. */
   readonly refusals: number;
 }
 
-/** Runs the steps, two at a time where they are appends, until one fails for good: a full disk is tried again twice. */
+/** Runs the steps until one fails permanently. Appends run in pairs, and disk-full errors are retried twice. */
 async function run(disk: SimulatedDisk, steps: readonly Step[]): Promise<Outcome> {
   const dead = waitForDeath(disk);
   let acknowledged = 0;
@@ -69,7 +69,7 @@ async function run(disk: SimulatedDisk, steps: readonly Step[]): Promise<Outcome
       const outcomes = await Promise.allSettled(tried.map((step) => doStep(storage, step)));
       const failed = outcomes.findIndex(({ status }) => status === 'rejected');
       const done = failed < 0 ? tried.length : failed;
-      // Nothing is done after something that is not.
+      // Once a step fails, no later step may succeed.
       assert(outcomes.slice(done).every(({ status }) => status === 'rejected'));
       acknowledged += done;
       for (const step of tried.slice(0, done)) if (step.type === 'snapshot') snapshot = step.meta.index;
@@ -84,9 +84,9 @@ async function run(disk: SimulatedDisk, steps: readonly Step[]): Promise<Outcome
   } catch (error) {
     ended = true;
     assert(error instanceof RaftError || error === dead.reason, `not a storage error: ${String(error)}`);
-    // What has failed acknowledges nothing any more, unless it said that the disk is full.
+    // After an I/O error, the storage must not acknowledge anything else. A full disk is not fatal.
     if (error instanceof RaftError && error.code === 'RAFT_STORAGE_IO') await assertFailStop(storage);
-    // However it failed, it lets go of its files.
+    // Closing must release all files and the lock after any kind of failure.
     if (error instanceof RaftError) {
       const closed = storage.close().catch((failed: unknown) => assert(failed instanceof RaftError, String(failed)));
       await Promise.race([closed, dead.promise.catch(() => undefined)]);
@@ -108,7 +108,7 @@ async function assertFailStop(storage: Storage): Promise<void> {
   await assert.rejects(Promise.race([again, new Promise((_, reject) => setImmediate(reject))]));
 }
 
-/** A killed process answers nothing; so many turns without an operation mean that it is dead. */
+/** Detects a killed process, whose promises never settle, by counting event-loop iterations without any I/O. */
 function waitForDeath(disk: SimulatedDisk): { promise: Promise<never>; reason: Error; stop: () => void } {
   const reason = new Error('killed');
   let stopped = false;
@@ -128,7 +128,7 @@ function waitForDeath(disk: SimulatedDisk): { promise: Promise<never>; reason: E
   return { promise, reason, stop: () => (stopped = true) };
 }
 
-/** All that was acknowledged is there, in order and whole; of the rest, whole steps or nothing. */
+/** Verifies that all acknowledged steps survived in order, and that every other step is either complete or absent. */
 async function verify(disk: SimulatedDisk, steps: readonly Step[], outcome: Outcome, what: string): Promise<void> {
   const storage = fileStorage({ directory, segmentBytes: 128 * 1024, fileSystem: disk.fileSystem() });
   const restored = await storage.open(identity);
@@ -139,9 +139,9 @@ async function verify(disk: SimulatedDisk, steps: readonly Step[], outcome: Outc
     `${what}: ${outcome.acknowledged} steps were acknowledged; found ${summary(found)}`,
   );
   const snapshot = await snapshotOf(storage);
-  assert(snapshot >= outcome.snapshot, `${what}: snapshot ${outcome.snapshot} was acknowledged, ${snapshot} is there`);
+  assert(snapshot >= outcome.snapshot, `${what}: snapshot ${outcome.snapshot} was acknowledged, but found ${snapshot}`);
   assert.equal(restored.snapshot?.index ?? 0, snapshot);
-  // It goes on.
+  // The storage must still accept writes.
   const next = restored.lastIndex + 1;
   await storage.append({ entries: [entry(next, 9)] });
   assert.equal((await storage.entries(next, next, 1))[0]?.term, 9);
@@ -150,7 +150,7 @@ async function verify(disk: SimulatedDisk, steps: readonly Step[], outcome: Outc
 
 const known = new Map<readonly Step[], string[]>();
 
-/** What the log holds after none, one, two … of the steps. */
+/** Returns the expected log contents after each prefix of the steps, starting with the empty prefix. */
 function contentsAfter(steps: readonly Step[]): readonly string[] {
   let contents = known.get(steps);
   if (contents === undefined) {
@@ -165,18 +165,18 @@ function summary({ hardState, firstIndex, entries }: Content): string {
   return `${JSON.stringify(hardState)}, entries ${firstIndex} to ${firstIndex + entries.length - 1}`;
 }
 
-/** The process ends: alone, or with the machine. */
+/** Ends the process, with either a process crash or a power failure. */
 function end(disk: SimulatedDisk, kind: Fault): void {
   if (kind === 'kill') disk.kill();
   else disk.crash();
 }
 
-/** RAFT_FAULTS=all tries every case of a failing recovery, which takes minutes; without it, one in some dozens. */
+/** RAFT_FAULTS=all tests every fault during recovery, which takes minutes. By default, only a sample is tested. */
 const everyCase = process.env['RAFT_FAULTS'] === 'all';
-/** An operation of the scenario that appends entries to others. */
+/** The number of an I/O operation in the scenario that appends entries to a non-empty log. */
 const anAppend = 140;
 
-describe('storage-file: the N-th I/O fails, for every N', { timeout: everyCase ? 3_600_000 : 180_000 }, () => {
+describe('storage-file: fault injection at every I/O operation', { timeout: everyCase ? 3_600_000 : 180_000 }, () => {
   const steps = scenario();
   for (const kind of faults) {
     test(kind, async () => {
@@ -188,7 +188,7 @@ describe('storage-file: the N-th I/O fails, for every N', { timeout: everyCase ?
         const outcome = await run(disk, steps);
         if (disk.operations < at) break;
         refusals += outcome.refusals;
-        // A full disk ends a storage that is open only where it overwrites its small file, or syncs a directory.
+        // For an open storage, ENOSPC is fatal only while it overwrites the superblock or fsyncs a directory.
         if (kind === 'ENOSPC once' && outcome.ended && outcome.acknowledged > 0) {
           assert.match(disk.failed, /^(write|sync) \/data\/store$|^sync directory$/, `operation ${at}`);
         }
@@ -196,17 +196,17 @@ describe('storage-file: the N-th I/O fails, for every N', { timeout: everyCase ?
         disk.failAt(0, kind);
         await verify(disk, steps, outcome, `${kind} at operation ${at}`);
       }
-      console.log(`simplefile, ${kind}: ${at - 1} cases, ${refusals} refusals after which it went on`);
+      console.log(`simplefile, ${kind}: ${at - 1} cases, ${refusals} non-fatal disk-full rejections`);
       assert(at > 140, `only ${at - 1} operations were tried`);
       assert(refusals > 0 || !/ENOSPC|short/.test(kind));
     });
   }
 
-  test('the entries that a recovery returns are durable, also if power fails right after it', async () => {
+  test('entries restored by a recovery survive a power failure right after it', async () => {
     let first = 1;
     for (let reached = true; reached; first++) {
-      for (let luck = 0; luck < 3 && reached; luck++) {
-        const disk = new SimulatedDisk(seededRandom(first * 1000 + luck));
+      for (let seed = 0; seed < 3 && reached; seed++) {
+        const disk = new SimulatedDisk(seededRandom(first * 1000 + seed));
         disk.failAt(first, 'kill');
         const outcome = await run(disk, steps);
         reached = disk.operations >= first;
@@ -214,30 +214,30 @@ describe('storage-file: the N-th I/O fails, for every N', { timeout: everyCase ?
         disk.failAt(0, 'kill');
         await run(disk, []);
         disk.crash();
-        await verify(disk, steps, outcome, `killed at ${first}, recovered, then a crash, luck ${luck}`);
+        await verify(disk, steps, outcome, `killed at ${first}, recovered, then a crash, seed ${seed}`);
       }
     }
     assert(first > 140, `only ${first - 1} operations were tried`);
   });
 
-  test('a recovery that fails while it truncates the log can be repeated', async () => {
-    for (let luck = 0; luck < 100; luck++) {
+  test('a recovery that fails while truncating the log can be retried', async () => {
+    for (let seed = 0; seed < 100; seed++) {
       for (let change = 0; change < 3; change++) {
-        const disk = new SimulatedDisk(seededRandom(luck));
+        const disk = new SimulatedDisk(seededRandom(seed));
         disk.failAt(anAppend, 'kill');
         const outcome = await run(disk, steps);
         disk.kill();
-        const trial = disk.clone(seededRandom(luck));
+        const trial = disk.clone(seededRandom(seed));
         await run(trial, []);
         disk.failAt(trial.firstChange + change, 'short write');
         await run(disk, []);
         disk.crash();
-        await verify(disk, steps, outcome, `luck ${luck}, change ${change} cut short`);
+        await verify(disk, steps, outcome, `seed ${seed}, change ${change} cut short`);
       }
     }
   });
 
-  test('an I/O operation fails again during the recovery', async () => {
+  test('loses no acknowledged write when a second fault occurs during recovery', async () => {
     let cases = 0;
     for (let first = 5; ; first += everyCase ? 1 : 35) {
       const fault = first % 2 === 0 ? 'kill' : 'torn write';
@@ -261,7 +261,7 @@ describe('storage-file: the N-th I/O fails, for every N', { timeout: everyCase ?
       }
       if (!reached) break;
     }
-    console.log(`simplefile, failures while it recovers: ${cases} cases`);
+    console.log(`simplefile, faults during recovery: ${cases} cases`);
     assert(cases > 500, `only ${cases} cases`);
   });
 });

@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** 60 entries in four segments, the last ones of term 2; on demand with a snapshot of the first ones, and without them. */
+/** Writes 60 entries in four segments, the last ones in term 2. Optionally takes a snapshot and compacts the log. */
 async function makeLog(options: { snapshot?: number; compact?: number } = {}): Promise<void> {
   const storage = fileStorage({ directory, segmentBytes });
   await storage.open(identity);
@@ -78,7 +78,7 @@ function change(name: string, damage: (bytes: Buffer) => unknown): void {
   writeFileSync(join(directory, name), bytes);
 }
 
-/** Flips a bit in the data of an entry; the place of its record. */
+/** Flips a bit in an entry's data and returns its record. */
 async function damageEntry(index: number): Promise<StorageRecord> {
   const record = (await dump()).find((each) => each.kind === 'entry' && each.index === index)!;
   change(record.file, (bytes) => (bytes[record.offset + 20]! ^= 4));
@@ -86,7 +86,7 @@ async function damageEntry(index: number): Promise<StorageRecord> {
 }
 
 describe('storage-file: inspecting a closed storage', () => {
-  test('lists every record with its offset, and changes nothing', async () => {
+  test('lists every record with its offset without modifying the directory', async () => {
     await makeLog({ snapshot: 30, compact: 20 });
     const before = files(directory);
     const records = await dump();
@@ -134,7 +134,7 @@ describe('storage-file: inspecting a closed storage', () => {
     assert.equal(log.length, 12);
   });
 
-  test('reports no damage in an intact storage, and describes its content', async () => {
+  test('reports no problems for an intact storage, and summarizes its contents', async () => {
     await makeLog({ snapshot: 30, compact: 20 });
     const { problems, groups, records } = await verify();
     const { groupId, hardState, firstIndex, lastIndex, lastTerm, snapshot } = groups[0]!;
@@ -146,7 +146,7 @@ describe('storage-file: inspecting a closed storage', () => {
     assert(records > 40);
   });
 
-  test('is rejected while a node uses the directory, and for a directory without a storage', async () => {
+  test('rejects a directory that is in use or contains no storage', async () => {
     const storage = fileStorage({ directory, segmentBytes });
     await storage.open(identity);
     await assert.rejects(inspectFileStorage({ directory }), { code: 'RAFT_STORAGE_IN_USE' });
@@ -160,7 +160,7 @@ describe('storage-file: inspecting a closed storage', () => {
     await assert.rejects(inspectFileStorage({ directory: join(root, 'none') }), { code: 'RAFT_STORAGE_IO' });
   });
 
-  test('reports all damage with file, offset and entries, not only the first', async () => {
+  test('reports every corruption, not only the first, with its file, offset and entries', async () => {
     await makeLog();
     const [a, b] = [await damageEntry(10), await damageEntry(56)];
     const { problems, groups } = await verify();
@@ -197,17 +197,17 @@ describe('storage-file: inspecting a closed storage', () => {
     await writer.commit();
     await storage.close();
     const messages = (await verify()).problems.map(({ message }) => message).join('\n');
-    assert.match(messages, /ends in term 2, but the hard state knows of term 1/);
+    assert.match(messages, /ends in term 2, but the hard state is only at term 1/);
     assert.match(messages, /entry 9 was committed, but the log ends at entry 2/);
-    assert.match(messages, /the snapshot ends with entry 1 of term 1, which in the log has term 2/);
+    assert.match(messages, /the snapshot ends with entry 1 of term 1, but that entry has term 2 in the log/);
   });
 });
 
 describe('storage-file: repair', () => {
-  test('of a torn write does the same as a start, and retains term and vote', async () => {
+  test('truncates a torn write as startup would, and keeps the term and vote', async () => {
     await makeLog();
     const last = (await dump()).findLast(({ kind }) => kind === 'hardState')!;
-    // As after a loss of power: a write that is not whole, and no mark of it.
+    // Simulate a power failure: an incomplete write that the durability mark does not cover.
     const garbage = last.offset + last.size + 8 + ((8 - ((last.size + last.offset + 8) % 8)) % 8);
     change(last.file, (bytes) => bytes.fill(0x55, garbage, garbage + 24));
     const before = (await verify()).problems;
@@ -224,7 +224,7 @@ describe('storage-file: repair', () => {
     assert.deepEqual(restored.hardState, { term: 3, votedFor: 'n2', commitIndex: 55 });
   });
 
-  test('of damage in the middle of the log is only a plan until it is confirmed; then it first makes a copy', async () => {
+  test('only plans the repair of mid-log corruption until it is confirmed, and backs up the files before applying it', async () => {
     await makeLog();
     const { storeId } = (await open()).restored;
     const { file } = await damageEntry(30);
@@ -242,14 +242,14 @@ describe('storage-file: repair', () => {
     assert.deepEqual((await verify()).problems, []);
     const { restored, content } = await open();
     assert.equal(content.entries.length, 29);
-    // It does not pass for the one that has all it ever acknowledged, and votes in no term that it may have voted in.
+    // The new storage id reveals the data loss, and the new term prevents the node from voting twice in one term.
     assert.notEqual(restored.storeId, storeId);
     assert.deepEqual(restored.hardState, { term: 4, votedFor: undefined, commitIndex: 0 });
     const again = await inspecting((inspector) => inspector.repair({ apply: true, copyTo: join(root, 'copy2') }));
     assert.deepEqual([again.steps, again.applied], [[], false]);
   });
 
-  test('yields a log that accepts further entries, snapshots and compaction', async () => {
+  test('produces a log that accepts new entries, snapshots and compaction', async () => {
     await makeLog();
     await damageEntry(30);
     await inspecting((inspector) => inspector.repair({ apply: true, copyTo: join(root, 'copy') }));
@@ -266,7 +266,7 @@ describe('storage-file: repair', () => {
     assert.equal((await open()).content.entries.length, 20);
   });
 
-  test('of a log without its beginning starts a new log after the snapshot', async () => {
+  test('starts a new log after the snapshot when the first segment is missing', async () => {
     await makeLog({ snapshot: 30 });
     rmSync(join(directory, '0000000001.log'));
     await assert.rejects(open(), { code: 'RAFT_STORAGE_CORRUPT' });
@@ -290,12 +290,12 @@ describe('storage-file: repair', () => {
     assert.deepEqual([restored.lastIndex, restored.snapshot, restored.hardState.commitIndex], [0, undefined, 0]);
   });
 
-  test.each(['gone', 'damaged'] as const)(
-    'recreates the store file from the other files when it is %s',
+  test.each(['missing', 'corrupt'] as const)(
+    'rebuilds the superblock from the other files when it is %s',
     async (how) => {
       await makeLog({ snapshot: 30, compact: 20 });
       const { restored, content } = await open();
-      if (how === 'gone') rmSync(join(directory, 'store'));
+      if (how === 'missing') rmSync(join(directory, 'store'));
       else change('store', (bytes) => bytes.fill(0, 0, 8192));
       await assert.rejects(open(), { code: 'RAFT_STORAGE_CORRUPT' });
       assert.deepEqual(
@@ -307,7 +307,7 @@ describe('storage-file: repair', () => {
       await inspecting(async (inspector) => {
         assert.deepEqual(inspector.identity, { ...identity, storeId: restored.storeId });
         const planned = await inspector.repair({ apply: false, copyTo });
-        assert.match(planned.steps.join('\n'), /make the store's file anew, .*\(cluster c, node n1, group g\)/);
+        assert.match(planned.steps.join('\n'), /rebuild the superblock from .*\(cluster c, node n1, group g\)/);
         assert.deepEqual([planned.lost, planned.forgets, planned.applied], [undefined, true, false]);
         assert.deepEqual(files(directory), before);
         assert.deepEqual({ ...(await inspector.repair({ apply: true, copyTo })), applied: false }, planned);
@@ -317,13 +317,13 @@ describe('storage-file: repair', () => {
       assert.notEqual(after.restored.storeId, restored.storeId);
       assert.deepEqual(after.content, { ...content, hardState: { term: 4, votedFor: undefined, commitIndex: 55 } });
       assert.equal(after.restored.snapshot?.index, 30);
-      // The snapshot is remembered, too.
+      // The rebuilt superblock also records the snapshot, so a missing snapshot is detected.
       rmSync(join(directory, '0000000001.snapshot'));
       await assert.rejects(open(), { code: 'RAFT_STORAGE_CORRUPT' });
     },
   );
 
-  test('recreates the store file again, also after a recovery, with the latest identity', async () => {
+  test('rebuilds the superblock with the latest identity after an earlier repair or recovery', async () => {
     await makeLog();
     const lose = async (): Promise<StorageInspector['identity']> => {
       rmSync(join(directory, 'store'));
@@ -340,7 +340,7 @@ describe('storage-file: repair', () => {
     for (let i = 61; i <= 90; i++) await storage.append({ entries: [entry(i, 4, 5000)] });
     await storage.compact(89);
     await storage.close();
-    // No segment is left that was begun under the first store id, which all checksums start from.
+    // All checksums are seeded with the original storage id, but no remaining segment was created under that id.
     assert.deepEqual(await lose(), { ...identity, storeId: restored.storeId });
     assert.equal((await open()).restored.lastIndex, 90);
     const { after } = await inspecting((inspector) =>
@@ -351,7 +351,7 @@ describe('storage-file: repair', () => {
     assert.equal((await open({ ...identity, clusterId: 'd' })).restored.lastIndex, 91);
   });
 
-  test('starts an empty log when none of it is usable, and reports it', async () => {
+  test('starts an empty log when no part of the log is usable, and says so in the plan', async () => {
     await makeLog({ snapshot: 30 });
     const { restored } = await open();
     change('0000000001.snapshot', (bytes) => bytes.fill(0, 0, 100).fill(0, bytes.length - 24));
@@ -360,8 +360,8 @@ describe('storage-file: repair', () => {
     const copyTo = join(root, 'copy');
     const plan = await inspecting((inspector) => inspector.repair({ apply: true, copyTo }));
     assert.deepEqual([plan.lost, plan.forgets], [{ from: 1, to: 60 }, true]);
-    assert.match(plan.steps.join('\n'), /begin with an empty log, since NOTHING of it can be used/);
-    assert.match(plan.steps.join('\n'), /remove 0000000001.snapshot, which is damaged: and nothing follows it/);
+    assert.match(plan.steps.join('\n'), /start with an EMPTY log, because no part of the log is usable/);
+    assert.match(plan.steps.join('\n'), /remove 0000000001.snapshot, which is corrupt: no usable log follows it/);
     assert(files(copyTo).has('0000000002.log'));
     assert.deepEqual((await verify()).problems, []);
     const after = await open();
@@ -387,7 +387,7 @@ describe('storage-file: repair', () => {
     assert.equal((await open()).restored.lastIndex, 0);
   });
 
-  test('is rejected when no file identifies the owner of the data', async () => {
+  test('fails when no file identifies the owner of the data', async () => {
     await makeLog();
     change('store', (bytes) => bytes.fill(0, 0, 8192));
     for (const name of readdirSync(directory).filter((each) => each.endsWith('.log'))) {
@@ -402,7 +402,7 @@ describe('storage-file: repair', () => {
     await assert.rejects(repair, { code: 'RAFT_STORAGE_CORRUPT' });
   });
 
-  test('removes a damaged snapshot that the log does not need, and retains one that it needs', async () => {
+  test('removes a corrupt snapshot that the log does not need, and keeps one that it does', async () => {
     await makeLog({ snapshot: 30 });
     change('0000000001.snapshot', (bytes) => (bytes[400_000]! ^= 1));
     assert.deepEqual(
@@ -422,10 +422,10 @@ describe('storage-file: repair', () => {
     const recover = inspecting((inspector) =>
       inspector.recover({ apply: true, clusterId: 'd', configuration, copyTo: join(root, 'copy3') }),
     );
-    await assert.rejects(recover, { code: 'RAFT_STORAGE_CORRUPT', message: /recover another node's directory/ });
+    await assert.rejects(recover, { code: 'RAFT_STORAGE_CORRUPT', message: /recover from another node's directory/ });
   });
 
-  test('accepts only a new directory for the copy', async () => {
+  test('rejects a backup directory that already exists', async () => {
     await makeLog();
     await damageEntry(30);
     const repair = inspecting((inspector) => inspector.repair({ apply: true, copyTo: directory }));
@@ -458,7 +458,7 @@ describe('storage-file: recovery from a lost quorum', () => {
     assert.deepEqual((await verify()).problems, []);
   });
 
-  test('is rejected for a damaged storage, for the same cluster id and without the node itself', async () => {
+  test('rejects a corrupt storage, an unchanged cluster id, and a configuration without this node', async () => {
     await makeLog();
     const copyTo = join(root, 'copy');
     const recover = (more: object): Promise<unknown> =>

@@ -15,7 +15,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** Appends in a process of its own, two batches at a time, until that is killed; the last entry that was acknowledged. Runs what was built. */
+/**
+ * Appends two batches at a time in a child process, then kills it. Returns the index of the last acknowledged entry.
+ * The child runs the compiled code in dist/.
+ */
 async function killedWhileAppending(directory: string, acknowledgements: number): Promise<number> {
   const entryPoint = new URL('../dist/index.js', import.meta.url).href;
   const script = `
@@ -32,15 +35,15 @@ async function killedWhileAppending(directory: string, acknowledgements: number)
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const ended = once(child, 'close');
-  let said = '';
+  let output = '';
   let left = acknowledgements;
   child.stdout.on('data', (text: Buffer) => {
-    said += text.toString();
+    output += text.toString();
     left -= text.toString().split('\n').length - 1;
     if (left <= 0) child.kill('SIGKILL');
   });
   await ended;
-  const whole = said.slice(0, said.lastIndexOf('\n'));
+  const whole = output.slice(0, output.lastIndexOf('\n'));
   return Number(whole.slice(whole.lastIndexOf('\n') + 1));
 }
 
@@ -70,8 +73,8 @@ async function recordOf(directory: string, index: number): Promise<StorageRecord
   }
 }
 
-describe('storage-file: a process that is killed', { timeout: 60_000 }, () => {
-  test('loses no acknowledged entry, and damage to the last one is distinguished from a torn write', async () => {
+describe('storage-file: a killed process', { timeout: 60_000 }, () => {
+  test('loses no acknowledged entry, and corruption of the last one is not mistaken for a torn write', async () => {
     const directory = join(root, 'data');
     for (let round = 0; round < 5; round++) {
       const acknowledged = await killedWhileAppending(directory, 20 + round * 31);
@@ -79,7 +82,7 @@ describe('storage-file: a process that is killed', { timeout: 60_000 }, () => {
       const damages: ((bytes: Buffer) => unknown)[] = [
         (bytes) => (bytes[offset + 30]! ^= 1),
         (bytes) => bytes.fill(0, offset, offset + size + 8),
-        // From the record's header to the end of the file, as if it had never been written.
+        // Zero everything from the frame header to the end of the file, as if the record had never been written.
         (bytes) => bytes.fill(0, offset - 48),
       ];
       for (const damage of damages) {

@@ -20,7 +20,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-/** Another process that takes the directory, and says so. Runs what was built. */
+/** Starts a child process that opens the directory and prints the result. It runs the compiled code in dist/. */
 async function otherProcess(): Promise<ChildProcess> {
   const entryPoint = new URL('../dist/index.js', import.meta.url).href;
   const script = `
@@ -35,30 +35,30 @@ async function otherProcess(): Promise<ChildProcess> {
   return child;
 }
 
-async function saidBy(child: ChildProcess): Promise<string> {
+async function outputOf(child: ChildProcess): Promise<string> {
   const [text] = (await once(child.stdout!, 'data')) as [Buffer];
   return text.toString().trim();
 }
 
-describe('storage-file: the lock of a directory', () => {
-  test('two processes cannot hold it, and a killed one leaves nothing to clean up', async () => {
+describe('storage-file: directory lock', () => {
+  test('excludes other processes, and is released when its holder is killed', async () => {
     const first = await otherProcess();
-    assert.equal(await saidBy(first), 'open');
+    assert.equal(await outputOf(first), 'open');
     const storage = fileStorage({ directory });
     await assert.rejects(storage.open(identity), { code: 'RAFT_STORAGE_IN_USE' });
     const ended = once(first, 'exit');
     first.kill('SIGKILL');
     await ended;
     await storage.open(identity);
-    assert.equal(await saidBy(await otherProcess()), 'RAFT_STORAGE_IN_USE');
+    assert.equal(await outputOf(await otherProcess()), 'RAFT_STORAGE_IN_USE');
     await storage.close();
   });
 
-  test('only one of many competing processes gets it, also after the last holder was killed', async () => {
+  test('is granted to only one of several competing processes, even after the previous holder was killed', async () => {
     for (let round = 0; round < 3; round++) {
       const racers = await Promise.all(Array.from({ length: 5 }, () => otherProcess()));
-      const said = await Promise.all(racers.map(saidBy));
-      assert.deepEqual(said.toSorted(), [...Array.from({ length: 4 }, () => 'RAFT_STORAGE_IN_USE'), 'open']);
+      const output = await Promise.all(racers.map(outputOf));
+      assert.deepEqual(output.toSorted(), [...Array.from({ length: 4 }, () => 'RAFT_STORAGE_IN_USE'), 'open']);
       await Promise.all(
         racers.map(async (racer) => {
           const ended = once(racer, 'exit');
@@ -69,7 +69,7 @@ describe('storage-file: the lock of a directory', () => {
     }
   });
 
-  test('the directory records the node and cluster that it belongs to', async () => {
+  test('rejects a directory that belongs to another cluster, node or group', async () => {
     const storage = fileStorage({ directory });
     const { storeId } = await storage.open(identity);
     await storage.close();
@@ -83,7 +83,7 @@ describe('storage-file: the lock of a directory', () => {
     await storage.close();
   });
 
-  test('two storages of one process cannot hold it, by whatever path', async () => {
+  test('excludes a second storage in the same process, even through a different path', async () => {
     const storage = fileStorage({ directory });
     await storage.open(identity);
     const other = fileStorage({ directory: join(directory, '..', directory.split('/').at(-1) as string, '.') });

@@ -31,19 +31,19 @@ describe('storage-file: a logger that throws', () => {
     for (const append of appends) await assert.rejects(append, failed);
     await assert.rejects(storage.entries(1, 1, 1), failed);
     const [{ message }] = await warned;
-    assert.match(message, /logger .* must not throw, .*the log is closed.*cannot .*EIO/);
+    assert.match(message, /logger .* threw an exception: .*the log is closed.*cannot .*EIO/);
     disk.failAt(0, 'kill');
     await storage.close();
     assert.equal(disk.isLocked, false);
   });
 
-  test('does not stop a start that logs a warning', async () => {
+  test('does not fail a startup that logs a warning', async () => {
     const disk = new SimulatedDisk(seededRandom(1));
     const fileSystem = disk.fileSystem();
     const storage = make({
       ...fileSystem,
       lock: (directory, warn) => {
-        warn('the lock does not reach far');
+        warn('the lock does not cover other containers');
         return fileSystem.lock(directory, warn);
       },
     });

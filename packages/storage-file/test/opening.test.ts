@@ -21,7 +21,7 @@ afterEach(() => {
 const entryPoint = new URL('../dist/index.js', import.meta.url).href;
 
 describe('storage-file: opening a directory', () => {
-  test.each(['1', 'a/b', './c//d/', '../e'])('makes the relative directory %s', async (relative) => {
+  test.each(['1', 'a/b', './c//d/', '../e'])('creates the relative directory %s', async (relative) => {
     const before = process.cwd();
     mkdirSync(join(directory, 'here'));
     process.chdir(join(directory, 'here'));
@@ -35,7 +35,7 @@ describe('storage-file: opening a directory', () => {
     }
   });
 
-  test('removes temporary files of this storage only', async () => {
+  test('removes only its own temporary files', async () => {
     const storage = fileStorage({ directory });
     await storage.open(identity);
     await storage.close();
@@ -50,7 +50,7 @@ describe('storage-file: opening a directory', () => {
     );
   });
 
-  test('reports the first error when the clean-up fails too', async () => {
+  test('reports the original error when cleanup also fails', async () => {
     const storage = fileStorage({ directory });
     await storage.open(identity);
     await storage.close();
@@ -79,19 +79,19 @@ describe('storage-file: opening a directory', () => {
     await storage.close();
   });
 
-  test('warns that the lock does not cover other containers when a required program is missing', async (context) => {
-    if (process.platform !== 'linux') context.skip('only Linux needs a program for the lock');
+  test('warns that the lock does not cover other containers when flock is not installed', async (context) => {
+    if (process.platform !== 'linux') context.skip('only Linux uses the flock command');
     vi.stubEnv('RAFT_TEST_FLOCK', 'real');
     vi.stubEnv('PATH', directory);
-    const said: string[] = [];
-    const storage = fileStorage({ directory, logger: (level, message) => void said.push(`${level}: ${message}`) });
+    const output: string[] = [];
+    const storage = fileStorage({ directory, logger: (level, message) => void output.push(`${level}: ${message}`) });
     await storage.open(identity);
     await storage.close();
-    assert.match(said.join('\n'), /^warn: the program flock is missing, .*: install it \(util-linux\)$/m);
+    assert.match(output.join('\n'), /^warn: the flock command is not installed, .*; install util-linux$/m);
   });
 
-  test('is rejected while a process in another container has the directory, which shares only the lock file', async (context) => {
-    if (spawnSync('flock', ['--version']).status !== 0) context.skip('needs the program flock');
+  test('fails while a process in another container holds the lock file', async (context) => {
+    if (spawnSync('flock', ['--version']).status !== 0) context.skip('requires the flock command');
     vi.stubEnv('RAFT_TEST_FLOCK', 'real');
     const other = spawn('flock', ['-x', join(directory, 'LOCK'), 'sh', '-c', 'echo locked; cat']);
     await once(other.stdout, 'data');
@@ -103,7 +103,7 @@ describe('storage-file: opening a directory', () => {
     await storage.close();
   });
 
-  test('makes every parent directory durable before it creates the store', (context) => {
+  test('fsyncs every parent directory before creating the superblock', (context) => {
     const report = join(directory, 'report');
     const script = `
       import { fileStorage } from ${JSON.stringify(entryPoint)};
@@ -112,18 +112,18 @@ describe('storage-file: opening a directory', () => {
       await storage.close();`;
     const traced = ['-f', '-y', '-e', 'trace=fsync,rename', '-o', report];
     const { status } = spawnSync('strace', [...traced, process.execPath, '--input-type=module', '-e', script]);
-    if (status !== 0) context.skip('needs strace, and the right to trace processes');
+    if (status !== 0) context.skip('requires strace and ptrace permission');
     const text = readFileSync(report, 'utf8');
     const store = text.indexOf('c/store"');
     for (const path of ['', '/a', '/a/b']) {
       const synced = text.indexOf(`<${directory}${path}>)`);
-      assert(synced > 0 && synced < store, `${directory}${path} is not durable before`);
+      assert(synced > 0 && synced < store, `${directory}${path} was not fsynced before the superblock was created`);
     }
   });
 });
 
-describe('storage-file: a process with too many open files', { timeout: 60_000 }, () => {
-  test('continues once files are closed', async () => {
+describe('storage-file: running out of file descriptors', { timeout: 60_000 }, () => {
+  test('resumes once descriptors are available again', async () => {
     const script = `
       import { openSync, closeSync } from 'node:fs';
       import { fileStorage } from ${JSON.stringify(entryPoint)};
@@ -133,7 +133,7 @@ describe('storage-file: a process with too many open files', { timeout: 60_000 }
       await append(1);
       const taken = [];
       try { for (;;) taken.push(openSync('/dev/null')); } catch (error) { console.log(error.code); }
-      // Needs new segments.
+      // These appends need new segments, and therefore new descriptors.
       let done = 1;
       const rest = (async () => { for (let index = 2; index <= 30; index++) { await append(index); done = index; } })();
       rest.catch((error) => console.log(error.message));
@@ -148,14 +148,14 @@ describe('storage-file: a process with too many open files', { timeout: 60_000 }
         stdio: ['ignore', 'pipe', 'inherit'],
       },
     );
-    let said = '';
-    child.stdout.on('data', (text: Buffer) => (said += text.toString()));
+    let output = '';
+    child.stdout.on('data', (text: Buffer) => (output += text.toString()));
     await once(child, 'close');
-    assert.equal(said, 'EMFILE\nwaits\ndone\n');
+    assert.equal(output, 'EMFILE\nwaits\ndone\n');
   });
 });
 
-test('storage-file: a long range of the log is read by opening each segment once', async () => {
+test('storage-file: opens each segment only once when reading a long range of the log', async () => {
   let opened = 0;
   const fileSystem = {
     ...nodeFileSystem,

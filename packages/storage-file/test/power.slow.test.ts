@@ -7,7 +7,7 @@ import { fileStorage } from '@raft/storage-file';
 import { contentOf, entry, identity } from './support/model.js';
 import { makeLoopDisk } from './support/loop-disk.js';
 
-/** RAFT_POWER_CUTS=N cuts the power N times, on each file system. */
+/** RAFT_POWER_CUTS=N cuts the power N times on each file system. */
 const given = process.env['RAFT_POWER_CUTS'];
 const disks = [
   { kind: 'xfs', cuts: Number(given ?? 25) },
@@ -16,22 +16,22 @@ const disks = [
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 const inFlight = 4;
 
-/** What the storage must hold: the term of every entry from the first one on, term and vote. */
+/** The expected contents of the storage: the term of every entry starting at index 1, and the hard state. */
 interface State {
   readonly terms: readonly number[];
   readonly hardState: HardState;
 }
 
 interface Known {
-  /** Answers that arrive while the disk fails prove nothing. */
+  /** False once the power cut begins, because acknowledgments during the cut are unreliable. */
   believed: boolean;
-  /** After what was acknowledged; then after each batch that is in flight. */
+  /** The acknowledged state, followed by the state after each in-flight batch. */
   states: State[];
   snapshot: number;
   compacted: number;
 }
 
-/** Appends, truncates, takes snapshots and compacts until the disk is gone. */
+/** Appends, truncates, takes snapshots and compacts until the disk fails. */
 async function load(storage: Storage, known: Known, random: Random): Promise<number> {
   let acknowledged = 0;
   const pending: Promise<void>[] = [];
@@ -43,7 +43,7 @@ async function load(storage: Storage, known: Known, random: Random): Promise<num
     acknowledged++;
   };
   const broken = (error: Error & { code?: string }): void => {
-    // A write that the cut left short, as ext4 does, looks like one that found the disk full.
+    // On ext4, the power cut can cause a short write, which looks like a full disk.
     if (error.code !== 'RAFT_STORAGE_FULL' || known.believed)
       assert.equal(error.code, 'RAFT_STORAGE_IO', error.message);
   };
@@ -63,7 +63,7 @@ async function load(storage: Storage, known: Known, random: Random): Promise<num
       }
       const entries = Array.from({ length: count }, (_, i) => entry(first + i, term, Math.floor(random() * 4000)));
       const appended = append({ terms: [...terms, ...entries.map(() => term)], hardState }, { entries });
-      appended.catch(() => undefined); // awaited in its turn
+      appended.catch(() => undefined); // awaited later, via `pending`
       pending.push(appended);
       if (pending.length >= inFlight) await pending.shift();
     }
@@ -90,7 +90,7 @@ async function takeSnapshots(storage: Storage, known: Known): Promise<void> {
   }
 }
 
-/** All that was acknowledged is there, and of what was in flight whole batches, in order. */
+/** Verifies that all acknowledged batches survived, followed by a prefix of the in-flight batches. */
 async function check(storage: Storage, known: Known, what: string): Promise<void> {
   const restored = await storage.open(identity);
   const { firstIndex, lastIndex, hardState } = restored;
@@ -113,7 +113,7 @@ async function check(storage: Storage, known: Known, what: string): Promise<void
     );
   }
   const snapshot = restored.snapshot?.index ?? 0;
-  assert(snapshot >= known.snapshot, `${what}: snapshot ${known.snapshot} was acknowledged, ${snapshot} is there`);
+  assert(snapshot >= known.snapshot, `${what}: snapshot ${known.snapshot} was acknowledged, but found ${snapshot}`);
   const reader = await storage.openSnapshot();
   for await (const chunk of reader?.chunks() ?? [])
     assert(

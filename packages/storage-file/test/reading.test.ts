@@ -5,7 +5,7 @@ import type { FileSystem } from '@raft/storage-file';
 import { test } from 'vitest';
 import { SimulatedDisk } from './support/simulated-disk.js';
 
-test('storage-file: a read of entries that are compacted meanwhile is rejected, not truncated', async () => {
+test('storage-file: rejects a read whose entries are compacted midway instead of returning a partial result', async () => {
   const right = new SimulatedDisk(seededRandom(1)).fileSystem();
   let afterSegment = async (): Promise<void> => {};
   const open: FileSystem['open'] = async (path, mode) => {
@@ -23,7 +23,7 @@ test('storage-file: a read of entries that are compacted meanwhile is rejected, 
   await storage.close();
 });
 
-test('storage-file: a read takes little more from the disk than its entries, which later reads leave as they are', async () => {
+test('storage-file: reads little more than the requested entries, and later reads do not overwrite them', async () => {
   const right = new SimulatedDisk(seededRandom(1)).fileSystem();
   let readBytes = 0;
   const open: FileSystem['open'] = async (path, mode) => {
@@ -44,7 +44,7 @@ test('storage-file: a read takes little more from the disk than its entries, whi
   assert.equal(Math.floor(readBytes / 1000), 200);
   const entries = [...few, ...(await storage.entries(1, 30, 4_000_000))];
   assert.equal(entries.filter(({ index, data }) => Buffer.alloc(100_000, index).equals(data)).length, 32);
-  // Only the end of the file bounds the read of the last entry, which must not keep all of that in memory.
+  // The read of the last entry extends to the end of the file. The result must not retain that whole buffer.
   const [last] = await storage.entries(30, 30, 4_000_000);
   assert.equal(Math.floor(last!.data.buffer.byteLength / 1000), 100);
   await storage.close();

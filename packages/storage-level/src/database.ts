@@ -3,7 +3,7 @@ import type { GroupId, Logger, StorageError } from '@raft/core';
 import { FailStop, watchDirectory } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
 import { DurabilityRecorder } from './append/durability-recorder.js';
-import { WriteTurns } from './append/write-turns.js';
+import { WriteQueue } from './append/write-queue.js';
 import { Writer } from './append/writer.js';
 import { SpaceReclaimer } from './compact/space-reclaimer.js';
 import { Space } from './disk/space.js';
@@ -35,7 +35,7 @@ export interface OpenedDatabase {
 }
 
 /** The minimum interval between attempts to reclaim space while the disk is full. */
-const makeRoomEveryMs = 1000;
+const reclaimEveryMs = 1000;
 
 /** An open database that holds the groups of one node. See start/open-database.ts for how it is opened. */
 export class Database {
@@ -55,10 +55,10 @@ export class Database {
   readonly #opened: OpenedDatabase;
   readonly #recorder: DurabilityRecorder;
   readonly #space: Space;
-  readonly #turns: WriteTurns;
+  readonly #writeQueue: WriteQueue;
   #watch: DirectoryWatch | undefined;
-  #makingRoom: Promise<void> | undefined;
-  #madeRoomAt = Number.NEGATIVE_INFINITY;
+  #reclaiming: Promise<void> | undefined;
+  #reclaimedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: DatabaseOptions, opened: OpenedDatabase) {
     const { path, level, superblock, content, repairs } = opened;
@@ -73,11 +73,11 @@ export class Database {
     this.logger = options.logger;
     const failure = new FailStop((error) => options.logger('error', error.message));
     const space = new Space({ ...options, directory: path });
-    const turns = new WriteTurns(failure);
+    const writeQueue = new WriteQueue(failure);
     this.failure = failure;
     this.#space = space;
-    this.#turns = turns;
-    this.reclaimer = new SpaceReclaimer({ path, level, failure, space, turns });
+    this.#writeQueue = writeQueue;
+    this.reclaimer = new SpaceReclaimer({ path, level, failure, space, writeQueue });
     this.#recorder = new DurabilityRecorder({ path, file: superblock, failure, writes: () => this.writer.writes });
     this.writer = new Writer({
       path,
@@ -85,12 +85,12 @@ export class Database {
       salt: this.salt,
       failure,
       space,
-      turns,
+      writeQueue,
       root,
       checksums,
       mark: (writes) => superblock.mark(writes),
       written: (bytes) => this.#recorder.written(bytes),
-      rejected: () => this.#makeRoom(),
+      rejected: () => this.#reclaimSpace(),
     });
   }
 
@@ -109,30 +109,30 @@ export class Database {
     this.failure.check();
     const bytes = puts.reduce((sum, [, value]) => sum + value.length, 0);
     if (!(await this.#space.admits(bytes, 'data'))) {
-      this.#makeRoom();
+      this.#reclaimSpace();
       throw this.#space.full(`write a snapshot to ${this.path}`, 'data');
     }
     const batch = this.level.batch();
     for (const [key, value] of puts) batch.put(key, value);
-    await this.#turns.take(`write a snapshot to ${this.path}`, () => batch.write({ sync: true }));
+    await this.#writeQueue.submit(`write a snapshot to ${this.path}`, () => batch.write({ sync: true }));
   }
 
   /** Starts reclaiming space if the disk is too full to accept data. */
-  async checkRoom(): Promise<void> {
-    if (!(await this.#space.admits(0, 'data'))) this.#makeRoom();
+  async checkSpace(): Promise<void> {
+    if (!(await this.#space.admits(0, 'data'))) this.#reclaimSpace();
   }
 
   /** Reclaims the disk space of all deleted data, even if the gain is small. */
-  #makeRoom(): void {
+  #reclaimSpace(): void {
     const now = performance.now();
-    if (this.#makingRoom || now - this.#madeRoomAt < makeRoomEveryMs) return;
-    this.#madeRoomAt = now;
+    if (this.#reclaiming || now - this.#reclaimedAt < reclaimEveryMs) return;
+    this.#reclaimedAt = now;
     for (const { cleanup } of this.groups) cleanup.start();
-    this.#makingRoom = this.reclaimer
+    this.#reclaiming = this.reclaimer
       .removeTables(() => this.groups.size === 0)
       .catch((error: unknown) => void this.failure.fail(storageError(error, `compact ${this.path}`)))
       .finally(() => {
-        this.#makingRoom = undefined;
+        this.#reclaiming = undefined;
       });
   }
 
@@ -143,7 +143,7 @@ export class Database {
   async close(): Promise<void> {
     this.#watch?.close();
     await this.writer.idle();
-    await this.#makingRoom;
+    await this.#reclaiming;
     await this.#recorder.close();
     const { superblock, release } = this.#opened;
     let failure: StorageError | undefined;

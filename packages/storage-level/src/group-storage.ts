@@ -28,7 +28,7 @@ export class GroupStorage {
   readonly #database: Database;
   readonly #group: Group;
   /** Corruption in this group's data stops only this group, not the whole database. */
-  readonly #damage: FailStop;
+  readonly #corruption: FailStop;
   #writing: LevelSnapshotWriter | undefined;
   /** The ID of the newest snapshot, whether or not it is committed. */
   #snapshotId: number;
@@ -39,7 +39,7 @@ export class GroupStorage {
   private constructor(database: Database, group: Group, snapshotId: number) {
     this.#database = database;
     this.#group = group;
-    this.#damage = new FailStop((error) => database.logger('error', error.message));
+    this.#corruption = new FailStop((error) => database.logger('error', error.message));
     this.#snapshotId = snapshotId;
   }
 
@@ -63,7 +63,7 @@ export class GroupStorage {
     const { terms, configurations } = await withContext(`read ${path}`, () =>
       scanEntries(database, keys, groupId, record),
     );
-    await database.checkRoom();
+    await database.checkSpace();
     const state = LogState.of(record, hardStateOf(record), terms);
     const leftovers = await withContext(`read ${path}`, () => findLeftovers(database, keys, record));
     const cleanup = new Cleanup(keys, state, leftovers, database.reclaimer, (error) => {
@@ -101,7 +101,7 @@ export class GroupStorage {
       if (this.#closed) throw new StorageError('RAFT_STORAGE_CLOSED', `${path} was closed during a read`);
       const reason = storageError(error, `read ${path}`);
       if (reason.code === 'RAFT_STORAGE_COMPACTED') throw reason;
-      throw (reason.code === 'RAFT_STORAGE_CORRUPT' ? this.#damage : failure).fail(reason);
+      throw (reason.code === 'RAFT_STORAGE_CORRUPT' ? this.#corruption : failure).fail(reason);
     }
   }
 
@@ -161,7 +161,7 @@ export class GroupStorage {
 
   #check(): void {
     this.#database.failure.check();
-    this.#damage.check();
+    this.#corruption.check();
   }
 
   readonly isClosed = (): boolean => this.#closed;

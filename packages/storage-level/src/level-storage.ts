@@ -77,7 +77,7 @@ class SharedDatabase {
   }
 
   open(identity: StorageIdentity, only: boolean, onFailure: OnFailure): Promise<Database> {
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       const { groupId } = identity;
       if (this.#groups.has(groupId)) {
         const message = `group ${groupId} is already open in this database; close its storage first`;
@@ -98,7 +98,7 @@ class SharedDatabase {
   }
 
   close(groupId: GroupId): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       this.#groups.delete(groupId);
       if (this.#groups.size > 0) return;
       const database = this.#database;
@@ -111,7 +111,7 @@ class SharedDatabase {
     for (const onFailure of this.#groups.values()) onFailure?.(error);
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #serialize<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#last.then(work);
     this.#last = done.catch(() => undefined);
     return done;

@@ -6,15 +6,21 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { RaftError } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
-import { written } from './support/damage.js';
+import { written } from './support/corruption.js';
 import { contentOf, identity } from './support/model.js';
-import { filesOf, obstacle, strace, tracer } from './support/strace.js';
+import { filesOf, skipReason, strace, tracer } from './support/strace.js';
 
-// Repairs and recoveries are killed, or their I/O fails, one operation at a time: each is done as a whole or not at all.
+// Kills a repair or recovery, or fails its I/O, at one operation at a time. The change must be applied either
+// completely or not at all.
 
-/** RAFT_FAULTS=all fails every operation; without it, one in some, and others with an error than with a kill. */
+/**
+ * RAFT_FAULTS=all fails every operation. By default, operations are sampled, with different samples for errors and for
+ * kills.
+ */
 const stride = process.env['RAFT_FAULTS'] === 'all' ? 1 : 83;
-/** Those that change something, or make it durable; what is only written to a file that has no name yet is no change. */
+/**
+ * System calls that change a directory or make data durable. Writes to a file that is not in place yet do not count.
+ */
 const calls = 'rename,renameat,renameat2,unlink,unlinkat,rmdir,link,linkat,mkdir,fsync,fdatasync';
 const script = new URL('support/changer.mjs', import.meta.url).pathname;
 
@@ -31,15 +37,18 @@ interface Case {
 
 const cases: Readonly<Record<string, Case>> = {
   'a recovery': { what: 'recover', damage: () => undefined },
-  'a repair of a log': { what: 'repair', damage: (directory) => flip(directory, /\.log$/, 0.7) },
-  'a repair by LevelDB': { what: 'repair', damage: (directory) => rmSync(join(directory, 'db', 'CURRENT')) },
-  'a repair of what is beside the database': {
+  'a repair of a corrupt WAL': { what: 'repair', damage: (directory) => flip(directory, /\.log$/, 0.7) },
+  "a salvage with LevelDB's repair": {
+    what: 'repair',
+    damage: (directory) => rmSync(join(directory, 'db', 'CURRENT')),
+  },
+  'a repair of a missing superblock': {
     what: 'repair',
     damage: (directory) => rmSync(join(directory, 'raft-level')),
   },
 };
 
-/** Flips a bit of the largest such file. */
+/** Flips a bit in the largest file that matches `name`. */
 function flip(directory: string, name: RegExp, where: number): void {
   const files = readdirSync(join(directory, 'db')).filter((each) => name.test(each));
   const contents = files.map((each) => ({
@@ -51,7 +60,7 @@ function flip(directory: string, name: RegExp, where: number): void {
   writeFileSync(path, bytes);
 }
 
-/** What a start of either cluster finds, or why it refuses. */
+/** Opens the storage with the old or the new cluster id. Returns its contents, or the error that prevented startup. */
 async function start(directory: string, oldStoreId: string): Promise<string> {
   const as = async (clusterId: string): Promise<string> => {
     const storage = levelStorage({ directory });
@@ -80,7 +89,7 @@ function run(
   copyTo: string,
 ): 'done' | 'failed' | 'killed' {
   const [program, ...args] = [...command, process.execPath, script, directory, what, copyTo];
-  // All file operations by one thread: in one order.
+  // Use a single I/O thread, so that the order of file operations is deterministic.
   const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
   const { status, signal, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8', env });
   if (signal === 'SIGKILL' || status === 137) return 'killed';
@@ -88,7 +97,9 @@ function run(
   return status === 0 ? 'done' : 'failed';
 }
 
-/** Each call with its number among those of its name: strace counts so, and by thread. */
+/**
+ * Lists the traced calls, each numbered among the calls of the same name, which is how strace counts them per thread.
+ */
 function readOperations(report: string): [call: string, at: number][] {
   const counts = new Map<string, number>();
   const lines = readFileSync(report, 'utf8').matchAll(/^\d+ +(\w+)\(/gm);
@@ -98,9 +109,9 @@ function readOperations(report: string): [call: string, at: number][] {
   });
 }
 
-describe('storage-level: a repair or a recovery is atomic', { timeout: 3_600_000 }, () => {
-  test.for(Object.entries(cases))('%s, whichever operation fails', async ([name, one], context) => {
-    const reason = obstacle();
+describe('storage-level: repair and recovery are atomic', { timeout: 3_600_000 }, () => {
+  test.for(Object.entries(cases))('%s is atomic no matter which operation fails', async ([name, one], context) => {
+    const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
     const made = join(root, 'made');
     const content = await written(made, 'killed');
@@ -126,14 +137,14 @@ describe('storage-level: a repair or a recovery is atomic', { timeout: 3_600_000
       const found = await start(directory, storeId);
       const isDone = found === after;
       assert.ok(isDone || found === before, `${what}: ${found.slice(0, 500)}`);
-      assert.ok(isDone || ended !== 'done', `${what}: it was done, but is not`);
+      assert.ok(isDone || ended !== 'done', `${what}: reported success, but the change was not applied`);
       rmSync(`${directory}-copy`, { recursive: true, force: true });
       if (!isDone) assert.equal(run([], directory, one, `${directory}-copy`), 'done', what);
-      assert.equal(await start(directory, storeId), after, `${what}, done again`);
+      assert.equal(await start(directory, storeId), after, `${what}, after a rerun`);
       const key = `${ended}, ${isDone ? 'done' : 'not done'}`;
       counts.set(key, (counts.get(key) ?? 0) + 1);
     };
-    // To the files that a start reads.
+    // Kill the process at writes to the files that startup reads.
     for (let at = 1; ; at += Math.min(stride, 9)) {
       const isReached = (): boolean => /killed by SIGKILL/.test(readFileSync(report, 'utf8'));
       await tryWith(
@@ -142,19 +153,19 @@ describe('storage-level: a repair or a recovery is atomic', { timeout: 3_600_000
       );
       if (!isReached()) break;
     }
-    // Nor is a file taken for missing that cannot be looked at.
+    // A file must not be treated as missing when stat fails with an I/O error.
     for (let at = 1; ; at += Math.min(stride, 23)) {
       const fault = `statx:error=EIO:when=${at}`;
       await tryWith((directory) => strace(report, filesOf(directory), fault), fault);
       if (!readFileSync(report, 'latin1').includes('(INJECTED)')) break;
     }
-    // LevelDB goes on without a word when it cannot remove a log.
+    // LevelDB silently continues when it cannot remove a WAL.
     for (let at = 1; at <= 6; at += Math.min(stride, 4)) {
       const inject = `inject=unlink:error=EIO:when=${at}`;
       await tryWith(() => [...tracer(report), '-e', 'trace=unlink', '-e', inject], inject);
     }
     for (const [way, fault] of ['signal=SIGKILL', 'error=EIO'].entries()) {
-      // From the end on, where it is done already.
+      // Iterate backward, so that the sample includes operations after the commit point.
       for (let i = operations.length - 1 - way * Math.min(11, stride - 1); i >= 0; i -= stride) {
         const [call, at] = operations[i]!;
         const inject = `inject=${call}:${fault}:when=${at}`;
@@ -170,14 +181,15 @@ describe('storage-level: a repair or a recovery is atomic', { timeout: 3_600_000
     );
   });
 
-  test('a start that cannot read whether a change was committed fails instead of ignoring it', async (context) => {
-    const reason = obstacle();
+  test('startup fails if it cannot determine whether a change was committed', async (context) => {
+    const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
     const directory = join(root, 'data');
     await written(directory, 'closed');
     const change = join(directory, 'change');
     const report = join(root, 'strace');
-    // It is synced once it has its name.
+    // The `change` directory is fsynced after the rename that commits it, so this kills the process just after the
+    // commit.
     const killed = strace(report, [change], 'fsync:signal=SIGKILL');
     assert.equal(run(killed, directory, cases['a recovery']!, join(root, 'copy')), 'killed');
     assert.ok(existsSync(change));
@@ -186,7 +198,7 @@ describe('storage-level: a repair or a recovery is atomic', { timeout: 3_600_000
     const { stdout } = spawnSync(program!, [...args, process.execPath, writer, directory, '1', '3'], {
       encoding: 'utf8',
     });
-    assert.match(stdout, /^failed RAFT_STORAGE_IO cannot look into .*EIO/);
+    assert.match(stdout, /^failed RAFT_STORAGE_IO cannot inspect .*EIO/);
     await assert.rejects(levelStorage({ directory }).open(identity), { code: 'RAFT_STORAGE_IDENTITY' });
   });
 });

@@ -7,11 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { ClassicLevel } from 'classic-level';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
-import { openContent, written } from './support/damage.js';
+import { openContent, written } from './support/corruption.js';
 import { identity } from './support/model.js';
-import { obstacle } from './support/strace.js';
+import { skipReason } from './support/strace.js';
 
-// A repair or a recovery is stopped at each operation that changes something: nobody else may have the directory then.
+// Pauses a repair or recovery at each mutating operation and checks that no other process can open the directory.
 
 const calls = 'rename,unlink,unlinkat,rmdir,link,linkat,mkdir,fsync,fdatasync';
 const script = new URL('support/changer.mjs', import.meta.url).pathname;
@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** Whether LevelDB refuses to open a database. It would make one where there is none. */
+/** Returns whether LevelDB's own lock is held. Treats a missing database as locked, because opening would create it. */
 async function isLocked(database: string): Promise<boolean> {
   if (!existsSync(join(database, 'CURRENT'))) return true;
   const level = new ClassicLevel(database, { errorIfExists: true });
@@ -30,9 +30,9 @@ async function isLocked(database: string): Promise<boolean> {
   return (error.cause as { code?: string }).code === 'LEVEL_LOCKED';
 }
 
-describe('storage-level: a directory during a repair or recovery', { timeout: 300_000 }, () => {
-  test.for(['recover', 'repair'])('%s: another process is rejected at every step', async (what, context) => {
-    const reason = obstacle();
+describe('storage-level: directory lock during a repair or recovery', { timeout: 300_000 }, () => {
+  test.for(['recover', 'repair'])('%s: excludes other processes at every step', async (what, context) => {
+    const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
     const directory = join(root, 'data');
     await written(directory, 'killed');
@@ -47,13 +47,14 @@ describe('storage-level: a directory during a repair or recovery', { timeout: 30
     const levelLocks: boolean[] = [];
     try {
       while (child.exitCode === null && child.signalCode === null) {
-        const said = existsSync(report) ? readFileSync(report, 'latin1') : '';
-        const stops = said.match(/--- SIGSTOP /g)?.length ?? 0;
+        const output = existsSync(report) ? readFileSync(report, 'latin1') : '';
+        const stops = output.match(/--- SIGSTOP /g)?.length ?? 0;
         if (stops > tried) {
-          const where = `after ${said.trimEnd().split('\n').slice(-3).join('\n')}`;
+          const where = `after ${output.trimEnd().split('\n').slice(-3).join('\n')}`;
           await assert.rejects(levelStorage({ directory }).open(identity), { code: 'RAFT_STORAGE_IN_USE' }, where);
           await assert.rejects(inspectLevelStorage({ directory }), { code: 'RAFT_STORAGE_IN_USE' }, where);
-          // Earlier versions know LevelDB's lock only. The change has it until it has been put in place.
+          // A process that opens LevelDB directly sees only LevelDB's lock, so that must be held until the change is
+          // applied.
           if (existsSync(join(directory, 'change', 'db')) || existsSync(join(directory, 'change', 'old')))
             levelLocks.push(await isLocked(join(directory, 'db')));
           tried = stops;

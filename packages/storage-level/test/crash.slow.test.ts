@@ -9,12 +9,12 @@ import { afterEach, beforeEach, describe, test } from 'vitest';
 import { levelStorage } from '@raft/storage-level';
 import { makeLoopDisk } from '../../storage-file/test/support/loop-disk.js';
 import { contentOf, identity } from './support/model.js';
-import { Victim } from './support/victim.js';
+import { WriterProcess } from './support/writer-process.js';
 
-// Done for real: processes that are killed, file systems that are shut down, and one that is full. Single operations fail in
-// faults.test.ts.
+// These tests use real failures: killed processes, file system shutdowns and a full file system. See
+// faults.slow.test.ts for faults in individual operations.
 
-/** RAFT_CRASHES=N kills processes, and shuts each file system down, N times. */
+/** RAFT_CRASHES=N sets the number of process kills and the number of shutdowns of each file system. */
 const given = process.env['RAFT_CRASHES'];
 const kills = Number(given ?? 8);
 const disks = [
@@ -33,9 +33,9 @@ function run(command: string, ...args: string[]): void {
   if (status !== 0) throw new Error(`${command} ${args.join(' ')}: ${stderr ?? String(error)}`);
 }
 
-/** Why a file system cannot be mounted here. */
-function obstacle(mount: () => void): string | undefined {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root on Linux, to mount a file system';
+/** Tries to mount a file system and returns a skip reason if that fails. */
+function skipReason(mount: () => void): string | undefined {
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'requires root on Linux to mount a file system';
   try {
     mount();
     return undefined;
@@ -45,35 +45,35 @@ function obstacle(mount: () => void): string | undefined {
 }
 
 describe('storage-level: crashes', { timeout: 600_000 }, () => {
-  test(`a process is killed ${kills} times while it writes: nothing that was acknowledged is lost`, async () => {
-    const victim = new Victim(join(root, 'data'));
+  test(`loses no acknowledged write when the process is killed ${kills} times while writing`, async () => {
+    const writer = new WriterProcess(join(root, 'data'));
     let steps = 0;
     for (let seed = 1; seed <= kills; seed++) {
-      await victim.start(seed);
+      await writer.start(seed);
       await sleep((seed * 97) % 400);
-      steps += await victim.kill();
-      await victim.verify(`seed ${seed}`);
+      steps += await writer.kill();
+      await writer.verify(`seed ${seed}`);
     }
     console.log(`level: ${kills} processes killed, ${steps} steps acknowledged, none lost`);
     assert.ok(steps > 0);
   });
 
   test.for(disks)(
-    '$kind is shut down $cuts times without a flush: nothing is lost',
+    'loses no acknowledged write when $kind is shut down $cuts times without a flush',
     async ({ kind, cuts }, context) => {
       const disk = makeLoopDisk(kind);
       if (typeof disk === 'string') return context.skip(disk);
       try {
-        const victim = new Victim(join(disk.path, 'data'));
+        const writer = new WriterProcess(join(disk.path, 'data'));
         let steps = 0;
         for (let seed = 1; seed <= cuts; seed++) {
-          await victim.start(seed);
+          await writer.start(seed);
           await sleep((seed * 97) % 200);
-          victim.disbelieve();
+          writer.ignoreLaterAcks();
           await disk.cutPower();
-          steps += await victim.kill();
+          steps += await writer.kill();
           await disk.restorePower();
-          await victim.verify(`seed ${seed}`);
+          await writer.verify(`seed ${seed}`);
         }
         console.log(`level: ${kind} shut down ${cuts} times, ${steps} steps acknowledged, none lost`);
       } finally {
@@ -82,10 +82,10 @@ describe('storage-level: crashes', { timeout: 600_000 }, () => {
     },
   );
 
-  test('with a full file system writes are rejected in time with a reserve, and fail without one; nothing is lost', async (context) => {
+  test('on a full file system, rejects writes early with a reserve and fails without one, but loses no data', async (context) => {
     const place = join(root, 'place');
     mkdirSync(place);
-    const reason = obstacle(() => run('mount', '-t', 'tmpfs', '-o', 'size=64m', 'tmpfs', place));
+    const reason = skipReason(() => run('mount', '-t', 'tmpfs', '-o', 'size=64m', 'tmpfs', place));
     if (reason !== undefined) return context.skip(reason);
     try {
       const directory = join(place, 'data');
@@ -94,7 +94,7 @@ describe('storage-level: crashes', { timeout: 600_000 }, () => {
       await storage.open(identity);
       let last = 0;
       const append = async (): Promise<void> => {
-        // Random, or LevelDB would compress it.
+        // Use random data so that LevelDB cannot compress it.
         await storage.append({ entries: [{ index: last + 1, term: 1, type: 1, data: randomBytes(100_000) }] });
         last++;
       };
@@ -105,12 +105,12 @@ describe('storage-level: crashes', { timeout: 600_000 }, () => {
         }
       };
       assert.equal(((await untilRefused()) as { code?: string }).code, 'RAFT_STORAGE_FULL');
-      // Terms and votes have room; reads go on; a compaction makes some, in time.
+      // Votes can still be written, and reads still work.
       await storage.append({ hardState: { term: 2, votedFor: 'n2', commitIndex: 0 }, entries: [] });
       assert.equal((await storage.entries(1, 1, 1)).length, 1);
       await storage.close();
 
-      // Somebody else takes what is left.
+      // Simulate another application using up the remaining space.
       storage = levelStorage({ directory, reserveBytes: 0 });
       await storage.open(identity);
       const other = join(place, 'other');

@@ -6,26 +6,27 @@ import { afterEach, beforeEach, describe, test } from 'vitest';
 import { seededRandom } from '@raft/core';
 import { levelStorage } from '@raft/storage-level';
 import { entry, identity } from './support/model.js';
-import { calls, filesOf, obstacle, readReport, strace, writePart } from './support/strace.js';
+import { calls, filesOf, skipReason, readReport, strace, writePart } from './support/strace.js';
 import type { Call } from './support/strace.js';
-import { Victim } from './support/victim.js';
+import { WriterProcess } from './support/writer-process.js';
 
-// The I/O of a process that writes, truncates, compacts and takes a snapshot fails, one operation at a time, and so does that of its
-// recovery. Whatever comes of it, it is opened again: all that was acknowledged is there, the rest whole or not at all.
+// Injects a fault into one I/O operation at a time, both in a process that appends, truncates, compacts and takes a
+// snapshot, and in its recovery. After reopening, every acknowledged step must be present, and every other step must be
+// either complete or absent.
 
-/** RAFT_FAULTS=all fails every operation, which takes half an hour; without it, a few that the seed chooses. */
+/** RAFT_FAULTS=all fails every operation, which takes half an hour. By default, the seed selects a few. */
 const everyCase = process.env['RAFT_FAULTS'] === 'all';
 const seed = Number(process.env['RAFT_SEED'] ?? Math.floor(Math.random() * 1e9));
 const random = seededRandom(seed);
 const below = (limit: number): number => Math.floor(random() * limit);
 const steps = 30;
-/** Its writer truncates, compacts and takes a snapshot in that many steps. */
+/** With this seed, the writer truncates, compacts and takes a snapshot within `steps` steps. */
 const writerSeed = 5;
 
 interface Fault {
   readonly calls: readonly string[];
   readonly inject: (call: string, at: number) => string;
-  /** A part of the bytes gets to the file nevertheless. */
+  /** Whether part of the failed write still reaches the file. */
   readonly leavesPart?: true;
 }
 
@@ -36,7 +37,8 @@ const faults: Record<string, Fault> = {
   'ENOSPC once': { calls, inject: (call, at) => `${call}:error=ENOSPC:when=${at}` },
   kill: { calls, inject: (call, at) => `${call}:signal=SIGKILL:when=${at}` },
   'torn write': { calls: writes, leavesPart: true, inject: (call, at) => `${call}:signal=SIGKILL:when=${at}` },
-  // Both the C library, which LevelDB writes with, and Node's try to write the rest, which fails then.
+  // After a short write, both LevelDB's C library and Node.js try to write the remainder, so later writes must fail
+  // too.
   'short write': { calls: writes, leavesPart: true, inject: (call, at) => `${call}:error=EIO:when=${at}+` },
 };
 
@@ -48,22 +50,22 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** A process that has done nothing yet, or what was given. */
-function newVictim(from?: Victim): { victim: Victim; directory: string } {
+/** Creates a writer process with an empty directory, or with a copy of the state of `from`. */
+function newWriter(from?: WriterProcess): { writer: WriterProcess; directory: string } {
   const directory = mkdtempSync(join(root, 'data-'));
-  return { victim: from?.copy(directory) ?? new Victim(directory), directory };
+  return { writer: from?.copy(directory) ?? new WriterProcess(directory), directory };
 }
 
-interface Undisturbed {
-  /** How often each call is made when nothing fails. */
+interface Baseline {
+  /** The number of times each system call is made in a run without faults. */
   readonly counts: ReadonlyMap<string, number>;
-  /** For each write to LevelDB's files, a size of files that cuts it short. */
+  /** For each write to a LevelDB file, a file size limit that would cut that write short. */
   readonly cuts: readonly number[];
 }
 
-async function undisturbed(todo: number, from?: Victim): Promise<Undisturbed> {
-  const { victim, directory } = newVictim(from);
-  await victim.run(writerSeed, todo, strace(report, filesOf(directory)));
+async function runBaseline(todo: number, from?: WriterProcess): Promise<Baseline> {
+  const { writer, directory } = newWriter(from);
+  await writer.run(writerSeed, todo, strace(report, filesOf(directory)));
   const counts = new Map<string, number>();
   const sizes = new Map<string, number>();
   const cuts: number[] = [];
@@ -74,19 +76,19 @@ async function undisturbed(todo: number, from?: Victim): Promise<Undisturbed> {
     sizes.set(path, size + bytes.length);
     if (bytes.length > 1) cuts.push(size + 1 + below(bytes.length - 1));
   }
-  await victim.verify(`seed ${seed}: nothing failed`);
+  await writer.verify(`seed ${seed}: nothing failed`);
   return { counts, cuts: cuts.toSorted((a, b) => a - b) };
 }
 
-/** Fails the operation; false when there were fewer. */
+/** Runs the writer with a fault at the `at`-th call. Returns false if the writer made fewer calls than that. */
 async function fail(
-  { victim, directory }: ReturnType<typeof newVictim>,
+  { writer, directory }: ReturnType<typeof newWriter>,
   fault: Fault,
   call: string,
   at: number,
   todo: number,
 ): Promise<boolean> {
-  await victim.run(writerSeed, todo, strace(report, filesOf(directory), fault.inject(call, at)));
+  await writer.run(writerSeed, todo, strace(report, filesOf(directory), fault.inject(call, at)));
   if (!/\(INJECTED\)|killed by SIGKILL/.test(readFileSync(report, 'latin1'))) return false;
   if (!fault.leavesPart) return true;
   const cut = readReport(report).find((each) => each.call === call && !each.happened);
@@ -95,13 +97,13 @@ async function fail(
   return true;
 }
 
-/** Fails one operation after the other, in copies of the one that is given. Gives how many there were. */
+/** Injects the fault into one operation at a time, each in a fresh copy of `from`. Returns the number of cases. */
 async function failEach(
   kind: string,
   todo: number,
-  { counts }: Undisturbed,
+  { counts }: Baseline,
   few: number,
-  from?: Victim,
+  from?: WriterProcess,
 ): Promise<number> {
   const fault = faults[kind]!;
   let cases = 0;
@@ -109,10 +111,10 @@ async function failEach(
   for (const call of chosen) {
     const count = counts.get(call) ?? 10;
     for (let at = everyCase ? 1 : 1 + below(count); ; at++) {
-      const made = newVictim(from);
+      const made = newWriter(from);
       if (!(await fail(made, fault, call, at, todo))) break;
-      await made.victim.verify(`seed ${seed}: ${kind} at ${call} ${at}`);
-      await goesOn(made.directory);
+      await made.writer.verify(`seed ${seed}: ${kind} at ${call} ${at}`);
+      await expectWritable(made.directory);
       rmSync(made.directory, { recursive: true });
       cases++;
       if (!everyCase) break;
@@ -121,24 +123,24 @@ async function failEach(
   return cases;
 }
 
-/** Files may not grow beyond a size, which cuts one write after the other short. */
-async function limitEach(todo: number, { cuts }: Undisturbed, few: number, from?: Victim): Promise<number> {
+/** Causes a short write at one write at a time by limiting the file size. */
+async function limitEach(todo: number, { cuts }: Baseline, few: number, from?: WriterProcess): Promise<number> {
   let cases = 0;
   for (const limit of everyCase ? cuts : shuffled(cuts).slice(0, few)) {
-    const { victim, directory } = newVictim(from);
-    // Node ignores the signal that a process gets for it.
-    const { failed } = await victim.run(writerSeed, todo, ['prlimit', `--fsize=${limit}`]);
-    // How many steps go into one write differs from run to run, and with it the size, a little.
+    const { writer, directory } = newWriter(from);
+    // Node.js ignores SIGXFSZ, so exceeding the limit fails the write instead of killing the process.
+    const { failed } = await writer.run(writerSeed, todo, ['prlimit', `--fsize=${limit}`]);
+    // Batching varies between runs, and so do file sizes, so the limit is not always reached.
     if (failed) cases++;
-    await victim.verify(`seed ${seed}: files of ${limit} bytes at most`);
-    await goesOn(directory);
+    await writer.verify(`seed ${seed}: files of ${limit} bytes at most`);
+    await expectWritable(directory);
     rmSync(directory, { recursive: true });
   }
   return cases;
 }
 
-/** What has been opened after a failure takes more, which is there again. */
-async function goesOn(directory: string): Promise<void> {
+/** Asserts that the storage accepts a new entry after a failure, and that the entry survives a restart. */
+async function expectWritable(directory: string): Promise<void> {
   const storage = levelStorage({ directory });
   const { lastIndex, hardState } = await storage.open(identity);
   await storage.append({ entries: [entry(lastIndex + 1, hardState.term + 1)] });
@@ -156,59 +158,59 @@ function shuffled<T>(values: readonly T[]): T[] {
     .map(({ value }) => value);
 }
 
-describe('storage-level: the N-th I/O fails', { timeout: everyCase ? 7_200_000 : 600_000 }, () => {
-  let normally: Promise<Undisturbed> | undefined;
+describe('storage-level: fault injection in I/O operations', { timeout: everyCase ? 7_200_000 : 600_000 }, () => {
+  let normally: Promise<Baseline> | undefined;
 
   test.for(Object.keys(faults))('%s: no acknowledged write is lost', async (kind, context) => {
-    const reason = obstacle();
+    const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
-    const cases = await failEach(kind, steps, await (normally ??= undisturbed(steps)), 2);
+    const cases = await failEach(kind, steps, await (normally ??= runBaseline(steps)), 2);
     console.log(`level, ${kind}: ${cases} cases (seed ${seed})`);
     assert.ok(cases > (everyCase ? 100 : 0));
   });
 
-  test('files may not grow: no acknowledged write is lost', async (context) => {
-    const reason = obstacle();
+  test('file size limit: no acknowledged write is lost', async (context) => {
+    const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
-    const cases = await limitEach(steps, await (normally ??= undisturbed(steps)), 2);
+    const cases = await limitEach(steps, await (normally ??= runBaseline(steps)), 2);
     console.log(`level, short write at a limit of the file size: ${cases} cases (seed ${seed})`);
     assert.ok(cases > (everyCase ? 100 : 0));
   });
 
-  // LevelDB takes an error for the end of its log, and then deletes it.
-  test.for(['openat', 'read'])('%s of the log fails while it recovers: nothing is skipped', async (call, context) => {
-    const reason = obstacle();
+  // LevelDB treats a read error as the end of its WAL, and then deletes the WAL.
+  test.for(['openat', 'read'])('skips no writes when %s fails on the WAL during recovery', async (call, context) => {
+    const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
-    const killed = newVictim();
+    const killed = newWriter();
     await fail(killed, faults['kill']!, 'write', 40, steps);
     const logs = readdirSync(join(killed.directory, 'db')).filter((name) => name.endsWith('.log'));
     for (let at = 1; ; at += everyCase || call === 'openat' ? 1 : 3) {
-      const { victim, directory } = newVictim(killed.victim);
+      const { writer, directory } = newWriter(killed.writer);
       const files = logs.map((name) => join(directory, 'db', name));
-      await victim.run(writerSeed, 0, strace(report, files, `${call}:error=EIO:when=${at}`));
-      await victim.verify(`EIO at ${call} ${at} of the log`);
+      await writer.run(writerSeed, 0, strace(report, files, `${call}:error=EIO:when=${at}`));
+      await writer.verify(`EIO at ${call} ${at} of the log`);
       rmSync(directory, { recursive: true });
       if (!readFileSync(report, 'latin1').includes('(INJECTED)')) {
-        // The storage's own, and LevelDB's.
+        // Both the storage backend and LevelDB access the WAL, so there must be at least two cases.
         assert.ok(at > 2, `${at - 1} cases`);
         return undefined;
       }
     }
   });
 
-  test('an operation fails again during the recovery', async (context) => {
-    const reason = obstacle();
+  test('loses no acknowledged write when a second fault occurs during recovery', async (context) => {
+    const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
     let cases = 0;
     for (let killedAt = everyCase ? 10 : 10 + below(100); ; killedAt += everyCase ? 60 : 1000) {
-      const killed = newVictim();
+      const killed = newWriter();
       if (!(await fail(killed, faults['torn write']!, 'write', killedAt, steps))) break;
-      const normally = await undisturbed(0, killed.victim);
-      for (const kind of Object.keys(faults)) cases += await failEach(kind, 0, normally, 1, killed.victim);
-      cases += await limitEach(0, normally, 2, killed.victim);
+      const normally = await runBaseline(0, killed.writer);
+      for (const kind of Object.keys(faults)) cases += await failEach(kind, 0, normally, 1, killed.writer);
+      cases += await limitEach(0, normally, 2, killed.writer);
       if (everyCase) console.log(`level, ${cases} failures of recoveries, up to the one killed at write ${killedAt}`);
     }
-    console.log(`level, failures while it recovers: ${cases} cases (seed ${seed})`);
+    console.log(`level, faults during recovery: ${cases} cases (seed ${seed})`);
     assert.ok(cases > (everyCase ? 200 : 2));
   });
 });

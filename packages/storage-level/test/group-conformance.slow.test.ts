@@ -5,7 +5,7 @@ import { worlds } from './support/worlds.js';
 
 testSuite(
   storageSuite({
-    name: 'storage-level, a group among others',
+    name: 'storage-level, one group in a shared database',
     open: worlds((directory, freeBytes) => {
       const database = levelDatabase({ directory, freeBytes });
       return () => database.storage('g');

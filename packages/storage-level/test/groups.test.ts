@@ -23,7 +23,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 describe('storage-level: many groups in one database', () => {
-  test('each has its own log, vote, snapshot and store id, which survive a restart', async () => {
+  test('each group has its own log, vote, snapshot and storage id, which survive a restart', async () => {
     const ids = Array.from({ length: 30 }, (_, i) => `group-${i}`);
     const open = async (): Promise<{ close: () => Promise<void>; storages: ReturnType<typeof levelStorage>[] }> => {
       const database = levelDatabase({ directory });
@@ -55,14 +55,14 @@ describe('storage-level: many groups in one database', () => {
       assert.equal(snapshot?.index, i % 3 === 0 ? i + 1 : undefined);
       assert.equal((await second.storages[i]!.entries(12, 12, 1))[0]?.term, i + 1);
     }
-    // One is closed while the others go on.
+    // Closing one group does not affect the others.
     await second.storages[0]!.close();
     await assert.rejects(second.storages[0]!.append({ entries: [] }), { code: 'RAFT_STORAGE_CLOSED' });
     await second.storages[1]!.append({ entries: [entry(13, 9)] });
     await second.close();
   });
 
-  test('a group belongs to one storage at a time, and a storage to one group', async () => {
+  test('a group can be open in only one storage at a time, and a storage serves only one group', async () => {
     const database = levelDatabase({ directory });
     const storage = database.storage('a');
     await assert.rejects(storage.open(of('b')), { code: 'RAFT_STORAGE_IDENTITY' });
@@ -73,13 +73,13 @@ describe('storage-level: many groups in one database', () => {
     await assert.rejects(database.storage('c').open({ ...of('c'), nodeId: 'n2' }), { code: 'RAFT_STORAGE_IDENTITY' });
     await storage.close();
     await other.close();
-    // Who keeps one group takes no database of others.
+    // A single-group storage rejects a database that contains other groups.
     await assert.rejects(levelStorage({ directory }).open(of('a')), { code: 'RAFT_STORAGE_IDENTITY' });
   });
 
-  test('concurrent appends of all groups are one write', async () => {
+  test('combines concurrent appends from all groups into one write', async () => {
     let checks = 0;
-    // Free space is looked at for each write while little is left.
+    // Free space is checked on every write when it is close to the reserve, so the checks count the writes.
     const freeBytes = async (): Promise<number> => {
       checks++;
       return 100 * 1024 * 1024;
@@ -93,8 +93,8 @@ describe('storage-level: many groups in one database', () => {
     await Promise.all(storages.map((each) => each.close()));
   });
 
-  test('a full disk rejects entries of all groups, and votes of none', async () => {
-    // So little that it is looked at for each write.
+  test('on a full disk, rejects entries from all groups but still accepts votes', async () => {
+    // Stay close to the reserve, so that free space is checked on every write.
     let free = 20_000_500;
     const database = levelDatabase({ directory, reserveBytes: 20_000_000, freeBytes: async () => free });
     const [a, b] = [database.storage('a'), database.storage('b')];
@@ -119,7 +119,7 @@ describe('storage-level: many groups in one database', () => {
     await b.close();
   });
 
-  test('damage in the data of one group stops that group, and no other', async () => {
+  test('corruption in the data of one group stops only that group', async () => {
     const data = randomBytes(1000);
     const first = levelDatabase({ directory });
     for (const name of ['a', 'b']) {
@@ -128,16 +128,16 @@ describe('storage-level: many groups in one database', () => {
       await storage.append({ entries: [{ ...entry(1, 1), data: name === 'a' ? data : randomBytes(1000) }] });
       await storage.close();
     }
-    // An opening looks at every entry, and makes a table of the log.
-    const said: string[] = [];
-    const database = levelDatabase({ directory, logger: (level, message) => said.push(`${level} ${message}`) });
+    // Opening verifies every entry and converts the WAL to a table, so the corruption must be introduced afterwards.
+    const output: string[] = [];
+    const database = levelDatabase({ directory, logger: (level, message) => output.push(`${level} ${message}`) });
     const [a, b] = [database.storage('a'), database.storage('b')];
     await a.open(of('a'));
     await b.open(of('b'));
-    rot(join(directory, 'db'), data);
-    const damage = { code: 'RAFT_STORAGE_CORRUPT', message: /entry 1 of group a is not what was written/ };
+    corruptTable(join(directory, 'db'), data);
+    const damage = { code: 'RAFT_STORAGE_CORRUPT', message: /entry 1 of group a failed verification/ };
     await assert.rejects(a.entries(1, 1, 1), damage);
-    assert.equal(said.filter((each) => each.startsWith('error ')).length, 1);
+    assert.equal(output.filter((each) => each.startsWith('error ')).length, 1);
     await b.append({ entries: [entry(2, 1)] });
     assert.equal((await b.entries(1, 2, 10_000)).length, 2);
     await assert.rejects(a.append({ entries: [entry(2, 1)] }), damage);
@@ -148,7 +148,7 @@ describe('storage-level: many groups in one database', () => {
     await b.close();
   });
 
-  test('a group closed during the commit of its snapshot can be opened again at once', async () => {
+  test('a group that is closed while committing a snapshot can be reopened immediately', async () => {
     const database = levelDatabase({ directory });
     const other = database.storage('other');
     await other.open(of('other'));
@@ -175,14 +175,14 @@ describe('storage-level: many groups in one database', () => {
     await other.close();
   });
 
-  test('no group can be opened in a failed database until all are closed', async () => {
-    // So near the reserve that each write looks.
+  test('rejects opening a group in a failed database until all groups are closed', async () => {
+    // Stay close to the reserve, so that free space is checked on every write.
     let free = 256 * 1024 * 1024 + 100;
     const freeBytes = async (): Promise<number> => {
       if (Number.isNaN(free)) throw new Error('the disk is gone');
       return free;
     };
-    // Whoever logs the failure fails, too.
+    // The logger also throws when it is asked to log the failure.
     const logger = (): void => {
       throw new Error('no log');
     };
@@ -192,14 +192,14 @@ describe('storage-level: many groups in one database', () => {
     free = Number.NaN;
     const failed = { code: 'RAFT_STORAGE_IO', message: /the disk is gone/ };
     await assert.rejects(a.append({ entries: entries(1, 1, 1, 200) }), failed);
-    await assert.rejects(b.open(of('b')), { message: /has failed .*: close all its groups, then open them again$/ });
+    await assert.rejects(b.open(of('b')), { message: /has failed .*; close all its groups, then reopen them$/ });
     free = 256 * 1024 * 1024 + 100;
     await a.close();
     await b.open(of('b'));
     await b.close();
   });
 
-  test('groups with similar names are separate', async () => {
+  test('keeps groups with similar names separate', async () => {
     const names = ['a', 'aa', 'a\0', '', 'ä', 'b'.repeat(1000)];
     const database = levelDatabase({ directory });
     for (const name of names) {
@@ -217,8 +217,8 @@ describe('storage-level: many groups in one database', () => {
   });
 });
 
-/** Changes a byte of what is stored in a table. */
-function rot(database: string, data: Buffer): void {
+/** Finds `data` in a table file and corrupts one of its bytes. */
+function corruptTable(database: string, data: Buffer): void {
   for (const name of readdirSync(database).filter((each) => each.endsWith('.ldb'))) {
     const at = readFileSync(join(database, name)).indexOf(data);
     if (at < 0) continue;
@@ -227,5 +227,5 @@ function rot(database: string, data: Buffer): void {
     closeSync(file);
     return;
   }
-  throw new Error(`${database} has no table with these data`);
+  throw new Error(`${database} has no table with this data`);
 }

@@ -9,8 +9,8 @@ import type { StorageInspector } from '@raft/core';
 import { inspectLevelStorage, levelDatabase, levelStorage } from '@raft/storage-level';
 import { levelOptions } from '../src/leveldb/options.js';
 import { GroupKeys, Kind, lastSnapshot } from '../src/format/keys.js';
-import { damage, filesOf, isNotes, kinds, openContent, writeFiles, written } from './support/damage.js';
-import type { Files } from './support/damage.js';
+import { damage, filesOf, isDiagnosticFile, kinds, openContent, writeFiles, written } from './support/corruption.js';
+import type { Files } from './support/corruption.js';
 import { contentOf, entries, entry, identity, takeSnapshot } from './support/model.js';
 import type { Content } from './support/model.js';
 
@@ -38,17 +38,17 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return found;
 }
 
-/** Without LevelDB's own notes, and what an inspector works on. */
+/** Filters out LevelDB's diagnostic and lock files, and the inspector's working copy. */
 function dataOf(files: Files): Files {
-  return new Map([...files].filter(([path]) => !isNotes(path) && !path.includes('inspect.tmp-')));
+  return new Map([...files].filter(([path]) => !isDiagnosticFile(path) && !path.includes('inspect.tmp-')));
 }
 
 const term = (content: Content): number =>
   (JSON.parse(content.state) as { hardState: { term: number } }).hardState.term;
 const storeId = (content: Content): string => (JSON.parse(content.state) as { storeId: string }).storeId;
 
-describe('storage-level: the inspector', () => {
-  test('lists every record and the log, reports no damage in an intact database, and changes nothing', async () => {
+describe('storage-level: inspector', () => {
+  test('lists all records and entries of an intact database, reports no problems, and modifies nothing', async () => {
     const content = await written(directory, 'closed');
     const before = dataOf(filesOf(directory));
     await inspecting(async (inspector) => {
@@ -79,7 +79,7 @@ describe('storage-level: the inspector', () => {
     assert.deepEqual((await openContent(directory)).content, content);
   });
 
-  test('locks the directory, and is rejected while a node uses it', async () => {
+  test('locks the directory, and rejects a directory that a node is using', async () => {
     await written(directory, 'closed');
     await inspecting(async (inspector) => {
       await assert.rejects(levelStorage({ directory }).open(identity), { code: 'RAFT_STORAGE_IN_USE' });
@@ -94,7 +94,7 @@ describe('storage-level: the inspector', () => {
     await assert.rejects(inspectLevelStorage({ directory: root }), { code: 'RAFT_STORAGE_IO' });
   });
 
-  test('a new cluster starts with the existing data, and excludes the old one', async () => {
+  test('recovery starts a new cluster from the existing data and excludes the old one', async () => {
     const content = await written(directory, 'closed');
     const before = dataOf(filesOf(directory));
     const configuration = {
@@ -133,7 +133,7 @@ describe('storage-level: the inspector', () => {
     await storage.close();
   });
 
-  test('inspects all groups of a database, or the one that is named', async () => {
+  test('inspects all groups in a database, or only the specified one', async () => {
     const database = levelDatabase({ directory });
     const [a, b] = [database.storage('a'), database.storage('b')];
     await a.open({ ...identity, groupId: 'a' });
@@ -151,9 +151,12 @@ describe('storage-level: the inspector', () => {
           ['b', 0],
         ],
       );
-      await assert.rejects(all(inspector.entries()), /holds the groups a, b: name one/);
+      await assert.rejects(all(inspector.entries()), /contains multiple groups \(a, b\); specify one/);
     });
-    await assert.rejects(inspectLevelStorage({ directory, groupId: 'c' }), /holds no group c: it has a, b/);
+    await assert.rejects(
+      inspectLevelStorage({ directory, groupId: 'c' }),
+      /does not contain group c; available groups: a, b/,
+    );
     await inspecting(async (inspector) => {
       assert.equal(inspector.identity?.groupId, 'b');
       assert.deepEqual((await inspector.verify()).problems, []);
@@ -161,7 +164,7 @@ describe('storage-level: the inspector', () => {
     }, 'b');
   });
 
-  test('a repair recreates a missing file next to the database', async () => {
+  test('repair recreates a missing superblock', async () => {
     await written(directory, 'closed');
     rmSync(join(directory, 'raft-level'));
     await assert.rejects(openContent(directory), { code: 'RAFT_STORAGE_CORRUPT' });
@@ -171,13 +174,13 @@ describe('storage-level: the inspector', () => {
       assert.deepEqual([plan.applied, plan.forgets], [true, true]);
     });
     await openContent(directory);
-    // No group can have been lost, so new ones begin as ever.
+    // No group can have been lost, so new groups start normally in term 0.
     const another = levelDatabase({ directory }).storage('another');
     assert.equal((await another.open({ ...identity, groupId: 'another' })).hardState.term, 0);
     await another.close();
   });
 
-  test('a repair reports the lost entries, also where the remaining data do not show them', async () => {
+  test('repair reports lost entries even if the remaining data shows no trace of them', async () => {
     const whole = await written(directory, 'killed');
     writeFiles(directory, damagedLog());
     await inspecting(async (inspector) => {
@@ -190,7 +193,7 @@ describe('storage-level: the inspector', () => {
     });
   });
 
-  test('an empty database is reported by its missing files, and created again', async () => {
+  test('reports the missing files of a deleted database, and repair recreates it', async () => {
     await written(directory, 'closed');
     rmSync(join(directory, 'db'), { recursive: true });
     await inspecting(async (inspector) => {
@@ -199,15 +202,15 @@ describe('storage-level: the inspector', () => {
       assert.ok(problems.every(({ message }) => !message.includes('inspect.tmp')));
       const plan = await inspector.repair({ apply: true, copyTo: join(root, 'copy') });
       assert.deepEqual([plan.lost, plan.forgets], [{ from: 1, to: undefined }, true]);
-      assert.match(plan.steps.join('\n'), /save what can be read of the database: \S*CURRENT is missing\n/);
-      assert.match(plan.steps.join('\n'), /begin with an empty log, since NOTHING of it is left/);
+      assert.match(plan.steps.join('\n'), /salvage the readable data: \S*CURRENT is missing\n/);
+      assert.match(plan.steps.join('\n'), /start with an EMPTY log, because no part of the log remains/);
       assert.deepEqual((await inspector.verify()).problems, []);
     });
     const { content } = await openContent(directory);
     assert.deepEqual([content.entries, term(content)], [[], 1]);
   });
 
-  test('a damaged group record is recreated from the log; other groups are not changed', async () => {
+  test('repair rebuilds a corrupt group record from the log without changing other groups', async () => {
     await writtenGroups(directory);
     const before = await openGroups(directory);
     damageRecord(storeId(before.get('group4')!));
@@ -217,9 +220,9 @@ describe('storage-level: the inspector', () => {
         problems.map(({ entries: range }) => range),
         [{ from: 1, to: 20 }],
       );
-      assert.match(problems[0]!.message, /has entries 1 to 20 \(group group4\)$/);
+      assert.match(problems[0]!.message, /found entries 1 to 20 \(group group4\)$/);
       const plan = await inspector.repair({ apply: true, copyTo: join(root, 'copy') });
-      assert.match(plan.steps[0]!, /^make the record of group group4 anew, from its entries 1 to 20$/);
+      assert.match(plan.steps[0]!, /^rebuild the record of group group4 from entries 1 to 20$/);
       assert.deepEqual([plan.lost, plan.forgets], [{ from: 21, to: undefined }, true]);
       assert.deepEqual((await inspector.verify()).problems, []);
     }, 'group4');
@@ -233,23 +236,23 @@ describe('storage-level: the inspector', () => {
     assert.deepEqual((JSON.parse(made.state) as { hardState: unknown }).hardState, { term: 3, commitIndex: 0 });
   });
 
-  test('the rest of a log whose beginning was known only from a lost record is deleted, and the plan says so', async () => {
+  test('repair deletes a compacted log whose group record is lost, and says so in the plan', async () => {
     await written(directory, 'closed');
-    // LevelDB makes a table of its log when it opens it.
+    // Opening the database makes LevelDB convert its WAL to a table.
     damageRecord(storeId((await openContent(directory)).content));
     await inspecting(async (inspector) => {
       const plan = await inspector.repair({ apply: true, copyTo: join(root, 'copy') });
-      assert.match(plan.steps[0]!, /^erase what is left of group g, which begins EMPTY/);
+      assert.match(plan.steps[0]!, /^erase the remaining data of group g, which restarts EMPTY/);
       assert.deepEqual([plan.lost, plan.forgets], [{ from: 1, to: undefined }, true]);
       const { problems, records } = await inspector.verify();
       assert.deepEqual([problems, records], [[], 3]);
     });
     const { content } = await openContent(directory);
-    // A term above 0: its node waits for a leader, and does not begin a cluster of its own.
+    // The term is above 0, so the node waits for a leader instead of bootstrapping a new cluster.
     assert.deepEqual([content.entries, content.snapshot, term(content)], [[], '', 1]);
   });
 
-  test('a log whose group record was recreated can start a new cluster', async () => {
+  test('a log whose group record was rebuilt can start a new cluster', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     await storage.append({ entries: entries(1, 20, 2), hardState: { term: 2, votedFor: 'n1', commitIndex: 20 } });
@@ -263,14 +266,14 @@ describe('storage-level: the inspector', () => {
       const { entry: added, lastIndex } = await inspector.recover({ ...options, copyTo: join(root, 'copy2') });
       assert.deepEqual([added, lastIndex], [{ index: 21, term: 4 }, 20]);
     });
-    // Of the new cluster no group can have been lost.
+    // The new cluster cannot have lost any groups, so a new group starts in term 0.
     const another = levelDatabase({ directory }).storage('another');
     const restored = await another.open({ ...identity, clusterId: 'c2', groupId: 'another' });
     await another.close();
     assert.equal(restored.hardState.term, 0);
   });
 
-  test('a plan reports the losses of the requested group, also when nothing of it remains', async () => {
+  test('the repair plan reports the losses of the requested group, even if nothing remains of it', async () => {
     await writtenGroups(directory);
     const before = await openGroups(directory);
     for (const group of ['group0', 'group1']) damageRecord(storeId(before.get(group)!));
@@ -283,7 +286,7 @@ describe('storage-level: the inspector', () => {
     assert.deepEqual(lost, [1, 21]);
   });
 
-  test('a group without an intact log or snapshot starts empty, and keys without an owner are deleted', async () => {
+  test('repair empties a group that has no intact log or snapshot, and deletes invalid keys', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     await storage.append({ entries: entries(1, 20, 2), hardState: { term: 2, votedFor: 'n1', commitIndex: 20 } });
@@ -298,8 +301,8 @@ describe('storage-level: the inspector', () => {
     await inspecting(async (inspector) => {
       assert.equal((await inspector.verify()).problems.length, 3);
       const plan = await inspector.repair({ apply: true, copyTo: join(root, 'copy') });
-      assert.match(plan.steps.join('\n'), /remove record \d+, which is damaged: key 030009\n/);
-      assert.match(plan.steps.join('\n'), /begin the log of group g EMPTY: neither it nor snapshot 10 is whole/);
+      assert.match(plan.steps.join('\n'), /remove record \d+, which is corrupt: key 030009\n/);
+      assert.match(plan.steps.join('\n'), /start group g with an EMPTY log: neither its log nor snapshot 10 is intact/);
       assert.deepEqual([plan.left, plan.lost], [[], { from: 1, to: 20 }]);
       const { problems, records } = await inspector.verify();
       assert.deepEqual([problems, records], [[], 4]);
@@ -307,68 +310,64 @@ describe('storage-level: the inspector', () => {
     assert.deepEqual((await openContent(directory)).content.entries, []);
   });
 
-  test(
-    'after 30 random damages to tables of many groups a repair lets all groups start',
-    { timeout: 240_000 },
-    async () => {
-      await writtenGroups(directory);
-      const whole = await openGroups(directory);
-      const files = filesOf(directory);
-      const records = recordsIn(files);
-      const tables = [...files.keys()].filter((path) => path.endsWith('.ldb'));
-      const counts = { whole: 0, cut: 0, empty: 0 };
-      for (let seed = 1; seed <= 30; seed++) {
-        const random = seededRandom(seed);
-        const below = (limit: number): number => Math.floor(random() * limit);
-        const record = records[below(records.length)]!;
-        const bit = below(8 * record.bytes);
-        const path = tables[below(tables.length)]!;
-        const sector = 512 * below(files.get(path)!.length / 512);
-        const zeroed = Buffer.from(files.get(path)!);
-        zeroed.subarray(sector, sector + 512).fill(0);
-        const [damaged, what] =
-          seed % 2 === 0
-            ? [new Map([...files, [path, zeroed]]), `seed ${seed}, ${path} zeroed at ${sector}`]
-            : [flip(files, record, bit), `seed ${seed}, bit ${bit} from ${record.path} at ${record.offset} on`];
-        writeFiles(directory, damaged);
-        const copyTo = join(root, `copy-${seed}`);
-        await inspecting(async (inspector) => {
-          const plan = await inspector.repair({ apply: true, copyTo });
-          const { problems } = await inspector.verify();
-          // A snapshot may be beyond repair: the node fetches another's.
-          const wrong = problems.filter(({ kind }) => kind !== 'snapshot').map(({ message }) => message);
-          assert.deepEqual(wrong, [], `${what}: ${plan.steps.join('; ')}`);
-        }, 'group0');
-        const found = await openGroups(directory).catch((error: unknown) => {
-          throw new Error(what, { cause: error });
-        });
-        for (const [groupId, { entries: kept }] of found) {
-          const before = whole.get(groupId)!.entries;
-          assert.deepEqual(kept, before.slice(0, kept.length), `${what}, ${groupId}`);
-          counts[kept.length === before.length ? 'whole' : kept.length > 0 ? 'cut' : 'empty']++;
-        }
-        rmSync(copyTo, { recursive: true, force: true });
+  test('repair lets every group start after each of 30 random table corruptions', { timeout: 240_000 }, async () => {
+    await writtenGroups(directory);
+    const whole = await openGroups(directory);
+    const files = filesOf(directory);
+    const records = recordsIn(files);
+    const tables = [...files.keys()].filter((path) => path.endsWith('.ldb'));
+    const counts = { whole: 0, cut: 0, empty: 0 };
+    for (let seed = 1; seed <= 30; seed++) {
+      const random = seededRandom(seed);
+      const below = (limit: number): number => Math.floor(random() * limit);
+      const record = records[below(records.length)]!;
+      const bit = below(8 * record.bytes);
+      const path = tables[below(tables.length)]!;
+      const sector = 512 * below(files.get(path)!.length / 512);
+      const zeroed = Buffer.from(files.get(path)!);
+      zeroed.subarray(sector, sector + 512).fill(0);
+      const [damaged, what] =
+        seed % 2 === 0
+          ? [new Map([...files, [path, zeroed]]), `seed ${seed}, ${path} zeroed at ${sector}`]
+          : [flip(files, record, bit), `seed ${seed}, bit ${bit} from ${record.path} at ${record.offset} on`];
+      writeFiles(directory, damaged);
+      const copyTo = join(root, `copy-${seed}`);
+      await inspecting(async (inspector) => {
+        const plan = await inspector.repair({ apply: true, copyTo });
+        const { problems } = await inspector.verify();
+        // A snapshot may be unrepairable, in which case the node fetches one from the leader.
+        const wrong = problems.filter(({ kind }) => kind !== 'snapshot').map(({ message }) => message);
+        assert.deepEqual(wrong, [], `${what}: ${plan.steps.join('; ')}`);
+      }, 'group0');
+      const found = await openGroups(directory).catch((error: unknown) => {
+        throw new Error(what, { cause: error });
+      });
+      for (const [groupId, { entries: kept }] of found) {
+        const before = whole.get(groupId)!.entries;
+        assert.deepEqual(kept, before.slice(0, kept.length), `${what}, ${groupId}`);
+        counts[kept.length === before.length ? 'whole' : kept.length > 0 ? 'cut' : 'empty']++;
       }
-      console.log(`level, logs of groups: ${counts.whole} whole, ${counts.cut} cut, ${counts.empty} empty`);
-      assert.ok(counts.cut > 0 && counts.empty > 0);
-    },
-  );
+      rmSync(copyTo, { recursive: true, force: true });
+    }
+    console.log(`level, logs of groups: ${counts.whole} whole, ${counts.cut} cut, ${counts.empty} empty`);
+    assert.ok(counts.cut > 0 && counts.empty > 0);
+  });
 
   test(
-    'after random damages everything that a start rejects is reported, and repaired or rejected',
+    'reports every random corruption that prevents startup, and either repairs it or refuses to',
     { timeout: 240_000 },
     async () => {
       const whole = await written(directory, 'closed');
       const files = filesOf(directory);
-      const counts = { sound: 0, mended: 0, refused: 0 };
-      // How many damages need a repair depends on how far LevelDB has merged its files.
-      for (let seed = 1001; counts.mended < 11; seed++) {
-        assert.ok(seed < 1100, `only ${counts.mended} repairs`);
+      const counts = { intact: 0, repaired: 0, refused: 0 };
+      // The share of corruptions that need a repair depends on how far LevelDB has compacted its files.
+      for (let seed = 1001; counts.repaired < 11; seed++) {
+        assert.ok(seed < 1100, `only ${counts.repaired} repairs`);
         const { damaged, what } = damage(files, kinds[seed % kinds.length]!, seededRandom(seed));
         writeFiles(directory, damaged);
         const reads = await openContent(directory).catch((error: unknown) => error as StorageError);
         writeFiles(directory, damaged);
-        // A start does not read the snapshot to its end: what it lacks is another replica's to give.
+        // Startup does not read snapshot data, because a corrupt snapshot can be fetched from another replica.
         const starts = await openContent(directory, { snapshots: false }).catch(
           (error: unknown) => error as StorageError,
         );
@@ -389,7 +388,7 @@ describe('storage-level: the inspector', () => {
           continue;
         }
         const { problems, plan, left } = outcome;
-        // A snapshot may be beyond repair: the node fetches another's.
+        // A snapshot may be unrepairable, in which case the node fetches one from the leader.
         assert.ok(
           left.every((kind) => kind === 'snapshot'),
           `seed ${seed}, ${what}: ${left.join()} after the repair`,
@@ -414,15 +413,15 @@ describe('storage-level: the inspector', () => {
           content.entries.every((each) => kept.has(each)),
           `seed ${seed}, ${what}`,
         );
-        counts[plan.applied ? 'mended' : 'sound']++;
+        counts[plan.applied ? 'repaired' : 'intact']++;
         rmSync(copyTo, { recursive: true, force: true });
       }
-      console.log(`level: ${counts.sound} sound, ${counts.mended} repaired, ${counts.refused} beyond repair`);
+      console.log(`level: ${counts.intact} intact, ${counts.repaired} repaired, ${counts.refused} beyond repair`);
     },
   );
 });
 
-/** LevelDB reads its log up to the damage, and drops the rest without a word. */
+/** Returns the files with a corrupt WAL. LevelDB reads up to the corruption and silently drops the rest. */
 function damagedLog(): Files {
   const files = filesOf(directory);
   const logs = [...files].filter(([path]) => path.endsWith('.log'));
@@ -434,7 +433,7 @@ function damagedLog(): Files {
 
 const groupIds = Array.from({ length: 12 }, (_, i) => `group${i}`);
 
-/** A database of many groups, in tables; every third has a snapshot, and a log that begins after it. */
+/** Writes many groups and flushes them to tables. Every third group has a snapshot and a compacted log. */
 async function writtenGroups(directory: string): Promise<void> {
   const database = levelDatabase({ directory });
   const storages = groupIds.map((groupId) => ({ groupId, storage: database.storage(groupId) }));
@@ -446,7 +445,7 @@ async function writtenGroups(directory: string): Promise<void> {
     await storage.compact(10);
   }
   for (const { storage } of storages) await storage.close();
-  // LevelDB makes a table of its log when it opens it.
+  // Opening the database makes LevelDB convert its WAL to a table.
   await openGroups(directory);
 }
 
@@ -472,7 +471,7 @@ interface RecordPlace {
   readonly storeId: string;
 }
 
-/** Where the records of groups are in the tables, with their keys. */
+/** Finds the group records in the table files. Each range includes the record's key. */
 function recordsIn(files: Files): RecordPlace[] {
   const tables = [...files].filter(([path]) => path.endsWith('.ldb'));
   return tables.flatMap(([path, bytes]) =>
@@ -482,7 +481,10 @@ function recordsIn(files: Files): RecordPlace[] {
   );
 }
 
-/** All versions of a group's record. Their checksums stay as they are, so that the root vouches for the others. */
+/**
+ * Corrupts every version of a group's record. The stored checksums are left unchanged, so the root record still
+ * validates the other groups.
+ */
 function damageRecord(id: string): void {
   const files = filesOf(directory);
   const records = recordsIn(files).filter((each) => each.storeId === id);
@@ -498,7 +500,7 @@ function flip(files: Files, { path, offset }: RecordPlace, bit: number): Files {
   return new Map([...files, [path, bytes]]);
 }
 
-/** Steps name the scratch copy and random ids. */
+/** Strips paths from a step, because they contain the random name of the scratch directory. */
 function anonymous(step: string): string {
   return step.replaceAll(/\/[^ ]*/g, '');
 }

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, test, vi } from 'vitest';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { SuperblockFile } from '../src/disk/superblock-file.js';
 import { identity } from './support/model.js';
-import { Victim } from './support/victim.js';
+import { WriterProcess } from './support/writer-process.js';
 
 let root: string;
 let directory: string;
@@ -19,33 +19,33 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-describe('storage-level: the lock of a directory', { timeout: 60_000 }, () => {
-  test('two processes cannot hold it, and a killed one leaves nothing to clean up', async () => {
-    const other = new Victim(directory);
+describe('storage-level: directory lock', { timeout: 60_000 }, () => {
+  test('excludes other processes, and is released when its holder is killed', async () => {
+    const other = new WriterProcess(directory);
     await other.start(1);
     await assert.rejects(levelStorage({ directory }).open(identity), { code: 'RAFT_STORAGE_IN_USE' });
     await assert.rejects(inspectLevelStorage({ directory }), { code: 'RAFT_STORAGE_IN_USE' });
     await other.kill();
     const storage = levelStorage({ directory });
     await storage.open(identity);
-    await assert.rejects(other.start(2), /in use by another storage/);
+    await assert.rejects(other.start(2), /in use by this or another process/);
     await storage.close();
     await other.verify('after the second one was refused').catch(() => undefined);
   });
 
-  test('an inspector keeps other processes from opening the directory', async () => {
+  test('is held by an inspector, which excludes other processes', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     await storage.close();
     const inspector = await inspectLevelStorage({ directory });
-    await assert.rejects(new Victim(directory).start(1), /in use by another storage/);
+    await assert.rejects(new WriterProcess(directory).start(1), /in use by this or another process/);
     await inspector.close();
-    const other = new Victim(directory);
+    const other = new WriterProcess(directory);
     await other.start(2);
     await other.kill();
   });
 
-  test('two storages of one process cannot hold it, by whatever path', async () => {
+  test('excludes a second storage in the same process, even through a different path', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     symlinkSync(directory, join(root, 'link'));
@@ -58,7 +58,7 @@ describe('storage-level: the lock of a directory', { timeout: 60_000 }, () => {
     await other.close();
   });
 
-  test('a storage releases it although a file cannot be closed, and reports the first error', async () => {
+  test('is released even if closing a file fails, and the first error is reported', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     const { close } = SuperblockFile.prototype;
@@ -71,8 +71,8 @@ describe('storage-level: the lock of a directory', { timeout: 60_000 }, () => {
     await storage.close();
   });
 
-  // A process loses its fcntl locks, as LevelDB's is one, when it closes any descriptor of the file.
-  test('another thread cannot hold it, and its attempt does not release it for other processes', async () => {
+  // LevelDB uses an fcntl lock, which a process loses when it closes any descriptor for the file.
+  test('excludes another thread, whose failed attempt does not release the lock for other processes', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     const worker = new Worker(
@@ -89,19 +89,19 @@ describe('storage-level: the lock of a directory', { timeout: 60_000 }, () => {
     const exited = once(worker, 'exit');
     assert.deepEqual(await once(worker, 'message'), ['RAFT_STORAGE_IN_USE']);
     await exited;
-    await assert.rejects(new Victim(directory).start(1), /in use by another storage/);
+    await assert.rejects(new WriterProcess(directory).start(1), /in use by this or another process/);
     await storage.close();
   });
 
-  test('a new storage rejects a directory with other content', async () => {
+  test('refuses to create a storage in a directory with unrelated files', async () => {
     mkdirSync(join(directory, '0000000001.log'), { recursive: true });
     await assert.rejects(levelStorage({ directory }).open(identity), {
       code: 'RAFT_STORAGE_IDENTITY',
-      message: /holds something else \(0000000001\.log\)/,
+      message: /contains unrelated files \(0000000001\.log\)/,
     });
   });
 
-  test('a missing or replaced database is detected', async () => {
+  test('detects a missing or replaced database', async () => {
     const other = join(root, 'other');
     for (const each of [directory, other]) {
       const storage = levelStorage({ directory: each });

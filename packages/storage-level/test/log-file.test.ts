@@ -7,10 +7,10 @@ import { seededRandom } from '@raft/core';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { crc32c } from '../src/leveldb/crc32c.js';
 import { scanLog } from '../src/leveldb/log-file.js';
-import { openContent } from './support/damage.js';
+import { openContent } from './support/corruption.js';
 import { entries, entry, identity } from './support/model.js';
 
-// LevelDB's log as a loss of power leaves it: of the write in flight, any pages may be missing.
+// Simulates LevelDB's WAL after a power failure, where any pages of the in-flight write may be missing.
 
 const pageBytes = 4096;
 const blockBytes = 32 * 1024;
@@ -31,7 +31,10 @@ const pathOfLog = (): string =>
     readdirSync(join(directory, 'db')).find((name) => name.endsWith('.log'))!,
   );
 
-/** Three small writes, and a last one of so many entries; without the mark, which a loss of power takes back. */
+/**
+ * Makes three small writes and a final one with `count` entries. Then clears the durability mark, as a power failure
+ * would.
+ */
 async function written(count: number, bytes: number): Promise<{ log: Buffer; lastAt: number }> {
   const open = join(root, 'open');
   const storage = levelStorage({ directory: open });
@@ -47,7 +50,7 @@ async function written(count: number, bytes: number): Promise<{ log: Buffer; las
   return { log: readFileSync(pathOfLog()), lastAt };
 }
 
-/** Without each page from an offset on that `isLost` chooses. */
+/** Returns a copy of the log in which the pages selected by `isLost` are zeroed, starting at offset `from`. */
 function withoutPages(log: Buffer, from: number, isLost: (page: number) => boolean): Buffer {
   const left = Buffer.from(log);
   for (let at = from; at < log.length; at = (Math.floor(at / pageBytes) + 1) * pageBytes) {
@@ -57,15 +60,15 @@ function withoutPages(log: Buffer, from: number, isLost: (page: number) => boole
   return left;
 }
 
-describe("storage-level: the end of LevelDB's log", () => {
-  test('whichever pages of the last write are missing, it counts as torn, and a node starts with all entries before it', async () => {
+describe("storage-level: the tail of LevelDB's WAL", () => {
+  test('treats the last write as torn whichever pages are missing, and starts with all earlier entries', async () => {
     const { log, lastAt } = await written(60, 3000);
-    assert.deepEqual(scanLog(log, { batches: true }).damage, undefined);
+    assert.deepEqual(scanLog(log, { batches: true }).corruption, undefined);
     const random = seededRandom(1);
     for (let i = 0; i < 300; i++) {
       const left = withoutPages(log, lastAt, (page) => random() < 0.5 || page === i);
-      const { damage } = scanLog(left, { batches: true });
-      if (damage) assert.deepEqual(damage, { kind: 'torn', offset: lastAt }, `case ${i}`);
+      const { corruption } = scanLog(left, { batches: true });
+      if (corruption) assert.deepEqual(corruption, { kind: 'torn', offset: lastAt }, `case ${i}`);
       else assert.ok(left.equals(log), `case ${i}`);
     }
     const firstPage = Math.ceil(lastAt / pageBytes);
@@ -82,12 +85,12 @@ describe("storage-level: the end of LevelDB's log", () => {
     }
   });
 
-  test('a torn manifest edit does not keep a node from starting, and a durable one is not taken for torn', async () => {
+  test('starts despite a torn manifest edit, but does not mistake a durable edit for a torn one', async () => {
     await written(1, 100);
     const database = join(directory, 'db');
     const manifest = join(database, readFileSync(join(database, 'CURRENT'), 'latin1').trimEnd());
     const whole = readFileSync(manifest);
-    // Its header is there, the rest is not.
+    // Write a record header without its payload.
     const torn = Buffer.alloc(100);
     torn.set([1, 2, 3, 4, 93, 0, 1, 2]);
     writeFileSync(manifest, Buffer.concat([whole, torn]));
@@ -100,34 +103,37 @@ describe("storage-level: the end of LevelDB's log", () => {
     const { content, repairs } = await openContent(copy);
     assert.equal(content.entries.length, 4);
     assert.match(repairs.join(), /MANIFEST-\d+ ends in a torn write/);
-    // The log before it has been removed: it had been durable.
+    // If the previous WAL has been removed, the edit must once have been durable.
     renameSync(pathOfLog(), join(database, '000099.log'));
-    await assert.rejects(openContent(directory), { code: 'RAFT_STORAGE_CORRUPT', message: /its end is missing/ });
+    await assert.rejects(openContent(directory), {
+      code: 'RAFT_STORAGE_CORRUPT',
+      message: /the manifest is truncated/,
+    });
   });
 
-  test('damage before an intact write is not taken for a torn end, wherever that write begins', async () => {
+  test('does not mistake corruption for a torn tail if an intact write follows anywhere', async () => {
     const { log, lastAt } = await written(60, 3000);
-    // At the end of the write before, and in the rest of it.
+    // Corrupt the previous write, first near its end and then over a larger range.
     for (const [from, to] of [
       [lastAt - 5, lastAt - 4],
       [lastAt - 500, lastAt - 1],
     ] as const) {
       const damaged = Buffer.from(log);
       for (let at = from; at < to; at++) damaged[at]! ^= 0x55;
-      assert.equal(scanLog(damaged, { batches: true }).damage?.kind, 'damaged');
+      assert.equal(scanLog(damaged, { batches: true }).corruption?.kind, 'damaged');
     }
-    // The block is unreadable from the damage on: the write that is there begins in a later one.
+    // The rest of the corrupt block is unreadable, and the intact write starts in a later block.
     const again = Buffer.concat([log.subarray(0, lastAt), Buffer.alloc(blockBytes - lastAt), log.subarray(0, lastAt)]);
-    assert.equal(scanLog(again, { batches: true }).damage?.kind, 'damaged');
+    assert.equal(scanLog(again, { batches: true }).corruption?.kind, 'damaged');
   });
 
-  test('a vote that LevelDB would drop from its damaged log, without an error, keeps the node from starting', async () => {
+  test('refuses to start if LevelDB would silently drop a vote from a corrupt WAL', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     await storage.append({ hardState: { term: 1, votedFor: 'n1', commitIndex: 0 }, entries: [entry(1, 1)] });
     const voteAt = readFileSync(pathOfLog()).length;
     await storage.append({ hardState: { term: 2, votedFor: 'n2', commitIndex: 0 }, entries: [] });
-    // LevelDB skips the rest of a damaged block: this entry, too, and not the one that replaces it.
+    // LevelDB skips the rest of a corrupt block. That drops this entry too, but not the one that replaces it.
     await storage.append({ entries: [entry(2, 1, blockBytes)] });
     await storage.append({ truncateFrom: 2, entries: [entry(2, 2)] });
     const log = readFileSync(pathOfLog());
@@ -136,23 +142,23 @@ describe("storage-level: the end of LevelDB's log", () => {
     writeFileSync(pathOfLog(), log);
     await assert.rejects(openContent(directory), {
       code: 'RAFT_STORAGE_CORRUPT',
-      message: /\.log is damaged at offset/,
+      message: /\.log is corrupt at offset/,
     });
   });
 
-  test('a torn write of 8 MiB is scanned quickly, whatever it contains', { timeout: 60_000 }, () => {
-    // Each offset could begin a record of 16 KiB, by its type and length.
+  test('scans an 8 MiB torn write quickly, even with worst-case contents', { timeout: 60_000 }, () => {
+    // With this pattern, every other offset has a plausible type and length for a 16 KiB record.
     const torn = Buffer.alloc(8 * 1024 * 1024, Buffer.from([1, 0x40]));
     const started = process.cpuUsage();
-    assert.deepEqual(scanLog(torn, { batches: true }).damage, { kind: 'torn', offset: 0 });
+    assert.deepEqual(scanLog(torn, { batches: true }).corruption, { kind: 'torn', offset: 0 });
     const { user, system } = process.cpuUsage(started);
-    // About a second; to try each offset of all blocks takes minutes.
+    // The scan takes about a second. Trying every offset in every block would take minutes.
     assert.ok(user + system < 10_000_000, `${(user + system) / 1e6} s`);
   });
 });
 
-test('missing, repeated or swapped log blocks are detected, though their checksums match', () => {
-  // Each block is one record, a batch of one write.
+test('detects missing, duplicated or swapped WAL blocks even though their checksums are valid', () => {
+  // Each block holds one record, which is a batch with a single operation.
   const block = (sequence: number): Buffer => {
     const bytes = Buffer.alloc(32 * 1024);
     bytes.writeUInt16LE(bytes.length - 7, 4);
@@ -163,13 +169,13 @@ test('missing, repeated or swapped log blocks are detected, though their checksu
     return bytes;
   };
   const scan = (...sequences: number[]): unknown =>
-    scanLog(Buffer.concat(sequences.map(block)), { batches: true }).damage;
+    scanLog(Buffer.concat(sequences.map(block)), { batches: true }).corruption;
   assert.equal(scan(5, 6, 7), undefined);
-  const damage = { kind: 'damaged', offset: 32 * 1024 };
+  const corruption = { kind: 'damaged', offset: 32 * 1024 };
   for (const sequences of [
     [5, 7],
     [5, 5, 6],
     [6, 5, 7],
   ])
-    assert.deepEqual(scan(...sequences), damage);
+    assert.deepEqual(scan(...sequences), corruption);
 });

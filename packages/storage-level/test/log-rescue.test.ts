@@ -20,7 +20,8 @@ import { Kind } from '../src/format/keys.js';
 import { contentOf, entries, identity } from './support/model.js';
 import type { Content } from './support/model.js';
 
-// What an opening keeps of LevelDB's logs until it has seen them in the database. faults.test.ts makes LevelDB skip them.
+// Opening saves LevelDB's WALs until their contents are confirmed to be in the database. See faults.slow.test.ts for
+// tests that make LevelDB actually skip them.
 
 let root: string;
 let directory: string;
@@ -55,7 +56,7 @@ function keep(): void {
   for (const name of logs()) cpSync(join(directory, 'db', name), join(directory, 'logs.tmp-kept', name));
 }
 
-/** A durability record whose mark counts so many writes. */
+/** Returns a copy of the superblock whose durability mark records the given number of writes. */
 function markOf(note: Buffer, writes: number): Buffer {
   const { databaseId } = JSON.parse(note.toString('utf8', 8, 8 + note.readUInt32LE(4))) as { databaseId: string };
   const marked = Buffer.from(note);
@@ -64,7 +65,7 @@ function markOf(note: Buffer, writes: number): Buffer {
   return marked;
 }
 
-/** As LevelDB leaves it when it cannot read the log, in an opening that was killed then. */
+/** Simulates an open that was killed after LevelDB failed to read its WAL. Returns the expected contents. */
 async function skipped(): Promise<Content> {
   await append(1, 10);
   const { content } = await open();
@@ -81,13 +82,13 @@ async function skipped(): Promise<Content> {
   return whole.content;
 }
 
-describe('storage-level: logs that LevelDB has skipped', () => {
-  test('are replayed by the next opening, which reports it', async () => {
+describe('storage-level: WALs that LevelDB skipped', () => {
+  test('are replayed and reported by the next open', async () => {
     const expected = await skipped();
     const { content, repairs } = await open();
     assert.deepEqual(content, expected);
     assert.equal(repairs.length, 1);
-    assert.match(repairs[0]!, /LevelDB had skipped its log/);
+    assert.match(repairs[0]!, /LevelDB skipped its write-ahead log/);
     assert.deepEqual(kept(), []);
     assert.deepEqual(await open(), { content: expected, repairs: [] });
   });
@@ -101,7 +102,7 @@ describe('storage-level: logs that LevelDB has skipped', () => {
     assert.deepEqual((await open()).content, expected);
   });
 
-  test('are replayed when the first of two is missing, although the content of the last one is present', async () => {
+  test('are replayed when LevelDB skipped the first of two but applied the second', async () => {
     const both = join(root, 'logs.tmp-kept');
     const copyLogs = (): void => cpSync(join(directory, 'db'), both, { recursive: true, filter: isLog });
     await append(1, 10);
@@ -119,7 +120,7 @@ describe('storage-level: logs that LevelDB has skipped', () => {
     assert.deepEqual(kept(), []);
   });
 
-  test('are retained only once, however often the database fails to open', async () => {
+  test('are saved only once, no matter how often the database fails to open', async () => {
     await append(1, 10);
     await append(11, 20);
     const expected = await open();
@@ -135,10 +136,10 @@ describe('storage-level: logs that LevelDB has skipped', () => {
     assert.deepEqual(content.entries.slice(0, 20), expected.content.entries);
   });
 
-  test('are retained until an opening has found all durable writes', async () => {
+  test('are kept until an open finds all durable writes', async () => {
     const expected = await skipped();
     const note = readFileSync(join(directory, 'raft-level'));
-    // A whole mark that knows of more than there is.
+    // Write a valid mark that claims more writes than the database has.
     writeFileSync(join(directory, 'raft-level'), markOf(note, 1000));
     for (let start = 0; start < 5; start++) await assert.rejects(open(), { code: 'RAFT_STORAGE_CORRUPT' });
     assert.deepEqual(kept(), ['logs.tmp-kept']);

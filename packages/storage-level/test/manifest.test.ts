@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { recordsOf } from '../src/leveldb/log-file.js';
-import { filesOf, writeFiles, written } from './support/damage.js';
+import { filesOf, writeFiles, written } from './support/corruption.js';
 import { entry, identity } from './support/model.js';
 
 let root: string;
@@ -14,15 +14,16 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-// LevelDB opens a database without the newest tables then, writes others over them, and only what is missing in the log shows it.
-test('a truncated manifest is rejected before any file is overwritten, and repaired without loss', async () => {
+// With a truncated manifest, LevelDB would open the database without its newest tables and overwrite them. The only
+// symptom would be missing log entries.
+test('rejects a truncated manifest before any file is overwritten, and repairs it without loss', async () => {
   const running = join(root, 'running');
   const directory = join(root, 'data');
   const storage = levelStorage({ directory: running });
   await storage.open(identity);
   const last = 150;
   for (let index = 1; index <= last; index++) await storage.append({ entries: [entry(index, 1, 100_000)] });
-  // The log was made a table, and the first one is gone.
+  // Wait until LevelDB has converted the first WAL to a table and removed it.
   await expect.poll(() => [...filesOf(running).keys()].some((path) => path.endsWith('.ldb'))).toBe(true);
   await expect.poll(() => [...filesOf(running).keys()].filter((path) => path.endsWith('.log')).length).toBe(1);
   cpSync(running, directory, { recursive: true });
@@ -43,7 +44,7 @@ test('a truncated manifest is rejected before any file is overwritten, and repai
       );
     assert.match(
       refusal?.message ?? 'it was opened',
-      new RegExp(`${basename(path)} is damaged at offset \\d+: its end is missing`),
+      new RegExp(`${basename(path)} is corrupt at offset \\d+: the manifest is truncated`),
     );
     const inspector = await inspectLevelStorage({ directory });
     assert.equal((await inspector.verify()).groups[0]?.lastIndex, last);
@@ -56,12 +57,12 @@ test('a truncated manifest is rejected before any file is overwritten, and repai
   }
 });
 
-test('an inspection overwrites no file of the database, whatever their numbers', async () => {
+test('inspection never overwrites a database file, whatever its file number', async () => {
   const directory = join(root, 'data');
   await written(directory, 'killed');
   const database = join(directory, 'db');
   const names = readdirSync(database);
-  // As a crash leaves them: a torn edit, and tables that nobody names.
+  // Simulate a crash that leaves a torn edit and tables that are not in the manifest.
   appendFileSync(
     join(
       database,
@@ -78,7 +79,7 @@ test('an inspection overwrites no file of the database, whatever their numbers',
   for (const path of orphans) assert.equal(readFileSync(path, 'utf8'), 'as it was', path);
 });
 
-test('a repair by LevelDB does not restore a damaged write from a log', async () => {
+test("LevelDB's repair does not restore a corrupt write from a WAL", async () => {
   const directory = join(root, 'data');
   await written(directory, 'killed');
   const database = join(directory, 'db');
@@ -87,7 +88,8 @@ test('a repair by LevelDB does not restore a damaged write from a log', async ()
     readdirSync(database).find((name) => name.endsWith('.log'))!,
   );
   const bytes = readFileSync(log);
-  // Of the number of the first write, after the header of 7 bytes: no later one would count.
+  // Corrupt the first write's sequence number, which follows the 7-byte header. If LevelDB accepted such a large
+  // number, it would ignore all later writes.
   bytes[7 + 6] = 0xff;
   writeFileSync(log, bytes);
   rmSync(join(database, 'CURRENT'));

@@ -5,14 +5,15 @@ import { basename, join } from 'node:path';
 import { seededRandom } from '@raft/core';
 import { ClassicLevel } from 'classic-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
-import { damagedFiles } from '../src/leveldb/damaged-files.js';
+import { findCorruptFiles } from '../src/leveldb/corrupt-files.js';
 import { isTable } from '../src/leveldb/file-names.js';
 import { readManifest } from '../src/leveldb/manifest.js';
 import { findUnreadable } from '../src/leveldb/table-check.js';
 import { savable } from '../src/leveldb/table-salvage.js';
-import { filesOf, writeFiles } from './support/damage.js';
+import { filesOf, writeFiles } from './support/corruption.js';
 
-// A block whose keys are damaged ends the process that merges it, by an assertion of LevelDB: then this whole file fails.
+// Compacting a block with corrupt keys aborts the process with a LevelDB assertion, so a regression fails this whole
+// file.
 
 let root: string;
 beforeEach(() => {
@@ -22,7 +23,7 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 const encodings = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const;
 
-/** `random`: chance for the values, which LevelDB does not compress then. */
+/** Writes several tables. If `random` is given, values are random bytes, which LevelDB leaves uncompressed. */
 async function write(directory: string, random?: () => number): Promise<void> {
   const below = seededRandom(7);
   for (let life = 0; life < 3; life++) {
@@ -36,11 +37,11 @@ async function write(directory: string, random?: () => number): Promise<void> {
     }
     await level.close();
   }
-  // The last opening has made a table of what was in the log.
+  // Open once more, so that LevelDB converts its WAL to a table.
   await new ClassicLevel(join(directory, 'db')).close();
 }
 
-/** Everything is read, and written anew. */
+/** Compacts the whole database, which reads and rewrites every table. Returns the number of keys. */
 async function merge(directory: string): Promise<number> {
   const level = new ClassicLevel<Buffer, Buffer>(join(directory, 'db'), { ...encodings, createIfMissing: false });
   try {
@@ -51,7 +52,7 @@ async function merge(directory: string): Promise<number> {
   }
 }
 
-/** Tables that follow each other, one for each 4,000 records or so, with what is in them. */
+/** Writes tables with adjacent key ranges, about 4,000 records each. Returns the records. */
 async function writeInOrder(directory: string, count: number, bytes = 1000): Promise<Map<string, Buffer>> {
   const random = seededRandom(9);
   const records = new Map<string, Buffer>();
@@ -68,8 +69,8 @@ async function writeInOrder(directory: string, count: number, bytes = 1000): Pro
   return records;
 }
 
-async function damagedTables(directory: string): Promise<string[]> {
-  return (await damagedFiles(directory, false)).map(({ file }) => join(directory, file)).filter(isTable);
+async function corruptTables(directory: string): Promise<string[]> {
+  return (await findCorruptFiles(directory, false)).map(({ file }) => join(directory, file)).filter(isTable);
 }
 
 async function repair(path: string): Promise<void> {
@@ -77,7 +78,7 @@ async function repair(path: string): Promise<void> {
   await ClassicLevel.repair(join(path, '..'));
 }
 
-/** What each key gives. */
+/** Looks up each key and returns the values. */
 async function readEach(directory: string, keys: Iterable<string>): Promise<Map<string, Buffer | undefined>> {
   const level = new ClassicLevel<Buffer, Buffer>(join(directory, 'db'), { ...encodings, createIfMissing: false });
   const found = new Map<string, Buffer | undefined>();
@@ -96,9 +97,9 @@ function damage(table: Buffer, random: () => number): void {
   else table.copy(table, at, below(table.length), table.length);
 }
 
-describe.each(['compressed', 'not compressed'])('storage-level: damaged tables, %s', (kind) => {
+describe.each(['compressed', 'not compressed'])('storage-level: corrupt tables, %s', (kind) => {
   test(
-    'LevelDB gets only tables that it can compact; intact records of the others are saved',
+    'passes LevelDB only tables that it can compact, and salvages intact records from the rest',
     { timeout: 120_000 },
     async () => {
       const directory = join(root, 'data');
@@ -106,7 +107,7 @@ describe.each(['compressed', 'not compressed'])('storage-level: damaged tables, 
       const files = filesOf(directory);
       const tables = [...files.keys()].filter(isTable);
       for (const path of tables) assert.equal(findUnreadable(files.get(path)!), undefined, path);
-      // As a number that would be without end.
+      // A run of 0x80 bytes decodes as a varint that never terminates.
       for (const path of tables) assert.equal(findUnreadable(Buffer.from(files.get(path)!).fill(0x80, 0, 1000)), 0);
       const keys = await merge(directory);
       const outcomes = { read: 0, saved: 0 };
@@ -116,11 +117,11 @@ describe.each(['compressed', 'not compressed'])('storage-level: damaged tables, 
         const table = Buffer.from(files.get(path)!);
         damage(table, random);
         writeFiles(directory, new Map([...files, [path, table]]));
-        const isReadable = !(await damagedFiles(directory, false)).some(({ file }) => isTable(file));
+        const isReadable = !(await findCorruptFiles(directory, false)).some(({ file }) => isTable(file));
         if (!isReadable) {
           writeFileSync(path, savable(table));
           await ClassicLevel.repair(join(directory, 'db'));
-          const left = (await damagedFiles(directory, false)).filter(({ file }) => isTable(file));
+          const left = (await findCorruptFiles(directory, false)).filter(({ file }) => isTable(file));
           assert.deepEqual(left, [], `seed ${seed}`);
         }
         const found = await merge(directory);
@@ -133,13 +134,13 @@ describe.each(['compressed', 'not compressed'])('storage-level: damaged tables, 
 });
 
 describe('storage-level: adjacent tables', () => {
-  test('a first or last key within the range of the next table is detected, and so are swapped tables', async () => {
+  test('detects a first or last key that overlaps a neighboring table, and detects swapped tables', async () => {
     const directory = join(root, 'data');
     const records = await writeInOrder(directory, 6000);
     const files = filesOf(directory);
     const tables = [...files.keys()].filter(isTable).toSorted();
     assert.ok(tables.length > 1, `${tables.length} tables`);
-    assert.deepEqual(await damagedTables(directory), []);
+    assert.deepEqual(await corruptTables(directory), []);
     const manifest = [...files].find(([path]) => path.includes('MANIFEST'))![1];
     for (const [number, { smallest, largest }] of readManifest(manifest)!.tables) {
       const path = tables.find((each) => Number.parseInt(basename(each)) === number)!;
@@ -149,66 +150,66 @@ describe('storage-level: adjacent tables', () => {
       ] as const) {
         const key = bound.toString('latin1', 0, bound.length - 8);
         const table = Buffer.from(files.get(path)!);
-        // The key ends before the kind and number of its write.
+        // The last byte of the key is just before the 8 bytes of kind and sequence number.
         table.write(byte, table.indexOf(records.get(key)!) - 9);
         writeFiles(directory, new Map([...files, [path, table]]));
-        assert.deepEqual(await damagedTables(directory), [path], key);
+        assert.deepEqual(await corruptTables(directory), [path], key);
         await repair(path);
-        assert.deepEqual(await damagedTables(directory), []);
+        assert.deepEqual(await corruptTables(directory), []);
         assert.equal(await merge(directory), records.size);
       }
     }
     const [first, second] = tables as [string, string];
     writeFiles(directory, new Map([...files, [first, files.get(second)!], [second, files.get(first)!]]));
-    assert.deepEqual((await damagedTables(directory)).toSorted(), [first, second]);
+    assert.deepEqual((await corruptTables(directory)).toSorted(), [first, second]);
   });
 
-  test('damage after the records loses none of them', async () => {
+  test('loses no records when the metadata after them is corrupt', async () => {
     const directory = join(root, 'data');
     const records = await writeInOrder(directory, 1000);
     const files = filesOf(directory);
     const path = [...files.keys()].find(isTable)!;
-    const sound = files.get(path)!;
-    const end = Math.max(...[...records.values()].map((value) => sound.lastIndexOf(value) + value.length));
+    const intact = files.get(path)!;
+    const end = Math.max(...[...records.values()].map((value) => intact.lastIndexOf(value) + value.length));
     const random = seededRandom(10);
-    // The filter, where it is, the index, and where these are.
+    // Corrupt the filter, the meta index, the index and the footer.
     const places = [
       end + 100,
-      sound.length - 60,
-      ...Array.from({ length: 20 }, () => end + 20 + random() * (sound.length - end - 20)),
+      intact.length - 60,
+      ...Array.from({ length: 20 }, () => end + 20 + random() * (intact.length - end - 20)),
     ];
     for (const place of places.map(Math.floor)) {
-      const table = Buffer.from(sound);
+      const table = Buffer.from(intact);
       table[place]! ^= 1 << Math.floor(random() * 8);
       writeFiles(directory, new Map([...files, [path, table]]));
-      // The footer is filled up with bytes that nobody reads.
-      if (!(place >= sound.length - 40 && place < sound.length - 8))
-        assert.deepEqual(await damagedTables(directory), [path], `at ${place}`);
+      // The footer contains padding that is never read.
+      if (!(place >= intact.length - 40 && place < intact.length - 8))
+        assert.deepEqual(await corruptTables(directory), [path], `at ${place}`);
       await repair(path);
-      assert.deepEqual(await damagedTables(directory), []);
+      assert.deepEqual(await corruptTables(directory), []);
       assert.deepEqual(await readEach(directory, records.keys()), records, `at ${place}`);
     }
   });
 
-  test('intact blocks in the wrong places are detected', async () => {
+  test('detects intact blocks at the wrong offsets', async () => {
     const directory = join(root, 'data');
     const records = await writeInOrder(directory, 100, 5000);
     const files = filesOf(directory);
     const path = [...files.keys()].find(isTable)!;
-    const sound = files.get(path)!;
-    const [first, second] = [...records.values()].map((value) => sound.indexOf(value)) as [number, number];
-    // One record a block, all of one size.
+    const intact = files.get(path)!;
+    const [first, second] = [...records.values()].map((value) => intact.indexOf(value)) as [number, number];
+    // Each block holds one record, so all blocks have the same size.
     const size = second - first;
-    const swapped = Buffer.from(sound);
-    sound.copy(swapped, 4 * size, 8 * size, 9 * size);
-    sound.copy(swapped, 8 * size, 4 * size, 5 * size);
+    const swapped = Buffer.from(intact);
+    intact.copy(swapped, 4 * size, 8 * size, 9 * size);
+    intact.copy(swapped, 8 * size, 4 * size, 5 * size);
     writeFiles(directory, new Map([...files, [path, swapped]]));
-    assert.deepEqual(await damagedTables(directory), [path]);
+    assert.deepEqual(await corruptTables(directory), [path]);
     await repair(path);
     assert.ok((await merge(directory)) >= records.size - 3);
   });
 
-  test('the sequence number of a damaged write is not taken for the latest', async () => {
+  test('does not adopt a corrupt sequence number as the latest one', async () => {
     const directory = join(root, 'data');
     const records = await writeInOrder(directory, 100);
     const files = filesOf(directory);
@@ -217,13 +218,13 @@ describe('storage-level: adjacent tables', () => {
     const table = Buffer.from(files.get(path)!);
     table.fill(255, table.indexOf(value) - 7, table.indexOf(value));
     writeFiles(directory, new Map([...files, [path, table]]));
-    assert.deepEqual(await damagedTables(directory), [path]);
+    assert.deepEqual(await corruptTables(directory), [path]);
     await repair(path);
-    // LevelDB ends the process when there are no more numbers.
+    // LevelDB would abort the process if it ran out of sequence numbers.
     for (let life = 0; life < 3; life++) assert.ok((await merge(directory)) > records.size - 10);
   });
 
-  test('with a damaged index the blocks after a damaged one are found', async () => {
+  test('finds the blocks after a corrupt block when the index is also corrupt', async () => {
     const directory = join(root, 'data');
     const records = await writeInOrder(directory, 1000);
     const files = filesOf(directory);
@@ -237,7 +238,7 @@ describe('storage-level: adjacent tables', () => {
     assert.ok(left > records.size - 20 && left < records.size, `${left} of ${records.size} are left`);
   });
 
-  test('a search for blocks ends, whatever the bytes', () => {
+  test('the block search terminates on any input', () => {
     const random = seededRandom(11);
     for (const fill of [
       () => 0,

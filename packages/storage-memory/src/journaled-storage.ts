@@ -23,7 +23,7 @@ export interface Journal {
 }
 
 /** The first record of a journal: a checkpoint of the full state. Every later record is a {@link LogBatch}. */
-interface Beginning {
+interface Checkpoint {
   readonly owner: StorageIdentity;
   readonly storeId: string;
   readonly snapshot?: { readonly meta: SnapshotMeta; readonly chunks: readonly Uint8Array[] } | undefined;
@@ -37,13 +37,13 @@ interface Beginning {
  */
 export function journaledStorage(journal: Journal): Storage {
   let memory = memoryStorage();
-  let about: Pick<Beginning, 'owner' | 'storeId'>;
+  let about: Pick<Checkpoint, 'owner' | 'storeId'>;
   let hardState: HardState | undefined;
   let base: TermRun = { index: 0, term: 0 };
   let last: Promise<unknown> = Promise.resolve();
 
   /** Serializes calls, so that no call observes data that is not durable yet. */
-  function inTurn<T>(call: () => Promise<T>): Promise<T> {
+  function serialize<T>(call: () => Promise<T>): Promise<T> {
     const result = last.then(call);
     last = result.catch(() => {});
     return result;
@@ -67,7 +67,7 @@ export function journaledStorage(journal: Journal): Storage {
 
   async function restore(identity: StorageIdentity, records: readonly unknown[]): Promise<void> {
     const [first = { owner: identity, storeId: crypto.randomUUID(), log: { entries: [] } }, ...batches] = records;
-    const { owner, storeId, snapshot, log } = first as Beginning;
+    const { owner, storeId, snapshot, log } = first as Checkpoint;
     about = { owner, storeId };
     memory = memoryStorage();
     await memory.open(owner);
@@ -80,13 +80,13 @@ export function journaledStorage(journal: Journal): Storage {
     await memory.close();
   }
 
-  async function beginAnew(): Promise<void> {
+  async function writeCheckpoint(): Promise<void> {
     const reader = await memory.openSnapshot();
     const chunks: Uint8Array[] = [];
     for await (const chunk of reader?.chunks() ?? []) chunks.push(chunk);
     const snapshot = reader && { meta: reader.meta, chunks };
     const entries = await memory.entries(base.index + 1, Infinity, Infinity);
-    await journal.replace({ ...about, snapshot, log: { hardState, resetTo: base, entries } } satisfies Beginning);
+    await journal.replace({ ...about, snapshot, log: { hardState, resetTo: base, entries } } satisfies Checkpoint);
   }
 
   const storage: Storage = {
@@ -94,7 +94,7 @@ export function journaledStorage(journal: Journal): Storage {
       try {
         await restore(identity, await journal.open());
         const restored = await memory.open(identity); // rejects if the journal belongs to a different node
-        await beginAnew();
+        await writeCheckpoint();
         return { ...restored, storeId: about.storeId };
       } catch (error) {
         await storage.close();
@@ -102,28 +102,28 @@ export function journaledStorage(journal: Journal): Storage {
       }
     },
     append: (batch) =>
-      inTurn(async () => {
+      serialize(async () => {
         await apply(batch);
         await durably(journal.append(batch));
       }),
-    entries: (from, to, maxBytes) => inTurn(() => memory.entries(from, to, maxBytes)),
+    entries: (from, to, maxBytes) => serialize(() => memory.entries(from, to, maxBytes)),
     compact: (through) =>
-      inTurn(async () => {
+      serialize(async () => {
         const [entry] = through > base.index ? await memory.entries(through, through, 0) : [];
         await memory.compact(through);
         if (entry === undefined) return;
         base = { index: entry.index, term: entry.term };
-        await durably(beginAnew());
+        await durably(writeCheckpoint());
       }),
     createSnapshot: (meta) =>
-      inTurn(async () => {
+      serialize(async () => {
         const writer = await memory.createSnapshot(meta);
-        const commit = (): Promise<void> => inTurn(() => writer.commit().then(() => durably(beginAnew())));
+        const commit = (): Promise<void> => serialize(() => writer.commit().then(() => durably(writeCheckpoint())));
         return { ...writer, commit };
       }),
-    openSnapshot: () => inTurn(() => memory.openSnapshot()),
+    openSnapshot: () => serialize(() => memory.openSnapshot()),
     close: () =>
-      inTurn(async () => {
+      serialize(async () => {
         await memory.close();
         await journal.close();
       }),

@@ -15,13 +15,13 @@ testSuite(
   }),
 );
 
-test('two storages have two store ids', async () => {
+test('each instance has its own storage id', async () => {
   const identity = { clusterId: 'c', nodeId: 'n1', groupId: 'g' };
   const [a, b] = [memoryStorage(), memoryStorage()];
   assert.notEqual((await a.open(identity)).storeId, (await b.open(identity)).storeId);
 });
 
-test('a log that would become too large is refused, until it is compacted', async () => {
+test('rejects appends that would exceed maxBytes until the log is compacted', async () => {
   assert.throws(() => memoryStorage({ maxBytes: 0 }), { code: 'RAFT_INVALID_ARGUMENT' });
   const storage = memoryStorage({ maxBytes: 10_000 });
   await storage.open({ clusterId: 'c', nodeId: 'n1', groupId: 'g' });

@@ -1,6 +1,6 @@
 import type { StorageError } from '@raft/core';
 import { diskFull, storageError, withContext } from '../errors.js';
-import type { ActiveSegment } from './segment-supply.js';
+import type { ActiveSegment } from './segment-allocator.js';
 
 /**
  * Writes durably at the end of the segment. Rejects with `RAFT_STORAGE_FULL` only if no part of the write remains on

@@ -12,8 +12,8 @@ import { SparseIndex } from '../log/sparse-index.js';
 import type { FramePlace } from '../log/sparse-index.js';
 import type { RecoveredLog } from '../start/log-recovery.js';
 import { writeDurably } from './durable-write.js';
-import { SegmentSupply } from './segment-supply.js';
-import type { ActiveSegment } from './segment-supply.js';
+import { SegmentAllocator } from './segment-allocator.js';
+import type { ActiveSegment } from './segment-allocator.js';
 import { batchBytesBound, WriteEncoder } from './write-encoder.js';
 
 /** Batches are combined into one write up to this size. A larger batch is written alone. */
@@ -24,7 +24,7 @@ const writeBytes = 4 * 1024 * 1024;
  */
 const reserveBytes = 64 * 1024;
 /** Upper bound on the size of a segment's preamble and header. */
-const beginningBytes = 16 * 1024;
+const segmentHeaderBytes = 16 * 1024;
 
 export interface LogWriterOptions {
   readonly fileSystem: FileSystem;
@@ -63,7 +63,7 @@ interface Pending {
 export class LogWriter {
   readonly #options: LogWriterOptions;
   readonly #encoder: WriteEncoder;
-  readonly #supply: SegmentSupply;
+  readonly #allocator: SegmentAllocator;
   #active: ActiveSegment | undefined;
   #queue: Pending[] = [];
   #writing: Promise<void> | undefined;
@@ -85,7 +85,7 @@ export class LogWriter {
     this.#queued = this.state.clone();
     this.#active = recovered?.active;
     this.ids = [...(recovered?.ids ?? [])];
-    this.#supply = new SegmentSupply({
+    this.#allocator = new SegmentAllocator({
       fileSystem: options.fileSystem,
       directory: options.directory,
       segmentBytes: options.segmentBytes,
@@ -165,7 +165,7 @@ export class LogWriter {
       await writeDurably(segment, bytes);
       await mark({ segment: segment.id, offset: segment.tail + bytes.length });
     } catch (error) {
-      if (isNew) await this.#supply.giveBack(segment);
+      if (isNew) await this.#allocator.putBack(segment);
       throw error;
     }
     segment.tail += bytes.length;
@@ -188,12 +188,12 @@ export class LogWriter {
 
   /** Returns the next segment, or undefined if the disk is full and `first` can be written to the superblock. */
   async #nextSegment(first: Pending): Promise<ActiveSegment | undefined> {
-    const isHardState = hardStateAlone(first) !== undefined;
+    const isHardState = hardStateOnly(first) !== undefined;
     // Do not retry the allocation for a vote. On a full disk it is slow and takes the remaining space from other
     // applications.
-    if (isHardState && this.#supply.isFull) return undefined;
+    if (isHardState && this.#allocator.isFull) return undefined;
     try {
-      return await this.#supply.take(first.bound + beginningBytes + reserveBytes);
+      return await this.#allocator.take(first.bound + segmentHeaderBytes + reserveBytes);
     } catch (error) {
       if (isHardState && error instanceof StorageError && error.code === 'RAFT_STORAGE_FULL') return undefined;
       throw error;
@@ -203,7 +203,7 @@ export class LogWriter {
   /** The superblock is overwritten in place, so this needs no space. */
   async #writeToSuperblock(first: Pending): Promise<void> {
     this.#options.failure.check();
-    await this.#options.saveHardState(hardStateAlone(first)!);
+    await this.#options.saveHardState(hardStateOnly(first)!);
     this.state.apply(first.change);
     this.#queue.shift();
     first.resolve();
@@ -212,13 +212,13 @@ export class LogWriter {
   /** Preallocates the next segment once the active one is half full, so that appends do not wait for it. */
   #prepareNext(): void {
     const active = this.#active;
-    if (active === undefined || active.tail > active.bytes / 2) this.#supply.prepare();
+    if (active === undefined || active.tail > active.bytes / 2) this.#allocator.prepare();
   }
 
   /** Selects the batches for the next write. They stay in the queue until it completes. */
   #takeGroup(segment: ActiveSegment): Pending[] {
     const group: Pending[] = [];
-    let bytes = segment.tail === 0 ? beginningBytes : 0;
+    let bytes = segment.tail === 0 ? segmentHeaderBytes : 0;
     for (const pending of this.#queue) {
       if (group.length > 0 && (bytes + pending.bound > writeBytes || !fits(segment, pending, bytes))) break;
       bytes += pending.bound;
@@ -242,7 +242,7 @@ export class LogWriter {
   /** Flushes queued batches, then closes the files. Writes nothing if the storage has failed. */
   async close(): Promise<void> {
     await this.#writing;
-    await this.#supply.close();
+    await this.#allocator.close();
     const active = this.#active;
     if (active !== undefined) await withContext(`close ${active.path}`, () => active.file.close());
   }
@@ -251,12 +251,12 @@ export class LogWriter {
 /** Only truncations and compactions may use the reserve. */
 function fits(segment: ActiveSegment, pending: Pending, taken = 0): boolean {
   const { bound, change } = pending;
-  const reserve = change.count > 0 || hardStateAlone(pending) ? reserveBytes : 0;
+  const reserve = change.count > 0 || hardStateOnly(pending) ? reserveBytes : 0;
   return segment.tail + taken + bound + reserve <= segment.bytes;
 }
 
 /** The hard state, if the batch contains nothing else. */
-function hardStateAlone({ change }: Pending): HardState | undefined {
+function hardStateOnly({ change }: Pending): HardState | undefined {
   const { hardState, resetTo, truncateFrom, compactTo, count } = change;
   return count === 0 && !resetTo && truncateFrom === undefined && !compactTo ? hardState : undefined;
 }

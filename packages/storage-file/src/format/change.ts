@@ -1,8 +1,8 @@
 import { raftV1 } from '@raft/proto';
-import { DamageError } from '../errors.js';
+import { FileCorruptionError } from '../errors.js';
 import { FrameType, saltOf } from './frame.js';
 import { decodeMessageFile, encodeMessageFile } from './message-file.js';
-import type { Envelope } from './message-file.js';
+import type { MessageFraming } from './message-file.js';
 import { changeMagic, checkVersion } from './preamble.js';
 import { decodeRecord } from './records.js';
 
@@ -36,11 +36,11 @@ export interface FileWrite {
   readonly zeros: number;
 }
 
-const envelope: Envelope = { magic: changeMagic, type: FrameType.change, segment: 0, salt: saltOf('change') };
+const framing: MessageFraming = { magic: changeMagic, type: FrameType.change, segment: 0, salt: saltOf('change') };
 
 export function encodeChangeFile({ what, files }: DirectoryChange): Buffer {
   const message = { what, files: files.map((file) => ({ ...file, writes: [...file.writes] })) };
-  return encodeMessageFile(envelope, raftV1.DirectoryChange.encode(message).finish());
+  return encodeMessageFile(framing, raftV1.DirectoryChange.encode(message).finish());
 }
 
 /**
@@ -49,9 +49,9 @@ export function encodeChangeFile({ what, files }: DirectoryChange): Buffer {
 export function decodeChangeFile(file: Buffer, path: string): DirectoryChange | undefined {
   const isComplete = file[0] === 0;
   if (isComplete) changeMagic.copy(file, 0, 0, 1);
-  const found = decodeMessageFile(envelope, file);
+  const found = decodeMessageFile(framing, file);
   if (found?.length !== file.length) {
-    throw new DamageError({ path, offset: 0 }, 'the record of an interrupted repair or recovery is unreadable');
+    throw new FileCorruptionError({ path, offset: 0 }, 'the record of an interrupted repair or recovery is unreadable');
   }
   checkVersion(found.version, path);
   return isComplete ? undefined : decodeChange(found.message);

@@ -3,7 +3,7 @@ import type { FrameType } from './frame.js';
 import { FORMAT_VERSION, PREAMBLE_BYTES, readPreamble, writePreamble } from './preamble.js';
 
 /** The framing of a standalone message: a superblock slot or the `change` file. */
-export interface Envelope {
+export interface MessageFraming {
   readonly magic: Buffer;
   readonly type: FrameType;
   /** The superblock's slot; otherwise 0. */
@@ -12,7 +12,7 @@ export interface Envelope {
 }
 
 /** A preamble and one frame with the message. */
-export function encodeMessageFile({ magic, type, segment, salt }: Envelope, message: Uint8Array): Buffer {
+export function encodeMessageFile({ magic, type, segment, salt }: MessageFraming, message: Uint8Array): Buffer {
   const bytes = Buffer.alloc(PREAMBLE_BYTES + frameBytes(message.length));
   writePreamble(bytes, magic, FORMAT_VERSION);
   bytes.set(message, PREAMBLE_BYTES + FRAME_HEADER_BYTES);
@@ -31,7 +31,10 @@ export interface MessageFile {
 }
 
 /** Returns undefined unless `bytes` starts with valid output of {@link encodeMessageFile}. */
-export function decodeMessageFile({ magic, type, segment, salt }: Envelope, bytes: Buffer): MessageFile | undefined {
+export function decodeMessageFile(
+  { magic, type, segment, salt }: MessageFraming,
+  bytes: Buffer,
+): MessageFile | undefined {
   const preamble = readPreamble(bytes, magic);
   const payload = PREAMBLE_BYTES + FRAME_HEADER_BYTES;
   if (!preamble || bytes.length < payload) return undefined;

@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { StoreIdentity } from '@raft/core';
 import { readMark, readNewestSlot, sealMark, SLOT_BYTES, superblockRepairs } from '@raft/storage-common/internal';
-import { DamageError } from '../errors.js';
+import { FileCorruptionError } from '../errors.js';
 import { FrameType, saltOf } from './frame.js';
 import { decodeMessageFile, encodeMessageFile } from './message-file.js';
-import type { Envelope } from './message-file.js';
+import type { MessageFraming } from './message-file.js';
 import { checkVersion, storeMagic } from './preamble.js';
 import { decodeSuperblock, encodeSuperblock } from './records.js';
 import type { LogPlace, Superblock } from './records.js';
@@ -28,7 +28,7 @@ export function newSuperblock(identity: StoreIdentity, frameKey: string): Superb
 /** The slot for this generation, and its offset in the file. */
 export function encodeSlot(superblock: Superblock): { readonly bytes: Buffer; readonly offset: number } {
   const slot = superblock.generation % 2;
-  const encoded = encodeMessageFile(envelopeOf(slot), encodeSuperblock(superblock));
+  const encoded = encodeMessageFile(framingOf(slot), encodeSuperblock(superblock));
   if (encoded.length > SLOT_BYTES) {
     throw new InvalidArgumentError(
       'the cluster id, node id and group id are too long: they must total less than 3000 bytes',
@@ -55,7 +55,7 @@ export interface SuperblockContent {
 /** Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither slot is valid. */
 export function decodeSuperblockFile(file: Buffer, path: string): SuperblockContent {
   const newest = readNewestSlot(file, (bytes, position) => decodeSlot(bytes, position, path));
-  if (!newest) throw new DamageError({ path, offset: 0 }, 'neither superblock slot is valid');
+  if (!newest) throw new FileCorruptionError({ path, offset: 0 }, 'neither superblock slot is valid');
   const superblock = newest.slot;
   const mark = readMark(file, salt);
   const isMarkDamaged = mark === 'corrupt';
@@ -71,12 +71,12 @@ export function encodeMark(buffer: Buffer, { segment, offset }: LogPlace): void 
   sealMark(buffer, salt);
 }
 
-function envelopeOf(slot: number): Envelope {
+function framingOf(slot: number): MessageFraming {
   return { magic: storeMagic, type: FrameType.store, segment: slot, salt };
 }
 
 function decodeSlot(bytes: Buffer, slot: number, path: string): Superblock | undefined {
-  const found = decodeMessageFile(envelopeOf(slot), bytes);
+  const found = decodeMessageFile(framingOf(slot), bytes);
   if (!found) return undefined;
   checkVersion(found.version, path);
   return decodeSuperblock(found.message);

@@ -2,7 +2,7 @@ import { StorageError } from '@raft/core';
 import type { Entry, LogIndex } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
 import { FileWindow } from '../disk/file-window.js';
-import { logDamage, withContext } from '../errors.js';
+import { logCorruption, withContext } from '../errors.js';
 import { dataBytesOf, ENTRY_HEADER_BYTES, termOf, typeOf } from '../format/entry.js';
 import { FRAME_HEADER_BYTES, FrameType, payloadIsIntact, readHeader } from '../format/frame.js';
 import type { FrameHeader } from '../format/frame.js';
@@ -44,7 +44,7 @@ export class LogReader {
   async #tryRead(from: LogIndex, to: LogIndex, maxBytes: number): Promise<Entry[]> {
     const { state } = this.#options;
     this.#rejectCompacted(from);
-    const reading: Reading = { entries: [], next: from, last: Math.min(to, state.lastIndex), bytesLeft: maxBytes };
+    const reading: ReadCursor = { entries: [], next: from, last: Math.min(to, state.lastIndex), bytesLeft: maxBytes };
     while (reading.next <= reading.last && (reading.bytesLeft > 0 || reading.entries.length === 0)) {
       const found = this.#options.index.find(reading.next, reading.last);
       if (found === undefined) {
@@ -64,7 +64,7 @@ export class LogReader {
   }
 
   /** Reads the entries of one extent. Returns false when the byte limit is reached. */
-  async #readFrom({ point, through, bytes }: Extent, reading: Reading): Promise<boolean> {
+  async #readFrom({ point, through, bytes }: Extent, reading: ReadCursor): Promise<boolean> {
     const { fileSystem, directory } = this.#options;
     const path = segmentPath(directory, point.segment);
     return withContext(`read ${path}`, async () => {
@@ -93,13 +93,13 @@ export class LogReader {
     path: string,
     { segment, offset: start }: IndexPoint,
     through: LogIndex,
-    reading: Reading,
+    reading: ReadCursor,
   ): Promise<boolean> {
     for (let offset = start; reading.next <= through;) {
       const header = await this.#frameAt(window, segment, offset);
       if (header === undefined) {
         const place = { path, brokenAt: offset, nextIndex: reading.next };
-        throw logDamage(place, 'a record failed verification', through);
+        throw logCorruption(place, 'a record failed verification', through);
       }
       const holdsNext = header.firstIndex <= reading.next && reading.next < header.firstIndex + header.count;
       if (holdsNext && !takeEntries(window.buffer, window.at(offset), header, through, reading)) return false;
@@ -119,7 +119,7 @@ export class LogReader {
   }
 }
 
-interface Reading {
+interface ReadCursor {
   readonly entries: Entry[];
   next: LogIndex;
   readonly last: LogIndex;
@@ -127,7 +127,7 @@ interface Reading {
 }
 
 /** Adds the frame's entries up to `through` to the result. Returns false at the byte limit. */
-function takeEntries(buffer: Buffer, at: number, header: FrameHeader, through: LogIndex, reading: Reading): boolean {
+function takeEntries(buffer: Buffer, at: number, header: FrameHeader, through: LogIndex, reading: ReadCursor): boolean {
   const payload = at + FRAME_HEADER_BYTES + header.controlBytes;
   // Copy the payload once for all entries, because the window's buffer is reused and may be much larger.
   const copy = Buffer.from(buffer.subarray(payload, at + header.length));

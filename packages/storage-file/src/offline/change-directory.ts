@@ -7,8 +7,8 @@ import { withContext } from '../errors.js';
 import { encodeChangeFile } from '../format/change.js';
 import type { DirectoryChange } from '../format/change.js';
 import { changeName, temporarySuffix } from '../format/layout.js';
-import { carryOut, replaceFile } from '../start/finish-change.js';
-import { checkSound } from './directory-content.js';
+import { applyChange, replaceFile } from '../start/finish-change.js';
+import { checkStartable } from './directory-content.js';
 import { StagedFiles } from './staged-files.js';
 
 export interface ChangeTask {
@@ -31,13 +31,13 @@ export async function changeDirectory(
 ): Promise<void> {
   const staged = new StagedFiles(fileSystem, directory, names);
   await work(staged.fileSystem());
-  await withContext(`apply the ${what} to ${directory}`, () => checkSound(staged.fileSystem(), directory));
+  await withContext(`apply the ${what} to ${directory}`, () => checkStartable(staged.fileSystem(), directory));
   await copyFiles(fileSystem, directory, staged.changed, copyTo);
   const path = join(directory, changeName);
   const change = { what, files: staged.changes() };
   await withContext(`write ${path}`, () => writeChange(fileSystem, path, change, names));
   try {
-    await carryOut(fileSystem, directory, change);
+    await applyChange(fileSystem, directory, change);
   } catch (error) {
     throw unfinishedChangeError(error as StorageError);
   }

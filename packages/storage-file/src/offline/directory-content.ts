@@ -3,7 +3,7 @@ import { StorageError } from '@raft/core';
 import type { SnapshotMeta } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
 import { readSuperblock } from '../disk/superblock-file.js';
-import { DamageError, withContext } from '../errors.js';
+import { FileCorruptionError, withContext } from '../errors.js';
 import { saltOf } from '../format/frame.js';
 import { changeName, idsOf, snapshotPath, storeFileName } from '../format/layout.js';
 import type { LogPlace } from '../format/records.js';
@@ -23,16 +23,16 @@ export interface DirectoryContent {
    * which case nothing can be read because the checksum key is unknown.
    */
   readonly store: SuperblockContent | undefined;
-  readonly storeDamage: DamageError | undefined;
+  readonly storeCorruption: FileCorruptionError | undefined;
   readonly salt: number;
   /** Ids of the segments, ascending. */
   readonly segments: readonly number[];
   readonly log: Examination;
-  readonly logDamage: DamageError | undefined;
+  readonly logCorruption: FileCorruptionError | undefined;
   /** Id of the latest snapshot; 0 when there is none. */
   readonly snapshotId: number;
   readonly snapshot: SnapshotMeta | undefined;
-  readonly snapshotDamage: DamageError | undefined;
+  readonly snapshotCorruption: FileCorruptionError | undefined;
 }
 
 export async function readDirectory(fileSystem: FileSystem, directory: string): Promise<DirectoryContent> {
@@ -41,17 +41,17 @@ export async function readDirectory(fileSystem: FileSystem, directory: string): 
   const snapshotId = idsOf(names, 'snapshot').at(-1) ?? 0;
   const log: Examination = { builder: new LogBuilder(), scanned: [], spare: undefined, torn: 0 };
   const found = { names, segments, snapshotId, log };
-  const [read, storeDamage] = await damageOf(() => readStore(fileSystem, directory, names));
+  const [read, storeCorruption] = await catchCorruption(() => readStore(fileSystem, directory, names));
   const store = read ?? (await superblockFromFiles(fileSystem, directory, segments, snapshotId));
   if (store === undefined) {
-    const unread = { logDamage: undefined, snapshot: undefined, snapshotDamage: undefined };
-    return { ...found, ...unread, store, storeDamage, salt: 0 };
+    const unread = { logCorruption: undefined, snapshot: undefined, snapshotCorruption: undefined };
+    return { ...found, ...unread, store, storeCorruption, salt: 0 };
   }
   const { superblock, durable, isMarkDamaged } = store;
   const salt = saltOf(superblock.frameKey);
   const options = { fileSystem, directory, ids: segments, salt, durable, isMarkDamaged };
-  const [, logDamage] = await damageOf(() => examineLog(options, log));
-  const [snapshot, snapshotDamage] = await damageOf(async () => {
+  const [, logCorruption] = await catchCorruption(() => examineLog(options, log));
+  const [snapshot, snapshotCorruption] = await catchCorruption(async () => {
     checkLatestSnapshot(directory, snapshotId, undefined, superblock);
     if (snapshotId === 0) return undefined;
     const reader = await openSnapshotFile(fileSystem, snapshotPath(directory, snapshotId), superblock.frameKey);
@@ -59,22 +59,22 @@ export async function readDirectory(fileSystem: FileSystem, directory: string): 
     checkLatestSnapshot(directory, snapshotId, reader.meta, superblock);
     return reader.meta;
   });
-  return { ...found, store, storeDamage, salt, logDamage, snapshot, snapshotDamage };
+  return { ...found, store, storeCorruption, salt, logCorruption, snapshot, snapshotCorruption };
 }
 
 /** Throws unless the storage could start from the directory. */
-export async function checkSound(fileSystem: FileSystem, directory: string): Promise<void> {
-  const { storeDamage, logDamage, snapshotDamage } = await readDirectory(fileSystem, directory);
-  const damage = storeDamage ?? logDamage ?? snapshotDamage;
-  if (damage) throw new Error(`the result would still be corrupt (${damage.message}), so nothing was changed`);
+export async function checkStartable(fileSystem: FileSystem, directory: string): Promise<void> {
+  const { storeCorruption, logCorruption, snapshotCorruption } = await readDirectory(fileSystem, directory);
+  const corruption = storeCorruption ?? logCorruption ?? snapshotCorruption;
+  if (corruption) throw new Error(`the result would still be corrupt (${corruption.message}), so nothing was changed`);
 }
 
 /** Returns the result of `work`, or the corruption error that it threw. */
-async function damageOf<T>(work: () => Promise<T>): Promise<[T | undefined, DamageError | undefined]> {
+async function catchCorruption<T>(work: () => Promise<T>): Promise<[T | undefined, FileCorruptionError | undefined]> {
   try {
     return [await work(), undefined];
   } catch (error) {
-    if (error instanceof DamageError) return [undefined, error];
+    if (error instanceof FileCorruptionError) return [undefined, error];
     throw error;
   }
 }
@@ -86,7 +86,7 @@ async function readStore(
 ): Promise<SuperblockContent> {
   const path = join(directory, storeFileName);
   if (!names.includes(storeFileName))
-    throw new DamageError({ path, offset: 0 }, 'the file is missing, but log or snapshot files exist');
+    throw new FileCorruptionError({ path, offset: 0 }, 'the file is missing, but log or snapshot files exist');
   return withContext(`read ${path}`, async () => {
     const file = await fileSystem.open(path, 'read');
     try {
@@ -98,8 +98,8 @@ async function readStore(
 }
 
 /** Returns the start of the torn write that startup would truncate, if any. */
-export function tornPlace({ log, logDamage }: DirectoryContent): LogPlace | undefined {
-  if (logDamage) return undefined;
+export function tornPlace({ log, logCorruption }: DirectoryContent): LogPlace | undefined {
+  if (logCorruption) return undefined;
   const last = log.scanned.at(-1);
   if (log.torn > 0 && last) return { segment: last.id, offset: last.end.offset };
   return log.spare?.content === 'torn' ? { segment: log.spare.id, offset: 0 } : undefined;

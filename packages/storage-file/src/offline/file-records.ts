@@ -20,10 +20,10 @@ export async function* allRecords(
   yield* snapshotRecords(fileSystem, directory, content);
 }
 
-function* superblockRecords({ store, storeDamage }: DirectoryContent): Generator<StorageRecord> {
+function* superblockRecords({ store, storeCorruption }: DirectoryContent): Generator<StorageRecord> {
   const place = { kind: 'store', file: storeFileName, offset: 0, size: SUPERBLOCK_BYTES } as const;
-  if (store === undefined || storeDamage) {
-    yield { ...place, state: 'damaged', note: storeDamage?.what };
+  if (store === undefined || storeCorruption) {
+    yield { ...place, state: 'damaged', note: storeCorruption?.what };
     return;
   }
   const { identity, hardState } = store.superblock;
@@ -35,26 +35,26 @@ function* superblockRecords({ store, storeDamage }: DirectoryContent): Generator
 async function* snapshotRecords(
   fileSystem: FileSystem,
   directory: string,
-  { store, snapshotId, snapshotDamage }: DirectoryContent,
+  { store, snapshotId, snapshotCorruption }: DirectoryContent,
 ): AsyncGenerator<StorageRecord> {
   if (store === undefined || snapshotId === 0) return;
   const file = snapshotName(snapshotId);
   const path = snapshotPath(directory, snapshotId);
-  if (snapshotDamage && snapshotDamage.place.path === path) {
-    const { offset } = snapshotDamage.place;
-    yield { kind: 'snapshot', file, offset, size: 0, state: 'damaged', note: snapshotDamage.what };
+  if (snapshotCorruption && snapshotCorruption.place.path === path) {
+    const { offset } = snapshotCorruption.place;
+    yield { kind: 'snapshot', file, offset, size: 0, state: 'damaged', note: snapshotCorruption.what };
     return;
   }
   const reader = await openSnapshotFile(fileSystem, path, store.superblock.frameKey);
   try {
     const { index, term, configuration } = reader.meta;
-    const { offset, bytes, damage } = reader.header;
-    const note = damage?.what ?? `voters ${configuration.voters.join(', ')}, ${reader.size} bytes`;
-    yield { kind: 'snapshot', file, offset, size: bytes, state: damage ? 'damaged' : 'intact', index, term, note };
+    const { offset, bytes, corruption } = reader.header;
+    const note = corruption?.what ?? `voters ${configuration.voters.join(', ')}, ${reader.size} bytes`;
+    yield { kind: 'snapshot', file, offset, size: bytes, state: corruption ? 'damaged' : 'intact', index, term, note };
     for await (const part of reader.parts()) {
       const kind = part.isEnd ? 'snapshotEnd' : 'chunk';
-      const state = part.damage ? 'damaged' : 'intact';
-      yield { kind, file, offset: part.offset, size: part.bytes, state, note: part.damage?.what };
+      const state = part.corruption ? 'damaged' : 'intact';
+      yield { kind, file, offset: part.offset, size: part.bytes, state, note: part.corruption?.what };
     }
   } finally {
     await reader.close();
@@ -62,12 +62,12 @@ async function* snapshotRecords(
 }
 
 /** Describes any corruption in the latest snapshot. Ignores a corrupt header, because the end frame has a copy. */
-export async function damageOfSnapshot(
+export async function findSnapshotCorruption(
   fileSystem: FileSystem,
   directory: string,
   content: DirectoryContent,
 ): Promise<string | undefined> {
-  if (content.snapshotDamage) return content.snapshotDamage.what;
+  if (content.snapshotCorruption) return content.snapshotCorruption.what;
   for await (const { kind, state, note } of snapshotRecords(fileSystem, directory, content)) {
     if (state === 'damaged' && kind !== 'snapshot') return note;
   }

@@ -83,7 +83,7 @@ class FileInspector implements StorageInspector {
   }
 
   async *entries(from?: LogIndex): AsyncIterable<Entry> {
-    const { log, salt, logDamage, storeDamage } = await this.#read();
+    const { log, salt, logCorruption, storeCorruption } = await this.#read();
     const { state, index } = log.builder;
     const reader = new LogReader({ fileSystem: this.#fileSystem, directory: this.#directory, salt, state, index });
     for (let next = from ?? state.firstIndex; next <= state.lastIndex;) {
@@ -91,8 +91,8 @@ class FileInspector implements StorageInspector {
       yield* entries;
       next += entries.length;
     }
-    const damage = storeDamage ?? logDamage;
-    if (damage) throw damage;
+    const corruption = storeCorruption ?? logCorruption;
+    if (corruption) throw corruption;
   }
 
   async verify(): Promise<Verification> {

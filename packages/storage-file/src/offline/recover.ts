@@ -7,7 +7,7 @@ import { recoverLog } from '../start/log-recovery.js';
 import type { RecoveredLog } from '../start/log-recovery.js';
 import { changeDirectory } from './change-directory.js';
 import type { DirectoryContent } from './directory-content.js';
-import { damageOfSnapshot } from './file-records.js';
+import { findSnapshotCorruption } from './file-records.js';
 import { writeLog } from './write-log.js';
 
 const smallestSegmentBytes = 128 * 1024;
@@ -19,10 +19,10 @@ export async function recover(
   content: DirectoryContent,
   options: RecoverOptions,
 ): Promise<RecoverPlan> {
-  const damage = content.storeDamage ?? content.logDamage ?? content.snapshotDamage;
-  if (damage) throw repairFirstError(damage.what, 'corrupt', damage);
-  const snapshotDamage = await damageOfSnapshot(fileSystem, directory, content);
-  if (snapshotDamage !== undefined) throw repairFirstError(snapshotDamage, 'snapshot');
+  const corruption = content.storeCorruption ?? content.logCorruption ?? content.snapshotCorruption;
+  if (corruption) throw repairFirstError(corruption.what, 'corrupt', corruption);
+  const snapshotCorruption = await findSnapshotCorruption(fileSystem, directory, content);
+  if (snapshotCorruption !== undefined) throw repairFirstError(snapshotCorruption, 'snapshot');
   const { superblock } = content.store!;
   const { state } = content.log.builder;
   const { groupId } = superblock.identity;

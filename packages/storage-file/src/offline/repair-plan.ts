@@ -31,33 +31,33 @@ export interface PlannedRepair {
 export async function planRepair(
   directory: string,
   content: DirectoryContent,
-  /** See `damageOfSnapshot`. */
-  snapshotDamage: string | undefined,
+  /** See `findSnapshotCorruption`. */
+  snapshotCorruption: string | undefined,
   records: AsyncIterable<StorageRecord>,
 ): Promise<PlannedRepair> {
-  const { storeDamage, logDamage } = content;
+  const { storeCorruption, logCorruption } = content;
   const { superblock, repairs } = content.store!;
-  const action = actionFor(content, snapshotDamage !== undefined);
+  const action = actionFor(content, snapshotCorruption !== undefined);
   // The storage cannot start with a snapshot whose metadata is unreadable.
-  if (action === 'keepCorruptSnapshot' && content.snapshotDamage) throw content.snapshotDamage;
+  if (action === 'keepCorruptSnapshot' && content.snapshotCorruption) throw content.snapshotCorruption;
   const cut = planCut(content, action);
-  const dropSnapshot = snapshotDamage !== undefined && action !== 'keepCorruptSnapshot';
-  const left = snapshotDamage !== undefined && !dropSnapshot ? [snapshotDamage] : [];
+  const dropSnapshot = snapshotCorruption !== undefined && action !== 'keepCorruptSnapshot';
+  const left = snapshotCorruption !== undefined && !dropSnapshot ? [snapshotCorruption] : [];
   const steps: string[] = repairs.map((what) => `rewrite the superblock: ${what}`);
-  if (storeDamage) steps.push(describeOwner(superblock, storeDamage.what));
+  if (storeCorruption) steps.push(describeOwner(superblock, storeCorruption.what));
   if (cut) steps.push(...describeCut(directory, content, cut));
   if (dropSnapshot) steps.push(describeDrop(content, cut));
   // Without the superblock, the durable end of the log is unknown, and a vote stored there may have been lost.
-  const forgets = (cut !== undefined && logDamage !== undefined) || storeDamage !== undefined;
+  const forgets = (cut !== undefined && logCorruption !== undefined) || storeCorruption !== undefined;
   const traces = forgets ? await findTraces(content, cut, records) : undefined;
-  const lost = cut !== undefined && logDamage !== undefined ? traces?.lost : undefined;
+  const lost = cut !== undefined && logCorruption !== undefined ? traces?.lost : undefined;
   if (forgets) steps.push(newStoreIdStep);
   const hardState = hardStateAfter(content, cut, traces?.term);
   return { plan: { steps, left, lost, forgets }, cut, dropSnapshot, hardState };
 }
 
-function needsCut({ log, logDamage }: DirectoryContent): boolean {
-  return logDamage !== undefined || log.torn > 0 || log.spare?.content === 'torn';
+function needsCut({ log, logCorruption }: DirectoryContent): boolean {
+  return logCorruption !== undefined || log.torn > 0 || log.spare?.content === 'torn';
 }
 
 function actionFor(content: DirectoryContent, isSnapshotCorrupt: boolean): RepairAction {
@@ -66,7 +66,7 @@ function actionFor(content: DirectoryContent, isSnapshotCorrupt: boolean): Repai
   const isLost = needsCut(content) && (scanned.length === 0 || missingThrough > base.index);
   const usable = base.index === 0 ? 'complete' : 'partial';
   // Without corruption, a lost log is a first segment that a crash tore. Removing it is enough.
-  const readable = content.snapshot && content.logDamage ? 'intact' : 'none';
+  const readable = content.snapshot && content.logCorruption ? 'intact' : 'none';
   return chooseRepair({ log: isLost ? 'lost' : usable, snapshot: isSnapshotCorrupt ? 'corrupt' : readable });
 }
 
@@ -96,18 +96,18 @@ function describeDrop({ snapshotId }: DirectoryContent, cut: Cut | undefined): s
 
 function describeCut(
   directory: string,
-  { logDamage, log }: DirectoryContent,
+  { logCorruption, log }: DirectoryContent,
   { at, remove, beginAfter }: Cut,
 ): string[] {
-  const why = logDamage ? logDamage.what : 'a crash interrupted a write';
-  const isTornSpare = !logDamage && log.torn === 0;
+  const why = logCorruption ? logCorruption.what : 'a crash interrupted a write';
+  const isTornSpare = !logCorruption && log.torn === 0;
   const steps = remove.map((id) => `remove ${segmentName(id)}${isTornSpare ? `: ${why}` : ''}`);
   if (at && !isTornSpare) {
     const place = `${segmentPath(directory, at.segment)} at offset ${at.offset}`;
     steps.push(`truncate ${place}, so that the log ends with entry ${log.builder.state.lastIndex}: ${why}`);
   } else if (beginAfter) {
     steps.push(`start a new log after the snapshot of entries 1 to ${beginAfter.index}: ${why}`);
-  } else if (logDamage) {
+  } else if (logCorruption) {
     steps.push(`start with an EMPTY log, because no part of the log is usable: ${why}`);
   }
   return steps;
@@ -125,7 +125,7 @@ async function findTraces(
   cut: Cut | undefined,
   records: AsyncIterable<StorageRecord>,
 ): Promise<Traces> {
-  let to = content.logDamage?.place.entries?.to ?? 0;
+  let to = content.logCorruption?.place.entries?.to ?? 0;
   let term = 0;
   for await (const record of records) {
     if (record.kind === 'entry') to = Math.max(to, record.index ?? 0);

@@ -12,7 +12,7 @@ import type { LogPlace, Superblock } from '../format/records.js';
 import { newSuperblock } from '../format/superblock.js';
 import { changeDirectory } from './change-directory.js';
 import type { DirectoryContent } from './directory-content.js';
-import { allRecords, damageOfSnapshot } from './file-records.js';
+import { allRecords, findSnapshotCorruption } from './file-records.js';
 import { planRepair } from './repair-plan.js';
 import type { Cut, PlannedRepair } from './repair-plan.js';
 import { writeLog } from './write-log.js';
@@ -26,11 +26,11 @@ export async function repair(
   content: DirectoryContent,
   { apply, copyTo }: ChangeOptions,
 ): Promise<RepairPlan> {
-  const { store, storeDamage, names } = content;
-  if (store === undefined) throw storeDamage!;
-  const snapshotDamage = await damageOfSnapshot(fileSystem, directory, content);
+  const { store, storeCorruption, names } = content;
+  if (store === undefined) throw storeCorruption!;
+  const snapshotCorruption = await findSnapshotCorruption(fileSystem, directory, content);
   const records = allRecords(fileSystem, directory, content);
-  const planned = await planRepair(directory, content, snapshotDamage, records);
+  const planned = await planRepair(directory, content, snapshotCorruption, records);
   const { plan, cut, dropSnapshot } = planned;
   if (!apply || plan.steps.length === 0) return { ...plan, applied: false };
   await changeDirectory(fileSystem, directory, { what: 'repair', names, copyTo }, async (staged) => {
@@ -90,16 +90,16 @@ async function updateSuperblock(
 function openSuperblock(
   fileSystem: FileSystem,
   directory: string,
-  { store, storeDamage }: DirectoryContent,
+  { store, storeCorruption }: DirectoryContent,
 ): Promise<SuperblockFile> {
   const { superblock } = store!;
-  if (storeDamage === undefined) return reopenSuperblock(fileSystem, directory, superblock);
+  if (storeCorruption === undefined) return reopenSuperblock(fileSystem, directory, superblock);
   return writeNewSuperblock(fileSystem, directory, newSuperblock(superblock.identity, superblock.frameKey));
 }
 
 /** Returns the latest snapshot according to the superblock, or according to the files if the superblock is corrupt. */
-function snapshotOf({ store, storeDamage, snapshot, snapshotId }: DirectoryContent): Superblock['snapshot'] {
-  if (storeDamage === undefined) return store!.superblock.snapshot;
+function snapshotOf({ store, storeCorruption, snapshot, snapshotId }: DirectoryContent): Superblock['snapshot'] {
+  if (storeCorruption === undefined) return store!.superblock.snapshot;
   return snapshot && { id: snapshotId, last: { index: snapshot.index, term: snapshot.term } };
 }
 

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { HardState, StorageProblem, StorageRecord, Verification } from '@raft/core';
 import { checkConsistency } from '@raft/storage-common/internal';
-import type { DamageError } from '../errors.js';
+import type { FileCorruptionError } from '../errors.js';
 import { segmentName, snapshotName, storeFileName } from '../format/layout.js';
 import { restoredHardState } from '../log/log-state.js';
 import type { DirectoryContent } from './directory-content.js';
@@ -13,8 +13,8 @@ export async function verify(content: DirectoryContent, records: AsyncIterable<S
   const { state } = log.builder;
   const hardState = restoredHardState(state, store?.superblock.hardState);
   const problems: StorageProblem[] = [];
-  for (const damage of [content.storeDamage, content.logDamage, content.snapshotDamage]) {
-    if (damage) problems.push(problemOf('corrupt', damage));
+  for (const corruption of [content.storeCorruption, content.logCorruption, content.snapshotCorruption]) {
+    if (corruption) problems.push(problemOf('corrupt', corruption));
   }
   problems.push(...tornProblems(content), ...logProblems(content, hardState));
   let count = 0;
@@ -30,19 +30,19 @@ export async function verify(content: DirectoryContent, records: AsyncIterable<S
   return { records: count, problems, groups: [group] };
 }
 
-function problemOf(kind: StorageProblem['kind'], { place, what: message }: DamageError): StorageProblem {
+function problemOf(kind: StorageProblem['kind'], { place, what: message }: FileCorruptionError): StorageProblem {
   return { kind, file: basename(place.path), offset: place.offset, entries: place.entries, message };
 }
 
 function recordProblem(
-  { logDamage }: DirectoryContent,
+  { logCorruption }: DirectoryContent,
   { kind, file, offset, size, note }: StorageRecord,
 ): StorageProblem {
   const isData = kind === 'chunk' || kind === 'snapshotEnd';
   const message = `${file}, offset ${offset}, ${size} bytes: ${note ?? 'corrupt'}`;
   // If the log itself is intact, the corruption is after the last record of a segment and no data is lost. A corrupt
   // snapshot header loses no data either.
-  const otherwise = logDamage && kind !== 'snapshot' ? 'corrupt' : 'torn';
+  const otherwise = logCorruption && kind !== 'snapshot' ? 'corrupt' : 'torn';
   return { kind: isData ? 'snapshot' : otherwise, file, offset, entries: undefined, message };
 }
 
@@ -63,10 +63,10 @@ function tornProblems(content: DirectoryContent): StorageProblem[] {
 
 /** Compares the log with hard state and snapshot, unless the log could not be read to its end. */
 function logProblems(
-  { log, logDamage, snapshot, snapshotDamage, snapshotId, segments }: DirectoryContent,
+  { log, logCorruption, snapshot, snapshotCorruption, snapshotId, segments }: DirectoryContent,
   hardState: HardState,
 ): StorageProblem[] {
-  if (logDamage || segments.length === 0) return [];
+  if (logCorruption || segments.length === 0) return [];
   const { base, last } = log.builder.state;
   const problems: StorageProblem[] = [];
   const add = (kind: StorageProblem['kind'], file: string, message: string): void =>
@@ -76,7 +76,7 @@ function logProblems(
   for (const { kind, message } of checkConsistency({ hardState, base, last, snapshotIndex: snapshot?.index ?? 0 })) {
     if (kind === 'corrupt') add(kind, logFile, message);
     // Skip this for an unreadable snapshot: it is already reported, and its index is unknown.
-    else if (!snapshotDamage) add(kind, snapshotFile, message);
+    else if (!snapshotCorruption) add(kind, snapshotFile, message);
   }
   if (snapshot && snapshot.index >= base.index && snapshot.index <= last.index) {
     const term = log.builder.state.termOf(snapshot.index);

@@ -1,6 +1,6 @@
 import type { SnapshotMeta, TermRun } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
-import { DamageError, withContext } from '../errors.js';
+import { FileCorruptionError, withContext } from '../errors.js';
 import { idsOf, snapshotPath } from '../format/layout.js';
 import type { StoredSnapshot, Superblock } from '../format/records.js';
 import { openSnapshotFile } from './snapshot-reader.js';
@@ -23,9 +23,9 @@ export function checkLatestSnapshot(
     offset: 0,
     entries: { from: 1, to: snapshot.last.index },
   };
-  if (id < snapshot.id) throw new DamageError(place, 'the snapshot file is missing');
+  if (id < snapshot.id) throw new FileCorruptionError(place, 'the snapshot file is missing');
   if (last === undefined || (last.index === snapshot.last.index && last.term === snapshot.last.term)) return;
-  throw new DamageError(place, `the file contains a different snapshot, of entries 1 to ${last.index}`);
+  throw new FileCorruptionError(place, `the file contains a different snapshot, of entries 1 to ${last.index}`);
 }
 
 export interface LatestSnapshot {
@@ -55,7 +55,7 @@ export async function findLatestSnapshot(
   for (const older of ids.map((each) => snapshotPath(directory, each))) {
     await withContext(`remove ${older}`, () => fileSystem.remove(older));
   }
-  const { damage } = reader.header;
-  const repairs = damage ? [`${damage.what}; used the copy at the end of the file instead`] : [];
+  const { corruption } = reader.header;
+  const repairs = corruption ? [`${corruption.what}; used the copy at the end of the file instead`] : [];
   return { meta, stored: { id, last: { index: meta.index, term: meta.term } }, repairs };
 }

@@ -1,5 +1,5 @@
 import type { File } from '../disk/file-system.js';
-import { DamageError } from '../errors.js';
+import { FileCorruptionError } from '../errors.js';
 import {
   FRAME_HEADER_BYTES,
   FrameType,
@@ -31,8 +31,8 @@ export interface SnapshotFile {
   /** Offset of the end frame. */
   readonly end: number;
   /** Header corruption, which is harmless if the copy in the end frame is intact. */
-  readonly headDamage: DamageError | undefined;
-  readonly endDamage: DamageError | undefined;
+  readonly headCorruption: FileCorruptionError | undefined;
+  readonly endCorruption: FileCorruptionError | undefined;
 }
 
 /** Reads header and end. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` when neither is valid. */
@@ -50,7 +50,7 @@ export async function readSnapshotFile(file: File, path: string, frameKey: strin
   if (known.length === 0) {
     const { version } = preambles.find((preamble) => preamble !== undefined) ?? {};
     if (version !== undefined) checkVersion(version, path);
-    throw new DamageError({ path, offset: 0 }, 'the file does not start with a snapshot preamble');
+    throw new FileCorruptionError({ path, offset: 0 }, 'the file does not start with a snapshot preamble');
   }
   // Try the checksum seed from each preamble, because either one may be corrupt.
   for (const { extra } of known) {
@@ -63,15 +63,21 @@ export async function readSnapshotFile(file: File, path: string, frameKey: strin
     const start = PREAMBLE_BYTES + frameBytes(found.header.controlBytes);
     const isRight = (preamble: Preamble | undefined): boolean =>
       preamble?.version === FORMAT_VERSION && preamble.extra === extra;
-    const headDamage =
-      first && isRight(preambles[0]) ? undefined : new DamageError({ path, offset: 0 }, 'the header is invalid');
-    const common = { file, path, salt, record, start, headDamage };
-    if (last && isRight(preambles[1])) return { ...common, size: last.header.firstIndex, end, endDamage: undefined };
+    const headCorruption =
+      first && isRight(preambles[0])
+        ? undefined
+        : new FileCorruptionError({ path, offset: 0 }, 'the header is invalid');
+    const common = { file, path, salt, record, start, headCorruption };
+    if (last && isRight(preambles[1]))
+      return { ...common, size: last.header.firstIndex, end, endCorruption: undefined };
     const chunks = Math.floor(Math.max(0, fileBytes - start) / frameBytes(record.chunkBytes));
-    const endDamage = new DamageError({ path, offset: footerOffset }, 'the end of the file is missing or invalid');
-    return { ...common, size: chunks * record.chunkBytes, end: footerOffset, endDamage };
+    const endCorruption = new FileCorruptionError(
+      { path, offset: footerOffset },
+      'the end of the file is missing or invalid',
+    );
+    return { ...common, size: chunks * record.chunkBytes, end: footerOffset, endCorruption };
   }
-  throw new DamageError(
+  throw new FileCorruptionError(
     { path, offset: PREAMBLE_BYTES },
     'both the header and its copy at the end of the file are invalid',
   );

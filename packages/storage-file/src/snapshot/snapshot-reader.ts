@@ -1,7 +1,7 @@
 import { StorageError } from '@raft/core';
 import type { SnapshotMeta, SnapshotReader } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
-import { DamageError, storageError, withContext } from '../errors.js';
+import { FileCorruptionError, storageError, withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES, FrameType, frameBytes } from '../format/frame.js';
 import { intactFrame, readSnapshotFile } from './snapshot-file.js';
 import type { SnapshotFile } from './snapshot-file.js';
@@ -32,7 +32,7 @@ export interface SnapshotPart {
   readonly bytes: number;
   /** Whether this is the end of the file, which holds no data. */
   readonly isEnd: boolean;
-  readonly damage: DamageError | undefined;
+  readonly corruption: FileCorruptionError | undefined;
 }
 
 export class SnapshotFileReader implements SnapshotReader {
@@ -52,8 +52,8 @@ export class SnapshotFileReader implements SnapshotReader {
   }
 
   async *chunks(offset = 0): AsyncIterable<Uint8Array> {
-    const { size, record, endDamage } = this.#snapshot;
-    if (endDamage) throw endDamage;
+    const { size, record, endCorruption } = this.#snapshot;
+    if (endCorruption) throw endCorruption;
     for (let at = offset - (offset % record.chunkBytes); at < size; at += record.chunkBytes) {
       const chunk = await this.#chunk(at, Math.min(record.chunkBytes, size - at));
       yield offset > at ? chunk.subarray(offset - at) : chunk;
@@ -62,26 +62,26 @@ export class SnapshotFileReader implements SnapshotReader {
 
   /** Everything before the first chunk. */
   get header(): SnapshotPart {
-    const { start, headDamage } = this.#snapshot;
-    return { offset: 0, bytes: start, isEnd: false, damage: headDamage };
+    const { start, headCorruption } = this.#snapshot;
+    return { offset: 0, bytes: start, isEnd: false, corruption: headCorruption };
   }
 
   /** Yields every chunk, including corrupt ones, and then the end of the file. Throws only `RAFT_STORAGE_IO`. */
   async *parts(): AsyncIterable<SnapshotPart> {
-    const { size, record, endDamage } = this.#snapshot;
+    const { size, record, endCorruption } = this.#snapshot;
     for (let at = 0; at < size; at += record.chunkBytes) {
       const bytes = Math.min(record.chunkBytes, size - at);
       const part = { offset: this.#offsetOf(at), bytes: frameBytes(bytes), isEnd: false };
       try {
         await this.#chunk(at, bytes);
-        yield { ...part, damage: undefined };
+        yield { ...part, corruption: undefined };
       } catch (error) {
-        if (!(error instanceof DamageError)) throw error;
-        yield { ...part, damage: error };
+        if (!(error instanceof FileCorruptionError)) throw error;
+        yield { ...part, corruption: error };
       }
     }
     const { end } = this.#snapshot;
-    yield { offset: end, bytes: (await this.#snapshot.file.size()) - end, isEnd: true, damage: endDamage };
+    yield { offset: end, bytes: (await this.#snapshot.file.size()) - end, isEnd: true, corruption: endCorruption };
   }
 
   #offsetOf(at: number): number {
@@ -102,7 +102,7 @@ export class SnapshotFileReader implements SnapshotReader {
     const header = intactFrame(buffer, offset, salt);
     if (header?.type !== FrameType.snapshotChunk || header.firstIndex !== at || header.count !== bytes) {
       const why = `the chunk of bytes ${at} to ${at + bytes - 1} failed verification`;
-      throw new DamageError({ path, offset }, why);
+      throw new FileCorruptionError({ path, offset }, why);
     }
     return buffer.subarray(FRAME_HEADER_BYTES, FRAME_HEADER_BYTES + bytes);
   }

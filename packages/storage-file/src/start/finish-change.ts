@@ -21,7 +21,7 @@ const zeros: Buffer = Buffer.alloc(1024 * 1024);
 export async function finishChange(fileSystem: FileSystem, directory: string): Promise<string | undefined> {
   const path = join(directory, changeName);
   const change = await withContext(`read ${path}`, () => readChange(fileSystem, path));
-  if (change) await carryOut(fileSystem, directory, change);
+  if (change) await applyChange(fileSystem, directory, change);
   else await removeChange(fileSystem, directory);
   return change && `completed an interrupted ${change.what}`;
 }
@@ -38,7 +38,11 @@ async function readChange(fileSystem: FileSystem, path: string): Promise<Directo
 }
 
 /** Applies the change recorded in the `change` file, then removes that file. */
-export async function carryOut(fileSystem: FileSystem, directory: string, { files }: DirectoryChange): Promise<void> {
+export async function applyChange(
+  fileSystem: FileSystem,
+  directory: string,
+  { files }: DirectoryChange,
+): Promise<void> {
   const sync = (): Promise<void> => fileSystem.syncDirectory(directory);
   // This is the commit point: after this fsync, the change survives a power failure.
   await withContext(`sync ${directory}`, sync, 'broken');

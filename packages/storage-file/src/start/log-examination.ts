@@ -1,7 +1,7 @@
 import type { StorageError } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
 import { FileWindow } from '../disk/file-window.js';
-import { logDamage, withContext } from '../errors.js';
+import { logCorruption, withContext } from '../errors.js';
 import { segmentPath } from '../format/layout.js';
 import type { SuperblockContent } from '../format/superblock.js';
 import { scanFrames } from './frame-scan.js';
@@ -65,19 +65,19 @@ export async function examineLog(
   const isSpareTorn = found.spare?.content === 'torn';
   // A segment is written to only once the previous one is durable, so only one of the two can be torn.
   if (found.torn > 0 && isSpareTorn)
-    throw logDamage(tail, 'the write is incomplete, but a later segment was already started');
+    throw logCorruption(tail, 'the write is incomplete, but a later segment was already started');
   if (options.isMarkDamaged && (found.torn > 0 || isSpareTorn)) throw uncertain(tail);
   return found;
 }
 
-type BrokenPlace = Parameters<typeof logDamage>[0];
+type BrokenPlace = Parameters<typeof logCorruption>[0];
 
 function placeOfSpare(directory: string, { id }: Spare): BrokenPlace {
   return { path: segmentPath(directory, id), brokenAt: 0, nextIndex: 1 };
 }
 
 function uncertain(place: BrokenPlace): StorageError {
-  return logDamage(
+  return logCorruption(
     place,
     'the durability mark in the superblock is also corrupt, so this write may have been acknowledged',
   );
@@ -98,7 +98,7 @@ async function scanSegment(
     const start = await readSegmentHeader(window, path, id, salt);
     if (!start) {
       const place = { path, brokenAt: 0, nextIndex: builder.state.lastIndex + 1 };
-      if (!isLast) throw logDamage(place, 'the segment header is invalid, and another segment follows');
+      if (!isLast) throw logCorruption(place, 'the segment header is invalid, and another segment follows');
       const content = (await window.lastNonZero(0)) < 0 ? 'zeros' : 'torn';
       if (content === 'torn')
         await checkFirstWriteTorn(window, { ...place, segment: id, salt, previous: before?.end.previous });
@@ -107,7 +107,7 @@ async function scanSegment(
     const { record, previous, offset, headerCrc } = start;
     if (!before) builder.state.startFrom(record.hardState, record.base, record.last);
     else if (record.previousEnd !== before.end.offset || previous !== before.end.previous) {
-      throw logDamage(
+      throw logCorruption(
         { path: before.path, brokenAt: before.end.brokenAt, nextIndex: builder.state.lastIndex + 1 },
         `the next segment expects the records to continue up to offset ${record.previousEnd}`,
         record.last.index,
@@ -120,7 +120,10 @@ async function scanSegment(
         return 'continue';
       } catch (error) {
         const place = { path, brokenAt: header.offset, nextIndex: builder.state.lastIndex + 1 };
-        wrong = logDamage(place, `the record has a valid checksum but invalid content: ${(error as Error).message}`);
+        wrong = logCorruption(
+          place,
+          `the record has a valid checksum but invalid content: ${(error as Error).message}`,
+        );
         return 'stop';
       }
     });
@@ -159,10 +162,10 @@ function tailOf(
 function checkComplete({ state }: LogBuilder, first: Scanned): void {
   if (state.missingThrough <= state.base.index) return;
   const place = { path: first.path, brokenAt: 0, nextIndex: state.firstIndex };
-  throw logDamage(place, 'the segments before it are missing', Math.min(state.missingThrough, state.lastIndex));
+  throw logCorruption(place, 'the segments before it are missing', Math.min(state.missingThrough, state.lastIndex));
 }
 
 function missingSegment(directory: string, id: number, { state }: LogBuilder): StorageError {
   const place = { path: segmentPath(directory, id), brokenAt: 0, nextIndex: state.lastIndex + 1 };
-  return logDamage(place, 'the file is missing or was emptied');
+  return logCorruption(place, 'the file is missing or was emptied');
 }

@@ -1,5 +1,5 @@
 import type { Entry } from '@raft/core';
-import type { ActiveSegment } from '../append/segment-supply.js';
+import type { ActiveSegment } from '../append/segment-allocator.js';
 import type { File } from '../disk/file-system.js';
 import { withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES } from '../format/frame.js';

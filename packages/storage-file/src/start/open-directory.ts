@@ -3,7 +3,7 @@ import type { StorageIdentity } from '@raft/core';
 import type { FileSystem } from '../disk/file-system.js';
 import { createStore, openSuperblock } from '../disk/superblock-file.js';
 import type { SuperblockFile } from '../disk/superblock-file.js';
-import { DamageError, withContext } from '../errors.js';
+import { FileCorruptionError, withContext } from '../errors.js';
 import { changeName, idsOf, isTemporary, storeFileName } from '../format/layout.js';
 import type { SuperblockContent } from '../format/superblock.js';
 import { finishChange } from './finish-change.js';
@@ -31,7 +31,7 @@ export async function openDirectory(
   const names = all.filter((name) => !isTemporary(name));
   if (!names.includes(storeFileName)) {
     if (idsOf(names, 'log').length + idsOf(names, 'snapshot').length > 0) {
-      throw new DamageError(
+      throw new FileCorruptionError(
         { path: join(directory, storeFileName), offset: 0 },
         'the file is missing, but log or snapshot files exist',
       );

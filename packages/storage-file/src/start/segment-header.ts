@@ -1,6 +1,6 @@
 import type { FileWindow } from '../disk/file-window.js';
 import { isZero } from '../disk/file-window.js';
-import { logDamage } from '../errors.js';
+import { logCorruption } from '../errors.js';
 import { FRAME_HEADER_BYTES, FrameType, payloadIsIntact, readHeader } from '../format/frame.js';
 import {
   checkVersion,
@@ -45,7 +45,7 @@ export async function readSegmentHeader(
   const record = decodeSegment(window.buffer.subarray(payload, payload + header.controlBytes));
   if (record.segmentBytes !== window.size) {
     const place = { path, brokenAt: Math.min(record.segmentBytes, window.size), nextIndex: record.last.index + 1 };
-    throw logDamage(place, `the file has ${window.size} bytes instead of ${record.segmentBytes}`);
+    throw logCorruption(place, `the file has ${window.size} bytes instead of ${record.segmentBytes}`);
   }
   return { record, previous: header.previous, headerCrc: header.headerCrc, offset: PREAMBLE_BYTES + header.length };
 }
@@ -73,7 +73,7 @@ export async function checkFirstWriteTorn(window: FileWindow, place: Place): Pro
   } else if (preamble === 'whole') {
     await inspectTail(window, { ...tail, brokenAt: PREAMBLE_BYTES, brokenPrevious: place.previous ?? 0 });
   } else {
-    throw logDamage({ path, brokenAt: 0, nextIndex }, 'the file does not start with a segment preamble');
+    throw logCorruption({ path, brokenAt: 0, nextIndex }, 'the file does not start with a segment preamble');
   }
 }
 

@@ -1,6 +1,6 @@
 import type { FileWindow } from '../disk/file-window.js';
 import { isZero } from '../disk/file-window.js';
-import { logDamage } from '../errors.js';
+import { logCorruption } from '../errors.js';
 import { FRAME_HEADER_BYTES, payloadIsIntact, readHeader } from '../format/frame.js';
 import type { FrameHeader } from '../format/frame.js';
 import type { ScanEnd } from './frame-scan.js';
@@ -41,16 +41,16 @@ export interface Tail extends ScanEnd {
  */
 export async function inspectTail(window: FileWindow, tail: Tail, isSurelyTorn = false): Promise<number> {
   if (tail.offset < tail.durableOffset) {
-    throw logDamage(tail, `the log is durable up to offset ${tail.durableOffset}`);
+    throw logCorruption(tail, `the log is durable up to offset ${tail.durableOffset}`);
   }
   const lastByte = await window.lastNonZero(tail.offset);
   if (lastByte < 0) return 0;
   const later = await lastFrame(window, tail, lastByte);
   if (later && later.writeOffset > tail.offset) {
-    throw logDamage(tail, `an intact record follows at offset ${later.offset}`, later.firstIndex - 1);
+    throw logCorruption(tail, `an intact record follows at offset ${later.offset}`, later.firstIndex - 1);
   }
   if (!isSurelyTorn && !(await isTorn(window, tail)))
-    throw logDamage(tail, 'a completely written record failed verification');
+    throw logCorruption(tail, 'a completely written record failed verification');
   return lastByte + 1 - tail.offset;
 }
 

@@ -7,14 +7,15 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 const imageBytes = 400 * 1024 * 1024;
 
-/** A file system in an image file, which can be cut off from its disk as by a loss of power. */
+/** A loop-mounted file system that can be shut down to simulate a power failure. */
 export interface LoopDisk {
   /** The mount point. */
   readonly path: string;
   /**
-   * From now on nothing reaches the disk, every call fails, and unsynced data are lost. Acknowledgements during this call prove
-   * nothing: an fdatasync that is in flight when XFS is shut down may return 0 although its bytes are lost (9 times in 60 cuts of a
-   * bare loop that appends; never one that had returned before). A machine without power acknowledges nothing.
+   * Shuts the file system down: every later call fails, and data that was not fsynced is lost. Ignore acknowledgments
+   * that arrive during this call, because an in-flight fdatasync may return 0 on XFS even though its data is lost. (A
+   * plain append loop saw this in 9 of 60 shutdowns, and never for an fdatasync that had already returned.) A real
+   * machine without power would not acknowledge anything.
    */
   cutPower: () => Promise<void>;
   /** Mounts the file system again after a cut. */
@@ -22,9 +23,9 @@ export interface LoopDisk {
   remove: () => void;
 }
 
-/** Returns the reason when no file system can be mounted here. */
+/** Creates and mounts the file system. Returns a skip reason instead if this machine cannot mount one. */
 export function makeLoopDisk(kind: 'xfs' | 'ext4'): LoopDisk | string {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs Linux and root, to mount a file system';
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'requires root on Linux to mount a file system';
   const mkfs = `mkfs.${kind}`;
   for (const program of [mkfs, 'xfs_io', 'mount', 'umount']) {
     if (spawnSync(program, ['--version']).error) return `needs ${program} (Debian: xfsprogs, mount)`;
@@ -67,16 +68,19 @@ export function makeLoopDisk(kind: 'xfs' | 'ext4'): LoopDisk | string {
 }
 
 /**
- * When another process creates a mount namespace, that gets a mount of its own of every file system. So the one that was shut down
- * stays alive after it was unmounted here, and mounting its image again would give it back, still shut down: every call fails with
- * EIO. A copy of the image is a new file system.
+ * Returns whether the image is still attached to a loop device. A process that creates a mount namespace inherits every
+ * mount, which keeps the shut-down file system alive after it is unmounted here. Remounting the same image would then
+ * return that file system, and every call would fail with EIO. The caller mounts a copy of the image instead.
  */
 async function isInUse(image: string): Promise<boolean> {
   const { stdout } = await run('losetup', ['--associated', image]);
   return stdout !== '';
 }
 
-/** Other programs, such as indexers, may hold a new file system for a moment. A file left open by this process would keep it busy for good. */
+/**
+ * Unmounts with retries, because other applications such as indexers may briefly use a new file system. A file that
+ * this process leaked keeps it busy permanently, so the unmount eventually fails.
+ */
 async function unmount(path: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {

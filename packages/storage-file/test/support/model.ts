@@ -4,13 +4,13 @@ import type { Entry, HardState, LogBatch, Restored, SnapshotMeta, Storage } from
 
 export const identity = { clusterId: 'c', nodeId: 'n1', groupId: 'g' };
 
-/** An operation of a storage. */
+/** One operation on a storage backend. */
 export type Step =
   | { readonly type: 'append'; readonly batch: LogBatch }
   | { readonly type: 'compact'; readonly through: number }
   | { readonly type: 'snapshot'; readonly meta: SnapshotMeta; readonly data: Uint8Array };
 
-/** What a storage must hold: a plain array. */
+/** A reference model of the storage's contents, with the log as a plain array. */
 export interface Content {
   readonly hardState: HardState;
   readonly firstIndex: number;
@@ -68,7 +68,7 @@ export async function contentOf(storage: Storage, restored: Restored): Promise<C
   return { hardState, firstIndex, entries };
 }
 
-/** Index of the newest snapshot, whose data must be whole; 0 without one. */
+/** Verifies the data of the latest snapshot and returns its index, or 0 if there is none. */
 export async function snapshotOf(storage: Storage): Promise<number> {
   const reader = await storage.openSnapshot();
   if (reader === undefined) return 0;

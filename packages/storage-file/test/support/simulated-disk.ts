@@ -3,7 +3,7 @@ import { StorageError } from '@raft/core';
 import type { Random } from '@raft/core';
 import type { File, FileSystem, OpenMode } from '@raft/storage-file';
 
-/** What happens at the operation that fails. `kill` ends the process there, `torn write` the machine. */
+/** The fault to inject. `kill` simulates a process crash, and `torn write` simulates a power failure. */
 export type Fault =
   | 'EIO once'
   | 'EIO for ever'
@@ -26,9 +26,9 @@ export const faults: readonly Fault[] = [
 const SECTOR_BYTES = 512;
 
 interface Inode {
-  /** As the process sees it. */
+  /** The contents as the process sees them, including unsynced writes. */
   bytes: Buffer;
-  /** As a crash leaves it, but for what of the unsynced writes survives. */
+  /** The contents that are guaranteed to survive a power failure. */
   durable: Buffer;
   unsynced: { readonly position: number; readonly data: Buffer }[];
 }
@@ -36,20 +36,20 @@ interface Inode {
 type Names = Map<string, Inode>;
 
 /**
- * A disk in memory that loses at a crash what was not synced: whole writes, sectors of them, and changes of names. Each
- * operation is counted; the one with a given number fails.
+ * An in-memory disk with fault injection. A crash can lose anything that was not fsynced: whole writes, individual
+ * sectors, and directory changes. Operations are counted, so that a test can make the Nth one fail.
  */
 export class SimulatedDisk {
   #names: Names = new Map();
   #durableNames: Names = new Map();
-  /** Changes of names since the last sync, oldest first. */
+  /** Directory changes that have not been fsynced, oldest first. */
   #renamings: { readonly directory: string; readonly change: (names: Names) => unknown }[] = [];
   readonly #directories = new Set<string>();
   #locks = new Set<string>();
   #operations = 0;
   #fault: { readonly at: number; readonly kind: Fault } | undefined;
   #life = 0;
-  /** Bytes that all files together may have. */
+  /** The maximum total size of all files, in bytes. */
   capacity: number = Number.POSITIVE_INFINITY;
   #killed: () => void = () => {};
   #whenKilled: Promise<void> = Promise.resolve();
@@ -59,11 +59,11 @@ export class SimulatedDisk {
     this.#random = random;
   }
 
-  /** Number of the first operation that changed something; 0: none did. */
+  /** The number of the first mutating operation, or 0 if there has been none. */
   firstChange: number = 0;
-  /** What the last operation that failed was. */
+  /** A description of the last operation that failed. */
   failed: string = '';
-  /** Files that are open, by their paths. */
+  /** The paths of the open files. */
   readonly open: string[] = [];
 
   get isLocked(): boolean {
@@ -82,7 +82,7 @@ export class SimulatedDisk {
     return this.#names;
   }
 
-  /** The `at`-th operation from now on fails; 0: none does. */
+  /** Makes the `at`-th operation from now fail. Pass 0 to disable fault injection. */
   failAt(at: number, kind: Fault): void {
     this.#operations = 0;
     this.firstChange = 0;
@@ -95,7 +95,7 @@ export class SimulatedDisk {
     return this.#whenKilled;
   }
 
-  /** The process dies, and nothing else: what it wrote is there. */
+  /** Simulates a process crash. Everything that the process wrote survives. */
   kill(): void {
     this.#life++;
     this.#fault = undefined;
@@ -103,7 +103,7 @@ export class SimulatedDisk {
     this.open.length = 0;
   }
 
-  /** The process dies with the machine, and what was not synced survives as luck will have it. */
+  /** Simulates a power failure. A random subset of the unsynced changes survives. */
   crash(): void {
     this.kill();
     const survivors = Math.floor(this.#random() * (this.#renamings.length + 1));
@@ -125,7 +125,7 @@ export class SimulatedDisk {
     inode.bytes = Buffer.from(inode.durable);
   }
 
-  /** Another disk with what is on this one, all of it durable. */
+  /** Returns a copy of the disk on which all data is durable. */
   clone(random: Random): SimulatedDisk {
     const disk = new SimulatedDisk(random);
     for (const [path, { bytes }] of this.#names) {
@@ -137,7 +137,7 @@ export class SimulatedDisk {
     return disk;
   }
 
-  /** Changes what is on the disk, under all names of the file. */
+  /** Corrupts a file in place, in both its cached and its durable contents. */
   damage(path: string, change: (bytes: Buffer) => unknown): void {
     const inode = this.#find(path);
     change(inode.bytes);
@@ -145,13 +145,13 @@ export class SimulatedDisk {
     inode.unsynced = [];
   }
 
-  /** A file is no more, and nobody removed it. */
+  /** Makes a file disappear without counting an operation. */
   lose(path: string): void {
     this.#names.delete(path);
     this.#durableNames.delete(path);
   }
 
-  /** The file system as the process that lives now sees it. */
+  /** Returns a file system for the current simulated process. Its calls hang after that process is killed. */
   fileSystem(): FileSystem {
     const life = this.#life;
     const step = <T>(what: string, work: () => T): Promise<T> => this.#step(life, what, work);
@@ -235,7 +235,7 @@ export class SimulatedDisk {
   #write(life: number, inode: Inode, path: string, mode: OpenMode, data: Buffer, position: number): Promise<number> {
     const write = (part: Buffer, durable: boolean): number => {
       inode.bytes = put(inode.bytes, part, position);
-      // What was not synced before is in memory under what is written now.
+      // Update overlapping unsynced writes, so that flushing them later does not restore stale bytes.
       for (const earlier of inode.unsynced) overlay(earlier, part, position);
       if (durable) inode.durable = put(inode.durable, part, position);
       else inode.unsynced.push({ position, data: part });
@@ -255,7 +255,7 @@ export class SimulatedDisk {
       this.#fault = undefined;
       return Promise.resolve(write(data.subarray(0, data.length >> 1), false));
     }
-    // A write that fails, or is torn, may have reached the disk in part; what a killed process wrote is there up to some byte.
+    // A failed or torn write may partially reach the disk. A killed process writes a random prefix of the data.
     const reached = kind === 'kill' ? data.subarray(0, Math.floor(this.#random() * (data.length + 1))) : data;
     if (kind !== undefined && life === this.#life) write(reached, false);
     return this.#step(life, `write ${path}`, () => write(data, mode === 'durable'));
@@ -289,7 +289,7 @@ export class SimulatedDisk {
   }
 }
 
-/** Replaces what two writes have in common. */
+/** Copies the overlapping bytes of a new write into an earlier one. */
 function overlay(earlier: { readonly position: number; readonly data: Buffer }, data: Buffer, position: number): void {
   const from = Math.max(earlier.position, position);
   const to = Math.min(earlier.position + earlier.data.length, position + data.length);

@@ -8,7 +8,7 @@ import { checksumOf, encodeEntry, encodeRecord } from '../format/records.js';
 import type { GroupRecord, RootRecord } from '../format/records.js';
 import type { Group } from '../log/group.js';
 import type { Change } from '../log/log-state.js';
-import type { WriteTurns } from './write-turns.js';
+import type { WriteQueue } from './write-queue.js';
 
 /**
  * Changes are batched into writes of up to this size; a larger change is written alone. LevelDB tables can exceed their
@@ -16,7 +16,7 @@ import type { WriteTurns } from './write-turns.js';
  */
 const writeBytes = 1024 * 1024;
 /** The number of deletions to encode before yielding to the event loop. */
-const deletionsAtOnce = 2000;
+const deletionsPerYield = 2000;
 /** Size estimates for LevelDB's per-entry overhead and for a group record. */
 const entryBytes = 64;
 const recordBytes = 1024;
@@ -27,7 +27,7 @@ export interface WriterOptions {
   readonly salt: number;
   readonly failure: FailStop;
   readonly space: Space;
-  readonly turns: WriteTurns;
+  readonly writeQueue: WriteQueue;
   readonly root: RootRecord;
   /** The checksums of the groups' records. */
   readonly checksums: Map<string, number>;
@@ -124,7 +124,7 @@ export class Writer {
   }
 
   async #writeNext(head: Pending): Promise<void> {
-    const { failure, space, turns, level, path, mark, written } = this.#options;
+    const { failure, space, writeQueue, level, path, mark, written } = this.#options;
     // Wait for compacted entries to be deleted, because the new entries will reuse their keys.
     if (head.goesBack && !(await head.group.cleanup.entriesDeleted())) return this.#reject('control');
     const some = this.#take();
@@ -134,7 +134,7 @@ export class Writer {
     failure.check();
     const batch = level.batch();
     const encoded = await this.#encode(batch, some);
-    const done = turns.take(`write ${path}`, async () => {
+    const done = writeQueue.submit(`write ${path}`, async () => {
       await batch.write({ sync: true });
       await mark(encoded.root.writes);
     });
@@ -181,7 +181,7 @@ export class Writer {
     for (const { group, change, previousTerm, erase, after } of some) {
       for (let index = erase.from; index <= erase.to; index++) {
         batch.del(group.keys.entry(index));
-        if ((index - erase.from + 1) % deletionsAtOnce === 0) await new Promise((resolve) => setImmediate(resolve));
+        if ((index - erase.from + 1) % deletionsPerYield === 0) await new Promise((resolve) => setImmediate(resolve));
       }
       let previous = previousTerm;
       for (const entry of change.entries) {

@@ -5,7 +5,7 @@ import type { Leftovers } from './leftovers.js';
 import type { NumberedKeys, SpaceReclaimer } from './space-reclaimer.js';
 
 /** The number of keys deleted per write. Kept small because appends wait for the write. */
-const keysAtOnce = 500;
+const keysPerWrite = 500;
 /** The number of delete batches between attempts to reclaim disk space. */
 const stepsBetween = 100;
 /** An upper bound on the number of chunks in a snapshot (4 TiB of data). */
@@ -120,7 +120,7 @@ export class Cleanup {
         continue;
       }
       const from = this.#keys.indexOf(next);
-      const to = Math.min(end, from + keysAtOnce - 1);
+      const to = Math.min(end, from + keysPerWrite - 1);
       if (!(await this.#reclaimer.delete({ key, from, to }, 'compacted entries'))) return;
       this.#deletedThrough = to;
       this.#deletions += to - from + 1;
@@ -137,9 +137,9 @@ export class Cleanup {
 
   async #deleteSnapshot(id: number, chunks: number): Promise<void> {
     const all: NumberedKeys = { key: (number) => this.#keys.chunk(id, number), from: 0, to: chunks - 1 };
-    for (let from = 0; from < chunks; from += keysAtOnce) {
+    for (let from = 0; from < chunks; from += keysPerWrite) {
       if (this.#closed) return;
-      const to = Math.min(chunks, from + keysAtOnce) - 1;
+      const to = Math.min(chunks, from + keysPerWrite) - 1;
       if (!(await this.#reclaimer.delete({ ...all, from, to }, 'a snapshot'))) return;
     }
     this.#snapshots.delete(id);

@@ -1,7 +1,7 @@
 import type { FailStop } from '@raft/storage-common';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClassicLevel } from 'classic-level';
-import type { WriteTurns } from '../append/write-turns.js';
+import type { WriteQueue } from '../append/write-queue.js';
 import type { Space } from '../disk/space.js';
 import { withContext } from '../errors.js';
 import { storeKey } from '../format/keys.js';
@@ -25,7 +25,7 @@ export interface SpaceReclaimerOptions {
   readonly level: ClassicLevel<Buffer, Buffer>;
   readonly failure: FailStop;
   readonly space: Space;
-  readonly turns: WriteTurns;
+  readonly writeQueue: WriteQueue;
 }
 
 /** An inclusive range of consecutively numbered entry or chunk keys. */
@@ -44,7 +44,7 @@ export class SpaceReclaimer {
   /** Compactions run one at a time: each occupies a thread of Node's pool, which appends need too. */
   #compacting: Promise<unknown> = Promise.resolve();
   /** The write count after the last deletion, and how long that deletion took. */
-  #turnsTaken = 0;
+  #writesSubmitted = 0;
   #lastMs = 0;
 
   constructor(options: SpaceReclaimerOptions) {
@@ -61,16 +61,17 @@ export class SpaceReclaimer {
 
   /** Deletes a short range in one write. Resolves to false if the disk is too full. */
   async delete({ key, from, to }: NumberedKeys, what: string): Promise<boolean> {
-    const { path, level, space, turns } = this.#options;
-    if (turns.taken > this.#turnsTaken) await sleep(Math.min(this.#lastMs * (timeShare - 1), longestPauseMs));
+    const { path, level, space, writeQueue } = this.#options;
+    if (writeQueue.submitted > this.#writesSubmitted)
+      await sleep(Math.min(this.#lastMs * (timeShare - 1), longestPauseMs));
     if (!(await space.admits((to - from + 1) * deletionBytes, 'control'))) return false;
     const start = performance.now();
     const batch = level.batch();
     for (let number = from; number <= to; number++) batch.del(key(number));
     // Fsync every write. Otherwise a power failure could lose one write but keep the next, which looks like corruption.
-    await turns.take(`delete ${what} from ${path}`, () => batch.write({ sync: true }));
+    await writeQueue.submit(`delete ${what} from ${path}`, () => batch.write({ sync: true }));
     this.#lastMs = performance.now() - start;
-    this.#turnsTaken = turns.taken;
+    this.#writesSubmitted = writeQueue.submitted;
     return true;
   }
 
@@ -122,7 +123,7 @@ export class SpaceReclaimer {
   #compact(from: Buffer, to: Buffer, isClosed: () => boolean, bytes: number): Promise<boolean> {
     const { path, level, failure, space } = this.#options;
     const done = this.#compacting.then(async () => {
-      if (isClosed() || failure.error || !(await space.hasRoom(writeBufferBytes + bytes))) return false;
+      if (isClosed() || failure.error || !(await space.canCompact(writeBufferBytes + bytes))) return false;
       // LevelDB does not report an error here. It fails the next write instead.
       await withContext(`compact ${path}`, () => level.compactRange(from, to));
       return true;

@@ -61,7 +61,7 @@ export class Space {
   }
 
   /** Returns whether a compaction can temporarily use `bytes` of disk space. Never uses the cached measurement. */
-  async hasRoom(bytes: number): Promise<boolean> {
+  async canCompact(bytes: number): Promise<boolean> {
     const { reserveBytes } = this.#options;
     return reserveBytes === 0 || (await this.#measure()) - bytes >= reserveBytes / controlShare;
   }

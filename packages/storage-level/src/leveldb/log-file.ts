@@ -23,14 +23,14 @@ const last = 4;
  * last write and lost any of its pages. Writes are fsynced sequentially, so a later record proves that the corrupt one
  * was once durable.
  */
-export interface LogDamage {
+export interface LogCorruption {
   readonly kind: 'torn' | 'damaged';
   readonly offset: number;
 }
 
 export interface LogScan {
   readonly records: number;
-  readonly damage: LogDamage | undefined;
+  readonly corruption: LogCorruption | undefined;
 }
 
 /**
@@ -44,7 +44,7 @@ export function scanLog(bytes: Buffer, { batches }: { batches: boolean }): LogSc
   let start: number | undefined;
   let head: Buffer = Buffer.alloc(0);
   let next: bigint | undefined;
-  const damaged = (at: number): LogScan => ({ records, damage: { kind: 'damaged', offset: at } });
+  const damaged = (at: number): LogScan => ({ records, corruption: { kind: 'damaged', offset: at } });
   while (offset < bytes.length) {
     const left = blockBytes - (offset % blockBytes);
     if (left < headerBytes) {
@@ -55,7 +55,7 @@ export function scanLog(bytes: Buffer, { batches }: { batches: boolean }): LogSc
     const part = readPart(bytes, offset);
     if (part === undefined) {
       const torn = !isFollowed(bytes, offset);
-      return { records, damage: { kind: torn ? 'torn' : 'damaged', offset: start ?? offset } };
+      return { records, corruption: { kind: torn ? 'torn' : 'damaged', offset: start ?? offset } };
     }
     if (begins(part.type) !== (start === undefined)) return damaged(start ?? offset);
     if (start === undefined) head = Buffer.alloc(0);
@@ -72,7 +72,7 @@ export function scanLog(bytes: Buffer, { batches }: { batches: boolean }): LogSc
     records++;
     start = undefined;
   }
-  return { records, damage: start === undefined ? undefined : { kind: 'torn', offset: start } };
+  return { records, corruption: start === undefined ? undefined : { kind: 'torn', offset: start } };
 }
 
 /** Yields the records before the first corruption. */

@@ -36,7 +36,7 @@ async function orphansIn(database: string): Promise<string[]> {
   if (manifest === undefined) return [];
   const edits = await readFile(manifest);
   // Edits after the corruption could refer to any table.
-  if (scanLog(edits, { batches: false }).damage !== undefined) return [];
+  if (scanLog(edits, { batches: false }).corruption !== undefined) return [];
   const live = readManifest(edits)?.tables;
   const tables = names.filter(isTable);
   const numbers = new Set(tables.map((name) => Number.parseInt(name)));

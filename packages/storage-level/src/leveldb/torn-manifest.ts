@@ -13,10 +13,10 @@ export async function cutTornEdit(database: string): Promise<void> {
   const manifest = await findManifest(database, names);
   if (manifest === undefined) return;
   const bytes = await readFile(manifest);
-  const { damage } = scanLog(bytes, { batches: false });
-  if (damage?.kind !== 'torn') return;
+  const { corruption } = scanLog(bytes, { batches: false });
+  if (corruption?.kind !== 'torn') return;
   const log = readManifest(bytes)?.log;
   if (log === undefined || !names.includes(log)) return;
-  await truncate(manifest, damage.offset);
+  await truncate(manifest, corruption.offset);
   await syncFile(manifest);
 }

@@ -40,15 +40,15 @@ export async function readEntries(
   for await (const some of storedEntries(source, group.keys, from, end, maxBytes)) {
     for (const { entry } of some) {
       const next = from + found.length;
-      if (entry.index !== next) throw damagedEntry(source.path, group.id, next, 'is missing');
-      if (entry.term !== termOf(next)) throw damagedEntry(source.path, group.id, next, 'has an unexpected term');
+      if (entry.index !== next) throw corruptEntry(source.path, group.id, next, 'is missing');
+      if (entry.term !== termOf(next)) throw corruptEntry(source.path, group.id, next, 'has an unexpected term');
       bytes += entry.data.length;
       if (found.length > 0 && bytes > maxBytes) return found;
       found.push(entry);
     }
     if (bytes >= maxBytes) return found;
   }
-  if (from + found.length <= end) throw damagedEntry(source.path, group.id, from + found.length, 'is missing');
+  if (from + found.length <= end) throw corruptEntry(source.path, group.id, from + found.length, 'is missing');
   return found;
 }
 
@@ -76,16 +76,16 @@ export async function scanEntries(
   for await (const some of allEntries(source, keys, base.index + 1)) {
     for (const { entry, previousTerm } of some) {
       if (entry.index > last.index)
-        throw damagedEntry(source.path, groupId, entry.index, 'is beyond the end of the log');
-      if (entry.index !== index + 1) throw damagedEntry(source.path, groupId, index + 1, 'is missing');
-      if (previousTerm !== term) throw damagedEntry(source.path, groupId, index, 'has an unexpected term');
+        throw corruptEntry(source.path, groupId, entry.index, 'is beyond the end of the log');
+      if (entry.index !== index + 1) throw corruptEntry(source.path, groupId, index + 1, 'is missing');
+      if (previousTerm !== term) throw corruptEntry(source.path, groupId, index, 'has an unexpected term');
       if (entry.term !== term) terms.push({ index: entry.index, term: entry.term });
       ({ index, term } = entry);
       if (entry.type === EntryType.configuration) configurations.push(entry);
     }
   }
-  if (index !== last.index) throw damagedEntry(source.path, groupId, index + 1, 'is missing');
-  if (term !== last.term) throw damagedEntry(source.path, groupId, index, 'has an unexpected term');
+  if (index !== last.index) throw corruptEntry(source.path, groupId, index + 1, 'is missing');
+  if (term !== last.term) throw corruptEntry(source.path, groupId, index, 'has an unexpected term');
   return { terms, configurations };
 }
 
@@ -126,7 +126,7 @@ async function* storedEntries(
       yield pairs.map(([key, value]) => {
         const index = keys.indexOf(key);
         const stored = decodeEntry(salt, key, index, value);
-        if (stored === undefined) throw damagedEntry(path, groupOf(keys.record), index, 'failed verification');
+        if (stored === undefined) throw corruptEntry(path, groupOf(keys.record), index, 'failed verification');
         return stored;
       });
     }
@@ -135,6 +135,6 @@ async function* storedEntries(
   }
 }
 
-function damagedEntry(path: string, groupId: string, index: LogIndex, what: string): StorageError {
+function corruptEntry(path: string, groupId: string, index: LogIndex, what: string): StorageError {
   return corrupt(`${path} is corrupt: entry ${index} of group ${groupId} ${what}`);
 }

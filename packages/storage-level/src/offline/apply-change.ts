@@ -6,7 +6,7 @@ import { createSuperblock } from '../disk/superblock-file.js';
 import { withContext } from '../errors.js';
 import { changeName, databaseName, superblockName } from '../format/layout.js';
 import type { StoreRecord } from '../format/records.js';
-import { damagedFiles } from '../leveldb/damaged-files.js';
+import { findCorruptFiles } from '../leveldb/corrupt-files.js';
 import { changeDirectory } from './change-directory.js';
 import { copyFiles, copyTo, databaseFiles } from './copy-database.js';
 import { examine } from './examine.js';
@@ -56,7 +56,7 @@ export async function applyChange(
       await level.close();
     }
     // LevelDB does not report a failure to remove an old log. If that log is corrupt, the next startup would reject it.
-    const left = (await damagedFiles(made, false)).find(({ kind }) => kind !== 'torn');
+    const left = (await findCorruptFiles(made, false)).find(({ kind }) => kind !== 'torn');
     if (left) throw new Error(`an old log could not be removed (${left.message}), so nothing was changed; try again`);
     await writeSuperblock(made, store, writes);
     await changeDirectory(path, made);

@@ -89,7 +89,7 @@ async function salvageTable(source: string, target: string): Promise<void> {
  */
 async function salvageLog(source: string, target: string): Promise<void> {
   const log = await readFile(source);
-  await writeFile(target, log.subarray(0, scanLog(log, { batches: true }).damage?.offset));
+  await writeFile(target, log.subarray(0, scanLog(log, { batches: true }).corruption?.offset));
 }
 
 async function linkOrCopy(source: string, target: string): Promise<void> {

@@ -14,10 +14,10 @@ export interface GroupFindings {
   readonly record: GroupRecord;
   readonly isRecordLost: boolean;
   /** The last entry before the first corruption. */
-  readonly sound: { readonly index: LogIndex; readonly term: Term };
+  readonly lastIntact: { readonly index: LogIndex; readonly term: Term };
   /** The highest index and the highest term that any record contains. */
   readonly highest: { readonly index: LogIndex; readonly term: Term };
-  readonly isSnapshotSound: boolean;
+  readonly isSnapshotIntact: boolean;
 }
 
 export function problem(
@@ -46,40 +46,42 @@ export async function examineGroup(
   const { base, last, hardState, snapshot } = record;
   const keys = new GroupKeys(id);
   const group = `group ${id}`;
-  let sound = { index: base.index, term: base.term };
+  let lastIntact = { index: base.index, term: base.term };
   const highest = { index: last.index, term: Math.max(last.term, hardState.term) };
-  let damage: string | undefined;
+  let corruption: string | undefined;
   let isLastReplaced = false;
   for await (const [key, value] of level.iterator(keys.entries(base.index + 1))) {
     const index = keys.indexOf(key);
     const stored = decodeEntry(salt, key, index, value);
     highest.index = Math.max(highest.index, index);
     highest.term = Math.max(highest.term, stored?.entry.term ?? 0);
-    if (damage !== undefined || isLastReplaced) continue;
-    if (index !== sound.index + 1) damage = `entry ${sound.index + 1} is missing`;
-    else if (index > last.index) damage = `entry ${index} is beyond the end of the log`;
-    else if (stored === undefined) damage = `entry ${index} is corrupt`;
-    else if (stored.previousTerm !== sound.term) isLastReplaced = true;
-    else sound = { index, term: stored.entry.term };
+    if (corruption !== undefined || isLastReplaced) continue;
+    if (index !== lastIntact.index + 1) corruption = `entry ${lastIntact.index + 1} is missing`;
+    else if (index > last.index) corruption = `entry ${index} is beyond the end of the log`;
+    else if (stored === undefined) corruption = `entry ${index} is corrupt`;
+    else if (stored.previousTerm !== lastIntact.term) isLastReplaced = true;
+    else lastIntact = { index, term: stored.entry.term };
   }
-  if (damage === undefined && !isLastReplaced) {
-    if (sound.index < last.index) damage = `entry ${sound.index + 1} is missing`;
-    else isLastReplaced = sound.term !== last.term;
+  if (corruption === undefined && !isLastReplaced) {
+    if (lastIntact.index < last.index) corruption = `entry ${lastIntact.index + 1} is missing`;
+    else isLastReplaced = lastIntact.term !== last.term;
   }
   if (isLastReplaced) {
     // The next entry or the group's record expects a different term here, so the intact log ends one entry earlier.
-    damage = `entry ${sound.index} has an unexpected term`;
-    if (sound.index > base.index) sound = await before(level, salt, keys, sound.index, record);
+    corruption = `entry ${lastIntact.index} has an unexpected term`;
+    if (lastIntact.index > base.index) lastIntact = await before(level, salt, keys, lastIntact.index, record);
   }
-  if (damage !== undefined) {
-    const entries = { from: sound.index + 1, to: highest.index };
-    problems.push(problem('corrupt', `${damage} (${group}, entries ${entries.from} to ${entries.to})`, { entries }));
+  if (corruption !== undefined) {
+    const entries = { from: lastIntact.index + 1, to: highest.index };
+    problems.push(
+      problem('corrupt', `${corruption} (${group}, entries ${entries.from} to ${entries.to})`, { entries }),
+    );
   } else {
     const stored = { hardState, base, last, snapshotIndex: snapshot?.meta.index ?? 0 };
     for (const { kind, message } of checkConsistency(stored)) problems.push(problem(kind, `${message} (${group})`));
   }
-  const isSnapshotSound = !snapshot || (await examineSnapshot(level, salt, keys, record, group, problems));
-  return { id, record, isRecordLost: false, sound, highest, isSnapshotSound };
+  const isSnapshotIntact = !snapshot || (await examineSnapshot(level, salt, keys, record, group, problems));
+  return { id, record, isRecordLost: false, lastIntact, highest, isSnapshotIntact };
 }
 
 /** Examines a group whose record is lost. Returns undefined if its log does not start at index 1. */
@@ -103,7 +105,7 @@ export async function examineRemains(
   const hardState = { term, votedFor: undefined, commitIndex: 0 };
   const record = { storeId: 'unknown', hardState, base: { index: 0, term: 0 }, last: { index, term } };
   const found = await examineGroup(level, salt, id, record, []);
-  return found.sound.index > 0 ? { ...found, isRecordLost: true } : undefined;
+  return found.lastIntact.index > 0 ? { ...found, isRecordLost: true } : undefined;
 }
 
 async function before(

@@ -28,21 +28,21 @@ export function planGroupRepair(
   group: GroupFindings,
   { allForget, losesEnd }: { readonly allForget: boolean; readonly losesEnd: boolean },
 ): PlannedGroupRepair {
-  const { id, record, isRecordLost, sound, highest } = group;
+  const { id, record, isRecordLost, lastIntact, highest } = group;
   const keys = new GroupKeys(id);
   const isCut =
-    sound.index !== record.last.index || sound.term !== record.last.term || highest.index > record.last.index;
+    lastIntact.index !== record.last.index || lastIntact.term !== record.last.term || highest.index > record.last.index;
   const steps: string[] = [];
   const erase: KeyRange[] = [];
   if (isRecordLost) {
-    steps.push(`rebuild the record of group ${id} from entries 1 to ${sound.index}`);
+    steps.push(`rebuild the record of group ${id} from entries 1 to ${lastIntact.index}`);
     erase.push(keys.chunks(0, lastSnapshot));
   }
   if (isCut) {
     steps.push(
-      `truncate the log of group ${id} after entry ${sound.index}, which loses entries up to ${highest.index}`,
+      `truncate the log of group ${id} after entry ${lastIntact.index}, which loses entries up to ${highest.index}`,
     );
-    erase.push(keys.entries(sound.index + 1));
+    erase.push(keys.entries(lastIntact.index + 1));
   }
   const extent = extentOf(group, isCut);
   if (extent.step !== undefined) steps.push(extent.step);
@@ -57,7 +57,7 @@ export function planGroupRepair(
     hardState = hardStateAfterLoss(hardState, highest.term, last.index);
   }
   const isEndUnknown = losesEnd || isRecordLost;
-  const from = Math.min(sound.index, last.index) + 1;
+  const from = Math.min(lastIntact.index, last.index) + 1;
   const lost = isCut || isEndUnknown ? { from, to: isEndUnknown ? undefined : highest.index } : undefined;
   return { steps, left, change: { id, record: { storeId, hardState, base, last, snapshot }, erase, lost } };
 }
@@ -69,21 +69,24 @@ interface Extent extends Pick<GroupRecord, 'base' | 'last' | 'snapshot'> {
   readonly left?: string;
 }
 
-function extentOf({ id, record: { base, snapshot }, sound, isSnapshotSound }: GroupFindings, isCut: boolean): Extent {
-  const unchanged = { base, last: sound, snapshot, erase: [] };
+function extentOf(
+  { id, record: { base, snapshot }, lastIntact, isSnapshotIntact }: GroupFindings,
+  isCut: boolean,
+): Extent {
+  const unchanged = { base, last: lastIntact, snapshot, erase: [] };
   if (snapshot === undefined) return unchanged;
   const keys = new GroupKeys(id);
   const { index, term } = snapshot.meta;
   const chunks = keys.chunks(snapshot.id, snapshot.id);
-  const endsBeforeSnapshot = sound.index < index;
+  const endsBeforeSnapshot = lastIntact.index < index;
   // An untruncated log that ends before the snapshot is left over from an interrupted snapshot installation and cannot
   // replace the snapshot.
-  const isComplete = base.index === 0 && sound.index > 0 && (isCut || !endsBeforeSnapshot);
+  const isComplete = base.index === 0 && lastIntact.index > 0 && (isCut || !endsBeforeSnapshot);
   // An intact snapshot supersedes a log truncated before it. If the snapshot is corrupt, a log that starts at index 1
   // is still useful.
-  const isLost = isCut && endsBeforeSnapshot && (isSnapshotSound || !isComplete);
+  const isLost = isCut && endsBeforeSnapshot && (isSnapshotIntact || !isComplete);
   const usable = isComplete ? 'complete' : 'partial';
-  switch (chooseRepair({ log: isLost ? 'lost' : usable, snapshot: isSnapshotSound ? 'intact' : 'corrupt' })) {
+  switch (chooseRepair({ log: isLost ? 'lost' : usable, snapshot: isSnapshotIntact ? 'intact' : 'corrupt' })) {
     case 'keep':
       return unchanged;
     case 'restartAfterSnapshot': {

@@ -138,13 +138,13 @@ class LevelInspector implements StorageInspector {
       const keys = new GroupKeys(group.id);
       const first = Math.max(from ?? 0, group.record.base.index + 1);
       const salt = saltOf(findings.store.databaseId);
-      for await (const [key, value] of level.iterator(keys.entries(first, group.sound.index))) {
+      for await (const [key, value] of level.iterator(keys.entries(first, group.lastIntact.index))) {
         const stored = decodeEntry(salt, key, keys.indexOf(key), value);
         if (stored) yield stored.entry;
       }
     }
-    const damage = problemsOf(this.#use()).find(({ kind }) => kind === 'corrupt');
-    if (damage) throw corrupt(`${this.#path} is corrupt: ${damage.message}`);
+    const corruption = problemsOf(this.#use()).find(({ kind }) => kind === 'corrupt');
+    if (corruption) throw corrupt(`${this.#path} is corrupt: ${corruption.message}`);
   }
 
   async verify(): Promise<Verification> {
@@ -156,12 +156,12 @@ class LevelInspector implements StorageInspector {
       const { offset, note } = record;
       if (hasInvalidKey(record)) problems.push(problem('corrupt', `record ${offset} is corrupt: ${note}`, { offset }));
     }
-    const groups = this.#groups().map(({ id, sound, record: { hardState, base, snapshot } }) => ({
+    const groups = this.#groups().map(({ id, lastIntact, record: { hardState, base, snapshot } }) => ({
       groupId: id,
       hardState: { term: hardState.term, votedFor: hardState.votedFor, commitIndex: hardState.commitIndex },
       firstIndex: base.index + 1,
-      lastIndex: sound.index,
-      lastTerm: sound.term,
+      lastIndex: lastIntact.index,
+      lastTerm: lastIntact.term,
       snapshot: snapshot?.meta,
     }));
     return { records, problems, groups };
@@ -178,8 +178,8 @@ class LevelInspector implements StorageInspector {
   }
 
   async recover(options: RecoverOptions): Promise<RecoverPlan> {
-    const damage = problemsOf(this.#use()).find(({ kind }) => kind !== 'torn');
-    if (damage) throw repairFirstError(`${this.#path} is corrupt: ${damage.message}`, damage.kind);
+    const corruption = problemsOf(this.#use()).find(({ kind }) => kind !== 'torn');
+    if (corruption) throw repairFirstError(`${this.#path} is corrupt: ${corruption.message}`, corruption.kind);
     const before = this.identity;
     if (before === undefined) {
       throw new StorageError(

@@ -5,7 +5,7 @@ import { GroupKeys } from '../format/keys.js';
 import { superblockName } from '../format/layout.js';
 import type { StoreRecord } from '../format/records.js';
 import type { Superblock } from '../format/superblock.js';
-import { unreadableFile } from '../leveldb/damaged-files.js';
+import { unreadableFile } from '../leveldb/corrupt-files.js';
 import { isManifest } from '../leveldb/file-names.js';
 import type { PlannedChange } from './apply-change.js';
 import { planGroupRepair } from './group-repair.js';

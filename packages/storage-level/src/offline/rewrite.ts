@@ -16,7 +16,7 @@ export interface GroupChange {
 }
 
 /** The number of keys deleted per write. */
-const keysAtOnce = 1000;
+const keysPerWrite = 1000;
 
 /**
  * Applies group changes to a copy of the database, removes invalid keys and corrupt records, and writes a matching root
@@ -64,7 +64,7 @@ async function deleteKeys(
   const flush = (): Promise<void> => level.batch(keys.map((key) => ({ type: 'del', key })));
   for await (const key of level.keys(range)) {
     if (matches(key)) keys.push(key);
-    if (keys.length < keysAtOnce) continue;
+    if (keys.length < keysPerWrite) continue;
     await flush();
     keys = [];
   }

@@ -6,8 +6,8 @@ import { openSuperblock } from '../disk/superblock-file.js';
 import { storageError, withoutAdvice } from '../errors.js';
 import { superblockName } from '../format/layout.js';
 import type { Superblock } from '../format/superblock.js';
-import { damagedFiles, mustNotBeOpened, unreadableFile } from '../leveldb/damaged-files.js';
-import type { DamagedFile } from '../leveldb/damaged-files.js';
+import { findCorruptFiles, mustNotBeOpened, unreadableFile } from '../leveldb/corrupt-files.js';
+import type { CorruptFile } from '../leveldb/corrupt-files.js';
 import { openCopy } from './copy-database.js';
 import { examine } from './examine.js';
 import type { Findings } from './examine.js';
@@ -21,7 +21,7 @@ export interface Survey {
   readonly superblockProblem: string | undefined;
   /** Superblock corruption that is repaired automatically at startup. */
   readonly superblockRepairs: readonly string[];
-  readonly files: readonly DamagedFile[];
+  readonly files: readonly CorruptFile[];
   /** The reason LevelDB cannot open the database. If set, `level` is a repaired copy. */
   readonly unopened: string | undefined;
   /** An open copy of the database. */
@@ -31,7 +31,7 @@ export interface Survey {
 
 export async function survey(path: string, { place }: Scratch): Promise<Survey> {
   const known = await readSuperblock(path);
-  const files = await damagedFiles(path, known.isMarkDamaged);
+  const files = await findCorruptFiles(path, known.isMarkDamaged);
   const { superblock } = known;
   let unopened = files.find(mustNotBeOpened)?.message;
   let level: ClassicLevel<Buffer, Buffer>;

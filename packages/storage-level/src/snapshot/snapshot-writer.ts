@@ -7,7 +7,7 @@ import type { Group } from '../log/group.js';
 
 const chunkBytes = 256 * 1024;
 /** Chunks per write. Every write is fsynced; otherwise a power failure could lose one write but keep the next. */
-const chunksAtOnce = 4;
+const chunksPerWrite = 4;
 
 export interface LevelSnapshotWriterOptions {
   readonly database: Database;
@@ -23,7 +23,7 @@ export interface LevelSnapshotWriterOptions {
 /** Writes snapshot chunks under new keys. Committing replaces the previous snapshot in the group's record. */
 export class LevelSnapshotWriter implements SnapshotWriter {
   readonly #options: LevelSnapshotWriterOptions;
-  #buffer = Buffer.alloc(chunkBytes * chunksAtOnce);
+  #buffer = Buffer.alloc(chunkBytes * chunksPerWrite);
   #filled = 0;
   #chunks = 0;
   #bytes = 0;

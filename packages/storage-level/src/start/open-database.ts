@@ -10,7 +10,7 @@ import { createSuperblock, openSuperblock } from '../disk/superblock-file.js';
 import type { OpenSuperblock } from '../disk/superblock-file.js';
 import { storageError, withContext } from '../errors.js';
 import { databaseName, scratchPrefix, superblockName } from '../format/layout.js';
-import { checkFiles } from '../leveldb/damaged-files.js';
+import { checkFiles } from '../leveldb/corrupt-files.js';
 import { dropLogs, keepLogs, rescueLogs } from '../leveldb/log-rescue.js';
 import { levelOptions, sizeOptions } from '../leveldb/options.js';
 import { removeOrphans } from '../leveldb/orphan-tables.js';

@@ -1,4 +1,4 @@
-// Repairs or recovers a storage. Runs what was built.
+// Repairs or recovers a storage directory, using the compiled code in dist/.
 import { inspectLevelStorage } from '../../dist/index.js';
 
 // With a fixed UUID and a fixed time, every recovery writes the same entries.

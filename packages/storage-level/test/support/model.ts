@@ -25,7 +25,7 @@ export async function takeSnapshot(storage: Storage, index: number, bytes: numbe
   await writer.commit();
 }
 
-/** All that a storage holds, as texts that compare. */
+/** The full contents of a storage, as strings for easy comparison. */
 export interface Content {
   readonly state: string;
   readonly entries: readonly string[];

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
-// Makes system calls of a storage's process fail, by strace(1). What strace does not let happen has not happened at all: half a
-// write is made afterwards, of the bytes that strace was shown.
+// Injects system call failures into a child process with strace(1). An intercepted call has no effect at all, so a
+// partial write is simulated afterwards from the bytes that strace logged.
 
 export const calls = [
   'openat',
@@ -15,28 +15,31 @@ export const calls = [
   'fsync',
   'rename',
   'unlink',
-  // What asks whether a file is there: one by Node, the other by LevelDB.
+  // Existence checks: Node.js uses statx, and LevelDB uses access.
   'statx',
   'access',
 ] as const;
 export type Call = (typeof calls)[number];
-/** No write is longer: LevelDB writes blocks of 32 KiB. */
+/** Large enough to log any write in full, because LevelDB writes 32 KiB blocks. */
 const shownBytes = 64 * 1024;
 
-/** Why strace cannot be had. */
-export function obstacle(): string | undefined {
+/** Returns a skip reason if strace is not usable. */
+export function skipReason(): string | undefined {
   const { status } = spawnSync('strace', ['-f', '-o', '/dev/null', 'true']);
-  return status === 0 ? undefined : 'needs strace, and the right to trace processes';
+  return status === 0 ? undefined : 'requires strace and ptrace permission';
 }
 
-/** With seccomp only the traced calls stop the process, which halves its time, but strace cannot inject a signal then. */
+/**
+ * Uses seccomp where possible, so that only traced calls stop the process. This halves the run time, but strace cannot
+ * inject signals in that mode.
+ */
 export function tracer(report: string, injection = ''): string[] {
   return ['strace', '-f', '-o', report, ...(injection.includes('signal=') ? [] : ['--seccomp-bpf'])];
 }
 
 /**
- * The command that traces another one and does to the calls on some files what `injection` says. strace counts by call and by
- * thread.
+ * Returns a command prefix that traces calls on `files` and applies `injection` to them. strace counts calls per system
+ * call and per thread.
  */
 export function strace(report: string, files: readonly string[], injection?: string): string[] {
   const inject = injection === undefined ? [] : ['-e', `inject=${injection}`];
@@ -45,7 +48,7 @@ export function strace(report: string, files: readonly string[], injection?: str
   return [...tracer(report, injection), ...shown, '-e', `trace=${calls.join(',')}`, ...inject, ...filter];
 }
 
-/** Those that a storage may touch: strace knows no patterns. */
+/** Lists every path that the storage may access, because strace does not support glob patterns. */
 export function filesOf(directory: string): string[] {
   const numbers = Array.from({ length: 40 }, (_, i) => String(i + 1).padStart(6, '0'));
   const names = numbers.flatMap((number) => [
@@ -60,16 +63,16 @@ export function filesOf(directory: string): string[] {
 
 export interface TracedCall {
   readonly call: Call;
-  /** Of a write. */
+  /** The file that was written to. Set only for writes. */
   readonly path: string;
   readonly bytes: Buffer;
-  /** Nothing: the end of the file. */
+  /** Undefined if the write appends to the file. */
   readonly offset: number | undefined;
-  /** strace has let it happen. */
+  /** Whether the call ran and succeeded. */
   readonly happened: boolean;
 }
 
-/** What strace has noted. A call that waits while another thread makes one takes two lines. */
+/** Parses strace's output. A call that is interrupted by a call on another thread spans two lines. */
 export function readReport(report: string): TracedCall[] {
   const found: TracedCall[] = [];
   const waiting = new Map<string, number>();
@@ -88,12 +91,12 @@ export function readReport(report: string): TracedCall[] {
   return found;
 }
 
-/** Every byte is `\xNN`. */
+/** Decodes a string in which every byte is escaped as `\xNN`. */
 function unescape(text: string): Buffer {
   return Buffer.from(text.replaceAll('\\x', ''), 'hex');
 }
 
-/** Makes the beginning of a write that was not let happen. False when its file has been removed since. */
+/** Writes the first `length` bytes of an intercepted write. Returns false if the file no longer exists. */
 export function writePart({ path, bytes, offset }: TracedCall, length: number): boolean {
   if (!existsSync(path)) return false;
   const file = openSync(path, 'r+');

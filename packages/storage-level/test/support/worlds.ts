@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Storage } from '@raft/core';
 
-/** LevelDB writes tables in the background, and removes files: a copy is one moment's only when that did not happen meanwhile. */
+/**
+ * Copies a directory, retrying until its file list is unchanged during the copy. LevelDB creates and removes files in
+ * the background, which would make the copy inconsistent.
+ */
 function copyQuiet(from: string, to: string): void {
   const names = (): string => readdirSync(from, { recursive: true }).join();
   for (let attempt = 1; ; attempt++) {
@@ -19,7 +22,7 @@ function copyQuiet(from: string, to: string): void {
   }
 }
 
-/** Damages what takes most of the room in the database: the entries, or the snapshot, of a case that damages them. */
+/** Corrupts the largest database file, which holds the entries or the snapshot that the test wants to corrupt. */
 function damageLargest(directory: string): void {
   const names = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
     /\.(log|ldb)$/.test(name),
@@ -30,7 +33,10 @@ function damageLargest(directory: string): void {
   writeFileSync(path, bytes);
 }
 
-/** `make`: a storage on a directory, on a disk with so many bytes free. */
+/**
+ * Creates environments for the conformance suite. `make` returns a storage factory for a directory and a free space
+ * function.
+ */
 export function worlds(
   make: (directory: string, freeBytes: () => Promise<number>) => () => Storage,
 ): () => StorageWorld {
@@ -50,8 +56,8 @@ export function worlds(
         for (const storage of made) await storage.close();
         rmSync(root, { recursive: true });
       },
-      // What the files hold when nothing is in flight is what a process that is killed leaves. Those that are killed while
-      // much is in flight are in crash.slow.test.ts.
+      // Copying the files while no write is in flight is equivalent to killing the process. See crash.slow.test.ts for
+      // kills during writes.
       async crash() {
         await made.at(-1)?.append({ entries: [] });
         copyQuiet(join(root, `${life}`), join(root, `${life + 1}`));

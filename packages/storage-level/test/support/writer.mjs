@@ -1,5 +1,5 @@
-// Writes to the storage in a directory until it is killed. Says on stdout, a line each, what it is about to do and, by number,
-// what is done; given a number of steps, it ends after so many. Runs what was built.
+// Writes to the storage in a directory until it is killed, or until it has done the given number of steps. Prints one
+// line before each step and `done N` when step N is acknowledged. Uses the compiled code in dist/.
 import { writeSync } from 'node:fs';
 import { levelStorage } from '../../dist/index.js';
 
@@ -66,7 +66,7 @@ async function takeSnapshot() {
   await step({ snapshot: index }, () => writer.commit());
 }
 
-/** Nothing more may be acknowledged. */
+/** Reports the error and checks that the storage acknowledges no further writes. */
 async function failed(error) {
   say(`failed ${error.code} ${error.message}`);
   const hardState = { term: 99, votedFor: undefined, commitIndex: 0 };
@@ -82,7 +82,7 @@ for (let i = 0; i < limit; i++) {
   if (i % snapshotEvery === Math.floor(snapshotEvery / 1.5)) snapshots = snapshots.then(takeSnapshot).catch(failed);
   const work = below(30) === 0 ? compact() : append();
   work.catch(failed);
-  // Up to four at once.
+  // Keep at most four steps in flight.
   while (waiting > 3) await new Promise((resolve) => setImmediate(resolve));
   if (below(3) === 0) await work;
 }

@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test, vi } from 'vitest';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
-import { openContent } from './support/damage.js';
+import { openContent } from './support/corruption.js';
 import { entries, entry, identity } from './support/model.js';
 
-// The mark after the slots of `raft-level`: what a process that was killed has acknowledged is known exactly. A loss of power takes the
-// mark back, as it is not synced.
+// The durability mark follows the slots in `raft-level` and records exactly which writes a killed process had
+// acknowledged. It is not fsynced, so a power failure can revert it.
 
 const markOffset = 8192;
 const vote = { term: 2, votedFor: 'n2', commitIndex: 3 };
@@ -24,7 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** As a process leaves it that is killed when ten entries, and then a vote, have been acknowledged. */
+/** Leaves the directory as if the process had been killed after acknowledging ten entries and then a vote. */
 async function killed(): Promise<void> {
   const open = join(root, 'open');
   const storage = levelStorage({ directory: open });
@@ -43,8 +43,8 @@ function change(name: RegExp, edit: (bytes: Buffer) => void): void {
   writeFileSync(path, bytes);
 }
 
-/** What the inspector says of `raft-level`, in a directory that is sound. */
-async function noteRecord(): Promise<string | undefined> {
+/** Asserts that the directory is intact and returns the inspector's note for the superblock. */
+async function superblockNote(): Promise<string | undefined> {
   const inspector = await inspectLevelStorage({ directory });
   try {
     assert.deepEqual((await inspector.verify()).problems, []);
@@ -59,16 +59,19 @@ const flip = (at: number) => (bytes: Buffer) => void (bytes[at < 0 ? bytes.lengt
 const damageLastRecord = (): void => change(/db\/\d+\.log$/, flip(-5));
 const loseMark = (): void => change(/raft-level$/, (bytes) => void bytes.fill(0, markOffset));
 
-describe('storage-level: the durability record', () => {
-  test('a killed node whose last vote is damaged does not start, however often it is tried', async () => {
+describe('storage-level: durability mark', () => {
+  test('a killed node whose last vote is corrupt refuses to start on every attempt', async () => {
     await killed();
     damageLastRecord();
-    const expected = { code: 'RAFT_STORAGE_CORRUPT', message: /the last 1 writes are missing, of 3 that were durable/ };
-    await assert.rejects(openContent(directory), { ...expected, message: /durable; .*\.log ends in a torn write at/ });
+    const expected = { code: 'RAFT_STORAGE_CORRUPT', message: /the last 1 of 3 durable writes are missing/ };
+    await assert.rejects(openContent(directory), {
+      ...expected,
+      message: /durable writes are missing; .*\.log ends in a torn write at/,
+    });
     await assert.rejects(openContent(directory), expected);
   });
 
-  test('an append makes one trip through the thread pool: that of LevelDB', async () => {
+  test('an append uses the thread pool only for the LevelDB write, not for the mark', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
     const handle = await open(join(directory, 'raft-level'));
@@ -83,12 +86,12 @@ describe('storage-level: the durability record', () => {
     }
   });
 
-  test('a repair reports the lost writes, and marks the storage as one that may have lost acknowledged data', async () => {
+  test('repair reports the lost writes and flags the storage as possibly missing acknowledged data', async () => {
     await killed();
     damageLastRecord();
     const inspector = await inspectLevelStorage({ directory });
     const { problems } = await inspector.verify();
-    assert.match(problems.map(({ message }) => message).join('\n'), /the last 1 writes are missing, of 3/);
+    assert.match(problems.map(({ message }) => message).join('\n'), /the last 1 of 3 durable writes are missing/);
     const before = inspector.identity!.storeId;
     const plan = await inspector.repair({ apply: true, copyTo: join(root, 'copy') });
     assert.deepEqual([plan.applied, plan.forgets, plan.lost], [true, true, { from: 11, to: undefined }]);
@@ -100,7 +103,7 @@ describe('storage-level: the durability record', () => {
     assert.deepEqual([repairs, content.entries.length], [[], 10]);
   });
 
-  test('after a power loss that reverts the durability record, a torn write is dropped and reported', async () => {
+  test('drops and reports a torn write after a power failure reverts the mark', async () => {
     await killed();
     damageLastRecord();
     loseMark();
@@ -109,7 +112,7 @@ describe('storage-level: the durability record', () => {
     assert.equal(content.entries.length, 10);
   });
 
-  test('writes reported by an opening are recorded as durable, also for a later power loss', async () => {
+  test('records writes restored at startup as durable, even across a later power failure', async () => {
     await killed();
     loseMark();
     const storage = levelStorage({ directory });
@@ -119,18 +122,18 @@ describe('storage-level: the durability record', () => {
     await storage.close();
     directory = copy;
     loseMark();
-    assert.match((await noteRecord())!, /^3 writes were durable$/);
+    assert.match((await superblockNote())!, /^3 writes were durable$/);
   });
 
-  test('a damaged durability record does not affect an intact log, and is repaired', async () => {
+  test('repairs a corrupt mark if the log is intact', async () => {
     await killed();
     change(/raft-level$/, flip(markOffset + 5));
-    assert.match((await noteRecord())!, /the mark of .* was damaged/);
-    assert.match((await openContent(directory)).repairs.join(), /the mark of .* at offset 8192 was damaged/);
+    assert.match((await superblockNote())!, /the durability mark in .* was corrupt/);
+    assert.match((await openContent(directory)).repairs.join(), /the durability mark in .* at offset 8192 was corrupt/);
     assert.deepEqual((await openContent(directory)).repairs, []);
   });
 
-  test('a torn write is not dropped when the durability record is damaged too, since it may have been acknowledged', async () => {
+  test('does not drop a torn write if the mark is also corrupt, because it may have been acknowledged', async () => {
     await killed();
     damageLastRecord();
     change(/raft-level$/, flip(markOffset + 5));
@@ -143,7 +146,7 @@ describe('storage-level: the durability record', () => {
     assert.deepEqual((await openContent(directory)).repairs, []);
   });
 
-  test('a directory of a version without durability records still opens, and has one from then on', async () => {
+  test('opens a superblock that has no mark, and writes one from then on', async () => {
     await killed();
     truncateSync(join(directory, 'raft-level'), markOffset);
     const storage = levelStorage({ directory });
@@ -159,7 +162,7 @@ describe('storage-level: the durability record', () => {
   });
 });
 
-test('on macOS the cache of the drive is flushed before a write is acknowledged, which LevelDB does not do', async () => {
+test('flushes the drive cache on macOS before acknowledging a write, because LevelDB does not', async () => {
   const storage = levelStorage({ directory });
   await storage.open(identity);
   const file = await open(join(directory, 'raft-level'));

@@ -9,7 +9,7 @@ import { readManifest } from './manifest.js';
 import type { Manifest } from './manifest.js';
 import { findUnreadable } from './table-check.js';
 
-export interface DamagedFile {
+export interface CorruptFile {
   /** Path below the data directory. */
   readonly file: string;
   readonly kind: 'torn' | 'damaged' | 'missing';
@@ -24,7 +24,7 @@ export interface DamagedFile {
  * tables only later. A crash can leave a torn log tail, which holds a write that was never acknowledged. If the mark is
  * corrupt, that cannot be confirmed, so a torn tail counts as corruption.
  */
-export async function damagedFiles(directory: string, isMarkDamaged: boolean): Promise<DamagedFile[]> {
+export async function findCorruptFiles(directory: string, isMarkDamaged: boolean): Promise<CorruptFile[]> {
   const database = join(directory, databaseName);
   const names = await readdir(database).catch((error: NodeJS.ErrnoException): string[] => {
     if (error.code === 'ENOENT') return [];
@@ -46,29 +46,29 @@ export async function damagedFiles(directory: string, isMarkDamaged: boolean): P
   const edits = await readFile(join(database, manifestName));
   const manifest = readManifest(edits);
   return [
-    ...(await damagedLogs(directory, logs, isMarkDamaged)),
+    ...(await corruptLogs(directory, logs, isMarkDamaged)),
     ...(await shortManifest(directory, join(databaseName, manifestName), edits.length, manifest, names)),
-    ...(await damagedTables(directory, manifest)),
+    ...(await corruptTables(directory, manifest)),
   ];
 }
 
-function missing(file: string, message: string): DamagedFile {
+function missing(file: string, message: string): CorruptFile {
   return { file, kind: 'missing', offset: 0, bytes: 0, message };
 }
 
-async function damagedLogs(
+async function corruptLogs(
   directory: string,
   names: readonly string[],
   isMarkDamaged: boolean,
-): Promise<DamagedFile[]> {
-  const found: DamagedFile[] = [];
+): Promise<CorruptFile[]> {
+  const found: CorruptFile[] = [];
   for (const name of names) {
     const file = join(databaseName, name);
     const bytes = await ifExists(readFile(join(directory, file)));
     if (bytes === undefined) continue;
-    const { damage } = scanLog(bytes, { batches: isLog(name) });
-    if (damage === undefined) continue;
-    const { kind, offset } = damage;
+    const { corruption } = scanLog(bytes, { batches: isLog(name) });
+    if (corruption === undefined) continue;
+    const { kind, offset } = corruption;
     const what = kind === 'torn' ? 'ends in a torn write' : 'is corrupt';
     const message = `${join(directory, file)} ${what} at offset ${offset}`;
     const place = { file, offset, bytes: bytes.length };
@@ -89,7 +89,7 @@ async function shortManifest(
   bytes: number,
   manifest: Manifest | undefined,
   names: readonly string[],
-): Promise<DamagedFile[]> {
+): Promise<CorruptFile[]> {
   const log = manifest?.log;
   if (log === undefined || names.includes(log)) return [];
   // A process in another container may have the database open (see lockDirectory) and may have created this log after
@@ -99,8 +99,8 @@ async function shortManifest(
   return [{ file, kind: 'damaged', offset: bytes, bytes, message }];
 }
 
-async function damagedTables(directory: string, manifest: Manifest | undefined): Promise<DamagedFile[]> {
-  const found: DamagedFile[] = [];
+async function corruptTables(directory: string, manifest: Manifest | undefined): Promise<CorruptFile[]> {
+  const found: CorruptFile[] = [];
   // Reuse one buffer for all tables. Separate buffers would accumulate faster than they are garbage collected.
   let memory: Buffer = Buffer.alloc(0);
   for (const [number, range] of manifest?.tables ?? []) {
@@ -116,11 +116,11 @@ async function damagedTables(directory: string, manifest: Manifest | undefined):
 }
 
 /** Whether this corruption would make LevelDB abort the process or overwrite other data before detecting it. */
-export const mustNotBeOpened = ({ file, kind }: DamagedFile): boolean =>
+export const mustNotBeOpened = ({ file, kind }: CorruptFile): boolean =>
   isTable(file) || (kind === 'damaged' && isManifest(file));
 
 /** Returns the message for the corrupt file in `files`, if any, that prevents LevelDB from opening the database. */
-export function unreadableFile(files: readonly DamagedFile[]): string | undefined {
+export function unreadableFile(files: readonly CorruptFile[]): string | undefined {
   return files.find((each) => each.file === join(databaseName, currentName) || mustNotBeOpened(each))?.message;
 }
 
@@ -155,7 +155,7 @@ async function readInto(path: string, memory: Buffer): Promise<Buffer> {
 /** Returns one message per torn log tail. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for other corruption. */
 export async function checkFiles(directory: string, isMarkDamaged: boolean): Promise<string[]> {
   const repairs: string[] = [];
-  for (const { kind, message, bytes, offset } of await damagedFiles(directory, isMarkDamaged)) {
+  for (const { kind, message, bytes, offset } of await findCorruptFiles(directory, isMarkDamaged)) {
     if (kind !== 'torn') throw corrupt(message);
     repairs.push(`${message}: the last ${bytes - offset} bytes were dropped`);
   }

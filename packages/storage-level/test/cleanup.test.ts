@@ -16,7 +16,7 @@ import { GroupKeys } from '../src/format/keys.js';
 import { findLeftovers } from '../src/compact/leftovers.js';
 import { LogState } from '../src/log/log-state.js';
 import { Space } from '../src/disk/space.js';
-import { WriteTurns } from '../src/append/write-turns.js';
+import { WriteQueue } from '../src/append/write-queue.js';
 import { Writer } from '../src/append/writer.js';
 import { entries, identity, snapshotMeta, takeSnapshot } from './support/model.js';
 
@@ -31,13 +31,13 @@ interface Write {
   readonly synced: boolean;
 }
 
-/** A group on a database that records its writes. */
+/** Creates a group in a database that records its writes. */
 async function observed(leftover: number): Promise<{
   level: ClassicLevel<Buffer, Buffer>;
   writes: Write[];
   group: Group;
   writer: Writer;
-  /** Most keys that were deleted in one turn of the event loop. */
+  /** The largest number of keys deleted in a single event-loop iteration. */
   mostAtOnce: () => number;
 }> {
   const encodings = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const;
@@ -68,19 +68,19 @@ async function observed(leftover: number): Promise<{
   Object.assign(level, { batch });
   const failure = new FailStop((error) => assert.fail(error));
   const space = new Space({ directory: root, reserveBytes: 0 });
-  const turns = new WriteTurns(failure);
-  const reclaimer = new SpaceReclaimer({ path: root, level, failure, space, turns });
+  const writeQueue = new WriteQueue(failure);
+  const reclaimer = new SpaceReclaimer({ path: root, level, failure, space, writeQueue });
   const leftovers = { after: 0, through: leftover, snapshots: new Map<number, number>() };
   const state = new LogState('s');
   const cleanup = new Cleanup(keys, state, leftovers, reclaimer, (error) => assert.fail(String(error)));
   const group = new Group('g', keys, state, cleanup);
   const told = { async mark() {}, written() {}, rejected() {} };
   const rest = { root: { writes: 0, sum: 0 }, checksums: new Map<string, number>(), ...told };
-  const writer = new Writer({ path: root, level, salt: 1, failure, space, turns, ...rest });
+  const writer = new Writer({ path: root, level, salt: 1, failure, space, writeQueue, ...rest });
   return { level, writes, group, writer, mostAtOnce: () => most };
 }
 
-/** Bytes of the database. */
+/** Returns the total size of the database files in bytes. */
 function used(directory: string): number {
   const database = join(directory, 'db');
   return readdirSync(database).reduce(
@@ -89,7 +89,7 @@ function used(directory: string): number {
   );
 }
 
-/** LevelDB removes files in the background. */
+/** Waits until the database is smaller than `below` bytes. LevelDB removes files in the background. */
 async function shrinks(directory: string, below: number): Promise<void> {
   const deadline = performance.now() + 60_000;
   while (used(directory) >= below) {
@@ -98,8 +98,8 @@ async function shrinks(directory: string, below: number): Promise<void> {
   }
 }
 
-describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, () => {
-  test('runs in small synced steps, with appends in between', async () => {
+describe('storage-level: cleanup of obsolete data', { timeout: 120_000 }, () => {
+  test('deletes in small fsynced batches, interleaved with appends', async () => {
     const { level, writes, group, writer } = await observed(50_000);
     const cleared = group.cleanup.entriesDeleted();
     let appends = 0;
@@ -118,7 +118,7 @@ describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, (
     await level.close();
   });
 
-  test('a log that continues after a much later snapshot has little to delete', async () => {
+  test('skips the gap when the log is reset to a much later snapshot', async () => {
     const { level, writes, group, writer } = await observed(0);
     await writer.enqueue(group, { entries: entries(1, 10, 1, 1) }, 'data');
     const far = 10_000_000;
@@ -137,13 +137,13 @@ describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, (
     await level.close();
   });
 
-  test('space that could not be reclaimed on a full disk is not counted as reclaimed', async () => {
+  test('reports that space was not reclaimed when the disk is too full to compact', async () => {
     const encodings = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const;
     const level = new ClassicLevel<Buffer, Buffer>(join(root, 'db'), encodings);
     let free = 0;
     const failure = new FailStop((error) => assert.fail(error));
     const space = new Space({ directory: root, reserveBytes: 1000, freeBytes: async () => free });
-    const reclaimer = new SpaceReclaimer({ path: root, level, failure, space, turns: new WriteTurns(failure) });
+    const reclaimer = new SpaceReclaimer({ path: root, level, failure, space, writeQueue: new WriteQueue(failure) });
     const keys = new GroupKeys('g');
     const range = { key: (index: number) => keys.entry(index), from: 0, to: 10 };
     assert.equal(await reclaimer.reclaim(range, 1_000_000, () => false), false);
@@ -153,17 +153,17 @@ describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, (
   });
 
   test.each(['the same', 'another'])(
-    'the space of a large snapshot is reclaimed once the disk has room, in %s process',
+    'reclaims the space of a large snapshot once the disk has free space, in %s process',
     async (life) => {
       const encodings = { keyEncoding: 'buffer', valueEncoding: 'buffer' } as const;
       const level = new ClassicLevel<Buffer, Buffer>(join(root, 'db'), encodings);
       const MiB = 1024 * 1024;
-      // Enough to delete, too little to merge.
+      // Enough free space for deletions, but not for a compaction.
       let free = 40 * MiB;
       const fail = (error: unknown): void => assert.fail(String(error));
       const failure = new FailStop(fail);
       const space = new Space({ directory: root, reserveBytes: 256 * MiB, freeBytes: async () => free });
-      const reclaimer = new SpaceReclaimer({ path: root, level, failure, space, turns: new WriteTurns(failure) });
+      const reclaimer = new SpaceReclaimer({ path: root, level, failure, space, writeQueue: new WriteQueue(failure) });
       const keys = new GroupKeys('g');
       const state = new LogState('s');
       const open = async (): Promise<Cleanup> =>
@@ -182,7 +182,7 @@ describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, (
     },
   );
 
-  test('data that become obsolete while a deletion ends are deleted too', async () => {
+  test('deletes data that becomes obsolete just as a cleanup finishes', async () => {
     const keys = new GroupKeys('g');
     const firstKey = async (): Promise<Buffer> => keys.entry(1);
     for (let turns = 0; turns < 50; turns++) {
@@ -198,11 +198,11 @@ describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, (
       for (let turn = 0; turn < turns; turn++) await Promise.resolve();
       cleanup.deleteEntries(1);
       await new Promise((resolve) => setImmediate(resolve));
-      assert.equal(deletions, 1, `after ${turns} turns`);
+      assert.equal(deletions, 1, `after ${turns} microtasks`);
     }
   });
 
-  test('data that become obsolete while it finds nothing to delete are deleted too', async () => {
+  test('deletes data that becomes obsolete during a search that finds nothing', async () => {
     const keys = new GroupKeys('g');
     const deleted: number[] = [];
     const reclaimer = {
@@ -218,19 +218,19 @@ describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, (
     assert.deepEqual(deleted, [10, 10]);
   });
 
-  test('a truncation of many entries is one write, and does not block the event loop', async () => {
+  test('truncates many entries in one write without blocking the event loop', async () => {
     const { level, writes, group, writer, mostAtOnce } = await observed(0);
     await writer.enqueue(group, { entries: entries(1, 30_000, 1, 1) }, 'data');
     await writer.enqueue(group, { entries: [], truncateFrom: 2 }, 'control');
     assert.deepEqual(writes.at(-1), { deletions: 29_999, synced: true });
-    assert.ok(mostAtOnce() <= 2000, `${mostAtOnce()} in one turn`);
+    assert.ok(mostAtOnce() <= 2000, `${mostAtOnce()} in one event-loop iteration`);
     await level.close();
   });
 
-  test('reclaims the space of a log, of a snapshot, and of data left by an earlier process', async () => {
+  test('reclaims the space of compacted entries, old snapshots, and data left by an earlier process', async () => {
     const directory = join(root, 'data');
     const MiB = 1024 * 1024;
-    // LevelDB's logs, and what is not worth the work.
+    // Allow for LevelDB's WALs and for obsolete data that is too small to justify a compaction.
     const most = 48 * MiB;
     const storage = levelStorage({ directory });
     await storage.open(identity);
@@ -253,7 +253,7 @@ describe('storage-level: the deletion of obsolete data', { timeout: 120_000 }, (
     await storage.compact(200);
     await storage.close();
     await storage.open(identity);
-    // Tables that were read when they were merged go with the next that is made.
+    // Tables that were being read during a compaction are removed only when LevelDB writes its next table.
     await append(201, 10);
     await shrinks(directory, most);
     await storage.close();

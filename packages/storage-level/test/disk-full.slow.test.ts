@@ -19,7 +19,7 @@ import { levelDatabase } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import type { TestContext } from 'vitest';
 
-// A small file system that is full, for real.
+// These tests fill up a small, real file system.
 
 const groupCount = 40;
 const entryBytes = 20_000;
@@ -38,7 +38,7 @@ afterEach(() => {
 
 function mount(context: TestContext, size: string): void {
   isMounted = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', place]).status === 0;
-  if (!isMounted) context.skip('needs root, and a kernel that mounts tmpfs');
+  if (!isMounted) context.skip('requires root and tmpfs support');
 }
 
 interface Opened {
@@ -60,7 +60,7 @@ async function closeAll(groups: readonly Opened[]): Promise<void> {
   await Promise.all(groups.map(({ storage }) => storage.close()));
 }
 
-/** False when there is no room. */
+/** Appends one entry. Returns false if the disk is full. */
 async function appends(storage: Storage, index: number): Promise<boolean> {
   const entry = { index, term: 1, type: 1 as const, data: randomBytes(entryBytes) };
   try {
@@ -72,7 +72,7 @@ async function appends(storage: Storage, index: number): Promise<boolean> {
   }
 }
 
-/** Appends to all until none has room; the last index of each. */
+/** Appends to every group until the disk is full. Returns the last index of each group. */
 async function fill(groups: readonly Opened[]): Promise<number[]> {
   return Promise.all(
     groups.map(async ({ storage, restored }) => {
@@ -87,13 +87,13 @@ async function vote({ storage }: Opened, term: number): Promise<void> {
   await storage.append({ hardState: { term, votedFor: 'n1', commitIndex: 0 }, entries: [] });
 }
 
-describe('storage-level: a full disk', { timeout: 300_000 }, () => {
-  test('of many groups: LevelDB has the space that it needs, and compacted logs free theirs', async (context) => {
+describe('storage-level: full disk', { timeout: 300_000 }, () => {
+  test('leaves LevelDB enough space with many groups, and reclaims the space of compacted logs', async (context) => {
     mount(context, '500m');
     let groups = await openAll();
     const last = await fill(groups);
     assert.ok(last.every((index) => index > 10));
-    // LevelDB goes on to merge what it has.
+    // LevelDB keeps compacting its tables in the background during these writes.
     for (let term = 1; term <= 100; term++) await Promise.all(groups.map((each) => vote(each, term)));
     await closeAll(groups);
     groups = await openAll();
@@ -106,18 +106,18 @@ describe('storage-level: a full disk', { timeout: 300_000 }, () => {
       for (let index = last[i]! + 1; index <= last[i]! + 50;) {
         if (await appends(storage, index)) index++;
         else await sleep(100);
-        assert.ok(performance.now() < deadline, `group ${i} has no room for entry ${index}`);
+        assert.ok(performance.now() < deadline, `group ${i} has no space for entry ${index}`);
       }
     }
     await closeAll(groups);
   });
 
-  test('to the last byte: a start removes files left by an interrupted compaction', async (context) => {
+  test('removes files left by an interrupted compaction when starting with no free space', async (context) => {
     mount(context, '300m');
     let groups = await openAll();
     for (const { storage } of groups) assert.ok(await appends(storage, 1));
     await closeAll(groups);
-    // Opened once more, for a table that is needed.
+    // Reopen so that LevelDB writes a live table, which must not be removed.
     groups = await openAll();
     await closeAll(groups);
     const orphan = join(place, 'data', 'db', '000999.ldb');
@@ -125,13 +125,13 @@ describe('storage-level: a full disk', { timeout: 300_000 }, () => {
     groups = await openAll();
     assert.ok(!existsSync(orphan));
     assert.ok(groups.every(({ restored }) => restored.lastIndex === 1));
-    assert.match(groups[0]!.restored.repairs.join(), /1 tables were removed/);
+    assert.match(groups[0]!.restored.repairs.join(), /removed 1 tables/);
     assert.ok(await appends(groups[0]!.storage, 2));
     await closeAll(groups);
     assert.deepEqual(readdirSync(join(place, 'data')).toSorted(), ['LOCK', 'db', 'raft-level']);
   });
 
-  test('with space again: appends resume automatically, although it was full to the last byte', async (context) => {
+  test('resumes appends automatically once space is freed on a completely full disk', async (context) => {
     mount(context, '400m');
     const groups = await openAll();
     const { storage } = groups[0]!;
@@ -140,21 +140,21 @@ describe('storage-level: a full disk', { timeout: 300_000 }, () => {
     await fillUp(join(place, 'other'));
     for (let tries = 0; tries < 20; tries++) {
       assert.equal(await appends(storage, last + 1), false);
-      // More often than room is looked for.
+      // Retry more often than the storage attempts to reclaim space.
       await sleep(100);
     }
     rmSync(join(place, 'other'));
     const deadline = performance.now() + 30_000;
-    while (!(await appends(storage, last + 1))) assert.ok(performance.now() < deadline, 'it does not go on');
+    while (!(await appends(storage, last + 1))) assert.ok(performance.now() < deadline, 'appends did not resume');
     await closeAll(groups);
   });
 
-  test('removes no file of a database whose manifest is damaged', async (context) => {
+  test('removes no files if the manifest is corrupt', async (context) => {
     mount(context, '400m');
     let groups = await openAll();
     for (const { storage } of groups) assert.ok(await appends(storage, 1));
     await closeAll(groups);
-    // Opened once more, for a table.
+    // Reopen so that LevelDB writes a table.
     groups = await openAll();
     await closeAll(groups);
     const database = join(place, 'data', 'db');
@@ -171,7 +171,7 @@ describe('storage-level: a full disk', { timeout: 300_000 }, () => {
   });
 });
 
-/** Writes a file until nothing is free, or so many bytes. */
+/** Writes a file that fills the disk, leaving only `leave` bytes free. */
 async function fillUp(path: string, leave = 0): Promise<void> {
   const { bavail: free, bsize } = statfsSync(place);
   const bavail = free - Math.ceil(leave / bsize);

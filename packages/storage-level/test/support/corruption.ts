@@ -17,7 +17,10 @@ export function writeFiles(directory: string, files: Files): void {
   for (const [path, bytes] of files) writeFileSync(path, bytes);
 }
 
-/** A directory with tables and a log, written in several lives; `killed`: as a process leaves it that nobody closed. */
+/**
+ * Populates a directory with tables and a WAL over several restarts. With `killed`, leaves it as if the last process
+ * had been killed.
+ */
 export async function written(directory: string, end: 'closed' | 'killed'): Promise<Content> {
   for (let life = 1; life <= 5; life++) {
     const storage = levelStorage({ directory });
@@ -71,13 +74,13 @@ export const kinds = [
 ] as const;
 export type Kind = (typeof kinds)[number];
 
-/** LevelDB's own notes are nobody's data. */
-export const isNotes = (path: string): boolean => /\/(LOG|LOG\.old|LOCK)$/.test(path);
+/** Matches LevelDB's diagnostic and lock files, which hold no data. */
+export const isDiagnosticFile = (path: string): boolean => /\/(LOG|LOG\.old|LOCK)$/.test(path);
 
-/** Gives the files with one damage, and which. */
+/** Returns a copy of the files with one random corruption, and a description of it. */
 export function damage(files: Files, kind: Kind, random: () => number): { damaged: Files; what: string } {
   const below = (limit: number): number => Math.floor(random() * limit);
-  const paths = [...files.keys()].filter((path) => !isNotes(path) && files.get(path)!.length > 0);
+  const paths = [...files.keys()].filter((path) => !isDiagnosticFile(path) && files.get(path)!.length > 0);
   const path = paths[below(paths.length)]!;
   const bytes = Buffer.from(files.get(path)!);
   const damaged = new Map(files);

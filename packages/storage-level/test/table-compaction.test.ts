@@ -9,7 +9,7 @@ import { GroupStorage } from '../src/group-storage.js';
 import { storeKey } from '../src/format/keys.js';
 import { entries, entry, identity } from './support/model.js';
 
-// LevelDB refuses all writes, of all groups, once it has failed to merge tables.
+// After a failed table compaction, LevelDB rejects all writes from all groups.
 
 let root: string;
 let directory: string;
@@ -20,14 +20,14 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 const of = (groupId: string): typeof identity => ({ ...identity, groupId });
-/** Tells where it is. */
+/** Entry data with a recognizable prefix, so that it can be found in a table file. */
 const marked = Buffer.concat([Buffer.from('here it is'), Buffer.alloc(3000)]);
 
-/** Groups a and b, in tables; the log of a was compacted through an entry. */
+/** Writes groups a and b to tables, and compacts the log of group a through index `compacted`. */
 async function written(compacted: number): Promise<void> {
   const database = levelDatabase({ directory });
   const [a, b] = [database.storage('a'), database.storage('b')];
-  // An opening makes tables of LevelDB's log.
+  // Reopening makes LevelDB convert its WAL to tables.
   for (let life = 1; life <= 2; life++) {
     await a.open(of('a'));
     await b.open(of('b'));
@@ -36,14 +36,14 @@ async function written(compacted: number): Promise<void> {
       await a.append({ entries: [...before, { ...entry(751, 1), data: marked }, ...entries(752, 1000, 1, 100)] });
       await b.append({ entries: entries(1, 100, 1) });
     }
-    // Closed at once, it has deleted 500 of them at most.
+    // The group is closed immediately, so at most 500 of the compacted entries get deleted.
     if (life === 2) await a.compact(compacted);
     await a.close();
     await b.close();
   }
 }
 
-/** Writes over what begins so many bytes from the marked entry's data. */
+/** Overwrites table bytes at `offset` relative to the marked entry's data. */
 function damage(offset: number, bytes: Buffer): void {
   for (const name of readdirSync(join(directory, 'db')).filter((each) => each.endsWith('.ldb'))) {
     const path = join(directory, 'db', name);
@@ -57,7 +57,7 @@ function damage(offset: number, bytes: Buffer): void {
   assert.fail('no table has the entry');
 }
 
-/** Merges all tables, and then appends to group b. */
+/** Compacts all tables, then appends to group b. */
 async function mergeAndAppend(index: number): Promise<void> {
   const database = await openDatabase({ directory, reserveBytes: 0, logger() {} }, of('b'));
   try {
@@ -73,8 +73,8 @@ async function mergeAndAppend(index: number): Promise<void> {
   }
 }
 
-describe('storage-level: merging tables that are damaged', () => {
-  test.each([0, 900])('a block that cannot be read, with %i entries compacted, is repaired', async (compacted) => {
+describe('storage-level: compaction of corrupt tables', () => {
+  test.each([0, 900])('repairs an unreadable block with %i entries compacted', async (compacted) => {
     await written(compacted);
     damage(-60, Buffer.alloc(60, 255));
     await assert.rejects(mergeAndAppend(101), {
@@ -82,19 +82,19 @@ describe('storage-level: merging tables that are damaged', () => {
       message: /`raft-server storage repair`/,
     });
     const inspector = await inspectLevelStorage({ directory, groupId: 'b' });
-    assert.match((await inspector.verify()).problems[0]!.message, /000005\.ldb is damaged at offset/);
+    assert.match((await inspector.verify()).problems[0]!.message, /000005\.ldb is corrupt at offset/);
     assert.equal((await inspector.repair({ apply: true, copyTo: join(root, 'copy') })).applied, true);
     await inspector.close();
     await mergeAndAppend(101);
     await mergeAndAppend(102);
   });
 
-  test('damage to an entry of one group does not stop the others', async () => {
+  test('a corrupt entry in one group does not stop the other groups', async () => {
     await written(0);
     damage(10, Buffer.alloc(512, 255));
     await mergeAndAppend(101);
     await mergeAndAppend(102);
-    const message = /entry 751 of group a is not what was written/;
+    const message = /entry 751 of group a failed verification/;
     await assert.rejects(levelDatabase({ directory }).storage('a').open(of('a')), { message });
   });
 });

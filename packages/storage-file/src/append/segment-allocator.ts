@@ -23,7 +23,7 @@ export interface ActiveSegment {
   previous: number;
 }
 
-export interface SupplyOptions {
+export interface SegmentAllocatorOptions {
   readonly fileSystem: FileSystem;
   readonly directory: string;
   readonly segmentBytes: number;
@@ -38,8 +38,8 @@ export interface SupplyOptions {
  * Preallocates segments by filling them with zeros. Appends then overwrite existing blocks, so the space is already
  * reserved and fsync has no metadata to write.
  */
-export class SegmentSupply {
-  readonly #options: SupplyOptions;
+export class SegmentAllocator {
+  readonly #options: SegmentAllocatorOptions;
   #nextId: number;
   #readyBytes: number;
   #making: Promise<void> | undefined;
@@ -48,7 +48,7 @@ export class SegmentSupply {
   #isAwaited = false;
   #stopped = false;
 
-  constructor(options: SupplyOptions) {
+  constructor(options: SegmentAllocatorOptions) {
     this.#options = options;
     this.#nextId = options.nextId;
     this.#readyBytes = options.isReady ? options.segmentBytes : 0;
@@ -87,7 +87,7 @@ export class SegmentSupply {
   }
 
   /** Returns an unused segment, so that the next `take` reuses it. */
-  async giveBack({ file, path, bytes }: ActiveSegment): Promise<void> {
+  async putBack({ file, path, bytes }: ActiveSegment): Promise<void> {
     this.#nextId--;
     this.#readyBytes = bytes;
     await withContext(`close ${path}`, () => file.close());

@@ -23,7 +23,7 @@ const meta = {
 interface SmallDisk {
   readonly storage: () => Storage;
   readonly names: () => string[];
-  /** The process ends without closing anything. */
+  /** Simulates a crash, which closes nothing. */
   readonly crash?: () => void;
   readonly free: () => void;
 }
@@ -32,7 +32,7 @@ function vote(term: number): HardState {
   return { term, votedFor: `n${term % 3}`, commitIndex: 0 };
 }
 
-/** Appends until the disk is full; the index of the entry that was refused. */
+/** Appends until the disk is full. Returns the index of the rejected entry. */
 async function fill(storage: Storage): Promise<number> {
   for (let index = 1; ; index++) {
     try {
@@ -50,23 +50,23 @@ async function runFull(disk: SmallDisk, votes: number): Promise<void> {
   await storage.append({ hardState: vote(1), entries: [] });
   const refused = await fill(storage);
   assert(refused > 5);
-  assert(!disk.names().some((name) => name.endsWith('.tmp')), 'what was being made gives its space back');
-  // Writes after a rejected one are rejected too, also when there is room for it.
+  assert(!disk.names().some((name) => name.endsWith('.tmp')), 'a partially allocated segment must be removed');
+  // Writes queued behind a rejected one are also rejected, even if they would fit.
   const outcomes = await Promise.allSettled([
     storage.append({ entries: [entry(refused, 1, 20_000)] }),
     storage.append({ entries: [entry(refused + 1, 1, 10)] }),
     storage.append({ hardState: vote(2), entries: [] }),
   ]);
   for (const outcome of outcomes) assert.equal((outcome as PromiseRejectedResult).reason.code, full.code);
-  // Votes are written however often, between refusals too.
+  // Any number of votes can be written, even between rejected appends.
   for (let term = 2; term < votes; term++) {
     await storage.append({ hardState: vote(term), entries: [] });
     if (term % 500 === 0) await assert.rejects(storage.append({ entries: [entry(refused, 1, 20_000)] }), full);
   }
   await assert.rejects(storage.append({ hardState: vote(votes), entries: [entry(refused, 1, 20_000)] }), full);
   await storage.append({ hardState: vote(votes), entries: [] });
-  await takeSnapshotInVain(storage, disk);
-  // The same after a start.
+  await expectSnapshotRejected(storage, disk);
+  // The behavior is the same after a restart.
   for (const crash of [false, true]) {
     if (crash) disk.crash?.();
     else await storage.close();
@@ -93,8 +93,8 @@ async function runFull(disk: SmallDisk, votes: number): Promise<void> {
   await storage.close();
 }
 
-/** A snapshot that does not fit leaves nothing behind, whether or not it is given up by whoever wrote it. */
-async function takeSnapshotInVain(storage: Storage, disk: SmallDisk): Promise<void> {
+/** Asserts that a snapshot that does not fit leaves no files behind, even though the caller does not abort it. */
+async function expectSnapshotRejected(storage: Storage, disk: SmallDisk): Promise<void> {
   for (let i = 0; i < 3; i++) {
     const write = async (): Promise<void> => {
       const writer = await storage.createSnapshot(meta);
@@ -107,13 +107,13 @@ async function takeSnapshotInVain(storage: Storage, disk: SmallDisk): Promise<vo
   assert.equal(await storage.openSnapshot(), undefined);
 }
 
-describe('storage-file: a full disk', { timeout: 60_000 }, () => {
+describe('storage-file: full disk', { timeout: 60_000 }, () => {
   const cleanUp: (() => void)[] = [];
   afterEach(() => {
     for (const step of cleanUp.splice(0)) step();
   });
 
-  test('rejects pending entries but no votes, and accepts entries again once there is space (simulated)', async () => {
+  test('rejects entries but not votes, and accepts entries again once space is freed (simulated)', async () => {
     const disk = new SimulatedDisk(seededRandom(1));
     disk.capacity = 700 * KiB;
     await runFull(
@@ -127,11 +127,11 @@ describe('storage-file: a full disk', { timeout: 60_000 }, () => {
     );
   });
 
-  test('rejects pending entries but no votes, and accepts entries again once there is space (tmpfs)', async (context) => {
+  test('rejects entries but not votes, and accepts entries again once space is freed (tmpfs)', async (context) => {
     const directory = mkdtempSync(join(tmpdir(), 'raft-full-'));
     cleanUp.push(() => rmSync(directory, { recursive: true, force: true }));
     const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=3m', 'tmpfs', directory]).status === 0;
-    if (!mounted) return context.skip('needs root, and a kernel that mounts tmpfs');
+    if (!mounted) return context.skip('requires root and tmpfs support');
     cleanUp.unshift(() => spawnSync('umount', ['-l', directory]));
     const data = join(directory, 'data');
     writeFileSync(join(directory, 'ballast'), Buffer.alloc(1800 * KiB));
@@ -145,7 +145,7 @@ describe('storage-file: a full disk', { timeout: 60_000 }, () => {
     );
   });
 
-  test('retains nothing of a rejected write, also where overwriting existing blocks needs space', async () => {
+  test('keeps no part of a rejected write on file systems where overwriting blocks needs space', async () => {
     const disk = new SimulatedDisk(seededRandom(3));
     const make = (): Storage =>
       fileStorage({ directory: '/data', segmentBytes: 128 * KiB, fileSystem: disk.fileSystem() });
@@ -163,7 +163,7 @@ describe('storage-file: a full disk', { timeout: 60_000 }, () => {
     await storage.close();
   });
 
-  test('a vote stored outside the log survives the loss of either copy', async () => {
+  test('a vote stored in the superblock survives the loss of either slot', async () => {
     for (const slot of [0, 1]) {
       const disk = new SimulatedDisk(seededRandom(4));
       const make = (): Storage =>
@@ -175,14 +175,15 @@ describe('storage-file: a full disk', { timeout: 60_000 }, () => {
       await storage.close();
       disk.files.get('/data/store')!.bytes.fill(0, slot * 4096, (slot + 1) * 4096);
       const again = make();
-      // Entry 5 was committed, but is not here.
+      // The commit index is capped, because entry 5 is not in the log.
       assert.deepEqual((await again.open(identity)).hardState, vote(7));
       await again.close();
     }
   });
 
-  test('a vote stored before there is a log survives a power loss', async () => {
-    // Nothing survives that was not synced: the first number decides on changes of names, the others on sectors.
+  test('a vote stored before the log exists survives a power failure', async () => {
+    // Make the crash lose everything that was not fsynced. The first random number controls which directory changes
+    // survive, and the rest control which sectors do.
     const numbers = [0];
     const disk = new SimulatedDisk(() => numbers.pop() ?? 0.9);
     const make = (): Storage =>
@@ -198,13 +199,13 @@ describe('storage-file: a full disk', { timeout: 60_000 }, () => {
     await again.close();
   });
 
-  test('permits truncation and compaction, and compaction frees space', async () => {
+  test('allows truncation and compaction, and compaction frees space', async () => {
     const disk = new SimulatedDisk(seededRandom(2));
     disk.capacity = 700 * KiB;
     const storage = fileStorage({ directory: '/data', segmentBytes: 128 * KiB, fileSystem: disk.fileSystem() });
     await storage.open(identity);
     const refused = await fill(storage);
-    // Votes leave them their room.
+    // Votes must not use up the space reserved for truncations and compactions.
     for (let term = 2; term < 3000; term++) await storage.append({ hardState: vote(term), entries: [] });
     for (let i = 1; i <= 50; i++) await storage.append({ truncateFrom: refused, entries: [] });
     await storage.append({ truncateFrom: refused - 1, entries: [] });

@@ -17,7 +17,7 @@ interface Intent {
   readonly snapshot?: number;
 }
 
-/** What a log holds, without data: they follow from index and term. */
+/** The contents of a log. Entry data is omitted because it is derived from the index and term. */
 interface Log {
   readonly hardState: HardState;
   readonly firstIndex: number;
@@ -43,15 +43,15 @@ function after(log: Log, { first, count, term, truncateFrom, hardState, compact,
   return { ...log, hardState: hardState ?? log.hardState, terms };
 }
 
-/** A process that writes to a directory until it is killed. Every life of it goes on from the last one. */
-export class Victim {
+/** A child process that writes to a directory until it is killed. Each run continues from the previous one. */
+export class WriterProcess {
   readonly #directory: string;
   #log = emptyLog;
   #child: ChildProcess | undefined;
   #closed: Promise<unknown> = Promise.resolve();
-  #said = '';
-  /** How much of that was said before its file system was about to fail. */
-  #saidBefore: number | undefined;
+  #output = '';
+  /** The length of the output at the moment the file system shutdown began. */
+  #outputBeforeCut: number | undefined;
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -64,32 +64,32 @@ export class Victim {
     });
     this.#child = child;
     this.#closed = once(child, 'close');
-    this.#said = '';
-    this.#saidBefore = undefined;
+    this.#output = '';
+    this.#outputBeforeCut = undefined;
     let stderr = '';
     child.stderr.on('data', (text: Buffer) => (stderr += text.toString()));
     await new Promise<void>((resolve, reject) => {
-      child.once('close', () => reject(new Error(`the writer ended: ${this.#said}${stderr}`)));
+      child.once('close', () => reject(new Error(`the writer ended: ${this.#output}${stderr}`)));
       child.stdout.on('data', (text: Buffer) => {
-        this.#said += text.toString();
-        if (/^open$/m.test(this.#said)) resolve();
+        this.#output += text.toString();
+        if (/^open$/m.test(this.#output)) resolve();
       });
     });
   }
 
   /**
-   * Lets it do so many steps, by way of another command, until it ends: by itself, or by what that command does to it. None: it
-   * only opens the storage, and closes it.
+   * Runs the writer for `steps` steps under a wrapper command, until it finishes or the wrapper makes it fail. With 0
+   * steps, it only opens and closes the storage.
    */
   async run(seed: number, steps: number, command: readonly string[]): Promise<{ failed: boolean }> {
     const script = new URL('writer.mjs', import.meta.url).pathname;
     const [program, ...args] = [...command, process.execPath, script, this.#directory, `${seed}`, `${steps}`];
-    if (steps > 0) this.#said = '';
-    this.#saidBefore = undefined;
-    // All file operations by one thread: in one order.
+    if (steps > 0) this.#output = '';
+    this.#outputBeforeCut = undefined;
+    // Use a single I/O thread, so that the order of file operations is deterministic.
     const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
     const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
-    child.stdout.on('data', (text: Buffer) => (this.#said += text.toString()));
+    child.stdout.on('data', (text: Buffer) => (this.#output += text.toString()));
     let hangs = false;
     const timer = setTimeout(() => {
       hangs = true;
@@ -97,54 +97,55 @@ export class Victim {
     }, 60_000);
     const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals | null];
     clearTimeout(timer);
-    const end = `it ended with ${code ?? signal}; it said ${this.#said.slice(-500)}`;
-    assert.ok(!hangs, `the writer does not end; ${end}`);
-    assert.doesNotMatch(this.#said, /^acknowledged/m, 'a batch was acknowledged after a write that failed');
+    const end = `exited with ${code ?? signal}; output: ${this.#output.slice(-500)}`;
+    assert.ok(!hangs, `the writer did not exit; ${end}`);
+    assert.doesNotMatch(this.#output, /^acknowledged/m, 'a batch was acknowledged after a write that failed');
     const isKilled = signal === 'SIGKILL';
-    if (code !== 0 && !isKilled) assert.match(this.#said, /^failed RAFT_STORAGE_(IO|FULL) cannot /m, end);
+    if (code !== 0 && !isKilled) assert.match(this.#output, /^failed RAFT_STORAGE_(IO|FULL) cannot /m, end);
     return { failed: code !== 0 };
   }
 
-  /** Another one that has done the same, with a directory of its own. */
-  copy(directory: string): Victim {
+  /** Returns a writer with the same history that uses a copy of the directory. */
+  copy(directory: string): WriterProcess {
     cpSync(this.#directory, directory, { recursive: true });
-    const copy = new Victim(directory);
+    const copy = new WriterProcess(directory);
     copy.#log = this.#log;
-    copy.#said = this.#said;
+    copy.#output = this.#output;
     return copy;
   }
 
   /**
-   * From here on it is believed nothing: an fdatasync that is in flight when XFS is shut down may return 0 though its bytes are lost
-   * (9 times in 60 shutdowns of a bare loop that appends; never one that had returned before). A machine without power says nothing.
+   * Ignores all further acknowledgments, because an in-flight fdatasync may return 0 when XFS is shut down even though
+   * its data is lost. (A plain append loop saw this in 9 of 60 shutdowns, and never for an fdatasync that had already
+   * returned.) A real machine without power would not acknowledge anything.
    */
-  disbelieve(): void {
-    this.#saidBefore = this.#said.length;
+  ignoreLaterAcks(): void {
+    this.#outputBeforeCut = this.#output.length;
   }
 
-  /** Kills it, unless it has ended by itself. Returns how many steps it has reported as done. */
+  /** Kills the process unless it has already exited. Returns the number of steps that it acknowledged. */
   async kill(): Promise<number> {
     const child = this.#child;
     if (!child) return 0;
     this.#child = undefined;
     child.kill('SIGKILL');
     await this.#closed;
-    return this.#said.slice(0, this.#saidBefore).match(/^done/gm)?.length ?? 0;
+    return this.#output.slice(0, this.#outputBeforeCut).match(/^done/gm)?.length ?? 0;
   }
 
-  /** All that was done is there, in order and whole; of the rest, whole steps or nothing. */
+  /** Verifies that all acknowledged steps survived in order, and that every other step is either complete or absent. */
   async verify(what: string): Promise<void> {
     const intents: Intent[] = [];
     const done = new Set<number>();
     let at = 0;
-    for (const line of this.#said.split('\n').slice(0, -1)) {
-      const isBelieved = (at += line.length + 1) <= (this.#saidBefore ?? Number.POSITIVE_INFINITY);
+    for (const line of this.#output.split('\n').slice(0, -1)) {
+      const isBelieved = (at += line.length + 1) <= (this.#outputBeforeCut ?? Number.POSITIVE_INFINITY);
       const [word, rest] = [line.slice(0, line.indexOf(' ')), line.slice(line.indexOf(' ') + 1)];
       if (word === 'done' && isBelieved) done.add(Number(rest));
       else if (/^\d+$/.test(word)) intents[Number(word) - 1] = JSON.parse(rest) as Intent;
     }
     const states: Log[] = [this.#log];
-    // Snapshots are committed beside the log: they may be done before or after what was begun about the same time.
+    // Snapshots are committed concurrently with log writes, so they are checked separately.
     const steps = intents.filter(({ snapshot }) => snapshot === undefined);
     const certain = steps.filter((step) => done.has(intents.indexOf(step) + 1)).length;
     for (const step of steps) states.push(after(states.at(-1)!, step));
@@ -186,7 +187,7 @@ async function read(storage: Storage, restored: Restored, least: number, what: s
   }
   const reader = await storage.openSnapshot();
   const snapshot = reader?.meta.index ?? 0;
-  assert.ok(snapshot >= least, `${what}: snapshot ${least} was committed, ${snapshot} is there`);
+  assert.ok(snapshot >= least, `${what}: snapshot ${least} was committed, but found ${snapshot}`);
   for await (const chunk of reader?.chunks() ?? []) assert.ok(chunk.every((byte) => byte === snapshot % 251));
   await reader?.close();
   return { hardState, firstIndex, terms, snapshot };

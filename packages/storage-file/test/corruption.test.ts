@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** A log of `count` entries, one batch each, as a process that was killed leaves it: nobody closed it. */
+/** Writes `count` entries, one per batch, and leaves the directory as if the process had been killed. */
 async function killedLog(
   directory: string,
   count: number,
@@ -39,7 +39,7 @@ async function killedLog(
   return { segment: join(directory, segment), ends };
 }
 
-/** As a loss of power leaves the store's file: the mark, which is not synced, did not get to the disk. */
+/** Simulates a power failure by clearing the superblock's durability mark, which is never fsynced. */
 function withoutMark(store: Buffer): Buffer {
   return Buffer.from(store).fill(0, 8192);
 }
@@ -60,10 +60,10 @@ async function open(directory: string): Promise<{ content: Content; repairs: rea
   }
 }
 
-describe('storage-file: damage', { timeout: 60_000 }, () => {
-  test('a last write that is torn after any byte is cut off and reported; earlier records are retained', async () => {
+describe('storage-file: corruption', { timeout: 60_000 }, () => {
+  test('truncates and reports a last write that is torn at any byte, and keeps earlier records', async () => {
     const directory = join(root, 'data');
-    // A small record has all kinds of bytes, and each of them takes a start.
+    // Use small entries because every byte offset needs its own startup. A small record still contains every field.
     const { segment, ends } = await killedLog(directory, 5, 8);
     const whole = readFileSync(segment);
     const store = withoutMark(readFileSync(join(directory, 'store')));
@@ -83,7 +83,7 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     }
   });
 
-  test('a damaged last record that was acknowledged is not cut off after the end of the process', async () => {
+  test('does not truncate a corrupt last record that was acknowledged before the process was killed', async () => {
     const directory = join(root, 'data');
     const { segment, ends } = await killedLog(directory, 5);
     const whole = readFileSync(segment);
@@ -98,37 +98,41 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
         writeFileSync(join(directory, 'store'), store);
         await assert.rejects(open(directory), (error: StorageError) => {
           assert.equal(error.code, 'RAFT_STORAGE_CORRUPT');
-          assert.match(error.message, /0000000001\.log is damaged at offset \d+ \(entries from 5 on\)/);
+          assert.match(error.message, /0000000001\.log is corrupt at offset \d+ \(entries 5 and later\)/);
           return true;
         });
       }
     }
-    // Nothing was changed by looking: with the bytes as they were, all is there.
+    // The failed startups modified nothing, so restoring the original bytes restores every entry.
     writeFileSync(segment, whole);
     assert.equal((await open(directory)).content.entries.length, 5);
-    // Opened and closed, the same holds when the mark is lost.
+    // After a clean open and close, the corruption is detected even without the mark.
     const closed = withoutMark(readFileSync(join(directory, 'store')));
     writeFileSync(join(directory, 'store'), closed);
     writeFileSync(segment, Buffer.from(whole).fill(0, before + 1));
     await assert.rejects(open(directory), { code: 'RAFT_STORAGE_CORRUPT' });
   });
 
-  test('a last record damaged after it was written whole is not cut off, also without the durability record', async () => {
+  test('does not truncate a completely written but corrupt last record, even without the durability mark', async () => {
     const directory = join(root, 'data');
     const { segment, ends } = await killedLog(directory, 5);
     const whole = readFileSync(segment);
     const store = withoutMark(readFileSync(join(directory, 'store')));
     for (let at = ends[3] as number; at < (ends[4] as number); at += 7) {
       const damaged = Buffer.from(whole);
-      // Never zero: a last byte that is zero would be that of a torn write.
+      // Avoid producing a zero, because a zero in the last byte would look like a torn write.
       damaged[at]! ^= damaged[at] === 0x20 ? 0x21 : 0x20;
       writeFileSync(segment, damaged);
       writeFileSync(join(directory, 'store'), store);
-      await assert.rejects(open(directory), { code: 'RAFT_STORAGE_CORRUPT', message: /it was written whole/ }, `${at}`);
+      await assert.rejects(
+        open(directory),
+        { code: 'RAFT_STORAGE_CORRUPT', message: /a completely written record failed verification/ },
+        `${at}`,
+      );
     }
   });
 
-  test('entries reported at a start count as acknowledged from then on, also after a power loss', async () => {
+  test('treats entries restored at startup as acknowledged, even after a power failure', async () => {
     const directory = join(root, 'data');
     const { segment, ends } = await killedLog(directory, 5);
     const whole = readFileSync(segment);
@@ -142,7 +146,7 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     await assert.rejects(open(directory), { code: 'RAFT_STORAGE_CORRUPT' });
   });
 
-  test('a torn write is not cut off when the durability record is damaged too, since it may have been acknowledged', async () => {
+  test('does not truncate a torn write if the durability mark is also corrupt, because it may have been acknowledged', async () => {
     const directory = join(root, 'data');
     const { segment, ends } = await killedLog(directory, 5);
     const store = readFileSync(join(directory, 'store'));
@@ -154,10 +158,10 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     writeFileSync(segment, whole);
     const { content, repairs } = await open(directory);
     assert.equal(content.entries.length, 5);
-    assert.match(repairs.join(), /the mark of .* was damaged/);
+    assert.match(repairs.join(), /the durability mark in .* was corrupt/);
   });
 
-  test('a missing snapshot, or an older one under its name, is rejected', async () => {
+  test('rejects a snapshot that is missing or was replaced with an older one', async () => {
     const directory = join(root, 'data');
     const storage = fileStorage({ directory });
     await storage.open(identity);
@@ -180,13 +184,13 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     writeFileSync(path, older!);
     await assert.rejects(open(directory), {
       code: 'RAFT_STORAGE_CORRUPT',
-      message: /\(entries 1 to 2\): it is the snapshot of entries 1 to 1/,
+      message: /\(entries 1 to 2\): the file contains a different snapshot, of entries 1 to 1/,
     });
     writeFileSync(path, whole);
     await open(directory);
   });
 
-  test('a damaged record with intact ones after it is rejected, with file, offset and entries', async () => {
+  test('rejects a corrupt record followed by intact ones, and reports the file, offset and entries', async () => {
     const directory = join(root, 'data');
     const { segment, ends } = await killedLog(directory, 6);
     const whole = readFileSync(segment);
@@ -197,13 +201,13 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
       writeFileSync(segment, damaged);
       await assert.rejects(open(directory), (error: StorageError) => {
         assert.equal(error.code, 'RAFT_STORAGE_CORRUPT');
-        assert.match(error.message, /0000000001\.log is damaged at offset \d+ \(entries 3 to 5|\(entries from 3 on/);
+        assert.match(error.message, /0000000001\.log is corrupt at offset \d+ \(entries 3 to 5|\(entries 3 and later/);
         return true;
       });
     }
   });
 
-  test('an incomplete record is not taken for a torn write if a later one is whole, also without the durability record', async () => {
+  test('does not treat an incomplete record as a torn write if an intact one follows, even without the durability mark', async () => {
     const directory = join(root, 'data');
     const { segment, ends } = await killedLog(directory, 6);
     const whole = readFileSync(segment);
@@ -219,7 +223,7 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     }
   });
 
-  test('after a clean stop every flipped bit of the log is detected', async () => {
+  test('never returns wrong data after a bit flips in a cleanly closed log', async () => {
     const seed = 7;
     const random = seededRandom(seed);
     const directory = join(root, 'data');
@@ -244,7 +248,7 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     }
   });
 
-  test('a missing segment is rejected', async () => {
+  test('rejects a log with a missing segment', async () => {
     const directory = join(root, 'data');
     const storage = fileStorage({ directory, segmentBytes: 128 * 1024 });
     await storage.open(identity);
@@ -261,7 +265,7 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     assert.equal((await open(directory)).content.entries.length, 80);
   });
 
-  test('a flipped bit in a snapshot is detected before its data are returned', async () => {
+  test('detects a flipped bit in a snapshot before returning its data', async () => {
     const directory = join(root, 'data');
     const storage = fileStorage({ directory });
     await storage.open(identity);
@@ -288,7 +292,7 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
     await storage.close();
   });
 
-  test('a damaged header of a snapshot does no harm, wherever it is damaged', async () => {
+  test('tolerates corruption anywhere in a snapshot header', async () => {
     const directory = join(root, 'data');
     const storage = fileStorage({ directory });
     await storage.open(identity);
@@ -307,16 +311,16 @@ describe('storage-file: damage', { timeout: 60_000 }, () => {
       writeFileSync(path, damaged);
       const restored = await storage.open(identity);
       assert.deepEqual(restored.snapshot, meta, `byte ${at}`);
-      assert.match(restored.repairs.join(), /0000000001\.snapshot is damaged at offset 0: its header/, `byte ${at}`);
+      assert.match(restored.repairs.join(), /0000000001\.snapshot is corrupt at offset 0: the header/, `byte ${at}`);
       assert.equal(await snapshotOf(storage), 1);
       await storage.close();
     }
-    // Without its end, too, its kind is unknown.
+    // If the footer is also gone, nothing identifies the file as a snapshot.
     writeFileSync(path, whole.fill(0, 0, headerBytes).fill(0, whole.length - 24));
     await assert.rejects(open(directory), { code: 'RAFT_STORAGE_CORRUPT' });
   });
 
-  test('files left by another store are not used', async () => {
+  test('rejects a segment that belongs to another store', async () => {
     const [a, b] = [join(root, 'a'), join(root, 'b')];
     for (const directory of [a, b]) {
       const storage = fileStorage({ directory, segmentBytes: 128 * 1024 });

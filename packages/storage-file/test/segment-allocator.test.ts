@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { SegmentSupply } from '../src/append/segment-supply.js';
+import { SegmentAllocator } from '../src/append/segment-allocator.js';
 import type { FileSystem } from '../src/disk/file-system.js';
 
 const MiB = 1024 * 1024;
 
-test('a segment is synced after each MiB beside the appends, and only at its end while they wait for it', async () => {
+test('fsyncs a segment after each MiB in the background, but only at the end when appends are waiting for it', async () => {
   const done: string[] = [];
   const file = {
     write: async ({ length }: Uint8Array) => (done.push(`${length / MiB}`), length),
@@ -12,7 +12,7 @@ test('a segment is synced after each MiB beside the appends, and only at its end
     close: async () => {},
   };
   const fileSystem = { open: async () => file, rename: async () => done.push('rename'), syncDirectory: async () => {} };
-  const supply = new SegmentSupply({
+  const allocator = new SegmentAllocator({
     fileSystem: fileSystem as unknown as FileSystem,
     directory: 'log',
     segmentBytes: 2.5 * MiB,
@@ -20,8 +20,8 @@ test('a segment is synced after each MiB beside the appends, and only at its end
     isReady: false,
     onFailure: (error) => void done.push(error.message),
   });
-  await supply.take(1);
+  await allocator.take(1);
   expect(done.splice(0).join(' ')).toBe('1 1 0.5 sync rename');
-  supply.prepare();
+  allocator.prepare();
   await expect.poll(() => done.join(' ')).toBe('1 sync 1 sync 0.5 sync rename');
 });

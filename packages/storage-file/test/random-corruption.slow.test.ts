@@ -9,14 +9,14 @@ import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { contentOf, entry, identity } from './support/model.js';
 import type { Content } from './support/model.js';
 
-/** RAFT_DAMAGES=N makes N of each kind, RAFT_SEED=N those of another seed. */
+/** RAFT_DAMAGES=N runs N cases for each kind of corruption. RAFT_SEED=N changes the seed. */
 const each = Number(process.env['RAFT_DAMAGES'] ?? 19);
 const seed = Number(process.env['RAFT_SEED'] ?? 5);
 const segmentBytes = 128 * 1024;
 const blockBytes = 4096;
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 
-/** How the node ended before its directory was damaged. */
+/** How the node stopped before its directory was corrupted. */
 const endings = ['clean stop', 'killed'] as const;
 
 type Damage = (directory: string, names: string[], random: Random) => string;
@@ -25,7 +25,7 @@ function pick<T>(items: readonly T[], random: Random): T {
   return items[Math.floor(random() * items.length)]!;
 }
 
-/** Changes the bytes of some file. */
+/** Returns a corruption that applies `change` to a randomly chosen file. */
 function bytesOf(change: (bytes: Buffer, random: Random) => Buffer): Damage {
   return (directory, names, random) => {
     const name = pick(names, random);
@@ -80,7 +80,7 @@ const damages: Record<string, Damage> = {
   },
 };
 
-/** Entries over several segments, hard states, a truncation, a snapshot and a compaction; some of the log is compacted. */
+/** Writes a multi-segment log that includes hard states, a truncation, a snapshot and a compaction. */
 async function makeNode(directory: string, copy: string): Promise<void> {
   const storage = fileStorage({ directory, segmentBytes });
   await storage.open(identity);
@@ -97,7 +97,7 @@ async function makeNode(directory: string, copy: string): Promise<void> {
     truncateFrom: 59,
     entries: [entry(59, 8)],
   });
-  // Appends wait for what is done in the background.
+  // Give background tasks time to finish before copying the directory.
   await new Promise((resolve) => setTimeout(resolve, 100));
   cpSync(directory, join(copy, 'killed'), { recursive: true });
   await storage.close();
@@ -105,12 +105,12 @@ async function makeNode(directory: string, copy: string): Promise<void> {
 }
 
 interface Outcome {
-  /** What a start does. */
+  /** The result of opening the storage. */
   readonly start: 'all there' | 'refused' | 'snapshot refused';
   readonly told: string;
 }
 
-/** Starts, reads everything, and compares it. A wrong value, a loss or another error than the named ones fails. */
+/** Opens the storage and verifies all its data. Fails on wrong data, lost data, or any error other than corruption. */
 async function start(directory: string, expected: Content, what: string): Promise<Outcome> {
   const storage = fileStorage({ directory, segmentBytes });
   try {
@@ -142,62 +142,66 @@ async function start(directory: string, expected: Content, what: string): Promis
   }
 }
 
-/** The message, which must name a file and a place. */
+/** Asserts that the error reports corruption with a file and an offset, and returns its message. */
 function refusal(error: unknown, what: string): string {
   assert(error instanceof RaftError && error.code === 'RAFT_STORAGE_CORRUPT', `${what}: ${String(error)}`);
   const named = /\d{10}\.(log|snapshot)|store/.test(error.message) && /offset \d+|format version/.test(error.message);
   assert(named, `${what}: ${error.message}`);
-  if (/\.log is damaged/.test(error.message)) assert.match(error.message, /\(entries (from )?\d+/, what);
+  if (/\.log is corrupt/.test(error.message)) assert.match(error.message, /\(entries \d+/, what);
   return error.message;
 }
 
-describe('storage-file: random damage to the directory of a stopped node', { timeout: 60_000 + each * 8000 }, () => {
-  test('is repaired without loss or rejected with its place, and never returns a wrong value', async () => {
-    const root = mkdtempSync(join(tmpdir(), 'raft-damages-'));
-    try {
-      const [directory, copy] = [join(root, 'data'), join(root, 'copies')];
-      await makeNode(directory, copy);
-      const table = new Map<string, Record<string, number>>();
-      const expected = await contentAt(directory);
-      const random = seededRandom(seed);
-      let count = 0;
-      for (const [kind, damage] of Object.entries(damages)) {
-        const row = { 'all there': 0, mended: 0, refused: 0, 'snapshot refused': 0 };
-        table.set(kind, row);
-        for (let i = 0; i < each; i++) {
-          const ending = endings[i % 2]!;
-          rmSync(directory, { recursive: true });
-          cpSync(join(copy, ending), directory, { recursive: true });
-          const names = readdirSync(directory)
-            .filter((name) => name !== 'LOCK')
-            .toSorted();
-          const what = `seed ${seed}, ${kind} ${i} after ${ending}: ${damage(directory, names, random)}`;
-          const inspected = await inspect(directory);
-          const { start: first, told } = await start(directory, expected, what);
-          if (first === 'all there' && told !== '') row.mended++;
-          else row[first]++;
-          // A second start ends as the first one did: nothing was mended half, or cut bit by bit.
-          const second = await start(directory, expected, what);
-          assert.equal(second.start, first, what);
-          assert(first === 'all there' || second.told === told, what);
-          assert.equal(
-            inspected === 'corrupt',
-            first === 'refused',
-            `${what}: inspected ${inspected}, ${first}: ${told}`,
-          );
-          count++;
+describe(
+  'storage-file: random corruption in the directory of a stopped node',
+  { timeout: 60_000 + each * 8000 },
+  () => {
+    test('is either repaired without loss or reported with its location, and never yields wrong data', async () => {
+      const root = mkdtempSync(join(tmpdir(), 'raft-damages-'));
+      try {
+        const [directory, copy] = [join(root, 'data'), join(root, 'copies')];
+        await makeNode(directory, copy);
+        const table = new Map<string, Record<string, number>>();
+        const expected = await contentAt(directory);
+        const random = seededRandom(seed);
+        let count = 0;
+        for (const [kind, damage] of Object.entries(damages)) {
+          const row = { 'all there': 0, repaired: 0, refused: 0, 'snapshot refused': 0 };
+          table.set(kind, row);
+          for (let i = 0; i < each; i++) {
+            const ending = endings[i % 2]!;
+            rmSync(directory, { recursive: true });
+            cpSync(join(copy, ending), directory, { recursive: true });
+            const names = readdirSync(directory)
+              .filter((name) => name !== 'LOCK')
+              .toSorted();
+            const what = `seed ${seed}, ${kind} ${i} after ${ending}: ${damage(directory, names, random)}`;
+            const inspected = await inspect(directory);
+            const { start: first, told } = await start(directory, expected, what);
+            if (first === 'all there' && told !== '') row.repaired++;
+            else row[first]++;
+            // A second startup must have the same outcome, which rules out partial repairs and incremental truncation.
+            const second = await start(directory, expected, what);
+            assert.equal(second.start, first, what);
+            assert(first === 'all there' || second.told === told, what);
+            assert.equal(
+              inspected === 'corrupt',
+              first === 'refused',
+              `${what}: inspected ${inspected}, ${first}: ${told}`,
+            );
+            count++;
+          }
         }
+        console.log(`simplefile: ${count} corruptions (seed ${seed})`);
+        console.table(Object.fromEntries(table));
+        assert.equal(count, each * Object.keys(damages).length);
+      } finally {
+        rmSync(root, { recursive: true });
       }
-      console.log(`simplefile: ${count} damages (seed ${seed})`);
-      console.table(Object.fromEntries(table));
-      assert.equal(count, each * Object.keys(damages).length);
-    } finally {
-      rmSync(root, { recursive: true });
-    }
-  });
-});
+    });
+  },
+);
 
-/** What the tool says beforehand. */
+/** Returns the inspector's verdict on the directory. */
 async function inspect(directory: string): Promise<'corrupt' | 'fit'> {
   try {
     const inspector = await inspectFileStorage({ directory });

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, test } from 'vitest';
+import { seededRandom, StorageError } from '@raft/core';
+import { damage, filesOf, kinds, openContent, writeFiles, written } from './support/corruption.js';
+
+let root: string;
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'raft-storage-level-'));
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+describe.each(['closed', 'killed'] as const)('storage-level: corruption in a directory whose node was %s', (end) => {
+  // Set RAFT_TEST_SEED to run a single case.
+  const only = Number(process.env['RAFT_TEST_SEED'] ?? 0);
+
+  test(
+    'each of 160 random corruptions is either harmless or reported with its location',
+    { timeout: 240_000 },
+    async () => {
+      const directory = join(root, 'data');
+      const whole = await written(directory, end);
+      const files = filesOf(directory);
+      const table = new Map(kinds.map((kind) => [kind, { harmless: 0, refused: 0 }]));
+      for (let seed = 1; seed <= 160; seed++) {
+        if (only > 0 && seed !== only) continue;
+        const kind = kinds[seed % kinds.length]!;
+        const { damaged, what } = damage(files, kind, seededRandom(seed));
+        writeFiles(directory, damaged);
+        const outcome = await openContent(directory).catch((error: unknown) => error);
+        const row = table.get(kind)!;
+        if (outcome instanceof Error) {
+          assert.ok(outcome instanceof StorageError, `seed ${seed}, ${what}: ${String(outcome)}`);
+          assert.equal(outcome.code, 'RAFT_STORAGE_CORRUPT', `seed ${seed}, ${what}: ${outcome.message}`);
+          assert.ok(outcome.message.includes(directory), outcome.message);
+          row.refused++;
+          continue;
+        }
+        const { content } = outcome as Awaited<ReturnType<typeof openContent>>;
+        assert.deepEqual(content, whole, `seed ${seed}, ${what}: something is lost`);
+        row.harmless++;
+      }
+      for (const [kind, { harmless, refused }] of table) {
+        console.log(`level, ${end}, ${kind}: ${harmless} harmless, ${refused} refused`);
+      }
+    },
+  );
+});
