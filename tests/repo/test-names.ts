@@ -6,8 +6,8 @@ const groups: ReadonlySet<string> = new Set(['describe', 'suite']);
 const tests: ReadonlySet<string> = new Set(['test', 'it']);
 
 /**
- * Lists a file's tests as `group > group > test`. Titles of table-driven tests keep their `%s` and `$name` placeholders,
- * and each interpolation in a template literal becomes `${…}`.
+ * Lists a file's tests as `group > group > test`. Titles of table-driven tests keep their `%s` and `$name`
+ * placeholders, and each interpolation in a template literal becomes `${…}`.
  */
 export function testNames(path: string, text: string): string[] {
   const { program, errors } = parseSync(path, text);

@@ -59,7 +59,7 @@ export async function startLink(options: LinkShape & { readonly target: string }
   };
 }
 
-/** One direction of a link. It reads from the connections round-robin while its queue has space, and delivers in order. */
+/** One direction of a link. It reads the connections round-robin while its queue has space, and delivers in order. */
 class Direction {
   readonly #shape: Required<LinkShape>;
   /** Connections that have data to send. */

@@ -5,7 +5,7 @@ import type { Proxy } from '../cluster/support/proxy.js';
 
 /** Puts nodes behind proxies that can stop forwarding traffic without closing their connections. */
 export interface Silencer {
-  /** Returns the node with its address replaced by that of a new proxy. */
+  /** Starts a proxy for the node, and returns a copy of the node that has the proxy's address. */
   front<Node extends { readonly transport: StartedNode['transport']; readonly address: Address }>(
     node: Node,
   ): Promise<Node>;

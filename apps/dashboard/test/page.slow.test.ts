@@ -83,7 +83,7 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     writeFileSync(broken, await makePage([mutation('commit by counting an entry of an old term')]));
     await visit('#seed=2', broken);
     const alert = page.getByRole('alert');
-    await expect.poll(async () => alert.innerText()).toMatch(/figure 8: the leader of term \d+ commits/);
+    await expect.poll(async () => alert.innerText()).toMatch(/figure 8: the leader of term \d+ directly commits/);
     expect(await alert.innerText()).toContain('A leader counts replicas only for entries from its current term');
     const [at, last] = (await frame()).split(' / ');
     expect(at).toBe(last);

@@ -49,7 +49,7 @@ describe('a simulator seed', () => {
   });
 
   it('names the guarantee that a failed check protects', () => {
-    const check = 'figure 8: the leader of term 9 commits 11:5 by itself';
+    const check = 'figure 8: the leader of term 9 directly commits 11:5 from an earlier term';
     expect(guaranteeFor(check, 'en')).toContain('replicas only for entries from its current term');
     expect(guaranteeFor('2 votes for 1 and 3 in term 4', 'zh')).toContain('只有一票');
   });

@@ -19,7 +19,7 @@ export const lessons: Readonly<Record<LessonId, LessonText>> = {
       'Raft lets several machines agree on one sequence of commands by electing a leader that decides the order. Time is divided into numbered terms, each with at most one leader. These four nodes are all followers. The ring around each node is its election timeout: when it expires, the node tries to get elected. Nothing moves until you press Next.',
     questions: [
       {
-        ask: 'Node 1 is a candidate with two of the four votes: its own and that of node 2. Is it the leader?',
+        ask: 'Node 1 is a candidate with two of the four votes: its own and node 2’s. Is it the leader?',
         answers: ['Yes: half of the votes is enough', 'No: it needs one more vote'],
         because:
           'If half were enough, the other two nodes could elect a second leader. A candidate needs a quorum, which is more than half of the votes. Each node votes once per term, so only one candidate can get a quorum.',
