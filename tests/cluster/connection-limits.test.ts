@@ -135,16 +135,13 @@ describe.each(['tcp', 'grpc'] as const)('%s', (kind) => {
 
   const tokens = { isValidToken: (token: string) => token === 'valid' };
 
-  test.each([undefined, 'a client with the token %s can send only small requests'])(
-    'a client with the token %s may send short requests only',
-    async (token) => {
-      const { client } = await serve(kind, {}, tokens);
-      const rawClient = client(token);
-      expect(await rawClient.request(new Uint8Array(65_000))).toHaveLength(65_000);
-      await expect(rawClient.request(new Uint8Array(66_000))).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST' });
-      expect(await client('valid').request(new Uint8Array(66_000))).toHaveLength(66_000);
-    },
-  );
+  test.each([undefined, 'wrong'])('a client with the token %s can send only small requests', async (token) => {
+    const { client } = await serve(kind, {}, tokens);
+    const rawClient = client(token);
+    expect(await rawClient.request(new Uint8Array(65_000))).toHaveLength(65_000);
+    await expect(rawClient.request(new Uint8Array(66_000))).rejects.toMatchObject({ code: 'RAFT_CHANNEL_LOST' });
+    expect(await client('valid').request(new Uint8Array(66_000))).toHaveLength(66_000);
+  });
 
   test('a client that identifies as a node is also limited to small requests', async () => {
     const { address } = await serve(kind, {}, tokens);

@@ -183,7 +183,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
       'a snapshot is installed',
     );
     expect(log.filter(({ level }) => level === 'error').map(({ message }) => message)).toContainEqual(
-      expect.stringContaining(`the snapshot cannot be sent to ${laggard}, another is taken`),
+      expect.stringMatching(new RegExp(`cannot send the snapshot to ${laggard}: .*; taking a new one`, 's')),
     );
     await holds(made, 40);
   }, 180_000);
@@ -194,7 +194,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     corruptionOf(laggard).next = true;
     made.heal();
     await eventually(
-      () => log.some(({ message }) => message.startsWith("the leader's snapshot cannot be read back")),
+      () => log.some(({ message }) => message.startsWith("cannot read back the leader's snapshot")),
       'the corruption is detected',
     );
     await holds(made, 40);
@@ -214,7 +214,7 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     await corrupt(id);
     await made.start(id);
     expect(log.filter(({ level }) => level === 'error').map(({ message }) => message)).toContainEqual(
-      expect.stringContaining('the snapshot cannot be read, and one is fetched from the leader'),
+      expect.stringMatching(/cannot read the snapshot: .*; fetching a new one from the leader/s),
     );
     await write(made, 40, 45);
     await holds(made, 45);

@@ -148,7 +148,9 @@ test('an export fails if the servers no longer have the history of concurrent ch
     (error: unknown) => error,
   );
   expect(exitCodeOf(error)).toBe(5);
-  expect(String(error)).toMatch(/more has changed during the export than the servers remember: export again/);
+  expect(String(error)).toMatch(
+    /the changes made during the export exceeded the servers' change history; export again/,
+  );
 });
 
 describe('an import', () => {
@@ -182,25 +184,25 @@ describe('an import', () => {
   });
 
   test.each([
-    ['{"key":"k"', 'is no JSON object, or only a part of one: "{\\"key\\":\\"k\\""'],
-    ['["key"]', 'is no JSON object, or only a part of one: "[\\"key\\"]"'],
-    ['{"value":"v"}', 'has no key: give "key", or "keyBase64"'],
-    ['{"key":"","value":"v"}', 'has an empty key: give one of at least one byte'],
-    ['{"key":"k"}', 'has no value: give "value", or "valueBase64"'],
-    ['{"key":"k","value":7}', 'has a value that is no text: put it in quotes'],
-    ['{"key":"k","value":"a","valueBase64":"YQ=="}', 'has both "value" and "valueBase64": give one of them'],
-    ['{"key":"k","valueBase64":"?"}', 'has a value that is not base64'],
-    ['{"key":"\\ud800","value":"v"}', 'has a key that is no Unicode text: give it as base64'],
-    [Buffer.from([0x22, 0xff, 0x22]), 'is not UTF-8: save the file as UTF-8'],
-    ['{"export":2}', 'begins an export of a later version: use a later raft-client'],
-    ['x'.repeat(17 * 2 ** 20), 'has more than 16777216 bytes: no value is so large'],
+    ['{"key":"k"', 'is not a complete JSON object: "{\\"key\\":\\"k\\""'],
+    ['["key"]', 'is not a complete JSON object: "[\\"key\\"]"'],
+    ['{"value":"v"}', 'has no "key" or "keyBase64" field'],
+    ['{"key":"","value":"v"}', 'has an empty key'],
+    ['{"key":"k"}', 'has no "value" or "valueBase64" field'],
+    ['{"key":"k","value":7}', 'has a value that is not a string'],
+    ['{"key":"k","value":"a","valueBase64":"YQ=="}', 'has both "value" and "valueBase64", but only one is allowed'],
+    ['{"key":"k","valueBase64":"?"}', 'has a value that is not valid base64'],
+    ['{"key":"\\ud800","value":"v"}', 'has a key that is not valid Unicode: encode it as base64'],
+    [Buffer.from([0x22, 0xff, 0x22]), 'is not valid UTF-8: save the file as UTF-8'],
+    ['{"export":2}', 'is the header of a newer export format: upgrade raft-client'],
+    ['x'.repeat(17 * 2 ** 20), 'is longer than the limit of 16777216 bytes'],
   ])('writes the lines before an invalid one, and reports its line number: %.30s', async (bad, why) => {
     const target = startTarget();
     const text = (fourth: string | Buffer): Buffer =>
       Buffer.concat([Buffer.from(`${line(1)}\n${line(2)}`), Buffer.from(fourth), Buffer.from(`\n${line(5)}`)]);
     await expect(imported(target, text(bad))).rejects.toMatchObject({
       name: 'UsageError',
-      message: `line 4 ${why}; go on with --from-line 4`,
+      message: `line 4 ${why}; resume with --from-line 4`,
     });
     expect([...target.keys]).toEqual(['k1', 'k2']);
     expect(await imported(target, text(line(4)), 4)).toBe(2);
@@ -213,7 +215,7 @@ describe('an import', () => {
     const lines = (await exported(client)).split('\n');
     await expect(imported(client, lines.slice(0, 2).join('\n'))).rejects.toMatchObject({
       exitCode: 1,
-      message: 'the export is incomplete, its last line is missing: what it has is imported',
+      message: 'the export is incomplete: its end marker is missing; the entries it contains were imported',
     });
   });
 
@@ -236,7 +238,7 @@ describe('an import', () => {
     const numbers = Array.from({ length: 3500 }, (_, at) => at + 1);
     await expect(imported(target, numbers.map(line).join('') + line(1))).rejects.toMatchObject({
       code: 'RAFT_STORAGE_FULL',
-      message: 'stopped at line 3000, go on with --from-line 3000: disk full',
+      message: 'stopped at line 3000 (resume with --from-line 3000): disk full',
     });
     expect(most).toBe(512);
     expect(await imported(target, line(1).repeat(50))).toBe(50);

@@ -102,7 +102,7 @@ test('rejects a value that JSON cannot represent with its path, and an unknown f
   expect(await node.propose(['put', { a: undefined, b: 1 }])).toEqual({ b: 1 });
   await expect(node.propose(['odd'])).rejects.toThrow(/the result of odd is a Map/);
   // @ts-expect-error there is no such function
-  await expect(node.propose(['pot', 1])).rejects.toThrow(/no function pot: .* has put, odd/);
+  await expect(node.propose(['pot', 1])).rejects.toThrow(/unknown function pot; .* defines: put, odd/);
   await node.stop();
 });
 
@@ -123,7 +123,7 @@ test('a query cannot change the state of its node, and no function may be async'
   expect([machine.query(['copied']), machine.query(['found'])]).toEqual([[{ n: 1 }, { n: 3 }], true]);
   expect(await machine.apply([{ index: 1, term: 1, command: ['first'] }])).toEqual([{ n: 3 }]);
   // @ts-expect-error -- Checks the run-time error that JavaScript users get.
-  expect(() => defineStateMachine({ initial: {}, commands: {} })).toThrow('queries is missing');
+  expect(() => defineStateMachine({ initial: {}, commands: {} })).toThrow('queries is required');
   expect(() => defineStateMachine({ initial: {}, commands: { later: async () => 1 }, queries: {} })).toThrow(
     /commands\.later is async/,
   );
@@ -244,8 +244,8 @@ test('a custom codec replaces JSON in the log, in results and in snapshots', asy
 
 test('rejects an invalid definition and names the invalid part', () => {
   const define = (part: object) => () => defineStateMachine({ initial: {}, commands: {}, queries: {}, ...part });
-  expect(define({ commands: null })).toThrow(/commands is missing/);
-  expect(define({ codec: JSON })).toThrow(/codec needs the functions/);
+  expect(define({ commands: null })).toThrow(/commands is required/);
+  expect(define({ codec: JSON })).toThrow(/codec must have encode and decode functions/);
   expect(define({ codec: { encode: JSON.stringify, decode: JSON.parse } })).toThrow(/must return a Uint8Array/);
 });
 

@@ -53,7 +53,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
   });
 
   test.each<[string, Partial<Node>, RegExp]>([
-    ['another node', { nodeId: '3' }, /handshake with \S+ failed: it is node "3", not 'another node'$/],
+    ['another node', { nodeId: '3' }, /handshake with \S+ failed: it is node "3", not "2"$/],
     [
       'a node with another cluster name',
       { clusterId: 'x' },
@@ -62,7 +62,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     [
       'a node of another cluster with the same name',
       { clusterUuid: 'uuid-b' },
-      /cluster uuid-b, .* cluster uuid-a: .*empty/,
+      /cluster uuid-b, .* cluster uuid-a; .*empty/,
     ],
     [
       'a node with another transport',

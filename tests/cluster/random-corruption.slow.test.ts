@@ -190,7 +190,7 @@ interface Row {
 }
 
 function howStarted(): 'intact' | 'recovered' | 'snapshot fetched' {
-  if (log.some(({ message }) => message.startsWith('the snapshot cannot be read'))) return 'snapshot fetched';
+  if (log.some(({ message }) => message.startsWith('cannot read the snapshot'))) return 'snapshot fetched';
   return log.some(({ level }) => level === 'warn') ? 'recovered' : 'intact';
 }
 

@@ -73,7 +73,7 @@ test.each(['tcp', 'grpc'])('no secret appears in server or client output over %s
     written.push(
       ...(await Promise.all([
         ask(/RAFT_UNAUTHENTICATED/, { RAFT_TOKEN: secrets.unknown, RAFT_OUTPUT: 'json' }),
-        ask(/the role read, and writing needs write/, { RAFT_TOKEN: secrets.reader }),
+        ask(/the read role, but writing requires the write role/, { RAFT_TOKEN: secrets.reader }),
         failure('server', secured, /is already in use/),
         page(secrets.reader),
         page(secrets.unknown),
@@ -95,20 +95,20 @@ test('no secret appears in errors when it is passed in the wrong place', async (
   const key = `-----BEGIN PRIVATE KEY-----\n${secrets.cluster}\n-----END PRIVATE KEY-----\n`;
   const pem = { RAFT_TLS_CA: file('admin'), RAFT_TLS_CERT: file('admin') };
   const written = await Promise.all([
-    failure('client', get, /no server answers/, { RAFT_TOKEN: secrets.admin }),
-    failure('client', [...get, '--token', secrets.admin], /would show the secret/),
-    failure('client', [...get, '--token-file', secrets.admin], /names a file that does not exist/),
-    failure('client', [...get, '--token-file', file('two-words')], /holds no token/),
-    failure('client', get, /holds no token/, { RAFT_TOKEN: `${secrets.admin} ${secrets.reader}` }),
-    failure('server', [...server, `--cluster-token=${secrets.cluster}`], /would show the secret/),
+    failure('client', get, /no server is reachable/, { RAFT_TOKEN: secrets.admin }),
+    failure('client', [...get, '--token', secrets.admin], /would expose the secret/),
+    failure('client', [...get, '--token-file', secrets.admin], /: file does not exist/),
+    failure('client', [...get, '--token-file', file('two-words')], /does not contain a valid token/),
+    failure('client', get, /does not contain a valid token/, { RAFT_TOKEN: `${secrets.admin} ${secrets.reader}` }),
+    failure('server', [...server, `--cluster-token=${secrets.cluster}`], /would expose the secret/),
     failure('server', [...server, '--cluster-token-file', secrets.cluster], /does not exist/),
     failure('server', [...server, '--auth-tokens', secrets.admin], /does not exist/),
-    failure('server', [...server, '--auth-tokens', file('not-hashed')], /line 1 is not/),
-    failure('server', [...server, ...config], /cluster-token is unknown there/),
+    failure('server', [...server, '--auth-tokens', file('not-hashed')], /line 1 is invalid/),
+    failure('server', [...server, ...config], /unknown option cluster-token/),
     failure('server', [...server, ...tls], /--tls-/),
     failure('client', [...get, ...tls], /--tls-/),
-    failure('server', server, /RAFT_TLS_KEY is no name of a file/, { ...pem, RAFT_TLS_KEY: key }),
-    failure('client', get, /RAFT_TLS_KEY is no name of a file/, { ...pem, RAFT_TLS_KEY: key }),
+    failure('server', server, /RAFT_TLS_KEY is not the path of a readable file/, { ...pem, RAFT_TLS_KEY: key }),
+    failure('client', get, /RAFT_TLS_KEY is not the path of a readable file/, { ...pem, RAFT_TLS_KEY: key }),
   ]);
   expectNoSecretIn(...written);
 });

@@ -156,7 +156,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     expect(cluster.log.filter((line) => line.includes('accepted a connection without TLS'))).toEqual([]);
 
     const late = await client(false);
-    await expect(late.set('key', 'value', { timeoutMs: 300 })).rejects.toThrow(/not done within 300 ms/);
+    await expect(late.set('key', 'value', { timeoutMs: 300 })).rejects.toThrow(/timed out after 300 ms/);
     // The client may time out before a server has read its first bytes.
     const refusal = /warn refused a connection .*: it is not using TLS/;
     await eventually(() => cluster.log.some((line) => refusal.test(line)), String(refusal), 10_000);
@@ -171,7 +171,7 @@ describe.each(['tcp', 'grpc'] as const)('a cluster over %s', (kind) => {
     await Promise.all(ids.flatMap((id) => ['pem', 'key'].map(async (end) => rm(cluster.file(`node-${id}.${end}`)))));
     await cluster.makeCertificates();
     const isRead = (id: string): boolean =>
-      cluster.log.some((line) => line.startsWith(`${id} info read new certificates`));
+      cluster.log.some((line) => line.startsWith(`${id} info reloaded TLS certificates`));
     await eventually(() => ids.every(isRead), 'the new certificates are read');
     const present = await presented(cluster.addresses[0] ?? '');
     await writers.progress();

@@ -86,13 +86,13 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
   });
 
   test.each<[string, string | undefined, string, string]>([
-    ['no token', undefined, 'RAFT_UNAUTHENTICATED', 'no token was sent, and writing needs one with the role write'],
-    ['a wrong token', 'a-guess', 'RAFT_UNAUTHENTICATED', 'the token is unknown here'],
+    ['no token', undefined, 'RAFT_UNAUTHENTICATED', 'no token was sent, but writing requires the write role'],
+    ['a wrong token', 'a-guess', 'RAFT_UNAUTHENTICATED', 'unknown token'],
     [
       'a read-only token',
       clientTokens.read,
       'RAFT_PERMISSION_DENIED',
-      'the token "reader" has the role read, and writing needs write',
+      'the token "reader" has the read role, but writing requires the write role',
     ],
   ])('a client with %s cannot write', async (_, token, code, reason) => {
     const client = new KvClient({ peers: [address], connector: connectors[kind](), token, sessions: false });

@@ -98,7 +98,7 @@ describe('a call without an explicit timeout', () => {
     await pass(59_500, download);
     expect(call.code).toBe('pending');
     await pass(1000, download);
-    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `not done within 60000 ms: ${moving}`]);
+    expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `timed out after 60000 ms: ${moving}`]);
   });
 
   test('times out five seconds after its response stalls', async () => {
@@ -147,7 +147,7 @@ test.each([
   const { client, pass } = connect(ofClient);
   const call = watch(client.get('k', ofCall));
   await pass(5500, download);
-  expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `not done within 5000 ms: ${moving}`]);
+  expect([call.code, call.message]).toEqual(['RAFT_TIMEOUT', `timed out after 5000 ms: ${moving}`]);
 });
 
 test('calls that share a signal cause no MaxListenersExceededWarning, in flight or during backoff', async () => {

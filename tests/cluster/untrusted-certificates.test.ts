@@ -138,7 +138,7 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
   });
 
   test.each([
-    ['is for another node', authority.issue('3', ['3', '127.0.0.1']), 'is not valid for node "2" \\(names: "3"'],
+    ['is for another node', authority.issue('3', ['3', '127.0.0.1']), 'is not valid for node "2" \\(names: "3"\\)'],
     ['is client-only', authority.issue('2', [], { kind: 'client' }), 'is for clients only, not for node "2"'],
   ])('rejects a peer whose certificate %s', async (_, certificate, reason) => {
     const server = await start(kind, '1', own);

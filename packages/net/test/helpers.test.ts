@@ -27,8 +27,8 @@ describe('addresses', () => {
     },
   );
 
-  test.each(['never advertises the listen-only address %s', '[::]:7001', '127.0.0.1:0'])(
-    '%s is to listen on, not to be dialled',
+  test.each(['0.0.0.0:7001', '[::]:7001', '127.0.0.1:0'])(
+    'never advertises the listen-only address %s',
     (listening) => {
       expect(advertised(undefined, listening)).toBe('');
       expect(advertised('raft-1.example:7001', listening)).toBe('raft-1.example:7001');

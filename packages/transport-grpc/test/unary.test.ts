@@ -75,7 +75,7 @@ describe('a unary method', () => {
     const ended = await failure(rawUnary(rawClient(node.address), run, Uint8Array.of(1)));
     expect(ended).toMatchObject({
       code: status.FAILED_PRECONDITION,
-      details: 'node nödé at [::1]:7 leads: send it there',
+      details: 'not the leader; send the request to node nödé at [::1]:7',
     });
     expect(ended.metadata.get('raft-leader-id')).toEqual(['n%C3%B6d%C3%A9']);
     expect(ended.metadata.get('raft-leader-address')).toEqual(['[::1]:7']);

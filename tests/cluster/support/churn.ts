@@ -78,8 +78,7 @@ async function swap(
   const asked = { op: 'cas', expected: expected ?? null, value } as const;
   if (outcome.end === 'unknown') return { ...asked, isCertain: false };
   const { result } = outcome;
-  if (result.type !== `a compare-and-set returned a result of type ${result.type}`)
-    throw new Error(`a compare-and-set gave a ${result.type}`);
+  if (result.type !== 'compareAndSet') throw new Error(`a compare-and-set returned a result of type ${result.type}`);
   if (result.swapped) return { ...asked, ok: true, isCertain: true };
   const output = result.current === undefined ? null : Buffer.from(result.current.value).toString();
   return { ...asked, ok: false, output, isCertain: true };
