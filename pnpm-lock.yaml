@@ -4,7 +4,7 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
-pnpmfileChecksum: sha256-DUN/yvf+5iq9Y/3V07hhbB6cYinR8Aj/BXt7edebDFM=
+pnpmfileChecksum: sha256-j/1qZEqFTiOyViT+H3PeyOEN/aYs/HhE67rYxSOrBKc=
 
 importers:
 

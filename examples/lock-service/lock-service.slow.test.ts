@@ -19,7 +19,7 @@ test(
       while (!done) {
         const askedAt = performance.now();
         const server = `http://127.0.0.1:${port + 101 + Math.floor(Math.random() * 3)}`;
-        // A connection to a process that is killed as it opens may never end by itself.
+        // A connection to a process that is killed as it opens may hang forever.
         const answer = await fetch(`${server}/door?${query}`, { method, signal: AbortSignal.timeout(6000) })
           .then(async (response) => ({ status: response.status, body: await response.json() }))
           .catch(() => undefined);

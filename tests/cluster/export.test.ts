@@ -7,8 +7,8 @@ import type { KvItem } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { exportMap } from '../../apps/client/src/backup/export.js';
-import { importMap } from '../../apps/client/src/backup/import.js';
+import { exportStore } from '../../apps/client/src/backup/export.js';
+import { importStore } from '../../apps/client/src/backup/import.js';
 import { exitCodeOf } from '../../apps/client/src/output/exit-codes.js';
 import type { CommonOptions } from '../../apps/client/src/flags/options.js';
 
@@ -52,14 +52,14 @@ async function exported(client: KvClient, during = async (): Promise<void> => {}
     parts.push(part);
     await during();
   };
-  const { output } = await exportMap({ command: 'export', prefix: Buffer.alloc(0) }, client, options, { stdout });
+  const { output } = await exportStore({ command: 'export', prefix: Buffer.alloc(0) }, client, options, { stdout });
   return parts.join('') + String(output);
 }
 
 async function imported(client: Pick<KvClient, 'set' | 'delete'>, text: string | Uint8Array, fromLine = 1) {
   const file = join(directory, 'map.jsonl');
   writeFileSync(file, text);
-  const { output } = await importMap({ command: 'import', file, fromLine }, client, options, {});
+  const { output } = await importStore({ command: 'import', file, fromLine }, client, options, {});
   return (JSON.parse(String(output)) as { entries: number }).entries;
 }
 
@@ -144,7 +144,7 @@ test('an export fails if the servers no longer have the history of concurrent ch
     },
   };
   const request = { command: 'export', prefix: Buffer.alloc(0) } as const;
-  const error: unknown = await exportMap(request, client, options, { stdout: () => {} }).catch(
+  const error: unknown = await exportStore(request, client, options, { stdout: () => {} }).catch(
     (error: unknown) => error,
   );
   expect(exitCodeOf(error)).toBe(5);

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { root } from '../repo/files.js';
 import { blocksOf, manual, namesInTables } from './documents.js';
 
-/** What fragments of code take as given. */
+/** Variables that code fragments may use without declaring them. */
 const given = `
 import type * as core from '@raft/core';
 import type * as kv from '@raft/kv';
@@ -22,7 +22,7 @@ declare global {
 }
 `;
 
-/** Tables below a heading that have a row for each name of a type, and no other. */
+/** Each table must have exactly one row for every member of the type. */
 const tables = [
   ['docs/errors.md', '## Codes', '@raft/core', 'RaftErrorCode'],
   ['packages/core/README.md', '## Options', '@raft/core', 'keyof RaftNodeOptions<never, never, never, never>'],
@@ -62,7 +62,7 @@ const programs = blocks.filter(({ runs }) => runs);
 let folder: string;
 
 beforeAll(async () => {
-  // Outside the repository, as with a user: packages are those that were built.
+  // Compile outside the repository against the built packages, as a user would.
   folder = await mkdtemp(join(tmpdir(), 'raft-docs-'));
   await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
   await save('package.json', '{ "type": "module" }');
@@ -83,15 +83,15 @@ async function save(path: string, text: string): Promise<void> {
   await writeFile(join(folder, path), text);
 }
 
-it('the code of the manual has the types that it needs, and its tables name all that there is', async () => {
+it('the code in the docs type-checks, and the option tables are complete', async () => {
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
   const tsc = execute(process.execPath, [compiler, '-p', folder]);
   const { stdout } = await tsc.catch((error: { stdout: string }) => error);
   expect(stdout).toBe('');
 });
 
-it('the programs of the manual run to their end, and print what their comments say', async () => {
-  // One process for all: its start takes longer than most of them.
+it('the runnable examples finish and print what their comments say', async () => {
+  // Run them all in one process, because starting Node.js takes longer than most examples.
   const files = programs.map(({ path, file = '' }) => `./out/${path}/${file.replace(/ts$/, 'js')}`);
   await save('all.js', files.map((file) => `console.log('${file}');\nawait import('${file}');\n`).join(''));
   const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { timeout: 50_000 });
@@ -103,15 +103,15 @@ it('the programs of the manual run to their end, and print what their comments s
   expect(stdout.trimEnd().split('\n')).toEqual(promised.flat());
 });
 
-it('the first example of each library runs, also where it prints nothing', async () => {
+it('the first example of each library runs, even if it prints nothing', async () => {
   const imports = manual
     .filter((path) => path.startsWith('packages/'))
     .map((readme) => blocks.find(({ path }) => path === readme) ?? expect.unreachable(`${readme} has no example`))
     .filter(({ runs }) => !runs)
     .map(({ path, line, file = `line-${line}.ts` }) => `import './${path}/${file}';\n`);
-  // That of the testkit needs a test runner.
+  // The testkit's example needs a test runner.
   await save('first.test.js', imports.join(''));
-  // The packages are links here, which the runner would take for sources and transform.
+  // The packages are symlinked here, so Vitest would otherwise treat them as sources and transform them.
   await save('vitest.config.js', 'export default { test: { server: { deps: { external: [/[/]dist[/]/] } } } };');
   const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--no-cache', 'first.test.js'];
   const { stdout } = await execute(process.execPath, vitest, { cwd: folder, timeout: 50_000 });

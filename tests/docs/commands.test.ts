@@ -14,12 +14,12 @@ import { blocksOf, manual, namesInTables } from './documents.js';
 
 const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
 
-/** The words of a command line as a shell makes them; only double quotes are special in the manual. */
+/** Splits a command line as a shell would. The docs use only double quotes. */
 function words(line: string): string[] {
   return [...line.matchAll(/(?:[^\s"]|"[^"]*")+/g)].map(([word]) => word.replaceAll('"', ''));
 }
 
-/** Every command of the manual's shell blocks, without comments, with its place. */
+/** Every command in the docs' shell blocks, without comments, and where it appears. */
 const commands = manual
   .flatMap((path) => blocksOf(path))
   .filter(({ language }) => language === 'sh')
@@ -51,7 +51,7 @@ const programs: Readonly<Record<string, (args: readonly string[]) => Promise<voi
   },
 };
 
-/** Throws when one of our programs would not take its command line, or when there is no such script. */
+/** Throws if the command line is invalid for one of our commands, or names a script that does not exist. */
 async function check(command: string): Promise<string | undefined> {
   const [first = '', ...rest] = words(
     command
@@ -68,7 +68,7 @@ async function check(command: string): Promise<string | undefined> {
   return name;
 }
 
-it('our programs take every command line of the manual', async () => {
+it('every command line in the docs is valid', async () => {
   const problems: string[] = [];
   const seen = new Set<string | undefined>();
   for (const { at, command } of commands) {
@@ -88,7 +88,7 @@ it.each([
   ['## raft-server certs', certificatesProgram],
   ['## raft-server token', tokenProgram],
   ['## raft-cluster', clusterProgram],
-])('the manual of the server has all flags: %s', (heading, program) => {
+])("the server's README lists every flag: %s", (heading, program) => {
   const documented = namesInTables('apps/server/README.md', heading).filter((name) => name.startsWith('--'));
   expect(documented.toSorted()).toEqual(
     flagsOf(program)

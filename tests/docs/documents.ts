@@ -3,16 +3,16 @@ import { read, repositoryFiles } from '../repo/files.js';
 /** A fenced block of a Markdown file. */
 export interface Block {
   readonly path: string;
-  /** Of the opening fence, from 1. */
+  /** Line number of the opening fence, starting at 1. */
   readonly line: number;
   readonly language: string;
-  /** What follows the language: the file that the reader saves the block as, and `run` where that is a program that ends. */
+  /** The file name that follows the language on the opening fence. A further `run` marks a complete program. */
   readonly file: string | undefined;
   readonly runs: boolean;
   readonly text: string;
 }
 
-/** The README files and the pages under docs, in English: translations have the same code. */
+/** The English READMEs and docs pages. Translations contain the same code. */
 export const manual: readonly string[] = repositoryFiles().filter((path) =>
   /^(README|docs\/[^.]+|proto\/README|(packages|apps|examples)\/[^/]+\/README)\.md$/.test(path),
 );
@@ -28,7 +28,7 @@ export function blocksOf(path: string, text: string = read(path)): Block[] {
   }));
 }
 
-/** The names in code style that head the rows of all tables below a heading, those of its subheadings included. */
+/** Returns the code-formatted name in the first column of every table under a heading, including its subheadings. */
 export function namesInTables(path: string, heading: string): string[] {
   const [, section, ...more] = `\n${read(path)}`.split(`\n${heading}\n`);
   if (section === undefined || more.length > 0) throw new Error(`${path} has no heading "${heading}", or several`);

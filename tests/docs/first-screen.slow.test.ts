@@ -12,7 +12,7 @@ const [, start, , output, ...rest] = blocksOf('README.md');
 const pnpm = 'npx -y pnpm@10.34.9';
 
 let cwd: string;
-/** The commands are typed as in a clone, which the hints of the programs depend on. Ports and data are this test's own. */
+/** Simulates running the commands in a clone, which determines the hints they print. Uses dedicated ports and data. */
 let env: Record<string, string>;
 
 beforeAll(async () => {
@@ -35,7 +35,7 @@ async function type(command: string): Promise<string> {
   return stdout + stderr;
 }
 
-/** Without what differs from run to run: numbers, who leads, and where the directory is. */
+/** Removes the parts that vary between runs: numbers, roles and the directory. */
 function shape(text: string): string[] {
   return text
     .replaceAll(/\S+(?=\.raft-cluster)/g, '')
@@ -46,12 +46,12 @@ function shape(text: string): string[] {
     .split('\n');
 }
 
-it('the first commands of the README do what stands beside them', { timeout: 120_000 }, async () => {
+it("the README's first commands produce the documented output", { timeout: 120_000 }, async () => {
   expect(shape(await type(start?.text ?? ''))).toEqual(shape(output?.text ?? 'nothing'));
   const commands = rest[0]?.text.trim().split('\n') ?? [];
   const answers = commands.map((line) => /# (.*)/.exec(line)?.[1]);
   expect(answers).toContain('hello raft');
-  // The client would mention the servers that another test has at the usual ports.
+  // If another test had servers on the default ports, the client would print a note about them.
   onTestFinished((await lockUsualPorts()) ?? expect.unreachable(lockIsTaken));
   for (const [at, command] of commands.entries()) {
     if (answers[at] !== undefined) expect(await type(command)).toBe(`${answers[at]}\n`);

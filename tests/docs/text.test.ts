@@ -7,7 +7,7 @@ const prose = (path: string): string => read(path).replaceAll(/^```.*?^```/gms, 
 
 const headings = (path: string): string[] => [...prose(path).matchAll(/^#+ .*/gm)].map(([line]) => line);
 
-/** As GitHub makes the anchor of a heading. */
+/** Derives a heading's anchor the way GitHub does. */
 function anchorOf(heading: string): string {
   const text = heading.replace(/^#+ /, '').replaceAll(/\]\([^)]*\)/g, '');
   return text
@@ -16,7 +16,7 @@ function anchorOf(heading: string): string {
     .replaceAll(' ', '-');
 }
 
-it('links to headings lead to one', () => {
+it('every link to a heading resolves', () => {
   const documents = repositoryFiles().filter((path) => path.endsWith('.md'));
   const anchors = new Map(documents.map((path) => [path, new Set(headings(path).map(anchorOf))]));
   const links = documents.flatMap((path) =>
@@ -35,13 +35,13 @@ it('links to headings lead to one', () => {
   ).toEqual([]);
 });
 
-it('the README leads to every page of the manual', () => {
+it('the README links to every page of the manual', () => {
   const pages = manual.filter((path) => path !== 'README.md');
   expect(pages.length).toBeGreaterThan(20);
   expect(pages.filter((path) => !prose('README.md').includes(`](${path})`))).toEqual([]);
 });
 
-it('test files that the documents name are there', () => {
+it('every test file that the docs mention exists', () => {
   const files = repositoryFiles();
   const named = files
     .filter((path) => path.endsWith('.md'))
@@ -49,7 +49,7 @@ it('test files that the documents name are there', () => {
       [...prose(path).matchAll(/(?<![*\w./-])[\w/][\w./-]*\.test\.ts/g)].map(([name]) => ({ path, name })),
     );
   expect(named.length).toBeGreaterThan(10);
-  // The page of a package means its own test, or one by its path in the repository.
+  // A package's README may name one of its own tests by file name, or any test by its path in the repository.
   const isThere = ({ path, name }: (typeof named)[number]): boolean => {
     const [folder = ''] = /^(packages|apps|examples)\/[^/]+\//.exec(path) ?? [];
     return files.includes(name) || files.some((file) => file.startsWith(folder) && `/${file}`.endsWith(`/${name}`));

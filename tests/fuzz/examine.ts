@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
-import { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
+import { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 import { mutate } from './mutate.js';
 import { difference } from './parser.js';
 import type { Parser } from './parser.js';
@@ -51,8 +51,8 @@ export class Inputs {
     return { value, bytes: new Uint8Array(bytes) };
   }
 
-  #rngFor(number: number): Dice {
-    return new Dice(Math.imul(this.#seed + 1, 0x9e3779b1) ^ Math.imul(number, 0x85ebca6b));
+  #rngFor(number: number): Rng {
+    return new Rng(Math.imul(this.#seed + 1, 0x9e3779b1) ^ Math.imul(number, 0x85ebca6b));
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
+import type { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 import { WireReader, WireType } from '../../proto/src/wire.js';
 import { concatBytes, varint } from './bytes.js';
 
@@ -14,7 +14,7 @@ interface Field {
 const boundaryNumbers = [0, 1, 2, 127, 128, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, 2 ** 53, 2 ** 64 - 2 ** 12];
 
 /** Mutates one field, possibly in a nested message. Returns undefined if the bytes are not a protobuf message. */
-export function changeFields(bytes: Uint8Array, rng: Dice, other: Uint8Array): Uint8Array | undefined {
+export function changeFields(bytes: Uint8Array, rng: Rng, other: Uint8Array): Uint8Array | undefined {
   const fields = fieldsOf(bytes);
   if (fields === undefined || fields.length === 0) return undefined;
   const at = rng.whole(0, fields.length - 1);
@@ -26,7 +26,7 @@ export function changeFields(bytes: Uint8Array, rng: Dice, other: Uint8Array): U
   return concatBytes(fields.flatMap(encoded));
 }
 
-function changeList(fields: Field[], at: number, rng: Dice, other: Uint8Array): void {
+function changeList(fields: Field[], at: number, rng: Rng, other: Uint8Array): void {
   const field = fields[at]!;
   switch (rng.whole(0, 7)) {
     case 0:

@@ -1,4 +1,4 @@
-import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
+import type { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 import { concatBytes, varint } from './bytes.js';
 import { changeFields } from './mutate-fields.js';
 
@@ -8,7 +8,7 @@ const maxInputBytes = 64 * 1024;
 /** Bytes that have special meaning in many formats: varint boundaries, separators and quotes. */
 const specialBytes = [0, 1, 2, 0x7f, 0x80, 0xff, ...Buffer.from(' ,=:-[]{}"\\/.0\n')];
 
-type Mutation = (bytes: Uint8Array, rng: Dice, other: Uint8Array, numbers: readonly number[]) => Uint8Array;
+type Mutation = (bytes: Uint8Array, rng: Rng, other: Uint8Array, numbers: readonly number[]) => Uint8Array;
 
 const mutations: readonly Mutation[] = [
   flipBit,
@@ -26,20 +26,20 @@ const mutations: readonly Mutation[] = [
 ];
 
 /** Applies one to three mutations to a valid input. `other` is a second valid input to splice from. */
-export function mutate(bytes: Uint8Array, rng: Dice, other: Uint8Array, numbers: readonly number[]): Uint8Array {
+export function mutate(bytes: Uint8Array, rng: Rng, other: Uint8Array, numbers: readonly number[]): Uint8Array {
   let changed = bytes;
   for (let left = rng.whole(1, 3); left > 0; left--) changed = rng.pick(mutations)(changed, rng, other, numbers);
   return changed.subarray(0, maxInputBytes);
 }
 
-function flipBit(bytes: Uint8Array, rng: Dice): Uint8Array {
+function flipBit(bytes: Uint8Array, rng: Rng): Uint8Array {
   const changed = new Uint8Array(bytes);
   const at = rng.whole(0, bytes.length - 1);
   if (at < bytes.length) changed[at]! ^= 1 << rng.whole(0, 7);
   return changed;
 }
 
-function setByte(bytes: Uint8Array, rng: Dice): Uint8Array {
+function setByte(bytes: Uint8Array, rng: Rng): Uint8Array {
   const changed = new Uint8Array(bytes);
   const at = rng.whole(0, bytes.length - 1);
   if (at < bytes.length) changed[at] = rng.chance(0.8) ? rng.pick(specialBytes) : rng.whole(0, 255);
@@ -47,7 +47,7 @@ function setByte(bytes: Uint8Array, rng: Dice): Uint8Array {
 }
 
 /** Overwrites four bytes with a boundary value for a length or count, in either byte order. */
-function setNumber(bytes: Uint8Array, rng: Dice, _other: Uint8Array, numbers: readonly number[]): Uint8Array {
+function setNumber(bytes: Uint8Array, rng: Rng, _other: Uint8Array, numbers: readonly number[]): Uint8Array {
   if (bytes.length < 4) return setByte(bytes, rng);
   const changed = new Uint8Array(bytes);
   const view = new DataView(changed.buffer);
@@ -61,29 +61,29 @@ function setNumber(bytes: Uint8Array, rng: Dice, _other: Uint8Array, numbers: re
 }
 
 /** Replaces the varint at a random offset. */
-function setVarint(bytes: Uint8Array, rng: Dice): Uint8Array {
+function setVarint(bytes: Uint8Array, rng: Rng): Uint8Array {
   const at = rng.whole(0, bytes.length);
   let end = at;
   while (end < bytes.length && bytes[end]! >= 0x80) end++;
   return concatBytes([bytes.subarray(0, at), boundaryVarint(rng, bytes.length - at), bytes.subarray(end + 1)]);
 }
 
-function boundaryVarint(rng: Dice, near: number): Uint8Array {
+function boundaryVarint(rng: Rng, near: number): Uint8Array {
   const tooLong = rng.whole(9, 40);
   if (rng.chance(0.1)) return new Uint8Array(tooLong).fill(0x80);
   return varint(rng.pick([0, 1, 127, 128, near, near + 1, 2 ** 31, 2 ** 32, 2 ** 53 - 1, 2 ** 53, 2 ** 63]));
 }
 
-function cut(bytes: Uint8Array, rng: Dice): Uint8Array {
+function cut(bytes: Uint8Array, rng: Rng): Uint8Array {
   return bytes.subarray(0, rng.whole(0, bytes.length));
 }
 
-function remove(bytes: Uint8Array, rng: Dice): Uint8Array {
+function remove(bytes: Uint8Array, rng: Rng): Uint8Array {
   const [from, to] = range(bytes, rng);
   return concatBytes([bytes.subarray(0, from), bytes.subarray(to)]);
 }
 
-function repeat(bytes: Uint8Array, rng: Dice): Uint8Array {
+function repeat(bytes: Uint8Array, rng: Rng): Uint8Array {
   const [from, to] = range(bytes, rng);
   const part = bytes.subarray(from, to);
   if (part.length === 0) return bytes;
@@ -93,13 +93,13 @@ function repeat(bytes: Uint8Array, rng: Dice): Uint8Array {
   return concatBytes([bytes.subarray(0, to), Buffer.alloc(times * part.length, part), bytes.subarray(to)]);
 }
 
-function splice(bytes: Uint8Array, rng: Dice, other: Uint8Array): Uint8Array {
+function splice(bytes: Uint8Array, rng: Rng, other: Uint8Array): Uint8Array {
   const [from, to] = range(other, rng);
   const at = rng.whole(0, bytes.length);
   return concatBytes([bytes.subarray(0, at), other.subarray(from, to), bytes.subarray(rng.whole(at, bytes.length))]);
 }
 
-function range(bytes: Uint8Array, rng: Dice): readonly [number, number] {
+function range(bytes: Uint8Array, rng: Rng): readonly [number, number] {
   const from = rng.whole(0, bytes.length);
   const longest = rng.chance(0.5) ? 8 : bytes.length;
   return [from, Math.min(bytes.length, from + rng.whole(1, Math.max(1, longest)))];

@@ -1,4 +1,4 @@
-import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
+import type { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 
 /**
  * Adapts a parser to the fuzzer. The parser must decode every valid input to the original value, and may reject other
@@ -7,7 +7,7 @@ import type { Dice } from '../../packages/testkit/src/simulator/shared/dice.js';
 export interface Parser<Value = unknown> {
   readonly name: string;
   /** Generates a valid value. */
-  make(rng: Dice): Value;
+  make(rng: Rng): Value;
   /** Encodes a value. Returns undefined for values that can be decoded but are never encoded. */
   write(value: Value): Uint8Array | undefined;
   read(bytes: Uint8Array): Value | Promise<Value>;

@@ -170,7 +170,7 @@ describe('a link', () => {
       frame: 9,
       interventions: [
         { at: 3, line: 'cut 1->2 2->1' },
-        { at: 8, line: 'mend' },
+        { at: 8, line: 'heal' },
       ],
     },
   ] as const)('round-trips the page state: $source', async (place) => {

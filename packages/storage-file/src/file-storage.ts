@@ -112,14 +112,14 @@ class FileStorage implements Storage {
     onFailure: ((error: StorageError) => void) | undefined,
   ): Promise<Restored> {
     const { directory, segmentBytes } = this.#options;
-    const { superblock, durable, isMarkDamaged, repairs } = content;
+    const { superblock, durable, isMarkCorrupt, repairs } = content;
     const { identity, frameKey } = superblock;
     const fileSystem = this.#fileSystem;
     const salt = saltOf(frameKey);
     const failure = new FailStop((error) => this.#log('error', error.message));
     const latest = await findLatestSnapshot(fileSystem, directory, names, superblock);
     const ids = idsOf(names, 'log');
-    const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkDamaged, segmentBytes });
+    const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkCorrupt, segmentBytes });
     const writer = new LogWriter({
       fileSystem,
       directory,

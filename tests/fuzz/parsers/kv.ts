@@ -4,7 +4,7 @@ import type { Applied } from '@raft/core';
 import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '@raft/kv';
 import type { KvNode, KvQuery } from '@raft/kv';
 import { DecodeError, kvV1 } from '@raft/proto';
-import type { Dice } from '../../../packages/testkit/src/simulator/shared/dice.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js';
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
 import { parseRequest } from '../../../packages/kv/test/support/wire.js';
@@ -194,7 +194,7 @@ function stubNode(): KvNode {
   return node as unknown as KvNode;
 }
 
-function request(rng: Dice): kvV1.Request.$Properties {
+function request(rng: Rng): kvV1.Request.$Properties {
   const key = keyOf(rng);
   const value = bytes(rng);
   const id = number(rng) + 1;
@@ -219,7 +219,7 @@ function request(rng: Dice): kvV1.Request.$Properties {
   return { timeoutMs: rng.whole(0, 10_000), ...body, session: maybe(rng, () => ({ id, sequence: 1 })) ?? null };
 }
 
-function response(rng: Dice): kvV1.Response.$Properties {
+function response(rng: Rng): kvV1.Response.$Properties {
   const found = { found: true, value: bytes(rng), revision: number(rng) };
   return rng.pick<kvV1.Response.$Properties>([
     {
@@ -236,7 +236,7 @@ function response(rng: Dice): kvV1.Response.$Properties {
   ]);
 }
 
-function keyOf(rng: Dice): Uint8Array {
+function keyOf(rng: Rng): Uint8Array {
   return concatBytes([Uint8Array.of(rng.whole(0, 255)), bytes(rng, 8)]);
 }
 

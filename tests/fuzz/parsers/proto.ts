@@ -16,7 +16,7 @@ import type { Entry, Message } from '@raft/core';
 import { InvalidArgumentError } from '@raft/core';
 import { formatAddress, parseAddress } from '@raft/net';
 import type { HostPort } from '@raft/net';
-import type { Dice } from '../../../packages/testkit/src/simulator/shared/dice.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { packedBytes, packEntries, unpackEntries } from '../../../proto/src/entries.js';
 import type { Parser } from '../parser.js';
 import { bytes, entries, list, name, number, maybe, snapshotMeta } from './values.js';
@@ -113,7 +113,7 @@ const address: Parser<HostPort> = {
 
 export const protoParsers: readonly Parser[] = [envelope, packed, hello, helloReply, calls, replies, address];
 
-function identities(rng: Dice): Hello['identities'] {
+function identities(rng: Rng): Hello['identities'] {
   const found = list(rng, 3, () => ({
     groupId: name(rng),
     clusterUuid: name(rng),
@@ -124,7 +124,7 @@ function identities(rng: Dice): Hello['identities'] {
   return found.length === 0 ? undefined : found;
 }
 
-function message(rng: Dice): Message {
+function message(rng: Rng): Message {
   const some = (): number => number(rng);
   const flag = (): boolean => rng.chance(0.5);
   const header = { from: name(rng), to: name(rng), term: some(), clusterUuid: maybe(rng, () => name(rng)) };

@@ -70,7 +70,7 @@ const segment: Parser<Log> = {
       ids: [1],
       salt,
       durable: { segment: 0, offset: 0 },
-      isMarkDamaged: false,
+      isMarkCorrupt: false,
     };
     const { builder, scanned } = await examineLog(options);
     if (scanned.length === 0) throw new StorageError('RAFT_STORAGE_CORRUPT', 'no log segments found');

@@ -19,7 +19,7 @@ interface ExportContext {
  * followed by the intervening changes to keys that were already printed. Later pages cover the other keys. A changed
  * key appears more than once, and its last line wins.
  */
-export async function exportMap(
+export async function exportStore(
   { prefix }: Extract<Request, { command: 'export' }>,
   client: Pick<KvClient, 'listPage' | 'changes'>,
   { encoding }: CommonOptions,

@@ -19,7 +19,7 @@ interface ImportContext {
 }
 
 /** Imports an export in batches. Errors include the line number to resume from. */
-export async function importMap(
+export async function importStore(
   { file, fromLine }: Extract<Request, { command: 'import' }>,
   client: Pick<KvClient, 'set' | 'delete'>,
   options: CommonOptions,

@@ -2,8 +2,8 @@ import type { KvClient } from '@raft/kv';
 import { members, snapshot, status, transferLeader } from './administer.js';
 import type { AdministeredCluster } from './administer.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
-import { exportMap } from '../backup/export.js';
-import { importMap } from '../backup/import.js';
+import { exportStore } from '../backup/export.js';
+import { importStore } from '../backup/import.js';
 import { bench } from './bench.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
@@ -49,9 +49,9 @@ export async function execute(
     case 'watch':
       return watch(request, client, options, context);
     case 'export':
-      return exportMap(request, client, options, context);
+      return exportStore(request, client, options, context);
     case 'import':
-      return importMap(request, client, options, context);
+      return importStore(request, client, options, context);
     case 'status':
       return status(client, options);
     case 'members':

@@ -18,12 +18,12 @@ export function actionsFor(view: ClusterView, selection: Selection | undefined):
   const { a, b } = selection;
   const links = `${a}->${b} ${b}->${a}`;
   const isCut = links.split(' ').some((link) => view.cuts.includes(link));
-  return [isCut ? { name: 'mend', line: `mend ${links}` } : { name: 'cut', line: `cut ${links}` }];
+  return [isCut ? { name: 'heal', line: `heal ${links}` } : { name: 'cut', line: `cut ${links}` }];
 }
 
 /** Returns the cluster-wide actions: partition the network into groups of adjacent nodes, or heal it. */
 function forAll({ nodes, cuts }: ClusterView): Action[] {
-  if (cuts.length > 0) return [{ name: 'healAll', line: 'mend' }];
+  if (cuts.length > 0) return [{ name: 'healAll', line: 'heal' }];
   const ids = nodes.map(({ id }) => id);
   const split = (parts: number): string => {
     const ends = Array.from({ length: parts + 1 }, (_, part) => Math.ceil((part * ids.length) / parts));
@@ -44,7 +44,7 @@ function forNode(view: ClusterView, id: string): Action[] {
   const links = view.nodes.flatMap((one) => (one.id === id ? [] : [`${id}->${one.id}`, `${one.id}->${id}`]));
   const isCutOff = links.length > 0 && links.every((link) => view.cuts.includes(link));
   const connection: Action = isCutOff
-    ? { name: 'reconnect', line: `mend ${id}` }
+    ? { name: 'reconnect', line: `heal ${id}` }
     : { name: 'cutOff', line: `cut ${id}` };
   if (node.state === 'down') return [{ name: 'restart', line: `restart ${id}` }, connection];
   if (node.state === 'paused')

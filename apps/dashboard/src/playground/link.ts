@@ -17,7 +17,7 @@ export interface PageState {
 /** The most nodes that fit in the diagram. */
 export const MAX_NODES = 9;
 
-/** `#s=commit-figure-8&n=42&do=17:crash+1~25:mend`, `#seed=8123&n=42`, `#simulate=7&faults=0,3` */
+/** `#s=commit-figure-8&n=42&do=17:crash+1~25:heal`, `#seed=8123&n=42`, `#simulate=7&faults=0,3` */
 export async function writeLink({ source, frame, interventions }: PageState): Promise<string> {
   const fields = new URLSearchParams();
   if (source.type === 'script') fields.set('p', await compress(source.text));

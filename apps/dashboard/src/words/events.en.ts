@@ -171,7 +171,7 @@ export const events = {
   partitioned: () => 'The network is partitioned. Each node can reach only some of its peers.',
   split: (groups: readonly string[], voters: number, able: string | undefined) =>
     `The network is partitioned into ${groups.join(' | ')}. Electing a leader or committing an entry requires a quorum of ${(voters >> 1) + 1} of the ${voters} voters: ${able === undefined ? 'no partition has one.' : `only the partition ${able} has one.`}`,
-  mend: () => 'The links are restored.',
+  heal: () => 'The links are restored.',
   drop: () => 'In-flight messages are dropped.',
   park: () => 'In-flight messages are delayed.',
   copy: () => 'An in-flight message is duplicated. The copy can be delivered later.',

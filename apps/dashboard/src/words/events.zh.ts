@@ -135,7 +135,7 @@ export const events: EventWords = {
   partitioned: () => '发生网络分区，每个节点只能联系到一部分节点。',
   split: (groups, voters, able) =>
     `网络分区为 ${groups.join(' | ')}。选出领导者或提交条目需要法定人数，即 ${voters} 个投票成员中的 ${(voters >> 1) + 1} 个：${able === undefined ? '没有分区能达到。' : `只有分区 ${able} 能达到。`}`,
-  mend: () => '链路恢复了。',
+  heal: () => '链路恢复了。',
   drop: () => '传输中的消息被丢弃。',
   park: () => '传输中的消息被延迟。',
   copy: () => '一条传输中的消息被复制，副本可以稍后送达。',

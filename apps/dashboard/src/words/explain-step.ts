@@ -85,7 +85,7 @@ function links({ cuts: old }: ClusterView, { cuts }: ClusterView): Fact[] {
     ...(cut.length === 0
       ? []
       : [fact((say) => (cut.length > MAX_NAMED_LINKS ? say.partitioned() : say.cutLinks(names)))]),
-    ...(isHealed ? [fact((say) => (cuts.length === 0 ? say.mend() : say.healSome()))] : []),
+    ...(isHealed ? [fact((say) => (cuts.length === 0 ? say.heal() : say.healSome()))] : []),
   ];
 }
 

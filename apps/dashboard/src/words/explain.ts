@@ -290,6 +290,7 @@ function command(line: string, view: ClusterView): Fact[] {
     case 'fill':
     case 'free':
       return [fact((say) => say[name](first))];
+    case 'heal':
     case 'mend':
     case 'drop':
     case 'park':

@@ -124,7 +124,7 @@ export const ui = {
     lead: 'Transfer leadership here',
     snapshot: 'Snapshot',
     cut: 'Disconnect',
-    mend: 'Reconnect',
+    heal: 'Reconnect',
     deliver: 'Deliver now',
     drop: 'Drop',
     park: 'Delay',

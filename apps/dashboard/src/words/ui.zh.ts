@@ -121,7 +121,7 @@ export const ui: UiWords = {
     lead: '转移领导权到此节点',
     snapshot: '快照',
     cut: '断开',
-    mend: '恢复',
+    heal: '恢复',
     deliver: '立即送达',
     drop: '丢弃',
     park: '延迟',

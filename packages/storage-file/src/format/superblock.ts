@@ -47,7 +47,7 @@ export interface SuperblockContent {
    * Whether the mark is corrupt. If so, writes beyond `durable` may have been acknowledged, and a torn write cannot be
    * distinguished from corruption.
    */
-  readonly isMarkDamaged: boolean;
+  readonly isMarkCorrupt: boolean;
   /** One message for each corrupt part that could be safely ignored. */
   readonly repairs: readonly string[];
 }
@@ -58,10 +58,10 @@ export function decodeSuperblockFile(file: Buffer, path: string): SuperblockCont
   if (!newest) throw new FileCorruptionError({ path, offset: 0 }, 'neither superblock slot is valid');
   const superblock = newest.slot;
   const mark = readMark(file, salt);
-  const isMarkDamaged = mark === 'corrupt';
-  const repairs = superblockRepairs(path, newest.isOtherSlotTorn, isMarkDamaged);
+  const isMarkCorrupt = mark === 'corrupt';
+  const repairs = superblockRepairs(path, newest.isOtherSlotTorn, isMarkCorrupt);
   const durable = typeof mark === 'string' ? superblock.durable : laterPlace(superblock.durable, decodeMark(mark));
-  return { superblock, durable, isMarkDamaged, repairs };
+  return { superblock, durable, isMarkCorrupt, repairs };
 }
 
 export function encodeMark(buffer: Buffer, { segment, offset }: LogPlace): void {

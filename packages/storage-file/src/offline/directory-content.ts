@@ -47,9 +47,9 @@ export async function readDirectory(fileSystem: FileSystem, directory: string): 
     const unread = { logCorruption: undefined, snapshot: undefined, snapshotCorruption: undefined };
     return { ...found, ...unread, store, storeCorruption, salt: 0 };
   }
-  const { superblock, durable, isMarkDamaged } = store;
+  const { superblock, durable, isMarkCorrupt } = store;
   const salt = saltOf(superblock.frameKey);
-  const options = { fileSystem, directory, ids: segments, salt, durable, isMarkDamaged };
+  const options = { fileSystem, directory, ids: segments, salt, durable, isMarkCorrupt };
   const [, logCorruption] = await catchCorruption(() => examineLog(options, log));
   const [snapshot, snapshotCorruption] = await catchCorruption(async () => {
     checkLatestSnapshot(directory, snapshotId, undefined, superblock);

@@ -50,9 +50,9 @@ async function appendAs(
   directory: string,
   { segments: ids, salt, log, store }: DirectoryContent,
 ): Promise<void> {
-  const { superblock, durable, isMarkDamaged } = store!;
+  const { superblock, durable, isMarkCorrupt } = store!;
   const segmentBytes = Math.max(log.scanned.at(-1)?.bytes ?? 0, smallestSegmentBytes);
-  const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkDamaged, segmentBytes });
+  const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkCorrupt, segmentBytes });
   const { frameKey } = superblock;
   const hardState = restoredHardState(log.builder.state, superblock.hardState);
   const options = { fileSystem, directory, identity, frameKey, segmentBytes, hardState };

@@ -35,7 +35,7 @@ export async function superblockFromFiles(
 
 function contentOf({ identity, frameKey }: Owner): SuperblockContent {
   const superblock = newSuperblock(identity, frameKey);
-  return { superblock, durable: superblock.durable, isMarkDamaged: true, repairs: [] };
+  return { superblock, durable: superblock.durable, isMarkCorrupt: true, repairs: [] };
 }
 
 async function headOf(fileSystem: FileSystem, path: string): Promise<Buffer> {

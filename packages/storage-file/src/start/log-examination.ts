@@ -11,7 +11,7 @@ import { checkFirstWriteTorn, readSegmentHeader } from './segment-header.js';
 import { inspectTail } from './torn-write.js';
 import type { Tail } from './torn-write.js';
 
-export interface ExaminationOptions extends Pick<SuperblockContent, 'durable' | 'isMarkDamaged'> {
+export interface ExaminationOptions extends Pick<SuperblockContent, 'durable' | 'isMarkCorrupt'> {
   readonly fileSystem: FileSystem;
   readonly directory: string;
   /** Ids of the segments in the directory, ascending. */
@@ -56,7 +56,7 @@ export async function examineLog(
   const last = scanned.at(-1);
   if (durable.segment > (last?.id ?? 0)) throw missingSegment(directory, (last?.id ?? 0) + 1, builder);
   if (!last) {
-    if (options.isMarkDamaged && found.spare?.content === 'torn') throw uncertain(placeOfSpare(directory, found.spare));
+    if (options.isMarkCorrupt && found.spare?.content === 'torn') throw uncertain(placeOfSpare(directory, found.spare));
     return found;
   }
   checkComplete(builder, scanned[0]!);
@@ -66,7 +66,7 @@ export async function examineLog(
   // A segment is written to only once the previous one is durable, so only one of the two can be torn.
   if (found.torn > 0 && isSpareTorn)
     throw logCorruption(tail, 'the write is incomplete, but a later segment was already started');
-  if (options.isMarkDamaged && (found.torn > 0 || isSpareTorn)) throw uncertain(tail);
+  if (options.isMarkCorrupt && (found.torn > 0 || isSpareTorn)) throw uncertain(tail);
   return found;
 }
 

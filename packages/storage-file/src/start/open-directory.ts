@@ -39,7 +39,7 @@ export async function openDirectory(
     await removeTemporary(fileSystem, directory, all);
     const store = await createStore(fileSystem, directory, identity);
     const { superblock } = store;
-    const content = { superblock, durable: superblock.durable, isMarkDamaged: false, repairs: [] };
+    const content = { superblock, durable: superblock.durable, isMarkCorrupt: false, repairs: [] };
     return { store, content, names };
   }
   const { store, content } = await openSuperblock(fileSystem, directory, identity);

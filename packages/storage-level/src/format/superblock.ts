@@ -33,7 +33,7 @@ export interface SuperblockContent {
    * Whether the mark is corrupt. If so, more writes may have been acknowledged, and a torn write is indistinguishable
    * from corruption.
    */
-  readonly isMarkDamaged: boolean;
+  readonly isMarkCorrupt: boolean;
   /** One message for each part that was corrupt but not essential. */
   readonly repairs: readonly string[];
 }
@@ -51,10 +51,10 @@ export function decodeSuperblock(file: Buffer, path: string): SuperblockContent 
     throw new StorageError('RAFT_STORAGE_IO', message);
   }
   const mark = readMark(file, saltOf(slot.databaseId));
-  const isMarkDamaged = mark === 'corrupt';
-  const repairs = superblockRepairs(path, isOtherSlotTorn, isMarkDamaged);
+  const isMarkCorrupt = mark === 'corrupt';
+  const repairs = superblockRepairs(path, isOtherSlotTorn, isMarkCorrupt);
   const writes = typeof mark === 'string' ? slot.writes : Math.max(slot.writes, mark.readUIntLE(4, 6));
-  return { slot, superblock: { ...slot, writes }, isMarkDamaged, repairs };
+  return { slot, superblock: { ...slot, writes }, isMarkCorrupt, repairs };
 }
 
 /** The slot for this generation, and its offset in the file. */

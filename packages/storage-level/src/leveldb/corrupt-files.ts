@@ -24,7 +24,7 @@ export interface CorruptFile {
  * tables only later. A crash can leave a torn log tail, which holds a write that was never acknowledged. If the mark is
  * corrupt, that cannot be confirmed, so a torn tail counts as corruption.
  */
-export async function findCorruptFiles(directory: string, isMarkDamaged: boolean): Promise<CorruptFile[]> {
+export async function findCorruptFiles(directory: string, isMarkCorrupt: boolean): Promise<CorruptFile[]> {
   const database = join(directory, databaseName);
   const names = await readdir(database).catch((error: NodeJS.ErrnoException): string[] => {
     if (error.code === 'ENOENT') return [];
@@ -46,7 +46,7 @@ export async function findCorruptFiles(directory: string, isMarkDamaged: boolean
   const edits = await readFile(join(database, manifestName));
   const manifest = readManifest(edits);
   return [
-    ...(await corruptLogs(directory, logs, isMarkDamaged)),
+    ...(await corruptLogs(directory, logs, isMarkCorrupt)),
     ...(await shortManifest(directory, join(databaseName, manifestName), edits.length, manifest, names)),
     ...(await corruptTables(directory, manifest)),
   ];
@@ -59,7 +59,7 @@ function missing(file: string, message: string): CorruptFile {
 async function corruptLogs(
   directory: string,
   names: readonly string[],
-  isMarkDamaged: boolean,
+  isMarkCorrupt: boolean,
 ): Promise<CorruptFile[]> {
   const found: CorruptFile[] = [];
   for (const name of names) {
@@ -73,7 +73,7 @@ async function corruptLogs(
     const message = `${join(directory, file)} ${what} at offset ${offset}`;
     const place = { file, offset, bytes: bytes.length };
     const doubt = 'the durability mark in the superblock is also corrupt, so this write may have been acknowledged';
-    if (kind === 'torn' && isMarkDamaged) found.push({ ...place, kind: 'damaged', message: `${message}: ${doubt}` });
+    if (kind === 'torn' && isMarkCorrupt) found.push({ ...place, kind: 'damaged', message: `${message}: ${doubt}` });
     else found.push({ ...place, kind, message });
   }
   return found;
@@ -153,9 +153,9 @@ async function readInto(path: string, memory: Buffer): Promise<Buffer> {
 }
 
 /** Returns one message per torn log tail. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for other corruption. */
-export async function checkFiles(directory: string, isMarkDamaged: boolean): Promise<string[]> {
+export async function checkFiles(directory: string, isMarkCorrupt: boolean): Promise<string[]> {
   const repairs: string[] = [];
-  for (const { kind, message, bytes, offset } of await findCorruptFiles(directory, isMarkDamaged)) {
+  for (const { kind, message, bytes, offset } of await findCorruptFiles(directory, isMarkCorrupt)) {
     if (kind !== 'torn') throw corrupt(message);
     repairs.push(`${message}: the last ${bytes - offset} bytes were dropped`);
   }

@@ -31,7 +31,7 @@ export interface Survey {
 
 export async function survey(path: string, { place }: Scratch): Promise<Survey> {
   const known = await readSuperblock(path);
-  const files = await findCorruptFiles(path, known.isMarkDamaged);
+  const files = await findCorruptFiles(path, known.isMarkCorrupt);
   const { superblock } = known;
   let unopened = files.find(mustNotBeOpened)?.message;
   let level: ClassicLevel<Buffer, Buffer>;
@@ -54,18 +54,18 @@ export async function survey(path: string, { place }: Scratch): Promise<Survey> 
 }
 
 type KnownSuperblock = Pick<Survey, 'superblock' | 'superblockProblem' | 'superblockRepairs'> & {
-  readonly isMarkDamaged: boolean;
+  readonly isMarkCorrupt: boolean;
 };
 
 async function readSuperblock(path: string): Promise<KnownSuperblock> {
   // Without a superblock, the number of durable writes is unknown, as it is with a corrupt mark.
-  const unknown = { superblock: undefined, superblockRepairs: [], isMarkDamaged: true };
+  const unknown = { superblock: undefined, superblockRepairs: [], isMarkCorrupt: true };
   try {
     const found = await openSuperblock(path, 'read');
     if (!found) return { ...unknown, superblockProblem: `${join(path, superblockName)} is missing` };
     await found.file.close();
-    const { superblock, isMarkDamaged, repairs } = found;
-    return { superblock, isMarkDamaged, superblockRepairs: repairs, superblockProblem: undefined };
+    const { superblock, isMarkCorrupt, repairs } = found;
+    return { superblock, isMarkCorrupt, superblockRepairs: repairs, superblockProblem: undefined };
   } catch (error) {
     if (!(error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT')) throw error;
     return { ...unknown, superblockProblem: withoutAdvice(error) };

@@ -55,8 +55,8 @@ async function openLocked(path: string, identity: StorageIdentity): Promise<Open
 }
 
 async function openExisting(path: string, known: OpenSuperblock, finished: readonly string[]): Promise<Opened> {
-  const { file, superblock, isMarkDamaged } = known;
-  const torn = await withContext(`open ${path}`, () => checkFiles(path, isMarkDamaged));
+  const { file, superblock, isMarkCorrupt } = known;
+  const torn = await withContext(`open ${path}`, () => checkFiles(path, isMarkCorrupt));
   await withContext(`open ${path}`, () => cutTornEdit(join(path, databaseName)));
   const removed = await removeOrphans(path);
   await withContext(`save the write-ahead logs of ${path}`, () => keepLogs(path));

@@ -1,4 +1,4 @@
-import { Dice } from '../simulator/shared/dice.js';
+import { Rng } from '../simulator/shared/rng.js';
 import type { Operation } from './history.js';
 import { isUnknown } from './history.js';
 import { isReadOnly, madeBy, step } from './register.js';
@@ -75,8 +75,8 @@ class WitnessSearch {
       this.#isDone,
     );
     this.#priorities = prioritiesOf(operations, byValue);
-    const dice = new Dice(1);
-    this.#codes = Float64Array.from(operations, () => dice.seed());
+    const rng = new Rng(1);
+    this.#codes = Float64Array.from(operations, () => rng.seed());
   }
 
   find(budget: number): boolean {

@@ -121,6 +121,11 @@ const setups: Readonly<Record<string, Command>> = {
   option: takes(['text', 'text'], ({ setup }, words) => void Object.assign(setup.options, options(words))),
 };
 
+const heal: Command = takes(['links*'], ({ cluster, nodes }, words) => {
+  if (words.length === 0) cluster.network.heal();
+  for (const word of words) for (const [from, to] of links(nodes, word)) cluster.network.heal(from, to);
+});
+
 const actions: Readonly<Record<string, Command>> = {
   timeout: takes(['node'], ({ cluster }, [id = '']) => cluster.timeout(id)),
   elect: takes(['node'], function* ({ cluster }, [id = '']) {
@@ -150,10 +155,9 @@ const actions: Readonly<Record<string, Command>> = {
     network.heal();
     for (const from of nodes) for (const to of nodes) if (groupOf(from) !== groupOf(to)) network.cut(from, to);
   }),
-  mend: takes(['links*'], ({ cluster, nodes }, words) => {
-    if (words.length === 0) cluster.network.heal();
-    for (const word of words) for (const [from, to] of links(nodes, word)) cluster.network.heal(from, to);
-  }),
+  heal,
+  /** An alias that existing scripts and playground links use. */
+  mend: heal,
   /** `crash 1 keeps 2`: the two oldest writes that were not synced survive. */
   crash: takes(['node', 'text*'], ({ cluster }, [id = '', ...rest]) => {
     if (rest.length > 0) checkArguments(rest, ['keeps', 'number'], []);

@@ -47,6 +47,7 @@ describe('a scenario', () => {
     ['cut 1=>3', 'unknown node 1=>3'],
     ['cut 33', 'unknown node 33'],
     ['cut 1->*', 'unknown node *'],
+    ['heal 1->33', 'unknown node 33'],
     ['mend 1->33', 'unknown node 33'],
     ['propose 1 x\ndrop 1->2 apend', 'append, appended, snapshot,'],
     ['drop 1->2 append', 'no such message is in flight'],

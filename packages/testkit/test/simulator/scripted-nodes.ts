@@ -1,7 +1,7 @@
 import { EntryType } from '@raft/core';
 import type { Applied, Entry, LogBatch, Message, NodeId, NodeStatus } from '@raft/core';
-import { Agenda } from '../../src/simulator/shared/agenda.js';
-import { Dice } from '../../src/simulator/shared/dice.js';
+import { EventQueue } from '../../src/simulator/shared/event-queue.js';
+import { Rng } from '../../src/simulator/shared/rng.js';
 import { NodeDisk } from '../../src/simulator/node/cluster/disk.js';
 import { Invariants } from '../../src/simulator/node/checks/invariants.js';
 
@@ -24,8 +24,8 @@ export class ScriptedNodes {
 
   constructor() {
     const profile = { syncMs: { min: 1, max: 1 }, readMs: { min: 1, max: 1 } };
-    const agenda = new Agenda();
-    this.disks = new Map(ids.map((id, position) => [id, new NodeDisk(profile, agenda, new Dice(position))]));
+    const agenda = new EventQueue();
+    this.disks = new Map(ids.map((id, position) => [id, new NodeDisk(profile, agenda, new Rng(position))]));
     this.invariants = new Invariants(this.disks, (result) => JSON.stringify(result) ?? '');
     for (const id of ids) {
       this.invariants.started(id);

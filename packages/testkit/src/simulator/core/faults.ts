@@ -29,14 +29,14 @@ export const faultTable: FaultTable<CoreScene> = {
   ...pauseFaults,
   ...stallFaults,
   ...networkFaults,
-  fullDisk(scene, dice) {
-    const member = oftenLeader(scene, dice, 0.5);
+  fullDisk(scene, rng) {
+    const member = oftenLeader(scene, rng, 0.5);
     scene.coverage.counts.disksFull++;
     member.disk.isFull = true;
     return { description: `fill the disk of ${member.id}`, undo: () => void (member.disk.isFull = false) };
   },
-  wipe(scene, dice) {
-    const member = dice.pick(scene.members);
+  wipe(scene, rng) {
+    const member = rng.pick(scene.members);
     if (!scene.mayWipe(member)) return undefined;
     scene.coverage.counts.disksWiped++;
     member.wipe();
@@ -46,14 +46,14 @@ export const faultTable: FaultTable<CoreScene> = {
    * Cuts one follower off from the leader before the others. It must get no votes until their leases expire, even if
    * they restart. Proposals stop meanwhile, so that its log stays up to date and it could win.
    */
-  leaderLostOneByOne(scene, dice) {
+  leaderLostOneByOne(scene, rng) {
     const { leader } = scene;
-    const [first, ...others] = dice.shuffled(scene.members.filter((member) => member !== leader));
+    const [first, ...others] = rng.shuffled(scene.members.filter((member) => member !== leader));
     if (leader === undefined || first === undefined || others.length === 0) return undefined;
     const resumeProposals = scene.silence();
     const cuts = [cutLinks(scene, [[first.id, leader.id]]), cutLinks(scene, [[leader.id, first.id]])];
-    const isBounced = dice.chance(0.5);
-    scene.after(dice.between(0, 2 * scene.electionTimeoutMs.max), () => {
+    const isBounced = rng.chance(0.5);
+    scene.after(rng.between(0, 2 * scene.electionTimeoutMs.max), () => {
       if (cuts.length === 0) return;
       cuts.push(isolate(scene, leader.id));
       for (const member of others.filter(({ isUp }) => isBounced && isUp)) {

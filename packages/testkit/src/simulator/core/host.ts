@@ -1,7 +1,7 @@
 import type { Entry, InstallSnapshot, LogIndex, Message, NodeId, Term } from '@raft/core';
 import { Raft } from '@raft/core/consensus';
 import type { Effects, LoadRequest, RaftOptions, ReadLevel } from '@raft/core/consensus';
-import type { Dice } from '../shared/dice.js';
+import type { Rng } from '../shared/rng.js';
 import { must } from '../shared/violation.js';
 import type { Disk } from './disk.js';
 
@@ -28,7 +28,7 @@ export interface Turn {
 }
 
 export interface TurnOptions {
-  readonly dice?: Dice | undefined;
+  readonly rng?: Rng | undefined;
   readonly ignoreTime?: boolean;
   readonly onTime?: boolean;
 }
@@ -68,10 +68,10 @@ export class Host {
   }
 
   /**
-   * With `dice`, the kinds of events are handled in random order, which the core must tolerate. With `ignoreTime`,
+   * With `rng`, the kinds of events are handled in random order, which the core must tolerate. With `ignoreTime`,
    * deadlines are not handled. With `onTime`, the core does not treat the elapsed time as a pause of the process.
    */
-  turn(now: number, { dice, ignoreTime = false, onTime = ignoreTime }: TurnOptions = {}): Turn {
+  turn(now: number, { rng, ignoreTime = false, onTime = ignoreTime }: TurnOptions = {}): Turn {
     const proposed: Proposed[] = [];
     const refused: { id: number; why: string }[] = [];
     const reads = new Set(this.reads.map(({ id }) => id));
@@ -86,7 +86,7 @@ export class Host {
       () => this.#handCalls(now),
     ];
     if (!onTime) this.raft.wake(now);
-    for (const step of dice?.shuffled(steps) ?? steps) step();
+    for (const step of rng?.shuffled(steps) ?? steps) step();
     const effects = this.raft.flush(now);
     if (effects.write !== undefined) this.disk.write(effects.write);
     if (effects.compactTo !== undefined) this.disk.compact(effects.compactTo);

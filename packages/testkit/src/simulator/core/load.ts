@@ -1,6 +1,6 @@
 import type { NodeId } from '@raft/core';
-import type { Agenda } from '../shared/agenda.js';
-import type { Dice } from '../shared/dice.js';
+import type { EventQueue } from '../shared/event-queue.js';
+import type { Rng } from '../shared/rng.js';
 import { membersOf } from '../shared/ledger.js';
 import type { CoreCoverage } from './coverage.js';
 import type { Member } from './member.js';
@@ -8,9 +8,9 @@ import type { CoreProfile } from './profile.js';
 
 /** The parts of the simulation that the load generator uses. */
 export interface CoreLoadScene {
-  readonly agenda: Agenda;
+  readonly agenda: EventQueue;
   readonly coverage: CoreCoverage;
-  readonly dice: Dice;
+  readonly rng: Rng;
   readonly profile: CoreProfile;
   readonly members: readonly Member[];
   readonly leader: Member | undefined;
@@ -28,7 +28,7 @@ export interface CoreLoadScene {
 export function planLoad(scene: CoreLoadScene): void {
   const { proposalGapMs, readGapMs, proposalBurst, maxDataBytes } = scene.profile;
   const again = (gapMs: number, task: () => void): void => {
-    scene.agenda.after(scene.dice.between(0, 2 * gapMs), () => {
+    scene.agenda.after(scene.rng.between(0, 2 * gapMs), () => {
       if (!scene.isFaultPhase) return;
       task();
       again(gapMs, task);
@@ -37,8 +37,8 @@ export function planLoad(scene: CoreLoadScene): void {
   again(proposalGapMs, () => {
     if (scene.isSilent) return;
     const member = someMember(scene);
-    for (let left = scene.dice.whole(1, proposalBurst); left > 0 && member.isUp; left--)
-      member.propose(scene.takeId(), new Uint8Array(scene.dice.whole(0, maxDataBytes)));
+    for (let left = scene.rng.whole(1, proposalBurst); left > 0 && member.isUp; left--)
+      member.propose(scene.takeId(), new Uint8Array(scene.rng.whole(0, maxDataBytes)));
   });
   again(readGapMs, () => {
     const member = someMember(scene);
@@ -46,11 +46,11 @@ export function planLoad(scene: CoreLoadScene): void {
   });
   const { snapshotGapMs, changeGapMs, transferGapMs } = scene.profile;
   if (snapshotGapMs < Number.POSITIVE_INFINITY)
-    again(snapshotGapMs, () => scene.dice.pick(scene.members).takeSnapshot());
+    again(snapshotGapMs, () => scene.rng.pick(scene.members).takeSnapshot());
   if (changeGapMs < Number.POSITIVE_INFINITY) again(changeGapMs, () => change(scene));
   if (transferGapMs < Number.POSITIVE_INFINITY)
     again(transferGapMs, () => {
-      const target = scene.dice.chance(0.5) ? scene.dice.pick(scene.profile.ids) : undefined;
+      const target = scene.rng.chance(0.5) ? scene.rng.pick(scene.profile.ids) : undefined;
       someMember(scene).call((raft, now) => raft.transferLeadership(target, now));
     });
 }
@@ -60,9 +60,9 @@ function change(scene: CoreLoadScene): void {
   scene.forgetRecordedWipes();
   const { counts } = scene.coverage;
   const [add, remove, learners] = [[] as NodeId[], [] as NodeId[], [] as NodeId[]];
-  const likely = scene.dice.pick([0.15, 0.15, 0.5]);
+  const likely = scene.rng.pick([0.15, 0.15, 0.5]);
   for (const id of scene.profile.ids)
-    if (scene.dice.chance(likely)) scene.dice.pick([add, add, remove, learners]).push(id);
+    if (scene.rng.chance(likely)) scene.rng.pick([add, add, remove, learners]).push(id);
   someMember(scene).call((raft, now) => {
     // Skip the change while a member is wiped, because removing others could leave no quorum that has the log. Also
     // skip it after the fault injection phase, which a paused leader may reach before running this callback. By then
@@ -77,7 +77,7 @@ function change(scene: CoreLoadScene): void {
 /** Usually picks the leader, but sometimes a stale leader that has not stepped down yet. */
 function someMember(scene: CoreLoadScene): Member {
   const leaders = scene.members.filter((member) => member.isUp && member.host.raft.role === 'leader');
-  if (leaders.length > 0 && scene.dice.chance(0.7))
-    return scene.dice.chance(0.6) ? (scene.leader ?? scene.dice.pick(leaders)) : scene.dice.pick(leaders);
-  return scene.dice.pick(scene.members);
+  if (leaders.length > 0 && scene.rng.chance(0.7))
+    return scene.rng.chance(0.6) ? (scene.leader ?? scene.rng.pick(leaders)) : scene.rng.pick(leaders);
+  return scene.rng.pick(scene.members);
 }

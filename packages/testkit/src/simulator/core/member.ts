@@ -1,8 +1,8 @@
 import { EntryType } from '@raft/core';
 import type { Entry, Message, NodeId } from '@raft/core';
 import type { Effects, Raft, RaftOptions, ReadLevel } from '@raft/core/consensus';
-import type { Agenda } from '../shared/agenda.js';
-import type { Dice } from '../shared/dice.js';
+import type { EventQueue } from '../shared/event-queue.js';
+import type { Rng } from '../shared/rng.js';
 import type { Links } from '../shared/links.js';
 import { Process } from '../shared/process.js';
 import { describeBatch, describeMessage } from '../shared/trace.js';
@@ -26,7 +26,7 @@ export interface Spectator {
 /** The environment of a member. */
 export interface CoreWorld {
   readonly spectator: Spectator | undefined;
-  readonly agenda: Agenda;
+  readonly agenda: EventQueue;
   readonly checker: Checker;
   readonly coverage: CoreCoverage;
   readonly profile: CoreProfile;
@@ -45,7 +45,7 @@ export class Member {
   disk: Disk;
   readonly #world: CoreWorld;
   readonly #options: RaftOptions;
-  readonly #dice: Dice;
+  readonly #rng: Rng;
   readonly #clockRate: number;
   #process!: Process;
 
@@ -63,15 +63,15 @@ export class Member {
   #streams!: Streams;
   #resending = false;
 
-  constructor(id: NodeId, disk: Disk, dice: Dice, world: CoreWorld) {
+  constructor(id: NodeId, disk: Disk, rng: Rng, world: CoreWorld) {
     const { raft, clockDrift } = world.profile;
     this.id = id;
     this.disk = disk;
-    this.#dice = dice;
+    this.#rng = rng;
     this.#world = world;
-    this.#options = { ...raft, id, priority: world.profile.priorities[id] ?? 1, random: dice.fork().random };
+    this.#options = { ...raft, id, priority: world.profile.priorities[id] ?? 1, random: rng.fork().random };
     const [slowest, fastest] = [1 - clockDrift, 1 + clockDrift];
-    this.#clockRate = dice.pick([slowest, fastest, dice.between(slowest, fastest)]);
+    this.#clockRate = rng.pick([slowest, fastest, rng.between(slowest, fastest)]);
     this.host = this.#start();
   }
 
@@ -101,7 +101,7 @@ export class Member {
 
   propose(id: number, data: Uint8Array): void {
     const { role, leaderId } = this.host.raft;
-    if (role === 'follower' && leaderId !== undefined && this.#dice.chance(0.3)) return this.#forward(id, data);
+    if (role === 'follower' && leaderId !== undefined && this.#rng.chance(0.3)) return this.#forward(id, data);
     this.host.proposals.push({ id, data });
     this.#planTurn();
   }
@@ -114,7 +114,7 @@ export class Member {
     });
   }
 
-  read(id: number, level: ReadLevel = this.#dice.chance(0.3) ? 'lease' : 'linearizable'): void {
+  read(id: number, level: ReadLevel = this.#rng.chance(0.3) ? 'lease' : 'linearizable'): void {
     this.#world.checker.reads.began(id, level);
     this.reading.set(id, level);
     this.host.reads.push({ id, level });
@@ -152,7 +152,7 @@ export class Member {
     counts.crashes++;
     if (this.host.raft.role === 'leader') counts.leadersCrashed++;
     const unsynced = this.disk.unsynced.length;
-    const survivors = this.#dice.whole(0, unsynced);
+    const survivors = this.#rng.whole(0, unsynced);
     if (survivors < unsynced) counts.writesLost++;
     if (survivors > 0) counts.unreportedWritesSurvived++;
     if (survivors > 0 && survivors < unsynced) counts.writesTorn++;
@@ -193,7 +193,7 @@ export class Member {
 
   #start(): Host {
     const { agenda, profile } = this.#world;
-    this.#process = new Process(agenda, this.#dice, { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs });
+    this.#process = new Process(agenda, this.#rng, { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs });
     this.#turnPlanned = false;
     this.#timerAt = Number.POSITIVE_INFINITY;
     this.#syncing = false;
@@ -233,7 +233,7 @@ export class Member {
   #turn(): void {
     const { host } = this;
     const { role, configuration } = host.raft;
-    const turn = host.turn(this.#process.now(), { dice: this.#world.profile.shuffled ? this.#dice : undefined });
+    const turn = host.turn(this.#process.now(), { rng: this.#world.profile.shuffled ? this.#rng : undefined });
     const { effects } = turn;
     const { write, roleChange: change } = effects;
     if (write !== undefined) this.#note(() => `write ${write.sequence}:${describeBatch(write.batch)}`);
@@ -268,7 +268,7 @@ export class Member {
       if (command !== undefined && accepted > 0 && index > this.host.appliedIndex)
         this.#waiting.set(index, { id: command, term });
     }
-    if (this.#world.profile.hasStores && this.host.raft.role === 'leader' && this.#dice.chance(0.1)) this.#readmit();
+    if (this.#world.profile.hasStores && this.host.raft.role === 'leader' && this.#rng.chance(0.1)) this.#readmit();
     if (this.host.calls.length > 0) this.#planTurn();
   }
 
@@ -306,7 +306,7 @@ export class Member {
     const count = this.disk.unsynced.length;
     if (this.#syncing || this.#stalls > 0 || count === 0 || !this.isUp) return;
     this.#syncing = true;
-    this.#later(this.#dice.within(this.#world.profile.syncMs), () => {
+    this.#later(this.#rng.within(this.#world.profile.syncMs), () => {
       let sequence = 0;
       let refused: number | undefined;
       for (let left = count; left > 0 && refused === undefined; left--) {
@@ -324,7 +324,7 @@ export class Member {
         else this.#planTurn();
         return this.#sync();
       }
-      this.#later(this.#dice.between(0, 0.5), () => {
+      this.#later(this.#rng.between(0, 0.5), () => {
         this.host.persisted = Math.max(this.host.persisted, sequence);
         this.#planTurn();
       });
@@ -333,7 +333,7 @@ export class Member {
   }
 
   #load(request: Effects['loads'][number]): void {
-    this.#later(this.#dice.within(this.#world.profile.loadMs), () => {
+    this.#later(this.#rng.within(this.#world.profile.loadMs), () => {
       const { counts } = this.#world.coverage;
       counts.loads++;
       if (this.host.raft.role !== 'leader') counts.lateLoads++;
@@ -346,7 +346,7 @@ export class Member {
     const at = this.host.raft.deadline;
     if (at >= this.#timerAt) return;
     this.#timerAt = at;
-    const lateness = this.#dice.between(0.001, 0.5);
+    const lateness = this.#rng.between(0.001, 0.5);
     this.#process.setTimer(at + lateness, () => {
       if (this.#timerAt === at) this.#timerAt = Number.POSITIVE_INFINITY;
       this.#planTurn();

@@ -1,7 +1,7 @@
 import type { Configuration, NodeId, TermRun } from '@raft/core';
 import type { RaftOptions } from '@raft/core/consensus';
 import { noMembers } from '../shared/content.js';
-import type { Dice, Range } from '../shared/dice.js';
+import type { Rng, Range } from '../shared/rng.js';
 import { drawFaults } from '../shared/fault-schedule.js';
 import type { PlannedFault } from '../shared/fault-schedule.js';
 import type { LinkProfile } from '../shared/links.js';
@@ -39,66 +39,66 @@ export interface CoreProfile {
 }
 
 /** Draws the parameters of a run. Without `nodes`, it has from 1 to 7 nodes. */
-export function drawProfile(dice: Dice, nodes: number | undefined): CoreProfile {
-  const ids = nodeIds(nodes ?? dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7]));
-  const timing = drawTiming(dice);
+export function drawProfile(rng: Rng, nodes: number | undefined): CoreProfile {
+  const ids = nodeIds(nodes ?? rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7]));
+  const timing = drawTiming(rng);
   const { heartbeatIntervalMs, electionTimeoutMs, stormMs } = timing;
   const { min } = electionTimeoutMs;
-  const clockDrift = dice.pick([0, 0.01, 0.1]);
+  const clockDrift = rng.pick([0, 0.01, 0.1]);
   return {
     ids,
-    configuration: drawConfiguration(dice, ids),
-    hasStores: dice.chance(0.7),
-    priorities: dice.chance(0.1) ? Object.fromEntries(ids.map((id) => [id, dice.whole(0, 3)])) : {},
-    snapshotGapMs: dice.pick([Number.POSITIVE_INFINITY, dice.spread(20, 500)]),
-    changeGapMs: dice.pick([Number.POSITIVE_INFINITY, dice.spread(50, 1000)]),
-    transferGapMs: dice.pick([Number.POSITIVE_INFINITY, dice.spread(100, 2000)]),
-    base: dice.chance(0.3) ? { index: dice.whole(1, 50), term: dice.whole(1, 5) } : { index: 0, term: 0 },
+    configuration: drawConfiguration(rng, ids),
+    hasStores: rng.chance(0.7),
+    priorities: rng.chance(0.1) ? Object.fromEntries(ids.map((id) => [id, rng.whole(0, 3)])) : {},
+    snapshotGapMs: rng.pick([Number.POSITIVE_INFINITY, rng.spread(20, 500)]),
+    changeGapMs: rng.pick([Number.POSITIVE_INFINITY, rng.spread(50, 1000)]),
+    transferGapMs: rng.pick([Number.POSITIVE_INFINITY, rng.spread(100, 2000)]),
+    base: rng.chance(0.3) ? { index: rng.whole(1, 50), term: rng.whole(1, 5) } : { index: 0, term: 0 },
     raft: {
       heartbeatIntervalMs,
       electionTimeoutMs,
-      preVote: dice.chance(0.9),
-      checkQuorum: dice.chance(0.9),
-      commitNoticeDelayMs: dice.pick([0, 1, 5]),
-      retainedEntries: dice.pick([0, 2, 20, 10_000]),
+      preVote: rng.chance(0.9),
+      checkQuorum: rng.chance(0.9),
+      commitNoticeDelayMs: rng.pick([0, 1, 5]),
+      retainedEntries: rng.pick([0, 2, 20, 10_000]),
       retainedBytes: 1_000_000,
       // This option bounds the drift between two clocks, each of which may deviate by `clockDrift`.
       maxClockDrift: (2 * clockDrift) / (1 + clockDrift),
       priority: 1,
-      quiesce: dice.chance(0.2),
-      diskRetryMs: dice.between(heartbeatIntervalMs, min),
+      quiesce: rng.chance(0.2),
+      diskRetryMs: rng.between(heartbeatIntervalMs, min),
       storeId: '',
-      ...drawLimits(dice, 1),
+      ...drawLimits(rng, 1),
     },
-    network: drawLinks(dice, electionTimeoutMs),
-    syncMs: { min: 0.1, max: dice.pick([0.2, 2, 10, heartbeatIntervalMs * 2]) },
-    loadMs: { min: 0.1, max: dice.pick([1, 10, 10, min]) },
-    turnDelayMs: { min: 0, max: dice.pick([0, 0.5, 5]) },
-    shuffled: dice.chance(0.3),
+    network: drawLinks(rng, electionTimeoutMs),
+    syncMs: { min: 0.1, max: rng.pick([0.2, 2, 10, heartbeatIntervalMs * 2]) },
+    loadMs: { min: 0.1, max: rng.pick([1, 10, 10, min]) },
+    turnDelayMs: { min: 0, max: rng.pick([0, 0.5, 5]) },
+    shuffled: rng.chance(0.3),
     clockDrift,
-    proposalGapMs: dice.spread(3, 60),
-    proposalBurst: dice.pick([1, 3, 20]),
-    maxDataBytes: dice.pick([0, 10, 200]),
-    readGapMs: dice.spread(5, 60),
-    faults: drawFaults(dice, Object.keys(faultTable), timing),
+    proposalGapMs: rng.spread(3, 60),
+    proposalBurst: rng.pick([1, 3, 20]),
+    maxDataBytes: rng.pick([0, 10, 200]),
+    readGapMs: rng.spread(5, 60),
+    faults: drawFaults(rng, Object.keys(faultTable), timing),
     stormMs,
   };
 }
 
-function drawConfiguration(dice: Dice, ids: readonly NodeId[]): Configuration {
-  if (ids.length >= 2 && dice.chance(0.3)) {
-    const voters = drawVoters(dice, ids);
+function drawConfiguration(rng: Rng, ids: readonly NodeId[]): Configuration {
+  if (ids.length >= 2 && rng.chance(0.3)) {
+    const voters = drawVoters(rng, ids);
     if (voters.length < ids.length) return { ...noMembers, voters };
   }
-  if (ids.length >= 3 && dice.chance(0.15)) {
-    const [voters, outgoing] = [drawVoters(dice, ids), drawVoters(dice, ids)];
+  if (ids.length >= 3 && rng.chance(0.15)) {
+    const [voters, outgoing] = [drawVoters(rng, ids), drawVoters(rng, ids)];
     const learners = ids.filter((id) => !voters.includes(id) && !outgoing.includes(id));
     return { ...noMembers, voters, outgoing, learners };
   }
-  const learners = ids.length >= 2 && dice.chance(0.15) ? ids.slice(-1) : [];
+  const learners = ids.length >= 2 && rng.chance(0.15) ? ids.slice(-1) : [];
   return { ...noMembers, voters: ids.filter((id) => !learners.includes(id)), learners };
 }
 
-function drawVoters(dice: Dice, ids: readonly NodeId[]): NodeId[] {
-  return dice.shuffled(ids).slice(0, dice.whole(1, ids.length)).sort();
+function drawVoters(rng: Rng, ids: readonly NodeId[]): NodeId[] {
+  return rng.shuffled(ids).slice(0, rng.whole(1, ids.length)).sort();
 }

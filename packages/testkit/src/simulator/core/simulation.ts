@@ -1,9 +1,9 @@
 import { encodeConfiguration, EntryType } from '@raft/core';
 import type { Message, NodeId } from '@raft/core';
-import { Agenda } from '../shared/agenda.js';
+import { EventQueue } from '../shared/event-queue.js';
 import { noMembers } from '../shared/content.js';
-import { Dice } from '../shared/dice.js';
-import type { Range } from '../shared/dice.js';
+import { Rng } from '../shared/rng.js';
+import type { Range } from '../shared/rng.js';
 import { FaultSchedule } from '../shared/fault-schedule.js';
 import { cutLinks, isolate, linksInto, linksOutOf } from '../shared/faults.js';
 import { isQuorum, membersOf } from '../shared/ledger.js';
@@ -40,14 +40,14 @@ export function simulateCore(options: CoreOptions): RunResult {
 }
 
 class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
-  readonly agenda = new Agenda();
+  readonly agenda = new EventQueue();
   readonly coverage = new CoreCoverage();
   readonly #options: CoreOptions;
   readonly #trace: Trace;
   readonly electionTimeoutMs: Range;
   readonly spectator: Spectator | undefined;
   readonly profile: CoreProfile;
-  readonly dice: Dice;
+  readonly rng: Rng;
   readonly checker: Checker;
   readonly network: Links;
   readonly members: readonly Member[];
@@ -65,18 +65,18 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
   readonly #lost = new Set<string>();
 
   constructor(options: CoreOptions) {
-    const dice = new Dice(options.seed);
+    const rng = new Rng(options.seed);
     this.#options = options;
     this.#trace = new Trace({ log: options.log ?? false });
     this.spectator = options.spectator;
-    this.profile = drawProfile(dice, options.nodes);
+    this.profile = drawProfile(rng, options.nodes);
     this.electionTimeoutMs = this.profile.raft.electionTimeoutMs;
     this.note(() => `profile ${JSON.stringify({ ...this.profile, faults: this.profile.faults.length })}`);
-    this.dice = dice.fork();
-    this.network = new Links(this.profile.network, this.agenda, dice.fork(), this.coverage.counts);
+    this.rng = rng.fork();
+    this.network = new Links(this.profile.network, this.agenda, rng.fork(), this.coverage.counts);
     this.#disks = initialDisks(this.profile);
     this.checker = new Checker(this.profile.base, this.#disks, this.profile.raft);
-    this.members = [...this.#disks].map(([id, disk]) => new Member(id, disk, dice.fork(), this));
+    this.members = [...this.#disks].map(([id, disk]) => new Member(id, disk, rng.fork(), this));
     this.spectator?.started(this);
   }
 
@@ -251,7 +251,7 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     this.network.heal();
     this.note(() => '** all faults have ended');
     const { preVote, checkQuorum } = this.profile.raft;
-    if (preVote && checkQuorum && this.dice.chance(0.5)) this.#breakMinority();
+    if (preVote && checkQuorum && this.rng.chance(0.5)) this.#breakMinority();
     for (const member of this.members) {
       if (this.#broken.has(member.id)) continue;
       member.restart();
@@ -262,12 +262,12 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
   }
 
   #breakMinority(): void {
-    for (const member of this.dice.shuffled(this.members)) {
+    for (const member of this.rng.shuffled(this.members)) {
       const isEnough = this.#isEnough((id) => id !== member.id && !this.#broken.has(id));
-      if (!isEnough || this.dice.chance(0.3)) continue;
+      if (!isEnough || this.rng.chance(0.3)) continue;
       this.#broken.add(member.id);
       this.coverage.counts.minoritiesLeftBroken++;
-      const harm = this.dice.pick(['crash', 'pause', 'deaf', 'mute', 'isolated']);
+      const harm = this.rng.pick(['crash', 'pause', 'deaf', 'mute', 'isolated']);
       this.note(() => `** permanently: ${harm} ${member.id}`);
       if (harm === 'crash') member.crash();
       if (harm === 'pause') member.pause();
@@ -295,7 +295,7 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     const others = this.members.filter(
       ({ id, isRunning }) => isRunning && id !== leader.id && members.has(id) && !this.#broken.has(id),
     );
-    const lost = others.length === 0 ? undefined : this.dice.pick(others).id;
+    const lost = others.length === 0 ? undefined : this.rng.pick(others).id;
     const isQuorumLeft = isQuorum(leader.host.raft.configuration, (id) => id !== lost && !this.#broken.has(id));
     const prefers = Object.keys(this.profile.priorities).length > 0;
     if (lost === undefined || !checkQuorum || !isQuorumLeft || prefers) return;
@@ -303,8 +303,8 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     const { term } = leader.host.raft;
     const fault = preVote ? isolate(this, lost) : cutLinks(this, linksInto(this, lost));
     this.note(() => `** ${fault?.description}`);
-    if (this.dice.chance(0.5)) leader.propose(this.takeId(), new Uint8Array(1));
-    this.agenda.runUntil(this.agenda.now + electionTimeoutMs.max * this.dice.between(1, 8));
+    if (this.rng.chance(0.5)) leader.propose(this.takeId(), new Uint8Array(1));
+    this.agenda.runUntil(this.agenda.now + electionTimeoutMs.max * this.rng.between(1, 8));
     const back = (): void => {
       fault?.undo();
       this.#converge('after an isolated node reconnected');
@@ -330,7 +330,7 @@ class CoreSimulation implements CoreWorld, CoreScene, CoreLoadScene {
     const others = this.members.filter((one) => one.isRunning && one !== leader && !this.#broken.has(one.id));
     if (leader === undefined || others.length === 0) return;
     if (leader.host.raft.isQuiescent) this.coverage.counts.restartsWhileQuiescent++;
-    const one = this.dice.pick(others);
+    const one = this.rng.pick(others);
     one.crash();
     one.restart();
     this.#converge('after an undetected restart');

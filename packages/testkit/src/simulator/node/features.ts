@@ -1,4 +1,4 @@
-import type { Dice } from '../shared/dice.js';
+import type { Rng } from '../shared/rng.js';
 
 export const featureNames = [
   /** The operator requests snapshots, and nodes take them at small thresholds. */
@@ -30,8 +30,8 @@ const likelihood: Readonly<Record<Feature, number>> = {
   quiescence: 0.4,
 };
 
-export function drawFeatures(dice: Dice): Features {
-  return Object.fromEntries(featureNames.map((name) => [name, dice.chance(likelihood[name])])) as Features;
+export function drawFeatures(rng: Rng): Features {
+  return Object.fromEntries(featureNames.map((name) => [name, rng.chance(likelihood[name])])) as Features;
 }
 
 export const featuresIn = (features: Features): Feature[] => featureNames.filter((name) => features[name]);

@@ -1,5 +1,5 @@
 import type { NodeId } from '@raft/core';
-import type { Dice, Range } from '../shared/dice.js';
+import type { Rng, Range } from '../shared/rng.js';
 import { drawFaults } from '../shared/fault-schedule.js';
 import type { PlannedFault } from '../shared/fault-schedule.js';
 import { drawLimits, drawLinks, drawTiming, nodeIds } from '../shared/profile.js';
@@ -62,68 +62,68 @@ export interface Profile {
 }
 
 /** Draws the parameters of a simulation. Without `nodes`, it has from 1 to 9 initial voters. */
-export function drawProfile(dice: Dice, nodes: number | undefined): Profile {
-  const count = nodes ?? dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, 8, 9]);
-  const timing = drawTiming(dice);
+export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
+  const count = nodes ?? rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, 8, 9]);
+  const timing = drawTiming(rng);
   const { heartbeatIntervalMs, electionTimeoutMs, stormMs } = timing;
-  const features = drawFeatures(dice);
-  const clockDrift = dice.pick([0, 0.01, 0.1]);
-  const spares = features.membership ? dice.whole(0, Math.min(3, 9 - count)) : 0;
+  const features = drawFeatures(rng);
+  const clockDrift = rng.pick([0, 0.01, 0.1]);
+  const spares = features.membership ? rng.whole(0, Math.min(3, 9 - count)) : 0;
   const all = nodeIds(count + spares);
   return {
     ids: all,
     voters: nodeIds(count),
     features,
-    priorities: dice.chance(0.2) ? Object.fromEntries(all.map((id) => [id, dice.whole(0, 3)])) : {},
+    priorities: rng.chance(0.2) ? Object.fromEntries(all.map((id) => [id, rng.whole(0, 3)])) : {},
     node: {
       heartbeatIntervalMs,
       electionTimeoutMs,
       // Removed nodes would otherwise disrupt the cluster with endless elections, and leases require both options.
-      preVote: features.membership || features.lease || dice.chance(0.9),
-      checkQuorum: features.membership || features.lease || dice.chance(0.9),
+      preVote: features.membership || features.lease || rng.chance(0.9),
+      checkQuorum: features.membership || features.lease || rng.chance(0.9),
       quiesce: features.quiescence,
-      ...drawLimits(dice, 200),
-      snapshotThresholdEntries: features.snapshots ? dice.pick([0, 5, 20, 100]) : 0,
-      snapshotThresholdBytes: features.snapshots ? dice.pick([0, 500, 5000]) : 0,
-      retainedEntries: dice.pick([0, 3, 20, 1000]),
-      snapshotChunkBytes: dice.pick([20, 200, 100_000]),
-      maxSnapshotStreams: dice.pick([1, 2]),
+      ...drawLimits(rng, 200),
+      snapshotThresholdEntries: features.snapshots ? rng.pick([0, 5, 20, 100]) : 0,
+      snapshotThresholdBytes: features.snapshots ? rng.pick([0, 500, 5000]) : 0,
+      retainedEntries: rng.pick([0, 3, 20, 1000]),
+      snapshotChunkBytes: rng.pick([20, 200, 100_000]),
+      maxSnapshotStreams: rng.pick([1, 2]),
       // This option bounds the drift between two clocks, each of which may deviate by `clockDrift`.
       maxClockDrift: clockDrift === 0 ? 0 : 1 - (1 - clockDrift) / (1 + clockDrift),
-      forward: dice.chance(0.6),
-      maxSessions: dice.pick([1, 3, 100]),
-      sessionTimeoutMs: electionTimeoutMs.max * dice.pick([8, 20, 1000]),
+      forward: rng.chance(0.6),
+      maxSessions: rng.pick([1, 3, 100]),
+      sessionTimeoutMs: electionTimeoutMs.max * rng.pick([8, 20, 1000]),
     },
     network: {
-      ...drawLinks(dice, electionTimeoutMs),
-      alone: dice.chance(0.3),
-      bytesPerMs: dice.pick([1e9, 1e6, 10_000]),
-      silenceMs: electionTimeoutMs.max * dice.between(0.3, 2),
+      ...drawLinks(rng, electionTimeoutMs),
+      alone: rng.chance(0.3),
+      bytesPerMs: rng.pick([1e9, 1e6, 10_000]),
+      silenceMs: electionTimeoutMs.max * rng.between(0.3, 2),
     },
     disk: {
-      syncMs: { min: 0.1, max: dice.pick([0.2, 2, 10, heartbeatIntervalMs * 2]) },
-      readMs: { min: 0.1, max: dice.pick([0.2, 1, 10]) },
+      syncMs: { min: 0.1, max: rng.pick([0.2, 2, 10, heartbeatIntervalMs * 2]) },
+      readMs: { min: 0.1, max: rng.pick([0.2, 1, 10]) },
     },
-    turnDelayMs: { min: 0, max: dice.pick([0.01, 0.5, 5]) },
+    turnDelayMs: { min: 0, max: rng.pick([0.01, 0.5, 5]) },
     clockDrift,
     load: {
-      clients: dice.whole(2, 6),
-      gapMs: dice.spread(5, 60),
-      keys: dice.whole(1, 6),
-      maxValueBytes: dice.pick([0, 10, 200]),
+      clients: rng.whole(2, 6),
+      gapMs: rng.spread(5, 60),
+      keys: rng.whole(1, 6),
+      maxValueBytes: rng.pick([0, 10, 200]),
       timeoutMs: { min: electionTimeoutMs.min / 4, max: electionTimeoutMs.max * 5 },
       workMs: heartbeatIntervalMs * 10,
       restMs: features.quiescence ? heartbeatIntervalMs * 30 : 0,
     },
-    faults: drawNodeFaults(dice, timing, features),
+    faults: drawNodeFaults(rng, timing, features),
     stormMs,
   };
 }
 
-function drawNodeFaults(dice: Dice, timing: Timing, features: Features): PlannedFault[] {
+function drawNodeFaults(rng: Rng, timing: Timing, features: Features): PlannedFault[] {
   const possible = faultNames.filter((name) => featuresIn(features).every((feature) => areCompatible(name, feature)));
   const { max } = timing.electionTimeoutMs;
-  return drawFaults(dice, possible, timing, (name) => {
+  return drawFaults(rng, possible, timing, (name) => {
     const quietMs = features.snapshots ? max * (quietTimeouts[name] ?? 0) : 0;
     // A series of leaders needs time for several elections.
     return { extraMs: name === 'shortTerms' ? 4 * max : quietMs, quietMs };

@@ -3,13 +3,13 @@ import type { Address, LogIndex, NodeId, Term } from '@raft/core';
 import type { Operation } from '../../checker/history.js';
 import type { PlacedOperation } from '../../checker/sequential.js';
 import { Admin } from './clients/admin.js';
-import { Agenda } from '../shared/agenda.js';
+import { EventQueue } from '../shared/event-queue.js';
 import { checkContents, disagreement } from './checks/agreement.js';
 import type { Application } from './clients/application.js';
 import { MAX_TRIES } from './clients/caller.js';
 import type { SimulatedClient, LoadScene, Outcome } from './clients/caller.js';
 import { Coverage } from './coverage.js';
-import { Dice } from '../shared/dice.js';
+import { Rng } from '../shared/rng.js';
 import { NodeDisk } from './cluster/disk.js';
 import { DiskLosses } from './faults/disk-losses.js';
 import { FaultSchedule } from '../shared/fault-schedule.js';
@@ -51,7 +51,7 @@ const roles = ['follower', 'learner', 'preCandidate', 'candidate', 'leader'];
 
 class Simulation implements World, NodeScene, LoadScene {
   readonly application: Application;
-  readonly agenda: Agenda = new Agenda();
+  readonly agenda: EventQueue = new EventQueue();
   readonly coverage: Coverage = new Coverage(faultNames);
   readonly trace: Trace;
   readonly profile: Profile;
@@ -64,7 +64,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
   readonly stateOnDisk: boolean;
   readonly #options: SimulationOptions;
-  readonly #dice: Dice;
+  readonly #rng: Rng;
   readonly #views: Views | undefined;
   readonly #ran = new Set<NodeMember>();
   votersAsked: number | undefined;
@@ -90,22 +90,22 @@ class Simulation implements World, NodeScene, LoadScene {
     this.#options = options;
     this.stateOnDisk = options.stateOnDisk ?? false;
     this.trace = new Trace({ log: options.log ?? false });
-    const dice = new Dice(options.seed);
+    const rng = new Rng(options.seed);
     this.application = options.stateMachine === undefined ? kvApplication() : new OwnApplication(options.stateMachine);
-    const profile = drawProfile(dice, options.nodes);
+    const profile = drawProfile(rng, options.nodes);
     const sessions = profile.features.sessions && this.application.keepsResults;
     this.profile = { ...profile, features: { ...profile.features, sessions } };
     this.electionTimeoutMs = this.profile.node.electionTimeoutMs;
-    this.#dice = dice.fork();
+    this.#rng = rng.fork();
     this.note(() => `profile ${JSON.stringify({ ...this.profile, faults: this.profile.faults.length })}`);
-    this.network = new Network(this.profile.network, this.agenda, dice.fork(), this.coverage.counts, this.#traffic);
+    this.network = new Network(this.profile.network, this.agenda, rng.fork(), this.coverage.counts, this.#traffic);
     const disks = new Map(
-      this.profile.ids.map((id) => [id, new NodeDisk(this.profile.disk, this.agenda, dice.fork())] as const),
+      this.profile.ids.map((id) => [id, new NodeDisk(this.profile.disk, this.agenda, rng.fork())] as const),
     );
     if (options.storage !== undefined)
       for (const [id, disk] of disks) disk.mirror = new Mirror(id, options.storage, (error) => this.violated(error));
     this.invariants = new Invariants(disks, (result) => this.application.describe(result));
-    this.members = [...disks].map(([id, disk]) => new NodeMember(id, disk, dice.fork(), this));
+    this.members = [...disks].map(([id, disk]) => new NodeMember(id, disk, rng.fork(), this));
     this.#views = options.onView && new Views(this.members, this.network, options.onView);
   }
 
@@ -145,9 +145,9 @@ class Simulation implements World, NodeScene, LoadScene {
   async #play(): Promise<void> {
     for (const member of this.members) member.start();
     const callers = [
-      new Admin(this.#dice.fork(), this),
+      new Admin(this.#rng.fork(), this),
       ...Array.from({ length: this.profile.load.clients }, (_, position) =>
-        this.application.createClient(`c${position + 1}`, this.#dice.fork(), this),
+        this.application.createClient(`c${position + 1}`, this.#rng.fork(), this),
       ),
     ];
     for (const caller of callers) this.#track(caller.run(() => !this.#isFaultPhase));
@@ -197,7 +197,7 @@ class Simulation implements World, NodeScene, LoadScene {
   /** Writes through the new leader, then checks that leaders unaware of being deposed do not serve stale reads. */
   async #readFromDeposedLeaders(leader: NodeMember, others: readonly NodeMember[]): Promise<void> {
     const name = `doubter ${++this.coverage.counts.leadersDoubted}`;
-    const prober = this.application.createClient(name, this.#dice.fork(), this);
+    const prober = this.application.createClient(name, this.#rng.fork(), this);
     await prober.lastWrite(leader);
     const levels = this.profile.features.lease ? (['linearizable', 'lease'] as const) : (['linearizable'] as const);
     await Promise.all(
@@ -341,12 +341,12 @@ class Simulation implements World, NodeScene, LoadScene {
     return this.#diskLosses.canLoseDisk(victim);
   }
 
-  backUp({ disk }: NodeVictim, dice: Dice): void {
-    this.#backup = new Backup(this, disk, dice);
+  backUp({ disk }: NodeVictim, rng: Rng): void {
+    this.#backup = new Backup(this, disk, rng);
   }
 
-  writeThrough({ id }: NodeVictim, dice: Dice): void {
-    const client = this.application.createClient(`writer ${++this.#writers}`, dice.fork(), this);
+  writeThrough({ id }: NodeVictim, rng: Rng): void {
+    const client = this.application.createClient(`writer ${++this.#writers}`, rng.fork(), this);
     client.usesMaxTimeout = true;
     this.#track(client.lastWrite(this.members.find((member) => member.id === id) as NodeMember));
   }
@@ -359,8 +359,8 @@ class Simulation implements World, NodeScene, LoadScene {
     return this.#diskLosses.awaitsReadmission(id);
   }
 
-  replaceWithForeignNode(victim: NodeVictim, dice: Dice): (() => void) | undefined {
-    return this.#foreignNodes.replace(this.members, victim, dice);
+  replaceWithForeignNode(victim: NodeVictim, rng: Rng): (() => void) | undefined {
+    return this.#foreignNodes.replace(this.members, victim, rng);
   }
 
   /** Ends all faults. */
@@ -410,7 +410,7 @@ class Simulation implements World, NodeScene, LoadScene {
   /** A cluster that has converged must accept a write and serve a read. */
   async #serve(): Promise<void> {
     const create = (name: string): SimulatedClient => {
-      const client = this.application.createClient(name, this.#dice.fork(), this);
+      const client = this.application.createClient(name, this.#rng.fork(), this);
       client.usesMaxTimeout = true;
       return client;
     };

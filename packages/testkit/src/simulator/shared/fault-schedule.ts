@@ -1,4 +1,4 @@
-import { Dice } from './dice.js';
+import { Rng } from './rng.js';
 import type { Fault, FaultScene, FaultTable } from './faults.js';
 import type { Timing } from './profile.js';
 
@@ -18,19 +18,19 @@ type Allowance = (name: string) => { readonly extraMs: number; readonly quietMs:
  * isolation.
  */
 export function drawFaults(
-  dice: Dice,
+  rng: Rng,
   possible: readonly string[],
   { electionTimeoutMs: { min, max }, stormMs }: Timing,
   allowance: Allowance = () => ({ extraMs: 0, quietMs: 0 }),
 ): PlannedFault[] {
-  const some = dice.some(possible, dice.pick([0.2, 0.5, 0.9]));
-  const names = some.length > 0 ? some : [dice.pick(possible)];
-  const gapMs = dice.spread(min / 2, max * 4);
+  const some = rng.some(possible, rng.pick([0.2, 0.5, 0.9]));
+  const names = some.length > 0 ? some : [rng.pick(possible)];
+  const gapMs = rng.spread(min / 2, max * 4);
   const planned: PlannedFault[] = [];
-  for (let at = dice.between(0, 2 * gapMs); at < stormMs; at += dice.between(0, 2 * gapMs)) {
-    const name = dice.pick(names);
+  for (let at = rng.between(0, 2 * gapMs); at < stormMs; at += rng.between(0, 2 * gapMs)) {
+    const name = rng.pick(names);
     const { extraMs, quietMs } = allowance(name);
-    planned.push({ name, atMs: at, lastsMs: extraMs + dice.spread(min / 10, max * 5), seed: dice.seed() });
+    planned.push({ name, atMs: at, lastsMs: extraMs + rng.spread(min / 10, max * 5), seed: rng.seed() });
     at += quietMs;
   }
   return planned;
@@ -62,7 +62,7 @@ export class FaultSchedule<Scene extends FaultScene> {
   }
 
   #inject({ name, lastsMs, seed }: PlannedFault, number: number): void {
-    const fault = this.#table[name]?.(this.#scene, new Dice(seed));
+    const fault = this.#table[name]?.(this.#scene, new Rng(seed));
     if (fault === undefined) return;
     this.#scene.note(() => `** fault ${number}: ${fault.description}`);
     this.#onInjected?.(name);

@@ -1,6 +1,6 @@
 import type { NodeId } from '@raft/core';
 import type { SharedCounts } from './coverage.js';
-import type { Dice, Range } from './dice.js';
+import type { Rng, Range } from './rng.js';
 import type { Links } from './links.js';
 
 /** The node interface used by faults at both simulation levels. */
@@ -36,10 +36,10 @@ export interface Fault {
  * Faults by name. Each one injects the fault and returns how to undo it, or undefined if it does not apply at the
  * moment.
  */
-export type FaultTable<Scene = FaultScene> = Readonly<Record<string, (scene: Scene, dice: Dice) => Fault | undefined>>;
+export type FaultTable<Scene = FaultScene> = Readonly<Record<string, (scene: Scene, rng: Rng) => Fault | undefined>>;
 
 export const crashFaults: FaultTable = {
-  crash: (scene, dice) => crash(dice.pick(scene.members)),
+  crash: (scene, rng) => crash(rng.pick(scene.members)),
   crashLeader: (scene) => scene.leader && crash(scene.leader),
   crashAll(scene) {
     scene.coverage.counts.crashesOfAll++;
@@ -47,8 +47,8 @@ export const crashFaults: FaultTable = {
     return { description: 'crash all', undo: () => scene.members.forEach((member) => member.restart()) };
   },
   /** Restarts a node immediately. Only unsynced writes are lost. */
-  bounce(scene, dice) {
-    const member = dice.pick(scene.members);
+  bounce(scene, rng) {
+    const member = rng.pick(scene.members);
     member.crash();
     member.restart();
     return { description: `bounce ${member.id}`, undo: () => {} };
@@ -56,7 +56,7 @@ export const crashFaults: FaultTable = {
 };
 
 export const pauseFaults: FaultTable = {
-  pause: (scene, dice) => pause(dice.pick(scene.members)),
+  pause: (scene, rng) => pause(rng.pick(scene.members)),
   pauseLeader(scene) {
     if (scene.leader !== undefined) scene.coverage.counts.leadersPaused++;
     return scene.leader && pause(scene.leader);
@@ -64,46 +64,46 @@ export const pauseFaults: FaultTable = {
 };
 
 export const stallFaults: FaultTable = {
-  stallDisk: (scene, dice) => stall(scene, dice.pick(scene.members)),
+  stallDisk: (scene, rng) => stall(scene, rng.pick(scene.members)),
   stallLeaderDisk: (scene) => scene.leader && stall(scene, scene.leader),
 };
 
 export const networkFaults: FaultTable = {
-  partition(scene, dice) {
-    const ids = dice.shuffled(idsOf(scene));
-    return split(scene, ids.slice(0, dice.whole(1, Math.max(1, ids.length - 1))));
+  partition(scene, rng) {
+    const ids = rng.shuffled(idsOf(scene));
+    return split(scene, ids.slice(0, rng.whole(1, Math.max(1, ids.length - 1))));
   },
-  leaderInMinority: (scene, dice) => splitLeader(scene, dice, (count) => Math.floor((count - 1) / 2)),
+  leaderInMinority: (scene, rng) => splitLeader(scene, rng, (count) => Math.floor((count - 1) / 2)),
   /**
    * Isolates the leader and stalls its disk: its writes are still in flight when the new leader makes it truncate its
    * log.
    */
-  stalledLeaderInMinority(scene, dice) {
+  stalledLeaderInMinority(scene, rng) {
     const { leader } = scene;
-    const cut = splitLeader(scene, dice, (count) => Math.floor((count - 1) / 2));
+    const cut = splitLeader(scene, rng, (count) => Math.floor((count - 1) / 2));
     if (leader === undefined || cut === undefined) return undefined;
     const stalled = stall(scene, leader);
     return {
       description: `${cut.description}, ${stalled.description}`,
       undo() {
         cut.undo();
-        scene.after(dice.between(0, 2 * scene.electionTimeoutMs.max), stalled.undo);
+        scene.after(rng.between(0, 2 * scene.electionTimeoutMs.max), stalled.undo);
       },
     };
   },
-  leaderInMajority: (scene, dice) => splitLeader(scene, dice, (count) => Math.floor(count / 2) + 1),
-  cutOneWay(scene, dice) {
-    const [from, to] = dice.shuffled(idsOf(scene)) as [NodeId, NodeId | undefined];
+  leaderInMajority: (scene, rng) => splitLeader(scene, rng, (count) => Math.floor(count / 2) + 1),
+  cutOneWay(scene, rng) {
+    const [from, to] = rng.shuffled(idsOf(scene)) as [NodeId, NodeId | undefined];
     return to === undefined ? undefined : cutLinks(scene, [[from, to]]);
   },
   deafLeader: (scene) => scene.leader && cutLinks(scene, linksInto(scene, scene.leader.id)),
   muteLeader: (scene) => scene.leader && cutLinks(scene, linksOutOf(scene, scene.leader.id)),
-  deafNode: (scene, dice) => cutLinks(scene, linksInto(scene, dice.pick(idsOf(scene)))),
-  muteNode: (scene, dice) => cutLinks(scene, linksOutOf(scene, dice.pick(idsOf(scene)))),
-  isolate: (scene, dice) => isolate(scene, dice.pick(idsOf(scene))),
+  deafNode: (scene, rng) => cutLinks(scene, linksInto(scene, rng.pick(idsOf(scene)))),
+  muteNode: (scene, rng) => cutLinks(scene, linksOutOf(scene, rng.pick(idsOf(scene)))),
+  isolate: (scene, rng) => isolate(scene, rng.pick(idsOf(scene))),
   /** Arranges the nodes in a ring: each one reaches only its two neighbors. */
-  ring(scene, dice) {
-    const ids = dice.shuffled(idsOf(scene));
+  ring(scene, rng) {
+    const ids = rng.shuffled(idsOf(scene));
     if (ids.length < 4) return undefined;
     scene.coverage.counts.rings++;
     const isNext = (a: NodeId, b: NodeId): boolean => ids[(ids.indexOf(a) + 1) % ids.length] === b;
@@ -116,8 +116,8 @@ export const networkFaults: FaultTable = {
 };
 
 /** Picks the leader with the given probability, and any member otherwise. */
-export function oftenLeader<Member extends Victim>(scene: FaultScene<Member>, dice: Dice, probability: number): Member {
-  return (dice.chance(probability) ? scene.leader : undefined) ?? dice.pick(scene.members);
+export function oftenLeader<Member extends Victim>(scene: FaultScene<Member>, rng: Rng, probability: number): Member {
+  return (rng.chance(probability) ? scene.leader : undefined) ?? rng.pick(scene.members);
 }
 
 type Link = readonly [from: NodeId, to: NodeId];
@@ -172,18 +172,18 @@ function split(scene: FaultScene, side: readonly NodeId[]): Fault | undefined {
   );
 }
 
-function splitLeader(scene: FaultScene, dice: Dice, sizeOfSide: (count: number) => number): Fault | undefined {
+function splitLeader(scene: FaultScene, rng: Rng, sizeOfSide: (count: number) => number): Fault | undefined {
   const { leader } = scene;
   if (leader === undefined || scene.members.length < 2) return undefined;
-  const others = dice.shuffled(idsOf(scene).filter((id) => id !== leader.id));
+  const others = rng.shuffled(idsOf(scene).filter((id) => id !== leader.id));
   const size = Math.max(1, sizeOfSide(scene.members.length));
   scene.coverage.counts[size <= scene.members.length / 2 ? 'leadersInMinority' : 'leadersInMajority']++;
   return split(scene, [leader.id, ...others.slice(0, size - 1)]);
 }
 
 /** Cuts and restores a link too quickly for elections or connections to stabilize. */
-function flap(scene: FaultScene, dice: Dice): Fault | undefined {
-  const [from, to] = dice.shuffled(idsOf(scene)) as [NodeId, NodeId | undefined];
+function flap(scene: FaultScene, rng: Rng): Fault | undefined {
+  const [from, to] = rng.shuffled(idsOf(scene)) as [NodeId, NodeId | undefined];
   if (to === undefined) return undefined;
   scene.coverage.counts.flaps++;
   let over = false;
@@ -192,7 +192,7 @@ function flap(scene: FaultScene, dice: Dice): Fault | undefined {
     if (cut) scene.network.restoreLink(from, to);
     else if (!over) scene.network.cut(from, to);
     cut = !cut && !over;
-    if (!over) scene.after(dice.spread(1, scene.electionTimeoutMs.min), turn);
+    if (!over) scene.after(rng.spread(1, scene.electionTimeoutMs.min), turn);
   };
   turn();
   return {

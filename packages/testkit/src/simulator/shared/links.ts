@@ -1,7 +1,7 @@
 import type { Message, NodeId } from '@raft/core';
-import type { Agenda } from './agenda.js';
+import type { EventQueue } from './event-queue.js';
 import type { SharedCounts } from './coverage.js';
-import type { Dice, Range } from './dice.js';
+import type { Rng, Range } from './rng.js';
 
 export interface LinkProfile {
   readonly delayMs: Range;
@@ -47,26 +47,26 @@ interface Link {
 
 /** The one-way links between nodes, which may delay, duplicate, reorder and drop frames. */
 export class Links<Profile extends LinkProfile = LinkProfile> {
-  protected readonly agenda: Agenda;
-  protected readonly dice: Dice;
+  protected readonly agenda: EventQueue;
+  protected readonly rng: Rng;
   protected readonly counts: SharedCounts;
   protected profile: Profile;
   readonly #links = new Map<string, Link>();
   /** If set, holds the frames in flight, in the order in which they were sent. */
   flights: Set<Flight> | undefined;
 
-  constructor(profile: Profile, agenda: Agenda, dice: Dice, counts: SharedCounts) {
+  constructor(profile: Profile, agenda: EventQueue, rng: Rng, counts: SharedCounts) {
     this.profile = profile;
     this.agenda = agenda;
-    this.dice = dice;
+    this.rng = rng;
     this.counts = counts;
   }
 
   send(frame: Frame): void {
     const { lossRate, duplicateRate } = this.profile;
-    if (this.dice.chance(lossRate)) this.counts.messagesLost += frame.messages.length;
+    if (this.rng.chance(lossRate)) this.counts.messagesLost += frame.messages.length;
     else this.#carry(frame);
-    if (!this.dice.chance(duplicateRate)) return;
+    if (!this.rng.chance(duplicateRate)) return;
     this.counts.messagesDuplicated += frame.messages.length;
     this.#carry(frame);
   }
@@ -118,10 +118,10 @@ export class Links<Profile extends LinkProfile = LinkProfile> {
     const { delayMs, lateRate, lateMs, ordered } = this.profile;
     const { messages } = frame;
     const link = this.link(frame.from, frame.to);
-    const isLate = this.dice.chance(lateRate);
+    const isLate = this.rng.chance(lateRate);
     if (isLate) this.counts.messagesLate += messages.length;
     link.freeAt = Math.max(link.freeAt, this.agenda.now) + frame.transmitMs;
-    let arrival = link.freeAt + (isLate ? this.dice.between(delayMs.max, lateMs) : this.dice.within(delayMs));
+    let arrival = link.freeAt + (isLate ? this.rng.between(delayMs.max, lateMs) : this.rng.within(delayMs));
     if (arrival < link.lastArrival) {
       if (ordered) arrival = link.lastArrival;
       else this.counts.messagesReordered += messages.length;

@@ -1,5 +1,5 @@
 import type { Operation } from '../../checker/history.js';
-import { Dice } from './dice.js';
+import { Rng } from './rng.js';
 import type { PlannedFault } from './fault-schedule.js';
 
 /** The options that a run takes at both levels. */
@@ -34,14 +34,14 @@ export interface RunResult {
   readonly operations?: number;
 }
 
-export type DrawProfile = (dice: Dice, nodes: number | undefined) => { readonly faults: readonly PlannedFault[] };
+export type DrawProfile = (rng: Rng, nodes: number | undefined) => { readonly faults: readonly PlannedFault[] };
 
 /** Throws a RangeError for invalid options. */
 export function checkOptions({ seed, nodes, onlyFaults = [] }: RunOptions, drawProfile: DrawProfile): void {
   checkInteger('seed', seed, 0, MAX_SEED);
   if (nodes !== undefined) checkInteger('nodes', nodes, 1, 9);
   if (onlyFaults.length === 0) return;
-  const { faults } = drawProfile(new Dice(seed), nodes);
+  const { faults } = drawProfile(new Rng(seed), nodes);
   const unknown = onlyFaults.find((number) => !(number in faults));
   if (unknown !== undefined)
     throw new RangeError(

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@raft/core';
-import type { Agenda, ScheduledEvent } from './agenda.js';
-import type { Dice, Range } from './dice.js';
+import type { EventQueue, ScheduledEvent } from './event-queue.js';
+import type { Rng, Range } from './rng.js';
 
 export interface ProcessProfile {
   /** Speed of the process's clock relative to virtual time. */
@@ -23,8 +23,8 @@ interface Alarm {
 
 /** One process of a node, with its monotonic clock and its event loop. It can be paused, suspended and killed. */
 export class Process implements Clock {
-  readonly #agenda: Agenda;
-  readonly #dice: Dice;
+  readonly #agenda: EventQueue;
+  readonly #rng: Rng;
   readonly #profile: ProcessProfile;
   readonly #ran: (() => void) | undefined;
   readonly #alarms = new Set<Alarm>();
@@ -42,12 +42,12 @@ export class Process implements Clock {
   pauses = 0;
 
   /** `ran` is called after each task. */
-  constructor(agenda: Agenda, dice: Dice, profile: ProcessProfile, ran?: () => void) {
+  constructor(agenda: EventQueue, rng: Rng, profile: ProcessProfile, ran?: () => void) {
     this.#agenda = agenda;
-    this.#dice = dice;
+    this.#rng = rng;
     this.#profile = profile;
     this.#ran = ran;
-    const start = dice.between(0, 100_000);
+    const start = rng.between(0, 100_000);
     this.#offset = start - agenda.now * profile.clockRate;
     this.#wallStart = start * 1e7;
   }
@@ -97,7 +97,7 @@ export class Process implements Clock {
   }
 
   defer(task: () => void): void {
-    this.#agenda.after(this.#dice.within(this.#profile.turnDelayMs), () => this.run('deferred', task));
+    this.#agenda.after(this.#rng.within(this.#profile.turnDelayMs), () => this.run('deferred', task));
   }
 
   /** Runs a task immediately, or after the current pause. The task is dropped if the process has exited. */

@@ -1,7 +1,7 @@
 import { ProposalDroppedError, RaftError } from '@raft/core';
 import type { MembershipChange, NodeId } from '@raft/core';
 import type { EntryPosition } from '../checks/denials.js';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import type { LoadScene } from './caller.js';
 import { LostCallError } from '../cluster/member.js';
 import type { NodeMember, SimulatedNode } from '../cluster/member.js';
@@ -14,11 +14,11 @@ const GAP = 4;
  * enables them.
  */
 export class Admin {
-  readonly #dice: Dice;
+  readonly #rng: Rng;
   readonly #scene: LoadScene;
 
-  constructor(dice: Dice, scene: LoadScene) {
-    this.#dice = dice;
+  constructor(rng: Rng, scene: LoadScene) {
+    this.#rng = rng;
     this.#scene = scene;
   }
 
@@ -30,20 +30,20 @@ export class Admin {
       ...(features.membership ? [() => this.#change(), () => this.#change()] : []),
     ];
     while (requests.length > 0) {
-      await this.#scene.sleep(this.#dice.between(0, GAP * node.electionTimeoutMs.max));
+      await this.#scene.sleep(this.#rng.between(0, GAP * node.electionTimeoutMs.max));
       if (isOver()) return;
-      await this.#dice.pick(requests)();
+      await this.#rng.pick(requests)();
     }
   }
 
   async #snapshot(): Promise<void> {
-    const member = this.#dice.pick(this.#scene.members);
+    const member = this.#rng.pick(this.#scene.members);
     await this.#ask(member, `${member.id} is asked for a snapshot`, (node) => node.snapshot(this.#timeoutOptions()));
   }
 
   async #transfer(): Promise<void> {
-    const member = this.#scene.leader ?? this.#dice.pick(this.#scene.members);
-    const target = this.#dice.chance(0.7) ? this.#dice.pick(this.#scene.members).id : undefined;
+    const member = this.#scene.leader ?? this.#rng.pick(this.#scene.members);
+    const target = this.#rng.chance(0.7) ? this.#rng.pick(this.#scene.members).id : undefined;
     const isDone = await this.#ask(member, `${member.id} transfers leadership to ${target ?? 'any voter'}`, (node) =>
       node.transferLeadership(target, this.#timeoutOptions()),
     );
@@ -59,8 +59,8 @@ export class Admin {
     const next = votersAfter(membership.voters, change);
     // Skip this change: with fewer than three voters, one that lost its data would block the cluster forever.
     if (next.length < 3 && next.some((id) => this.#scene.awaitsReadmission(id))) return;
-    const expected = this.#dice.chance(0.3) ? { expected: membership.index } : {};
-    const failIfBehind = this.#dice.chance(0.2);
+    const expected = this.#rng.chance(0.3) ? { expected: membership.index } : {};
+    const failIfBehind = this.#rng.chance(0.2);
     counts.changesBegun++;
     this.#scene.votersAsked = next.length;
     const isDone = await this.#ask(member, `${member.id} is asked to change ${JSON.stringify(change)}`, (node) =>
@@ -97,17 +97,17 @@ export class Admin {
   /** Picks any set of voters, most often one close to the current set. */
   #someChange(voters: NodeId[], learners: NodeId[]): MembershipChange {
     const all = this.#scene.members.map((member) => member.id);
-    const isSmall = this.#dice.chance(0.6);
+    const isSmall = this.#rng.chance(0.6);
     const next = isSmall
-      ? all.filter((id) => voters.includes(id) !== this.#dice.random() < 1.2 / all.length)
-      : this.#dice.some(all, 0.6);
-    const wanted = next.length > 0 ? next : [this.#dice.pick(all)];
+      ? all.filter((id) => voters.includes(id) !== this.#rng.random() < 1.2 / all.length)
+      : this.#rng.some(all, 0.6);
+    const wanted = next.length > 0 ? next : [this.#rng.pick(all)];
     const add = wanted.filter((id) => !voters.includes(id));
     const leaving = voters.filter((id) => !wanted.includes(id));
-    const demoted = this.#dice.some(leaving, 0.3);
+    const demoted = this.#rng.some(leaving, 0.3);
     const remove = [
       ...leaving.filter((id) => !demoted.includes(id)),
-      ...learners.filter((id) => !add.includes(id) && this.#dice.chance(0.3)),
+      ...learners.filter((id) => !add.includes(id) && this.#rng.chance(0.3)),
     ];
     const change: MembershipChange = { addresses: this.#scene.addressesOf(add) };
     return {
@@ -119,7 +119,7 @@ export class Admin {
   }
 
   #timeoutOptions(): { readonly timeoutMs: number } {
-    return { timeoutMs: this.#dice.between(1, 10) * this.#scene.profile.node.electionTimeoutMs.max };
+    return { timeoutMs: this.#rng.between(1, 10) * this.#scene.profile.node.electionTimeoutMs.max };
   }
 
   /** Sends a request to a member. Returns whether it succeeded. */

@@ -1,5 +1,5 @@
 import type { SimulatedClient, LoadScene } from './caller.js';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import type { AppliedCommand } from '../checks/invariants.js';
 import type { Machine } from '../cluster/machine.js';
 
@@ -9,7 +9,7 @@ export interface Application {
   createMachine(now?: () => number): Machine;
   /** Whether the machine's results can be stored, as sessions require. */
   readonly keepsResults: boolean;
-  createClient(name: string, dice: Dice, scene: LoadScene): SimulatedClient;
+  createClient(name: string, rng: Rng, scene: LoadScene): SimulatedClient;
   /** Returns equal strings for equal results. */
   describe(result: unknown): string;
   /** Returns equal strings for equal states. */

@@ -5,7 +5,7 @@ import type { PlacedOperation } from '../../../checker/sequential.js';
 import type { Coverage } from '../coverage.js';
 import type { EntryPosition } from '../checks/denials.js';
 import type { Invariants } from '../checks/invariants.js';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import { LostCallError } from '../cluster/member.js';
 import type { NodeMember, SimulatedNode } from '../cluster/member.js';
 import type { Profile } from '../profile.js';
@@ -65,7 +65,7 @@ export const MAX_TRIES = 8;
 /** A simulated client that makes random calls. Subclasses add the commands and queries of a state machine. */
 export abstract class SimulatedClient {
   readonly name: string;
-  protected readonly dice: Dice;
+  protected readonly rng: Rng;
   protected readonly scene: LoadScene;
   readonly #hasSessions: boolean;
   #session: Session | undefined;
@@ -75,11 +75,11 @@ export abstract class SimulatedClient {
   /** The highest log index that this client knows from its acknowledged writes. */
   protected index: LogIndex = 0;
 
-  constructor(name: string, dice: Dice, scene: LoadScene) {
+  constructor(name: string, rng: Rng, scene: LoadScene) {
     this.name = name;
-    this.dice = dice;
+    this.rng = rng;
     this.scene = scene;
-    this.#hasSessions = scene.profile.features.sessions && dice.chance(0.6);
+    this.#hasSessions = scene.profile.features.sessions && rng.chance(0.6);
   }
 
   /** Makes one random call. `client` identifies the sequence of non-overlapping calls that it belongs to. */
@@ -91,13 +91,13 @@ export abstract class SimulatedClient {
   async run(isOver: () => boolean): Promise<void> {
     const { gapMs } = this.scene.profile.load;
     for (;;) {
-      await this.scene.sleep(this.dice.between(0, 2 * gapMs));
+      await this.scene.sleep(this.rng.between(0, 2 * gapMs));
       await this.#pause();
       if (isOver()) return;
       if (this.#hasSessions && this.#session === undefined) await this.#openSession();
-      if (this.#session !== undefined && this.dice.chance(0.1)) await this.#tendSession(this.#session.id);
+      if (this.#session !== undefined && this.rng.chance(0.1)) await this.#tendSession(this.#session.id);
       // A session may have several commands in flight.
-      const together = this.#session !== undefined && this.dice.chance(0.2) ? this.dice.whole(2, 4) : 1;
+      const together = this.#session !== undefined && this.rng.chance(0.2) ? this.rng.whole(2, 4) : 1;
       const clients = Array.from({ length: together }, (_, i) => (i === 0 ? this.name : `${this.name}/${i + 1}`));
       await Promise.all(clients.map((client) => this.once(this.#chooseMember(), client)));
     }
@@ -161,7 +161,7 @@ export abstract class SimulatedClient {
   async #tendSession(id: LogIndex): Promise<void> {
     const { counts } = this.scene.coverage;
     const options = { timeoutMs: this.#timeoutMs() };
-    const isOver = this.dice.chance(0.3);
+    const isOver = this.rng.chance(0.3);
     const outcome = await this.#call(this.#chooseMember(), (node) =>
       isOver ? node.closeSession(id, options) : node.keepSession(id, options),
     );
@@ -203,8 +203,8 @@ export abstract class SimulatedClient {
         this.#session = undefined;
         break;
       }
-      if (!mayBeApplied && this.dice.chance(0.3)) break;
-      await this.scene.sleep(this.dice.between(0, this.scene.profile.node.electionTimeoutMs.max));
+      if (!mayBeApplied && this.rng.chance(0.3)) break;
+      await this.scene.sleep(this.rng.between(0, this.scene.profile.node.electionTimeoutMs.max));
       member = this.#chooseMember();
     }
     return mayBeApplied && outcome.end === 'no' ? { end: 'unknown', error: outcome.error } : outcome;
@@ -224,7 +224,7 @@ export abstract class SimulatedClient {
   /** Picks one of the read levels that the profile enables, together with the guarantee to check. */
   protected chooseLevel(member: NodeMember): 'linearizable' | 'lease' | PlacedRead {
     const { features, node, clockDrift } = this.scene.profile;
-    const kind = this.dice.pick(['lease', 'local', 'atLeast', 'stale'] as const);
+    const kind = this.rng.pick(['lease', 'local', 'atLeast', 'stale'] as const);
     if (kind === 'lease') return features.lease ? 'lease' : 'linearizable';
     if (!features.levels) return 'linearizable';
     // Local reads from one process never go back in time. The other levels guarantee nothing across reads.
@@ -235,7 +235,7 @@ export abstract class SimulatedClient {
     const client = `${this.name}#${++this.#placed}`;
     if (kind === 'atLeast')
       return { client, level: { atLeast: this.index }, atLeast: this.index, counter: 'atLeastReads' };
-    const boundedStalenessMs = this.dice.spread(1, node.electionTimeoutMs.max * 4);
+    const boundedStalenessMs = this.rng.spread(1, node.electionTimeoutMs.max * 4);
     // The node measures the staleness with its own clock, which may run slower.
     const sinceNs = (boundedStalenessMs * 1_000_000) / (1 - clockDrift);
     const atLeast = this.scene.acknowledgedBy(this.scene.tick() - sinceNs);
@@ -272,16 +272,16 @@ export abstract class SimulatedClient {
 
   #timeoutMs(): number {
     const { timeoutMs } = this.scene.profile.load;
-    return this.usesMaxTimeout ? timeoutMs.max : this.dice.within(timeoutMs);
+    return this.usesMaxTimeout ? timeoutMs.max : this.rng.within(timeoutMs);
   }
 
   /** Usually picks the leader, and occasionally a leader that is unaware of being deposed. */
   #chooseMember(): NodeMember {
     const { members, leader } = this.scene;
     const leaders = members.filter((member) => member.status?.role === 'leader');
-    if (leaders.length > 0 && this.dice.chance(0.8))
-      return this.dice.chance(0.6) ? (leader ?? this.dice.pick(leaders)) : this.dice.pick(leaders);
-    return this.dice.pick(members);
+    if (leaders.length > 0 && this.rng.chance(0.8))
+      return this.rng.chance(0.6) ? (leader ?? this.rng.pick(leaders)) : this.rng.pick(leaders);
+    return this.rng.pick(members);
   }
 }
 

@@ -18,7 +18,7 @@ export function kvApplication(): Application {
   return {
     createMachine: () => new KvStateMachine(),
     keepsResults: true,
-    createClient: (name, dice, scene) => new KvClient(name, dice, scene),
+    createClient: (name, rng, scene) => new KvClient(name, rng, scene),
     describe: (value) => JSON.stringify(value) ?? '',
     contents: async (machine) =>
       JSON.stringify(await machine.query({ type: 'list', prefix: new Uint8Array() }), (_, value: unknown) =>
@@ -34,8 +34,8 @@ class KvClient extends SimulatedClient {
   readonly #seen = new Map<string, string | null>();
 
   protected once(member: NodeMember, client: string): Promise<unknown> {
-    const key = `k${this.dice.whole(1, this.scene.profile.load.keys)}`;
-    const kind = this.dice.random();
+    const key = `k${this.rng.whole(1, this.scene.profile.load.keys)}`;
+    const kind = this.rng.random();
     if (kind < 0.35) return this.#set(member, key, client);
     if (kind < 0.5) return this.#get(member, key, client);
     if (kind < 0.65) return this.#getAtSomeLevel(key, client);
@@ -109,7 +109,7 @@ class KvClient extends SimulatedClient {
   }
 
   async #getAtSomeLevel(key: string, client: string): Promise<unknown> {
-    const any = this.dice.pick(this.scene.members);
+    const any = this.rng.pick(this.scene.members);
     const level = this.chooseLevel(any);
     if (typeof level === 'string') return this.#get(any, key, client, level);
     return this.readPlaced(any, { key, query: queryFor(key) }, level, valueIn);
@@ -128,7 +128,7 @@ class KvClient extends SimulatedClient {
   /** Returns a unique value, so that a read identifies the write that it observes. */
   #newValue(): string {
     const { maxValueBytes } = this.scene.profile.load;
-    return `${this.name}.${++this.#written}`.padEnd(this.dice.whole(0, maxValueBytes), '.');
+    return `${this.name}.${++this.#written}`.padEnd(this.rng.whole(0, maxValueBytes), '.');
   }
 }
 

@@ -49,8 +49,8 @@ export class OwnApplication implements Application {
     return withWallClock(new TaggedMachine(this.own.create()), now);
   }
 
-  createClient(...[name, dice, scene]: Parameters<Application['createClient']>): SimulatedClient {
-    return new OwnMachineClient(this, name, dice, scene);
+  createClient(...[name, rng, scene]: Parameters<Application['createClient']>): SimulatedClient {
+    return new OwnMachineClient(this, name, rng, scene);
   }
 
   get keepsResults(): boolean {
@@ -127,7 +127,7 @@ class OwnMachineClient extends SimulatedClient {
   }
 
   protected once(member: NodeMember, client: string): Promise<unknown> {
-    const kind = this.dice.random();
+    const kind = this.rng.random();
     if (kind < 0.6) return this.lastWrite(member, client);
     if (kind < 0.75) return this.lastRead(member, client);
     return this.#readAtSomeLevel(client);
@@ -135,7 +135,7 @@ class OwnMachineClient extends SimulatedClient {
 
   async lastWrite(member: NodeMember, client = this.name): Promise<Outcome<unknown>> {
     const { own, submitted } = this.#application;
-    const position = this.dice.whole(0, own.commands.length - 1);
+    const position = this.rng.whole(0, own.commands.length - 1);
     const tag = this.#application.nextTag();
     const bytes = encodeFor(own.create(), own.commands[position]);
     const call = this.scene.tick();
@@ -176,7 +176,7 @@ class OwnMachineClient extends SimulatedClient {
   }
 
   async #readAtSomeLevel(client: string): Promise<unknown> {
-    const any = this.dice.pick(this.scene.members);
+    const any = this.rng.pick(this.scene.members);
     const level = this.chooseLevel(any);
     if (typeof level === 'string') return this.lastRead(any, client, level);
     return this.readPlaced(any, this.#chooseQuery(), level, describe);
@@ -184,7 +184,7 @@ class OwnMachineClient extends SimulatedClient {
 
   #chooseQuery(): { readonly key: string; readonly query: unknown } {
     const { queries } = this.#application.own;
-    const position = this.dice.whole(0, queries.length - 1);
+    const position = this.rng.whole(0, queries.length - 1);
     return { key: `query ${position}`, query: queries[position] };
   }
 }

@@ -1,7 +1,7 @@
-import type { Agenda } from '../../shared/agenda.js';
+import type { EventQueue } from '../../shared/event-queue.js';
 import { Content } from '../../shared/content.js';
 import type { Corruption } from '../../shared/content.js';
-import type { Dice, Range } from '../../shared/dice.js';
+import type { Rng, Range } from '../../shared/rng.js';
 import type { Mirror } from './mirror.js';
 
 export interface DiskProfile {
@@ -48,8 +48,8 @@ export interface CrashReport {
  */
 export class NodeDisk {
   readonly profile: DiskProfile;
-  readonly #agenda: Agenda;
-  readonly #dice: Dice;
+  readonly #agenda: EventQueue;
+  readonly #rng: Rng;
   /** Identity of the storage on this disk. It changes when the disk is replaced. */
   storeId: string;
   /** The data that survives a crash. */
@@ -79,11 +79,11 @@ export class NodeDisk {
   /** The storage that has locked the disk. */
   owner: object | undefined;
 
-  constructor(profile: DiskProfile, agenda: Agenda, dice: Dice) {
+  constructor(profile: DiskProfile, agenda: EventQueue, rng: Rng) {
     this.profile = profile;
     this.#agenda = agenda;
-    this.#dice = dice;
-    this.storeId = `store-${dice.seed().toString(16)}`;
+    this.#rng = rng;
+    this.storeId = `store-${rng.seed().toString(16)}`;
   }
 
   get unsynced(): number {
@@ -95,7 +95,7 @@ export class NodeDisk {
   }
 
   delay(range: Range): number {
-    return this.#dice.within(range) * this.slowness;
+    return this.#rng.within(range) * this.slowness;
   }
 
   /** Queues a write after the earlier ones. It calls `done` once the write is durable. */
@@ -119,10 +119,10 @@ export class NodeDisk {
     this.#crashes++;
     this.#isSyncing = false;
     const unsynced = this.#unsynced;
-    const survived = this.#dice.whole(0, unsynced.length);
+    const survived = this.#rng.whole(0, unsynced.length);
     for (const write of unsynced.slice(0, survived)) this.#settle(write);
     this.mirror?.crash();
-    const torn = unsynced[survived]?.canTear === true && this.#dice.chance(0.7);
+    const torn = unsynced[survived]?.canTear === true && this.#rng.chance(0.7);
     if (torn) this.repairs.push('truncated a write that was torn by a crash');
     this.#unsynced = [];
     this.written = this.durable.copy();
@@ -148,7 +148,7 @@ export class NodeDisk {
     this.repairs = [];
     this.nextCorruption = undefined;
     this.mirror?.wipe();
-    this.storeId = `store-${this.#dice.seed().toString(16)}`;
+    this.storeId = `store-${this.#rng.seed().toString(16)}`;
   }
 
   /** Runs one sync at a time. Writes that arrive meanwhile share the next one (group commit). */

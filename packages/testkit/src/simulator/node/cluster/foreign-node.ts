@@ -3,7 +3,7 @@ import type { NodeId } from '@raft/core';
 import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
 import { noMembers } from '../../shared/content.js';
 import type { Content } from '../../shared/content.js';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import { NodeDisk } from './disk.js';
 import type { NodeVictim } from '../faults/scene.js';
 import type { NodeMember, World } from './member.js';
@@ -16,19 +16,19 @@ const CLUSTER_UUID = '00000000-0000-4000-8000-000000000000';
  * with the wrong data directory. Its configuration names the simulated nodes. Its log and its term may be ahead of
  * theirs, or behind. Returns a function that ends it.
  */
-function startForeignNode({ id, address }: NodeMember, ids: readonly NodeId[], dice: Dice, world: World): () => void {
-  const disk = new NodeDisk(world.profile.disk, world.agenda, dice.fork());
-  const term = dice.whole(2, 40);
+function startForeignNode({ id, address }: NodeMember, ids: readonly NodeId[], rng: Rng, world: World): () => void {
+  const disk = new NodeDisk(world.profile.disk, world.agenda, rng.fork());
+  const term = rng.whole(2, 40);
   const members = { ...noMembers, voters: [...ids], addresses: world.addressesOf(ids) };
   const configuration = { ...members, stores: { [id]: disk.storeId }, clusterUuid: CLUSTER_UUID };
   const first = { index: 1, term, type: EntryType.configuration, data: encodeConfiguration(configuration) };
   const empty = { term, type: EntryType.empty, data: new Uint8Array(0) };
-  const rest = Array.from({ length: dice.whole(0, 300) }, (_, offset) => ({ index: offset + 2, ...empty }));
+  const rest = Array.from({ length: rng.whole(0, 300) }, (_, offset) => ({ index: offset + 2, ...empty }));
   const entries = [first, ...rest];
   const hardState = { term, votedFor: undefined, commitIndex: entries.length };
   for (const content of [disk.durable, disk.written]) content.append({ hardState, entries });
 
-  const { node, process, transport } = uncheckedNode(world, id, address, disk, dice);
+  const { node, process, transport } = uncheckedNode(world, id, address, disk, rng);
   void transport.start();
   node.start().catch((error: unknown) => world.violated(error));
   return () => {
@@ -61,7 +61,7 @@ export class ForeignNodes {
   /**
    * Replaces a node and returns a function that undoes the replacement, or undefined if it is not currently possible.
    */
-  replace(members: readonly NodeMember[], victim: NodeVictim, dice: Dice): (() => void) | undefined {
+  replace(members: readonly NodeMember[], victim: NodeVictim, rng: Rng): (() => void) | undefined {
     const member = members.find((one) => one === victim);
     const others = members.filter((one) => one !== victim);
     if (member === undefined || this.size > 0 || !others.every(({ disk }) => knowsItsCluster(disk.durable)))
@@ -69,7 +69,7 @@ export class ForeignNodes {
     member.crash();
     member.isReplaced = true;
     const ids = members.map(({ id }) => id);
-    const end = startForeignNode(member, ids, dice, this.#world);
+    const end = startForeignNode(member, ids, rng, this.#world);
     this.#present = member.id;
     return () => {
       end();

@@ -1,8 +1,8 @@
 import { createNode } from '@raft/core';
 import type { Address, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
-import type { Agenda } from '../../shared/agenda.js';
+import type { EventQueue } from '../../shared/event-queue.js';
 import type { Coverage } from '../coverage.js';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import type { NodeDisk, DiskOperation } from './disk.js';
 import type { NodeVictim } from '../faults/scene.js';
 import { HealthChecks } from '../checks/health.js';
@@ -26,7 +26,7 @@ export interface World {
   readonly application: { createMachine(now?: () => number): Machine };
   /** Whether state machines keep their state across restarts. */
   readonly stateOnDisk: boolean;
-  readonly agenda: Agenda;
+  readonly agenda: EventQueue;
   readonly coverage: Coverage;
   readonly invariants: Invariants;
   readonly network: Network;
@@ -60,7 +60,7 @@ export class NodeMember implements NodeVictim {
   readonly id: NodeId;
   readonly disk: NodeDisk;
   readonly #world: World;
-  readonly #dice: Dice;
+  readonly #rng: Rng;
   readonly #clockRate: number;
   /** The port that the node listens on. Each move changes it. */
   #port = 1;
@@ -84,16 +84,16 @@ export class NodeMember implements NodeVictim {
   /** A restart was requested after such an error, while the process was still running. */
   #mustRestart = false;
 
-  constructor(id: NodeId, disk: NodeDisk, dice: Dice, world: World) {
+  constructor(id: NodeId, disk: NodeDisk, rng: Rng, world: World) {
     const { clockDrift } = world.profile;
     this.id = id;
     this.disk = disk;
     this.#world = world;
-    this.#dice = dice;
-    this.#clockRate = dice.between(1 - clockDrift, 1 + clockDrift);
+    this.#rng = rng;
+    this.#clockRate = rng.between(1 - clockDrift, 1 + clockDrift);
     this.#process = this.#newProcess();
     this.#machine = world.application.createMachine();
-    if (world.stateOnDisk) this.#stateDisk = new StateDisk(dice.fork());
+    if (world.stateOnDisk) this.#stateDisk = new StateDisk(rng.fork());
   }
 
   get address(): Address {
@@ -155,7 +155,7 @@ export class NodeMember implements NodeVictim {
       ...profile.node,
       priority: profile.priorities[this.id] ?? 1,
       clock: process,
-      random: this.#dice.fork().random,
+      random: this.#rng.fork().random,
       logger: (level, message) => this.#note(() => `${level}: ${message}`),
     } satisfies RaftNodeOptions<Uint8Array, unknown, unknown, unknown>);
     this.#node = node;
@@ -187,7 +187,7 @@ export class NodeMember implements NodeVictim {
     this.#kill();
     if (this.#mustRestart) return this.restart();
     const { generation } = this;
-    this.#world.agenda.after(this.#dice.within(this.#world.profile.node.electionTimeoutMs), () => {
+    this.#world.agenda.after(this.#rng.within(this.#world.profile.node.electionTimeoutMs), () => {
       if (generation === this.generation) this.restart();
     });
   }
@@ -306,7 +306,7 @@ export class NodeMember implements NodeVictim {
     const { agenda, profile } = this.#world;
     const process: Process = new Process(
       agenda,
-      this.#dice.fork(),
+      this.#rng.fork(),
       { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs },
       () => this.#world.ran(this),
     );

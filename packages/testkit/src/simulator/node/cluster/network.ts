@@ -1,8 +1,8 @@
 import { decodeEnvelope, encodeEnvelope } from '@raft/proto';
 import { ChannelError } from '@raft/core';
 import type { Address, GroupId, MemberIdentity, Message, NodeId, Receiver, Transport } from '@raft/core';
-import type { Agenda } from '../../shared/agenda.js';
-import type { Dice } from '../../shared/dice.js';
+import type { EventQueue } from '../../shared/event-queue.js';
+import type { Rng } from '../../shared/rng.js';
 import { Links } from '../../shared/links.js';
 import type { LinkProfile } from '../../shared/links.js';
 import type { Counts } from '../coverage.js';
@@ -48,8 +48,8 @@ export class Network extends Links<NetworkProfile> {
   /** Number of active faults that drop every message with log entries. */
   entryBlocks = 0;
 
-  constructor(profile: NetworkProfile, agenda: Agenda, dice: Dice, counts: Counts, watcher: NetworkWatcher) {
-    super(profile, agenda, dice, counts);
+  constructor(profile: NetworkProfile, agenda: EventQueue, rng: Rng, counts: Counts, watcher: NetworkWatcher) {
+    super(profile, agenda, rng, counts);
     this.#watcher = watcher;
   }
 
@@ -122,9 +122,9 @@ export class Network extends Links<NetworkProfile> {
         void this.agenda.after(afterMs, () => from.process.run('arrival', what));
       const fail = (code: 'RAFT_CHANNEL_LOST' | 'RAFT_CHANNEL_REFUSED', message: string): void =>
         reject(new ChannelError(code, `${where}: ${message}`, 'no'));
-      this.agenda.after(this.dice.within(delayMs), () => {
+      this.agenda.after(this.rng.within(delayMs), () => {
         const there = this.#endpoints.get(where);
-        const backMs = this.dice.within(delayMs);
+        const backMs = this.rng.within(delayMs);
         if (there === undefined || !there.process.isAlive)
           return respond(backMs, () => fail('RAFT_CHANNEL_LOST', 'connection refused'));
         const isCut = !this.isOpen(from.id, there.id);
@@ -156,7 +156,7 @@ export class Network extends Links<NetworkProfile> {
    * after a timeout.
    */
   ended(id: NodeId): void {
-    this.agenda.after(this.dice.between(0, this.profile.silenceMs), () => this.#loseAll(id));
+    this.agenda.after(this.rng.between(0, this.profile.silenceMs), () => this.#loseAll(id));
   }
 
   /** Handles a process pause. If it lasts long enough, peers detect it through a timeout. */

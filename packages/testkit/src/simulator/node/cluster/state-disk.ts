@@ -1,12 +1,12 @@
 import type { Applied, LogIndex } from '@raft/core';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import type { Machine } from './machine.js';
 
 /**
  * The disk of a persistent state machine. It holds a full copy of the state and the commands applied since that copy.
  */
 export class StateDisk {
-  readonly #dice: Dice;
+  readonly #rng: Rng;
   #storeId = '';
   #copy: { readonly index: LogIndex; readonly chunks: readonly Uint8Array[] } = { index: 0, chunks: [] };
   #commands: Applied<Uint8Array>[] = [];
@@ -15,8 +15,8 @@ export class StateDisk {
   /** Generation number of the current process. Operations by state machines of earlier processes are ignored. */
   #generation = 0;
 
-  constructor(dice: Dice) {
-    this.#dice = dice;
+  constructor(rng: Rng) {
+    this.#rng = rng;
   }
 
   /**
@@ -32,7 +32,7 @@ export class StateDisk {
     }
     this.#storeId = storeId;
     const synced = this.#commands.filter(({ index }) => index <= this.#syncedIndex).length;
-    this.#commands.length = this.#dice.whole(synced, this.#commands.length);
+    this.#commands.length = this.#rng.whole(synced, this.#commands.length);
   }
 
   /** Returns the state machine backed by this disk. `continued` is called with the index from which it resumes. */

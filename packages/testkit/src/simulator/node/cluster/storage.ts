@@ -10,7 +10,7 @@ import type {
   Storage,
   StorageIdentity,
 } from '@raft/core';
-import type { Agenda } from '../../shared/agenda.js';
+import type { EventQueue } from '../../shared/event-queue.js';
 import type { StoredSnapshot } from '../../shared/content.js';
 import type { NodeDisk, DiskOperation } from './disk.js';
 import type { Mirror } from './mirror.js';
@@ -35,7 +35,7 @@ export interface StorageWatcher {
 export class SimulatedStorage implements Storage {
   readonly #disk: NodeDisk;
   readonly #process: Process;
-  readonly #agenda: Agenda;
+  readonly #agenda: EventQueue;
   readonly #watcher: StorageWatcher | undefined;
   #state: 'new' | 'open' | 'broken' | 'closed' = 'new';
   /**
@@ -45,7 +45,7 @@ export class SimulatedStorage implements Storage {
   #refusals = 0;
   #writer: object | undefined;
 
-  constructor(disk: NodeDisk, process: Process, agenda: Agenda, watcher?: StorageWatcher) {
+  constructor(disk: NodeDisk, process: Process, agenda: EventQueue, watcher?: StorageWatcher) {
     this.#disk = disk;
     this.#process = process;
     this.#agenda = agenda;

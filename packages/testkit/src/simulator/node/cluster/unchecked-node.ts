@@ -1,6 +1,6 @@
 import { createNode } from '@raft/core';
 import type { Address, NodeId, Transport } from '@raft/core';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import { Process } from '../../shared/process.js';
 import type { NodeDisk } from './disk.js';
 import type { Machine } from './machine.js';
@@ -17,9 +17,9 @@ export interface UncheckedNode {
 /**
  * Creates a node that is not a member of the simulated cluster, so no invariant checks its steps. The caller starts it.
  */
-export function uncheckedNode(world: World, id: NodeId, address: Address, disk: NodeDisk, dice: Dice): UncheckedNode {
+export function uncheckedNode(world: World, id: NodeId, address: Address, disk: NodeDisk, rng: Rng): UncheckedNode {
   const { agenda, application, network, profile } = world;
-  const process = new Process(agenda, dice.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });
+  const process = new Process(agenda, rng.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });
   const transport = network.transport(id, address, process);
   const machine = application.createMachine();
   const node = createNode<Uint8Array, unknown, unknown, unknown>({
@@ -29,7 +29,7 @@ export function uncheckedNode(world: World, id: NodeId, address: Address, disk: 
     stateMachine: machine,
     ...profile.node,
     clock: process,
-    random: dice.fork().random,
+    random: rng.fork().random,
   });
   return { node, machine, process, transport };
 }

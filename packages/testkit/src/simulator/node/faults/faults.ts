@@ -1,4 +1,4 @@
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import { diskOperations } from '../cluster/disk.js';
 import {
   allLinks,
@@ -18,8 +18,8 @@ import { fullAfterSnapshot, hangMachine } from './unhealthy-member.js';
 export const faultTable: FaultTable<NodeScene> = {
   ...crashFaults,
   /** Restarts a node at another address, which the other members must discover. */
-  move(scene, dice) {
-    const member = dice.pick(scene.members);
+  move(scene, rng) {
+    const member = rng.pick(scene.members);
     return member.move() ? { description: `move ${member.id}`, undo: () => member.restart() } : undefined;
   },
   moveAll(scene) {
@@ -27,14 +27,14 @@ export const faultTable: FaultTable<NodeScene> = {
     if (moved.length === 0) return undefined;
     return { description: 'move all', undo: () => moved.forEach((member) => member.restart()) };
   },
-  stop(scene, dice) {
-    const member = oftenLeader(scene, dice, 0.5);
+  stop(scene, rng) {
+    const member = oftenLeader(scene, rng, 0.5);
     member.stop();
     return { description: `stop ${member.id}`, undo: () => member.restart() };
   },
   ...pauseFaults,
-  suspend(scene, dice) {
-    const member = oftenLeader(scene, dice, 0.7);
+  suspend(scene, rng) {
+    const member = oftenLeader(scene, rng, 0.7);
     scene.coverage.counts.suspensions++;
     member.suspend();
     return {
@@ -43,21 +43,21 @@ export const faultTable: FaultTable<NodeScene> = {
       undo() {
         const cut = isolate(scene, member.id);
         member.resume();
-        scene.after(dice.between(0, scene.electionTimeoutMs.min), () => cut?.undo());
+        scene.after(rng.between(0, scene.electionTimeoutMs.min), () => cut?.undo());
       },
     };
   },
-  clockJump(scene, dice) {
-    const member = dice.pick(scene.members);
-    const ms = dice.spread(scene.electionTimeoutMs.min / 10, scene.electionTimeoutMs.max * 10);
+  clockJump(scene, rng) {
+    const member = rng.pick(scene.members);
+    const ms = rng.spread(scene.electionTimeoutMs.min / 10, scene.electionTimeoutMs.max * 10);
     scene.coverage.counts.clockJumps++;
     member.jump(ms);
     return { description: `advance the clock of ${member.id} by ${ms.toFixed(1)} ms`, undo: () => {} };
   },
   ...stallFaults,
-  slowDisk(scene, dice) {
-    const { disk, id } = dice.pick(scene.members);
-    const factor = dice.spread(2, 100);
+  slowDisk(scene, rng) {
+    const { disk, id } = rng.pick(scene.members);
+    const factor = rng.spread(2, 100);
     scene.coverage.counts.slowDisks++;
     disk.slowness = factor;
     return {
@@ -68,14 +68,14 @@ export const faultTable: FaultTable<NodeScene> = {
     };
   },
   /** Takes a backup that later replaces the cluster, discarding all subsequent changes. */
-  restoreBackup(scene, dice) {
-    const member = dice.pick(scene.members);
-    scene.backUp(member, dice);
+  restoreBackup(scene, rng) {
+    const member = rng.pick(scene.members);
+    scene.backUp(member, rng);
     return { description: `back up ${member.id}`, undo: () => {} };
   },
   /** Replaces the disk by an empty one. The node restarts under its old id. */
-  wipe(scene, dice) {
-    const member = dice.pick(scene.members);
+  wipe(scene, rng) {
+    const member = rng.pick(scene.members);
     if (!scene.canLoseDisk(member)) return undefined;
     scene.coverage.counts.disksWiped++;
     member.crash();
@@ -83,9 +83,9 @@ export const faultTable: FaultTable<NodeScene> = {
     return { description: `wipe ${member.id}`, undo: () => member.restart() };
   },
   /** Starts a node with the data directory of another cluster, as an operator may do by mistake. */
-  stranger(scene, dice) {
-    const member = dice.pick(scene.members);
-    const end = scene.replaceWithForeignNode(member, dice);
+  stranger(scene, rng) {
+    const member = rng.pick(scene.members);
+    const end = scene.replaceWithForeignNode(member, rng);
     if (end === undefined) return undefined;
     scene.coverage.counts.strangers++;
     return {
@@ -100,29 +100,29 @@ export const faultTable: FaultTable<NodeScene> = {
    * Corrupts the current or next snapshot. The node detects the corruption when it reads the snapshot to send, install
    * or restore it.
    */
-  rotSnapshot(scene, dice) {
-    const member = oftenLeader(scene, dice, 0.5);
+  rotSnapshot(scene, rng) {
+    const member = oftenLeader(scene, rng, 0.5);
     if (!scene.canLoseSnapshot(member)) return undefined;
     scene.coverage.counts.snapshotsRotted++;
     const { id, disk } = member;
     const { snapshot } = disk.durable;
-    const corruption = { at: dice.random(), isSeen: dice.chance(0.5) };
-    if (snapshot === undefined || dice.chance(0.3)) disk.nextCorruption = corruption;
+    const corruption = { at: rng.random(), isSeen: rng.chance(0.5) };
+    if (snapshot === undefined || rng.chance(0.3)) disk.nextCorruption = corruption;
     else snapshot.corruption = corruption;
     return { description: `corrupt the snapshot of ${id}`, undo: () => {} };
   },
-  fullDisk: (scene, dice) => fillDisk(scene, dice, dice.pick(scene.members)),
-  fullLeaderDisk: (scene, dice) => scene.leader && fillDisk(scene, dice, scene.leader),
+  fullDisk: (scene, rng) => fillDisk(scene, rng, rng.pick(scene.members)),
+  fullLeaderDisk: (scene, rng) => scene.leader && fillDisk(scene, rng, scene.leader),
   fullAfterSnapshot,
-  hangMachine: (scene, dice) => hangMachine(dice.pick(scene.members)),
+  hangMachine: (scene, rng) => hangMachine(rng.pick(scene.members)),
   hangLeaderMachine: (scene) => scene.leader && hangMachine(scene.leader),
-  diskError: (scene, dice) => diskError(dice, dice.pick(scene.members)),
-  leaderDiskError: (scene, dice) => scene.leader && diskError(dice, scene.leader),
+  diskError: (scene, rng) => diskError(rng, rng.pick(scene.members)),
+  leaderDiskError: (scene, rng) => scene.leader && diskError(rng, scene.leader),
   ...networkFaults,
   shortTerms,
   /** Breaks some connections. Transfers in progress, such as snapshots, must restart or resume. */
-  breakConnections(scene, dice) {
-    const links = dice.some(allLinks(scene), 0.3);
+  breakConnections(scene, rng) {
+    const links = rng.some(allLinks(scene), 0.3);
     scene.coverage.counts.connectionsBroken += links.length;
     for (const [from, to] of links) scene.network.breakConnection(from, to);
     return { description: `break ${links.map((link) => link.join('->')).join(' ')}`, undo: () => {} };
@@ -131,10 +131,10 @@ export const faultTable: FaultTable<NodeScene> = {
 
 export const faultNames: readonly string[] = Object.keys(faultTable);
 
-function fillDisk({ coverage }: NodeScene, dice: Dice, { id, disk }: NodeVictim): Fault {
+function fillDisk({ coverage }: NodeScene, rng: Rng, { id, disk }: NodeVictim): Fault {
   coverage.counts.disksFull++;
   disk.isFull = true;
-  disk.hasReserve = dice.chance(0.8);
+  disk.hasReserve = rng.chance(0.8);
   return {
     description: `fill the disk of ${id}${disk.hasReserve ? '' : ', including its reserve'}`,
     undo() {
@@ -144,12 +144,12 @@ function fillDisk({ coverage }: NodeScene, dice: Dice, { id, disk }: NodeVictim)
 }
 
 /** Makes the next operation of one kind fail. The node then shuts down, and its supervisor restarts it. */
-function diskError(dice: Dice, member: NodeVictim): Fault {
+function diskError(rng: Rng, member: NodeVictim): Fault {
   const { id, disk } = member;
-  const operation = dice.pick(diskOperations);
+  const operation = rng.pick(diskOperations);
   // The node opens its storage only when it starts, and closes it only when it stops.
   // It rarely reads a snapshot while it runs, so some read errors come with a restart too.
-  const restarts = operation === 'open' || (operation === 'read' && dice.chance(0.5));
+  const restarts = operation === 'open' || (operation === 'read' && rng.chance(0.5));
   if (restarts) member.crash();
   disk.failing = operation;
   if (restarts) member.restart();

@@ -6,7 +6,7 @@ import { NodeDisk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import type { NodeMember, SimulatedNode, World } from '../cluster/member.js';
 import { uncheckedNode } from '../cluster/unchecked-node.js';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import { must } from '../../shared/violation.js';
 
 const ID = 'restored';
@@ -33,12 +33,12 @@ interface Started {
 export class Backup {
   readonly #scene: Scene;
   readonly #content: Content;
-  readonly #dice: Dice;
+  readonly #rng: Rng;
 
-  constructor(scene: Scene, disk: NodeDisk, dice: Dice) {
+  constructor(scene: Scene, disk: NodeDisk, rng: Rng) {
     this.#scene = scene;
     this.#content = disk.durable.copy();
-    this.#dice = dice;
+    this.#rng = rng;
   }
 
   /** Throws {@link Violation} if a check fails. The caller must keep advancing virtual time until it settles. */
@@ -61,7 +61,7 @@ export class Backup {
     // A crash may interrupt the first start at any of its writes.
     const interrupted = this.#start(disk);
     interrupted.started.catch((error: unknown) => this.#scene.violated(error));
-    await this.#scene.sleep(this.#dice.spread(0.1, 10 * profile.disk.syncMs.max));
+    await this.#scene.sleep(this.#rng.spread(0.1, 10 * profile.disk.syncMs.max));
     interrupted.kill();
     const { node, machine, started, kill } = this.#start(disk);
     await started;
@@ -87,12 +87,12 @@ export class Backup {
   /** Applies the equivalent of `storage recover` to a copy of the backup. */
   #recoveredDisk(): NodeDisk {
     const { agenda, profile } = this.#scene;
-    const disk = new NodeDisk(profile.disk, agenda, this.#dice.fork());
+    const disk = new NodeDisk(profile.disk, agenda, this.#rng.fork());
     const content = this.#content.copy();
     const index = content.lastIndex + 1;
     const term = Math.max(content.hardState.term, content.termAt(content.lastIndex)!) + 1;
     const configuration = { voters: [ID], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
-    const randomUuid = `restored-${this.#dice.seed()}`;
+    const randomUuid = `restored-${this.#rng.seed()}`;
     const data = encodeRecoveryEntry(configuration, { index, wallNow: WALL_START + agenda.now, randomUuid });
     content.append({
       hardState: { ...content.hardState, term, votedFor: undefined },
@@ -104,7 +104,7 @@ export class Backup {
   }
 
   #start(disk: NodeDisk): Started {
-    const { node, machine, process } = uncheckedNode(this.#scene, ID, ID, disk, this.#dice);
+    const { node, machine, process } = uncheckedNode(this.#scene, ID, ID, disk, this.#rng);
     const kill = (): void => {
       process.kill();
       disk.crash();

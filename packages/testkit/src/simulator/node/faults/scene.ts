@@ -1,7 +1,7 @@
 import type { Coverage } from '../coverage.js';
 import type { NodeDisk } from '../cluster/disk.js';
 import type { Network } from '../cluster/network.js';
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import type { FaultScene, Victim } from '../../shared/faults.js';
 
 /** The operations that faults can perform on a node. */
@@ -29,11 +29,11 @@ export interface NodeScene extends FaultScene<NodeVictim> {
    * Stops this node and runs one of another cluster at its address, until the returned function is called. Returns
    * undefined if that is not possible at the moment.
    */
-  replaceWithForeignNode(victim: NodeVictim, dice: Dice): (() => void) | undefined;
+  replaceWithForeignNode(victim: NodeVictim, rng: Rng): (() => void) | undefined;
   /** Copies this node's disk, to be restored as a new cluster at the end of the run. */
-  backUp(victim: NodeVictim, dice: Dice): void;
+  backUp(victim: NodeVictim, rng: Rng): void;
   /** Whether the cluster can tolerate corruption of this node's snapshot. */
   canLoseSnapshot(victim: NodeVictim): boolean;
   /** Starts a write on this node from a new client. */
-  writeThrough(victim: NodeVictim, dice: Dice): void;
+  writeThrough(victim: NodeVictim, rng: Rng): void;
 }

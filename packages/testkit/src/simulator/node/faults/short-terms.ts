@@ -1,4 +1,4 @@
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import { isolate } from '../../shared/faults.js';
 import type { Fault } from '../../shared/faults.js';
 import type { NodeScene } from './scene.js';
@@ -12,10 +12,10 @@ import type { NodeScene } from './scene.js';
  * isolated after a short while, until another one is elected. The regular clients soon all wait for a result, so new
  * ones keep writing through one node.
  */
-export function shortTerms(scene: NodeScene, dice: Dice): Fault | undefined {
+export function shortTerms(scene: NodeScene, rng: Rng): Fault | undefined {
   const { network, members, electionTimeoutMs } = scene;
   if (members.length < 3) return undefined;
-  const gateway = dice.pick(members);
+  const gateway = rng.pick(members);
   let isOver = false;
   let isolated: string | undefined;
   let cut: Fault | undefined;
@@ -27,16 +27,16 @@ export function shortTerms(scene: NodeScene, dice: Dice): Fault | undefined {
       isolated = leader;
       cut = isolate(scene, leader);
     }
-    scene.after(dice.between(0, electionTimeoutMs.max), isolateLeader);
+    scene.after(rng.between(0, electionTimeoutMs.max), isolateLeader);
   };
   const write = (): void => {
     if (isOver) return;
-    scene.writeThrough(gateway, dice);
-    scene.after(dice.between(0, electionTimeoutMs.min), write);
+    scene.writeThrough(gateway, rng);
+    scene.after(rng.between(0, electionTimeoutMs.min), write);
   };
   network.entryBlocks++;
   write();
-  scene.after(dice.between(0, electionTimeoutMs.max), isolateLeader);
+  scene.after(rng.between(0, electionTimeoutMs.max), isolateLeader);
   return {
     description: 'drop all entries, and isolate one leader after another',
     undo() {

@@ -1,4 +1,4 @@
-import type { Dice } from '../../shared/dice.js';
+import type { Rng } from '../../shared/rng.js';
 import type { Fault } from '../../shared/faults.js';
 import type { NodeScene, NodeVictim } from './scene.js';
 
@@ -15,10 +15,10 @@ export function hangMachine(member: NodeVictim): Fault {
 }
 
 /** Keeps a follower down until it may need a snapshot, and fills its disk as soon as it has stored a new one. */
-export function fullAfterSnapshot(scene: NodeScene, dice: Dice): Fault | undefined {
+export function fullAfterSnapshot(scene: NodeScene, rng: Rng): Fault | undefined {
   const followers = scene.members.filter((member) => member !== scene.leader);
   if (followers.length < 2) return undefined;
-  const member = dice.pick(followers);
+  const member = rng.pick(followers);
   const { disk, id } = member;
   const { min, max } = scene.electionTimeoutMs;
   const snapshotIndex = (): number => disk.durable.snapshot?.meta.index ?? 0;
@@ -34,7 +34,7 @@ export function fullAfterSnapshot(scene: NodeScene, dice: Dice): Fault | undefin
     disk.hasReserve = true;
   }
 
-  scene.after(dice.between(max, 3 * max), () => {
+  scene.after(rng.between(max, 3 * max), () => {
     if (!isOver) member.restart();
     fillOnceInstalled();
   });

@@ -22,7 +22,7 @@ function cancel(this: Planned): void {
 }
 
 /** The event queue of the simulation (a binary heap) and its virtual clock, in milliseconds. */
-export class Agenda {
+export class EventQueue {
   readonly #heap: Planned[] = [];
   #order = 0;
   now = 0;

@@ -11,7 +11,7 @@ export interface Range {
  * multiplications and divisions: their results are the same on every machine, which powers and logarithms do not
  * guarantee.
  */
-export class Dice {
+export class Rng {
   readonly random: Random;
 
   constructor(seed: number) {
@@ -25,8 +25,8 @@ export class Dice {
     return Math.floor(this.random() * 4_294_967_296);
   }
 
-  fork(): Dice {
-    return new Dice(this.seed());
+  fork(): Rng {
+    return new Rng(this.seed());
   }
 
   chance(probability: number): boolean {
