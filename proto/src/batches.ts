@@ -144,7 +144,8 @@ export function decodeReplies(
         item.skip(tag % 8);
       }
     }
-    if (payload === undefined && error === undefined) throw new DecodeError(`reply ${id} has no outcome`);
+    if (payload === undefined && error === undefined)
+      throw new DecodeError(`reply ${id} has neither a payload nor an error`);
     replies.push({ id, payload, error });
   });
   return replies;

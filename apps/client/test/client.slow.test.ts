@@ -253,7 +253,7 @@ describe('an unknown outcome', () => {
 
 describe('usage errors', () => {
   it.each([
-    [['put', 'k', 'v'], /^raft-client: unknown command "put": use one of get, .*\n$/],
+    [['put', 'k', 'v'], /^raft-client: unknown command "put": expected one of get, .*\n$/],
     [['get', 'k', '--transport', 'udp'], /^raft-client: invalid --transport "udp": must be grpc or tcp\n$/],
     [['set', 'k'], /^raft-client: set needs a value: .*\n$/],
   ])('%j prints one line and exits with 2', async (args, line) => {

@@ -81,7 +81,7 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   ['RAFT_PEERS= get k', 2, 'raft-client: RAFT_PEERS is empty; set a value or omit it\n'],
   ['RAFT_TIMEOUT=5s get k', 2, 'raft-client: invalid RAFT_TIMEOUT "5s": must be an integer from 1 to 3600000\n'],
   // Misspelled names
-  ['gte k', 2, /^raft-client: unknown command "gte": did you mean get\? /],
+  ['gte k', 2, /^raft-client: unknown command "gte": did you mean get\?\n$/],
   ['get k --timout 500', 2, 'raft-client: unknown flag --timout: did you mean --timeout?\n'],
   ['RAFT_PEER=h:1 get none', 4, /^raft-client: .*RAFT_PEER \(did you mean RAFT_PEERS\?\)\n/],
   ['RAFT_ELECTION_TIMEOUT=500 RAFT_CLUSTER_NODES=5 get none', 4, 'raft-client: key none not found\n'],

@@ -138,8 +138,8 @@ describe('a raft-client command', () => {
     'get, set, delete, cas, list, watch, export, import, status, members, transfer-leader, snapshot, check, configure, bench';
   const bad: [args: string[], message: string][] = [
     [[], `missing command: expected one of ${all}; see ${program} --help`],
-    [['put', 'k'], `unknown command "put": use one of ${all}`],
-    [['--op', 'toString'], `unknown command "toString": use one of ${all}`],
+    [['put', 'k'], `unknown command "put": expected one of ${all}`],
+    [['--op', 'toString'], `unknown command "toString": expected one of ${all}`],
     [['get'], `get needs a key: ${program} get KEY`],
     [
       ['get', 'k', '--consistency', 'at-least'],

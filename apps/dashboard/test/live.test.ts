@@ -45,7 +45,7 @@ function say(all: readonly Say[]): string {
   return all.map((each) => each(en)).join(' ');
 }
 
-describe('the live page reports the problem:', () => {
+describe('the dashboard reports the problem:', () => {
   const behind = { ...leading, peers: [{ id: '3', nextIndex: 1, matchIndex: 0, state: 'snapshot' as const }] };
   const joint = { ...membership, index: 5, voters: ['1'], outgoing: ['1', '2', '3'] };
   it.each<[string, LiveReport]>([
@@ -74,7 +74,7 @@ describe('the live page reports the problem:', () => {
   ])('%s', (text, given) => expect(say(findProblems(given))).toBe(text));
 });
 
-describe('the live page reports the event:', () => {
+describe('the dashboard reports the event:', () => {
   const changed = (over: Partial<Status['membership']>): Partial<Status> => ({
     ...leading,
     membership: { ...membership, ...over },

@@ -253,7 +253,7 @@ describe('the warning about an exposed port', () => {
     ['--http 0.0.0.0:7101 --insecure', false],
     ['--http 127.0.0.1:7101', false],
     ['--priority 1', false],
-  ])('for the status pages: %s', async (flags, warns) => {
+  ])('for the HTTP endpoints: %s', async (flags, warns) => {
     const options = readOptions(await valuesOf(`--id 1 --peers 1=h:1 ${flags}`.split(' ')));
     expect(describeHttpExposure(options)?.startsWith('ANYONE who can reach --http 0.0.0.0:7101') ?? false).toBe(warns);
   });

@@ -108,8 +108,8 @@ describe('cluster options', () => {
     [['--transport', 'inmemory'], /^--transport inmemory cannot connect separate processes; use grpc or tcp$/],
     [['--transport', 'udp'], /^invalid --transport "udp"/],
     [['--storage', 'disk'], /^invalid --storage "disk": must be inmemory, simplefile or level$/],
-    [['--nodes', '10'], /^invalid --nodes "10": must be an integer from 1 to 9 nodes$/],
-    [['halt'], /^unknown command "halt": use one of start, stop$/],
+    [['--nodes', '10'], /^invalid --nodes "10": must be an integer from 1 to 9$/],
+    [['halt'], /^unknown command "halt": expected one of start, stop$/],
   ];
   it.each(bad)('rejects %j', async (args, message) => {
     await expect(options(...args)).rejects.toThrow(message);

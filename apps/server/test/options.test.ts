@@ -168,7 +168,7 @@ describe('the command line of raft-server', () => {
   const bad: [args: readonly string[], message: string][] = [
     [[], '--id is required: specify the ID of this node, such as 1'],
     [['--id', '1'], '--peers is required: specify "1=host:port,2=host:port", or --join'],
-    [['--id', '4', '--peers', three], '--id 4 is not in --peers; use one of 1, 2, 3, or add it to --peers'],
+    [['--id', '4', '--peers', three], '--id 4 is not in --peers (IDs: 1, 2, 3); use a listed ID or add this node'],
     [['--id'], '--id needs a value (use = if the value starts with -)'],
     [['--id='], '--id is empty; set a value or omit it'],
     [[...good, '--id', '2'], '--id was given 2 times; specify it only once'],

@@ -215,7 +215,7 @@ describe('refuses to start with', () => {
   it('an ID that is not in --peers', async () => {
     await expectUsageError(
       ['--id', '3', '--peers', peers()],
-      '--id 3 is not in --peers; use one of 1, 2, or add it to --peers',
+      '--id 3 is not in --peers (IDs: 1, 2); use a listed ID or add this node',
     );
   });
 

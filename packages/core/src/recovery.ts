@@ -39,7 +39,9 @@ export function encodeRecoveryEntry(
   const usesClock = !mustBeRepeatable && clockIndex > Math.max(index, FIXED_JUMP);
   const resumeIndex = usesClock ? clockIndex : index + FIXED_JUMP;
   if (resumeIndex >= MAX_RESUME_INDEX) {
-    throw new InvalidArgumentError(`cannot resume the log at index ${resumeIndex}: check the system clock`);
+    throw new InvalidArgumentError(
+      `cannot resume the log at index ${resumeIndex}: the index is too large; check the system clock, from which it may be derived`,
+    );
   }
   const fields = fieldsOf(encodeConfiguration({ ...configuration, clusterUuid }));
   return new TextEncoder().encode(JSON.stringify({ ...fields, resumeIndex }));

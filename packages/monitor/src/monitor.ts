@@ -32,14 +32,14 @@ export interface MonitorOptions {
 export type MonitorHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /**
- * Serves a node's live page, `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
+ * Serves a node's dashboard, `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
  * There is nothing to close: event streams end when the node stops. Throws {@link InvalidArgumentError}.
  */
 export function monitor(node: MonitoredNode, options: MonitorOptions = {}): MonitorHandler {
   const instruments = instrumentsOf(node ?? {});
   if (instruments === undefined) {
     throw new InvalidArgumentError(
-      'cannot monitor this object: pass the node that createNode or await startNode returned',
+      'cannot monitor this object: expected a node from createNode() or startNode(); did you forget await?',
     );
   }
   validateOptions(options);
@@ -64,7 +64,9 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
 
 function validateOptions({ tokens, hosts = [], maxViewers = 0 }: MonitorOptions): void {
   if (tokens !== undefined && typeof tokens !== 'function') {
-    throw new InvalidArgumentError('invalid tokens: must be a function from a token to its grant');
+    throw new InvalidArgumentError(
+      'invalid tokens option: must be a function that returns the permissions for a token',
+    );
   }
   if (!Array.isArray(hosts) || hosts.some((host) => typeof host !== 'string')) {
     throw new InvalidArgumentError('invalid hosts: must be an array of host names');

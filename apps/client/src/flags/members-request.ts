@@ -33,7 +33,7 @@ export function readMembers(words: readonly string[]): MembersRequest {
 }
 
 function readChange([action, ...words]: readonly string[]): MembershipChange {
-  if (action === undefined) throw new UsageError(`plan needs a change: ${membersUsage}`);
+  if (action === undefined) throw new UsageError(`members plan needs a membership change to preview: ${membersUsage}`);
   if (!changes.some((change) => change === action)) {
     throw new UsageError(`unknown command: members ${action}; usage: ${membersUsage}`);
   }

@@ -42,6 +42,6 @@ export async function recordWholeNodes(
   }).catch((error: unknown) => ({ failure: error as Error }));
   const last = steps.at(-1);
   if (last !== undefined && lines.length > 0) keep(last.view);
-  // The timers of whole nodes are not shown.
+  // A simulation of full nodes does not display election timers, so `electionMs` is only a placeholder.
   return { steps, failure, electionMs: 1 };
 }

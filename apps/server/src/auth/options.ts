@@ -122,7 +122,7 @@ export function describeExposure({ listen, needsTls, insecure, ...given }: Expos
   );
 }
 
-/** Returns a warning if unauthenticated clients can read the status pages, or undefined. TLS does not cover them. */
+/** Returns a warning if unauthenticated clients can read the --http endpoints, or undefined. They do not use TLS. */
 export function describeHttpExposure({
   http,
   authTokens,

@@ -14,12 +14,12 @@ export const httpPortOffset = 100;
 export const pagePortOffset = 99;
 
 const flags = {
-  nodes: integer('nodes', 'Number of nodes, from 1 to 9', { min: 1, max: 9, unit: 'nodes', default: 3 }),
+  nodes: integer('nodes', 'Number of nodes, from 1 to 9', { min: 1, max: 9, default: 3 }),
   transport: { ...choice('transport', 'Transport', transportNames, { default: 'grpc' }), choices: ['grpc', 'tcp'] },
   storage: choice('storage', 'Storage backend', storageNames, { default: 'simplefile' }),
   directory: directory('data', "Directory of the nodes' data, logs and cluster.json", '.raft-cluster'),
   fresh: toggle('fresh', "Delete the previous cluster's data before starting"),
-  basePort: integer('base-port', `Port of the first node on 127.0.0.1; status pages start ${httpPortOffset} higher`, {
+  basePort: integer('base-port', `Port of the first node on 127.0.0.1; dashboard ports are ${httpPortOffset} higher`, {
     min: 1024,
     max: 65_400,
     default: 7601,

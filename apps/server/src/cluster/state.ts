@@ -25,7 +25,7 @@ export interface NodeState {
   readonly id: string;
   /** `host:port` for peers and clients. */
   readonly address: string;
-  /** `host:port` of its status page. */
+  /** `host:port` of its dashboard. */
   readonly http: string;
   /** Absent once the node was stopped. */
   readonly process?: ProcessIdentity;

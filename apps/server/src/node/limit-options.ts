@@ -22,35 +22,45 @@ function limit(name: string, describe: string, bounds: typeof bytes, usual: numb
 
 /** docs/transports.md explains these limits. */
 export const limitFlags: Readonly<Record<keyof ConnectionLimits, Flag<number | undefined>>> = {
-  maxClients: limit('max-clients', 'Connected clients; more are rejected', connections, defaultMaxClients),
+  maxClients: limit('max-clients', 'Maximum connected clients; more are rejected', connections, defaultMaxClients),
   maxConnectionsPerAddress: limit(
     'max-per-address',
-    'Peer and client connections per address',
+    'Maximum peer and client connections per address',
     connections,
     'no limit',
   ),
-  idleTimeoutMs: limit('idle-timeout', 'Idle milliseconds before eviction at --max-clients', milliseconds, 10_000),
-  silenceTimeoutMs: limit('silence-timeout', 'Milliseconds a client may stall in a transfer', milliseconds, 5000),
-  frameTimeoutMs: limit('frame-timeout', 'Milliseconds to transfer one frame or gRPC message', milliseconds, 300_000),
-  maxClientRequestBytes: limit('max-client-request-bytes', 'Bytes of requests in flight per client', bytes, 2 ** 24),
-  maxClientRequests: limit('max-client-requests', 'Requests in flight per client', requests, 16_384),
+  idleTimeoutMs: limit('idle-timeout', 'Maximum idle time in ms once --max-clients is reached', milliseconds, 10_000),
+  silenceTimeoutMs: limit('silence-timeout', 'Maximum time in ms a client may stall in a transfer', milliseconds, 5000),
+  frameTimeoutMs: limit(
+    'frame-timeout',
+    'Maximum time in ms to transfer a frame or gRPC message',
+    milliseconds,
+    300_000,
+  ),
+  maxClientRequestBytes: limit(
+    'max-client-request-bytes',
+    'Maximum request bytes in flight per client',
+    bytes,
+    2 ** 24,
+  ),
+  maxClientRequests: limit('max-client-requests', 'Maximum requests in flight per client', requests, 16_384),
   maxClientReplyBytes: limit(
     'max-client-reply-bytes',
-    'Unread response bytes per client',
+    'Maximum unread response bytes per client',
     messageBytes,
     '256 MiB over tcp, 64 MiB over grpc',
   ),
-  maxQueuedBytes: limit('max-queued-bytes', 'Bytes queued per peer; more are dropped', messageBytes, 2 ** 26),
-  maxFrameBytes: limit('max-frame-bytes', 'Largest frame or gRPC message', messageBytes, 2 ** 26),
+  maxQueuedBytes: limit('max-queued-bytes', 'Maximum bytes queued per peer; more are dropped', messageBytes, 2 ** 26),
+  maxFrameBytes: limit('max-frame-bytes', 'Maximum size of a frame or gRPC message', messageBytes, 2 ** 26),
   maxHeaderBytes: limit(
     'max-header-bytes',
-    'Largest handshake or gRPC headers',
+    'Maximum size of a handshake or gRPC headers',
     { ...bytes, max: 65_535 },
     '4096 over tcp, 65535 over grpc',
   ),
-  maxHandshakes: limit('max-handshakes', 'Pending handshakes; beyond this the oldest is closed', connections, 1024),
-  handshakeTimeoutMs: limit('handshake-timeout', 'Milliseconds to complete a handshake', milliseconds, 3000),
-  peerTimeoutMs: limit('peer-timeout', 'Milliseconds of silence until a peer is unreachable', milliseconds, 3000),
+  maxHandshakes: limit('max-handshakes', 'Maximum pending handshakes; the oldest is closed first', connections, 1024),
+  handshakeTimeoutMs: limit('handshake-timeout', 'Maximum time in ms to complete a handshake', milliseconds, 3000),
+  peerTimeoutMs: limit('peer-timeout', 'Maximum silence in ms before a peer is unreachable', milliseconds, 3000),
 };
 
 /** Returns only the limits that were given. Throws a `UsageError`. */

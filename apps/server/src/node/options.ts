@@ -99,7 +99,7 @@ const store = {
 };
 
 const monitoring = {
-  http: text('http', 'host:port for the live page, /status, /metrics, /healthz and /readyz'),
+  http: text('http', 'host:port for the dashboard, /status, /metrics, /healthz and /readyz'),
   logFormat: choice('log-format', 'Format of the log on stderr', logFormats, { default: 'json' }),
   logLevel: choice('log-level', 'Minimum level to log', logLevels, { default: 'info' }),
 };
@@ -230,7 +230,9 @@ function readPeers(line: CommandLine, id: string, { listens }: TransportChoice):
   const peers = parsePeers(given, line.source(cluster.peers), !listens);
   if (peers.has(id)) return peers;
   const known = [...peers.keys()].join(', ');
-  throw new UsageError(`${line.source(cluster.id)} ${id} is not in --peers; use one of ${known}, or add it to --peers`);
+  throw new UsageError(
+    `${line.source(cluster.id)} ${id} is not in --peers (IDs: ${known}); use a listed ID or add this node`,
+  );
 }
 
 /** Only `--http` may use port 0, because the log names the actual port. Peers must know the other port in advance. */

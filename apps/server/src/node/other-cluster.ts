@@ -37,7 +37,7 @@ export async function checkSameCluster(
   if (mismatch === undefined || results.includes('same cluster')) return;
   throw new UsageError(
     `--data ${directory} and --peers belong to different clusters: ${mismatch}. ` +
-      'Use the data directory of these peers, or the peers of this data directory',
+      'Change --data or --peers so that both refer to the same cluster',
   );
 }
 

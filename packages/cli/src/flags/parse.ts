@@ -130,6 +130,6 @@ function findCommand(program: Program, name: string): string {
     throw new UsageError(`unknown argument ${JSON.stringify(name)}: see ${startCommand(program.name)} --help`);
   }
   const meant = nearest(name, names);
-  const hint = meant === undefined ? '' : `did you mean ${meant}? `;
-  throw new UsageError(`unknown command ${JSON.stringify(name)}: ${hint}use one of ${names.join(', ')}`);
+  const hint = meant === undefined ? `expected one of ${names.join(', ')}` : `did you mean ${meant}?`;
+  throw new UsageError(`unknown command ${JSON.stringify(name)}: ${hint}`);
 }

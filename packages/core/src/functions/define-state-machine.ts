@@ -208,7 +208,9 @@ function digestOf<State>(format: Format, state: State, digest: (state: State) =>
 /** Requires an array, because destructuring would silently split a string into characters. */
 function asCall(call: unknown): readonly unknown[] {
   if (Array.isArray(call)) return call;
-  throw new InvalidArgumentError(`a command or query must be an array, not ${typeof call}: ['name', ...arguments]`);
+  throw new InvalidArgumentError(
+    `a command or query must be an array of the form ['name', ...arguments], not ${typeof call}`,
+  );
 }
 
 function functionOf<State>(functions: StateFunctions<State>, name: unknown): StateFunctions<State>[string] {

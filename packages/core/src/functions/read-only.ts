@@ -19,7 +19,7 @@ export function runReadOnly<State>(state: State, query: (state: State) => unknow
 
 function rejectChange(): never {
   throw new InvalidArgumentError(
-    'a query must not change the state, since only one node runs it: copy first, or make it a command',
+    'a query must not change the state, since only one node runs it; modify a copy, or use a command instead',
   );
 }
 

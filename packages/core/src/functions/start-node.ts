@@ -125,7 +125,7 @@ function transportOf<Command, Result, Query, Answer>(
   if (onCall === undefined) return typeof given === 'function' ? given(forTransport(options)) : given;
   if (typeof given !== 'function' && given.serve === undefined) {
     throw new InvalidArgumentError(
-      'cannot add a service to this transport object: pass a function that creates the transport with the onCall it is given',
+      'cannot add a service to this transport object: set transport to a function that creates the transport and passes it the onCall option',
     );
   }
   const transport = typeof given === 'function' ? given({ ...forTransport(options), onCall }) : given;

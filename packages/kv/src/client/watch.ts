@@ -40,7 +40,10 @@ export class Watch implements KvWatch {
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
   #next: LogIndex;
-  /** The history that `#next` belongs to; undefined until the watch has a revision. */
+  /**
+   * Identifies the cluster history that `#next` refers to. Restoring a backup starts a new history, in which earlier
+   * revisions are meaningless. Undefined until the watch has a revision.
+   */
   #epoch: number | undefined;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>, select: KvSelection, options: WatchOptions) {

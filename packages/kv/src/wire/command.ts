@@ -158,7 +158,7 @@ function parseExpected(tag: number, reader: WireReader): ExpectedSpans | undefin
   if (tag === Tag.expectedRevision) return { type: 'revision', revision: reader.varint() };
   if (tag === Tag.absent) {
     if (reader.varint() !== 0) return { type: 'absent' };
-    throw new DecodeError('malformed command: absent must be true');
+    throw new DecodeError('malformed command: the "absent" field must be true if it is set');
   }
   reader.skip(tag % 8);
   return undefined;

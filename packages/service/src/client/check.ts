@@ -45,7 +45,11 @@ export async function runCheck(
   }
   const details = reasons.join('; ') || 'no server is a member of a cluster';
   if (members.length === 0 || clock.now() >= deadline) throw new TimeoutError(`the check was not run: ${details}`);
-  throw new ChannelError('RAFT_CHANNEL_REFUSED', `no server ran the check; they may be too old: ${details}`, 'no');
+  throw new ChannelError(
+    'RAFT_CHANNEL_REFUSED',
+    `no server ran the consistency check (the servers may need an upgrade): ${details}`,
+    'no',
+  );
 }
 
 /** Returns the addresses of the members that respond, including those that the configured servers name. */

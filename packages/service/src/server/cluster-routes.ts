@@ -132,7 +132,8 @@ async function snapshot({ node }: ServiceContext, _: Uint8Array, options: CallOp
 }
 
 async function check({ node }: ServiceContext, _: Uint8Array, options: CallOptions): Promise<ResponseBody> {
-  if (node.check === undefined) throw new InvalidArgumentError("this server's node has no check method");
+  if (node.check === undefined)
+    throw new InvalidArgumentError('this server does not support consistency checks: its node has no check() method');
   return { check: checkToProto(await node.check(options)) };
 }
 

@@ -4,7 +4,7 @@ import { temporarySuffix } from '../format/layout.js';
 import type { FileChange, FileWrite } from '../format/change.js';
 
 interface StagedFile {
-  /** Whether the file is new or replaces an existing file with the same name. */
+  /** True if the file is written from scratch, even if it replaces another. False if it is modified in place. */
   readonly isMade: boolean;
   bytes: number;
   readonly writes: FileWrite[];

@@ -31,7 +31,7 @@ export class ScriptedNetwork {
   /** Returns the matching messages. Throws if there is none. */
   find(from: 'inFlight' | 'parked', matches: Route): Envelope[] {
     const found = this[from].filter(matches);
-    if (found.length === 0) throw new Error(`no such message is ${from === 'parked' ? 'parked' : 'in flight'}`);
+    if (found.length === 0) throw new Error(`no matching message is ${from === 'parked' ? 'parked' : 'in flight'}`);
     return found;
   }
 

@@ -36,7 +36,7 @@ describe('a scenario', () => {
     ['expect 1 hungry', 'unknown expectation hungry'],
     ['timeout 9', 'unknown node 9; known nodes: 1, 2, 3'],
     ['crash 2\ntimeout 2', 'node 2 is not running'],
-    ['deliver 1->2 vote', 'no such message is in flight'],
+    ['deliver 1->2 vote', 'no matching message is in flight'],
     ['deliver 2', 'expected a link such as 1->2'],
     ['pass soon', 'expected a number, got soon'],
     ['sync 1', 'node 1 has no pending writes to sync'],
@@ -50,8 +50,8 @@ describe('a scenario', () => {
     ['heal 1->33', 'unknown node 33'],
     ['mend 1->33', 'unknown node 33'],
     ['propose 1 x\ndrop 1->2 apend', 'append, appended, snapshot,'],
-    ['drop 1->2 append', 'no such message is in flight'],
-    ['copy 1->2 append', 'no such message is in flight'],
+    ['drop 1->2 append', 'no matching message is in flight'],
+    ['copy 1->2 append', 'no matching message is in flight'],
     ['change 1 ad 3', 'expected add, remove or learners, got ad'],
     ['change 1 add 4', 'unknown node 4'],
     ['change 1 remove', 'missing argument: nodes'],
@@ -84,7 +84,7 @@ describe('a scenario', () => {
   it('selects the Nth message of a kind', () => {
     const two = `${start}propose 1 x\npropose 1 y\n`;
     runScenario(`${two}drop 1->2 append 2\nexpect way 1->2 append`);
-    expect(() => runScenario(`${two}drop 1->2 append 3`)).toThrow('no such message is in flight');
+    expect(() => runScenario(`${two}drop 1->2 append 3`)).toThrow('no matching message is in flight');
   });
 
   it('draws election timeouts from its seed', () => {

@@ -205,7 +205,7 @@ export class Applier<Command, Result> {
     const inOrder = entries.every((entry, i) => entry.index === from + i);
     if (entries.length > 0 && inOrder && from + entries.length - 1 <= this.#target) return;
     const got = entries.length === 0 ? 'no entries' : `entries ${entries[0]?.index} to ${entries.at(-1)?.index}`;
-    throw new Error(`the storage returned ${got} instead of ${from} to ${this.#target}`);
+    throw new Error(`the storage returned ${got} instead of entries ${from} to ${this.#target}`);
   }
 
   #decode(data: Uint8Array): Command {

@@ -206,7 +206,9 @@ export class Proposals {
 function lateResponseError(index: LogIndex, term: Term, appliedTerm: Term | undefined): RaftError {
   // The term is undefined when the entry was compacted since.
   return appliedTerm === undefined || appliedTerm === term
-    ? new UnknownOutcomeError("the leader's response arrived after the entry was applied on this node")
+    ? new UnknownOutcomeError(
+        "the leader's response arrived after this node had applied the entry and discarded its result",
+      )
     : new ProposalDroppedError(index);
 }
 

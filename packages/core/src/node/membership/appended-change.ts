@@ -39,7 +39,10 @@ export class AppendedChange {
     const term = raft.termAt(this.index);
     if ((term ?? this.#term) !== this.#term) return new ProposalDroppedError(this.index);
     this.#isCommitted ||= term === this.#term;
-    if (!this.#isCommitted) return new UnknownOutcomeError('a snapshot replaced the entry of the membership change');
+    if (!this.#isCommitted)
+      return new UnknownOutcomeError(
+        'a snapshot replaced the log entry of the membership change before this node saw it commit',
+      );
     if (commitIndex < configurationIndex) return undefined;
     const isJoint = this.#joint && (configurationIndex === this.index || configuration.outgoing.length > 0);
     return isJoint ? undefined : true;

@@ -42,8 +42,8 @@ export interface BatchOptions {
   /** Timeout for each seed in a separate thread, in milliseconds; most take less than one second. Default: 300,000. */
   readonly seedTimeoutMs?: number | undefined;
   /**
-   * The shell command that runs a batch. The report of a failure shows it. Default: the report shows a call of
-   * `simulate`.
+   * The shell command that failure reports print for reproducing a failed seed. If omitted, they print an equivalent
+   * `simulate()` call.
    */
   readonly command?: string | undefined;
 }

@@ -23,7 +23,7 @@ export interface CoreScene extends FaultScene<CoreVictim> {
   silence(): () => void;
 }
 
-/** The faults of the core level. */
+/** The faults that the simulator can inject when it runs only the Raft core (level `core`) instead of full nodes. */
 export const faultTable: FaultTable<CoreScene> = {
   ...crashFaults,
   ...pauseFaults,

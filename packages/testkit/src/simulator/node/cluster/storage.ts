@@ -270,7 +270,7 @@ export class SimulatedStorage implements Storage {
     this.#disk.failing = undefined;
     this.#state = 'broken';
     this.#watcher?.failed(operation);
-    return new StorageError('RAFT_STORAGE_IO', `the disk failed at ${operation}`);
+    return new StorageError('RAFT_STORAGE_IO', `simulated disk failure during ${operation}`);
   }
 
   #wait(operation: DiskOperation): Promise<void> {
