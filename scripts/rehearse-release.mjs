@@ -161,7 +161,7 @@ async function useRepository(what, manager, address) {
 
 /**
  * @param {string} what
- * @param {string} place
+ * @param {string} directory
  */
 async function usePrograms(what, directory) {
   // Do not let npx download a missing binary from a registry.

@@ -292,6 +292,7 @@ function command(line: string, view: ClusterView): Fact[] {
       return [fact((say) => say[name](first))];
     case 'heal':
     case 'mend':
+      return [fact((say) => say.heal())];
     case 'drop':
     case 'park':
     case 'copy':
