@@ -69,7 +69,7 @@ export function decodeHello(bytes: Uint8Array): Hello & { readonly version: numb
   const { version, kind, clusterId, nodeId, targetId, address, identities, probe, foundAt, bulk } = decoded;
   const { token, nonce, proof } = decoded;
   if (kind !== Kind.KIND_PEER && kind !== Kind.KIND_CLIENT) {
-    throw new DecodeError(`malformed hello: kind ${kind} is neither a peer nor a client`);
+    throw new DecodeError(`malformed hello message: unknown sender kind ${kind} (expected a peer or a client)`);
   }
   return {
     version,

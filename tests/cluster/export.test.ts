@@ -149,7 +149,7 @@ test('an export fails if the servers no longer have the history of concurrent ch
   );
   expect(exitCodeOf(error)).toBe(5);
   expect(String(error)).toMatch(
-    /the changes made during the export exceeded the servers' change history; export again/,
+    /more changes were made while it ran than the servers keep in their history; try again/,
   );
 });
 
@@ -194,7 +194,7 @@ describe('an import', () => {
     ['{"key":"k","valueBase64":"?"}', 'has a value that is not valid base64'],
     ['{"key":"\\ud800","value":"v"}', 'has a key that is not valid Unicode: encode it as base64'],
     [Buffer.from([0x22, 0xff, 0x22]), 'is not valid UTF-8: save the file as UTF-8'],
-    ['{"export":2}', 'is the header of a newer export format: upgrade raft-client'],
+    ['{"export":2}', 'specifies an export format that this version does not support: upgrade raft-client'],
     ['x'.repeat(17 * 2 ** 20), 'is longer than the limit of 16777216 bytes'],
   ])('writes the lines before an invalid one, and reports its line number: %.30s', async (bad, why) => {
     const target = startTarget();
@@ -215,7 +215,7 @@ describe('an import', () => {
     const lines = (await exported(client)).split('\n');
     await expect(imported(client, lines.slice(0, 2).join('\n'))).rejects.toMatchObject({
       exitCode: 1,
-      message: 'the export is incomplete: its end marker is missing; the entries it contains were imported',
+      message: 'the export is incomplete: its end marker is missing. The entries read so far were imported',
     });
   });
 

@@ -161,7 +161,10 @@ describe('cluster administration with raft-client', () => {
     const { code, stdout } = await client('snapshot', id);
     expect([code, stdout]).toEqual([0, expect.stringMatching(`\n${fleet.address(id)} +\\d+ +ok\n$`)]);
     const unknown = await client('snapshot', '99');
-    expect([unknown.code, unknown.stderr]).toEqual([2, expect.stringMatching('no reachable server knows node 99')]);
+    expect([unknown.code, unknown.stderr]).toEqual([
+      2,
+      expect.stringMatching('cannot find the address of node 99 on any reachable server'),
+    ]);
   });
 
   it('refuses to promote a node that is not a member', async () => {

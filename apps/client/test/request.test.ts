@@ -149,7 +149,7 @@ describe('a raft-client command', () => {
     [['watch', 'k', '--prefix', 'p'], `watch needs either a key or --prefix P: ${program} watch KEY`],
     [
       ['configure', 'max-pending=5'],
-      `configure needs a server to change: ${program} configure ID|HOST:PORT NAME=VALUE, or --all`,
+      `specify which server to configure: ${program} configure ID|HOST:PORT NAME=VALUE, or --all`,
     ],
     [['configure', '2', '--all'], 'cannot use both a server (2) and --all'],
     [

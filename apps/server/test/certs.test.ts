@@ -46,7 +46,7 @@ describe('raft-server certs', () => {
     const later = Date.now() + 31 * 86_400_000;
     vi.spyOn(Date, 'now').mockReturnValue(later);
     await expect(make({ 1: 'host-1' })).rejects.toThrow(
-      /node-1.pem expired on .*; remove it and \S+ to generate new ones$/,
+      /node-1.pem expired on .*; to generate a new certificate, remove this file and \S+$/,
     );
     vi.restoreAllMocks();
   });
@@ -87,7 +87,7 @@ describe('raft-server certs', () => {
     expect([...before].filter(([name, text]) => after.get(name) !== text)).toEqual([]);
 
     await expect(make({ 1: 'host-9' })).rejects.toThrow(
-      /node-1.pem already exists and is not valid for host-9; remove it and \S+ to/,
+      /node-1.pem already exists and is not valid for host-9; to generate a new certificate, remove this file and \S+/,
     );
     await rm(join(directory, 'node-4.pem'));
     await expect(make({ 4: 'host-4' })).rejects.toThrow(

@@ -93,7 +93,7 @@ describe('the layout of a cluster', () => {
 
   it('refuses to wipe a directory that does not belong to a cluster', async () => {
     await writeFile(join(directory, 'mine.txt'), '');
-    await expect(layOut(await options('--fresh'))).rejects.toThrow(/contains mine.txt and no cluster.json/);
+    await expect(layOut(await options('--fresh'))).rejects.toThrow(/contains mine.txt, and cluster.json is missing/);
     expect(await readdir(directory)).toEqual(['mine.txt']);
   });
 

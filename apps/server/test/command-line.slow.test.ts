@@ -106,7 +106,7 @@ describe('a data directory', () => {
     const { code, stderr } = await typed(`${server()} --storage simplefile --data='$HOME/raft'`).ended;
     expect([code, stderr]).toEqual([
       2,
-      'raft-server: --data: $HOME was not expanded in $HOME/raft; use the full path\n',
+      'raft-server: --data: $HOME/raft contains $HOME, which was not expanded; use the full path\n',
     ]);
     expect(await readdir(directory)).toEqual([]);
   });

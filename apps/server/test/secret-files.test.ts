@@ -63,7 +63,11 @@ describe('the cluster token', () => {
   it.each([
     ['only a comment', '# put the secret here\n', 'contains only comments'],
     ['only a short word after #', '#changeme\n', 'write "\\#" instead'],
-    ['a secret that may be commented out', `new-secret\n#${secret}\n`, 'line 2 could be a comment or a secret'],
+    [
+      'a secret that may be commented out',
+      `new-secret\n#${secret}\n`,
+      'line 2 is ambiguous: it could be a comment or a secret',
+    ],
     ['Latin-1', Buffer.from(`${secret}é\n`, 'latin1'), 'is not valid UTF-8'],
     ['truncated UTF-16', Buffer.from(`\uFEFF${secret}`, 'utf16le').subarray(0, -1), 'is not valid UTF-16LE'],
     ['a NUL', `${secret}\n\0`, 'contains NUL characters'],

@@ -251,7 +251,7 @@ describe('raft-server storage', () => {
     [['diff', '--data', 'x'], /--other is required/],
     [['verify'], /--data is required/],
     [['--data', 'x'], /missing command/],
-    [['verify', '--data', 'x', '--storage', 'inmemory'], /stores nothing on disk to inspect/],
+    [['verify', '--data', 'x', '--storage', 'inmemory'], /does not store data on disk/],
   ])('rejects %j', async (args, why) => {
     const directory = await stopped(`bad-${Math.random()}`, [1]);
     const placed = args.map((arg) => (arg === 'x' ? directory : arg));

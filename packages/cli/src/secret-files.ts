@@ -29,7 +29,7 @@ export function parseSecrets(text: string, source: string): string[] {
   const unclear = lines.findIndex((line) => ambiguous.test(line));
   if (unclear >= 0 && secrets.length > 1) {
     const fix = 'start it with "# " if it is a comment, or with "\\#" if it is a secret';
-    throw new UsageError(`${source}: line ${unclear + 1} could be a comment or a secret; ${fix}`);
+    throw new UsageError(`${source}: line ${unclear + 1} is ambiguous: it could be a comment or a secret; ${fix}`);
   }
   if (secrets.length === 0 && lines.some((line) => line.startsWith('#'))) {
     throw new UsageError(`${source} contains only comments; if the secret starts with "#", write "\\#" instead`);

@@ -40,7 +40,7 @@ export function encodeRecoveryEntry(
   const resumeIndex = usesClock ? clockIndex : index + FIXED_JUMP;
   if (resumeIndex >= MAX_RESUME_INDEX) {
     throw new InvalidArgumentError(
-      `cannot resume the log at index ${resumeIndex}: the index is too large; check the system clock, from which it may be derived`,
+      `cannot resume the log at index ${resumeIndex}: the index is too large. It may be derived from the current time, so check the system clock`,
     );
   }
   const fields = fieldsOf(encodeConfiguration({ ...configuration, clusterUuid }));

@@ -25,9 +25,7 @@ export function checkIdentity(directory: string, found: StorageIdentity, wanted:
 
 /** A repair or recovery never overwrites the backup that an earlier one made. */
 export function existingCopyError(copyTo: string): InvalidArgumentError {
-  return new InvalidArgumentError(
-    `${copyTo} already exists; choose a new directory for the backup of the changed files`,
-  );
+  return new InvalidArgumentError(`${copyTo} already exists; choose a new directory for the backup`);
 }
 
 /** Wraps an error that occurred after the commit point of a repair or recovery, which can no longer be rolled back. */

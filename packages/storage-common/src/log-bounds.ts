@@ -39,7 +39,9 @@ export class LogBounds {
     const next = (resetTo?.index ?? this.lastIndex) + 1;
     if (truncateFrom === undefined) return next;
     if (truncateFrom >= start && truncateFrom <= next) return truncateFrom;
-    throw new InvalidArgumentError(`cannot truncate from ${truncateFrom}: the log holds ${start} to ${next - 1}`);
+    throw new InvalidArgumentError(
+      `cannot truncate from index ${truncateFrom}: the log contains entries ${start} to ${next - 1}`,
+    );
   }
 
   /** Applies a batch's hard state, reset and truncation, which precede its appends. The batch must be valid. */

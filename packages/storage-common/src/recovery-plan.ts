@@ -33,11 +33,13 @@ export function planRecovery(
   const { voters, learners } = configuration;
   if (clusterId === '' || clusterId === before.clusterId) {
     throw new InvalidArgumentError(
-      `the recovered cluster needs a new id other than ${before.clusterId}, so that the old nodes cannot rejoin`,
+      `cannot recover: choose a cluster id other than ${before.clusterId}, so that the old nodes cannot rejoin`,
     );
   }
   if (!voters.includes(before.nodeId)) {
-    throw new InvalidArgumentError(`node ${before.nodeId} owns this data, so it must be among the voters`);
+    throw new InvalidArgumentError(
+      `cannot recover: the voters must include node ${before.nodeId}, because this data belongs to that node`,
+    );
   }
   const members = `the voters are ${voters.join(', ')}${learners.length > 0 ? `, learners ${learners.join(', ')}` : ''}`;
   const randomUuid = randomUUID();

@@ -184,7 +184,7 @@ describe('storage-file: corruption', { timeout: 60_000 }, () => {
     writeFileSync(path, older!);
     await assert.rejects(open(directory), {
       code: 'RAFT_STORAGE_CORRUPT',
-      message: /\(entries 1 to 2\): the file contains a different snapshot, of entries 1 to 1/,
+      message: /\(entries 1 to 2\): the file contains the wrong snapshot \(one that ends at index 1\)/,
     });
     writeFileSync(path, whole);
     await open(directory);

@@ -108,10 +108,13 @@ describe('storage-level: inspector', () => {
     const options = { clusterId: 'c2', configuration, copyTo: join(root, 'copy') };
     const last = 20 + content.entries.length;
     await inspecting(async (inspector) => {
-      await assert.rejects(inspector.recover({ ...options, clusterId: 'c', apply: false }), /needs a new id/);
+      await assert.rejects(
+        inspector.recover({ ...options, clusterId: 'c', apply: false }),
+        /choose a cluster id other than/,
+      );
       await assert.rejects(
         inspector.recover({ ...options, configuration: { ...configuration, voters: ['n2'] }, apply: false }),
-        /must be among the voters/,
+        /the voters must include node/,
       );
       const dry = await inspector.recover({ ...options, apply: false });
       assert.deepEqual(dry.entry, { index: last + 1, term: 6 });

@@ -41,7 +41,9 @@ export class MemoryLog {
 
   compact(through: LogIndex): void {
     if (through > this.lastIndex) {
-      throw new InvalidArgumentError(`cannot compact through ${through}: the log ends at ${this.lastIndex}`);
+      throw new InvalidArgumentError(
+        `cannot compact through index ${through}: the log ends at index ${this.lastIndex}`,
+      );
     }
     if (through < this.firstIndex) return;
     const removed = through - this.#base.index;
@@ -52,7 +54,7 @@ export class MemoryLog {
 
   read(from: LogIndex, to: LogIndex, maxBytes: number): Entry[] {
     if (from < this.firstIndex) {
-      const message = `entry ${from} is compacted: the log begins at ${this.firstIndex}`;
+      const message = `entry ${from} has been compacted: the log begins at index ${this.firstIndex}`;
       throw new StorageError('RAFT_STORAGE_COMPACTED', message);
     }
     const found: Entry[] = [];
@@ -82,7 +84,7 @@ export class MemoryLog {
     if (batch.truncateFrom !== undefined) {
       if (batch.truncateFrom < first || batch.truncateFrom > next) {
         throw new InvalidArgumentError(
-          `cannot truncate from ${batch.truncateFrom}: the log holds ${first} to ${next - 1}`,
+          `cannot truncate from index ${batch.truncateFrom}: the log contains entries ${first} to ${next - 1}`,
         );
       }
       next = batch.truncateFrom;

@@ -45,7 +45,7 @@ export function helloFrom(metadata: Metadata, kind: Hello['kind']): VersionedHel
   const [bytes] = metadata.get(helloKey);
   const token = tokenFrom(metadata);
   if (bytes instanceof Buffer) return { ...decodeHello(bytes), token };
-  if (kind === 'peer') throw new DecodeError('a peer must send handshake metadata');
+  if (kind === 'peer') throw new DecodeError('the peer did not send handshake metadata');
   return { version: PROTOCOL_VERSION, kind, clusterId: '', nodeId: '', targetId: '', address: '', token };
 }
 

@@ -81,7 +81,9 @@ export class OwnedCredentials extends ChannelCredentials {
     });
     return new Promise((resolve, reject) => {
       secure.once('secureConnect', () => resolve(secure));
-      secure.on('error', reject).once('close', () => reject(new Error('closed during the handshake')));
+      secure
+        .on('error', reject)
+        .once('close', () => reject(new Error('the connection was closed during the TLS handshake')));
     });
   }
 }

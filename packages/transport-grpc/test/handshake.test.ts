@@ -54,7 +54,7 @@ describe('a node', () => {
   test('rejects a peer with a missing or malformed handshake', async () => {
     const node = await startNode();
     const client = rawClient(node.address);
-    expect((await rawStream(client, peerPath).status).details).toMatch(/a peer must send handshake metadata/);
+    expect((await rawStream(client, peerPath).status).details).toMatch(/the peer did not send handshake metadata/);
     const nonsense = new Metadata();
     nonsense.set('raft-hello-bin', Buffer.from('ffffff', 'hex'));
     expect((await rawStream(client, peerPath, nonsense).status).details).toMatch(/malformed hello/);

@@ -29,12 +29,12 @@ describe('a peer stream', () => {
     [
       'a message with the wrong sender',
       encodeEnvelope('g', [numbered('3', '1', 1)]),
-      /addressed from 3 to 1, but was sent by 2 to 1/,
+      /expected sender 2 and recipient 1, got sender 3 and recipient 1/,
     ],
     [
       'a message for another node',
       encodeEnvelope('g', [numbered('2', '3', 1)]),
-      /addressed from 2 to 3, but was sent by 2 to 1/,
+      /expected sender 2 and recipient 1, got sender 2 and recipient 3/,
     ],
   ])('is closed and logged after %s, without affecting other connections', async (_, bytes, reason) => {
     const node = await startNode();

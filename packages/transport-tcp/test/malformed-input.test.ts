@@ -98,13 +98,13 @@ describe('malformed input closes the connection with a log line, and affects no 
       "another peer's message",
       asPeer,
       frame(FrameKind.envelope, encodeEnvelope('g', [numbered('2', '1', 1)])),
-      /addressed from 2 to 1, but was sent by 9 to 1/,
+      /expected sender 9 and recipient 1, got sender 2 and recipient 1/,
     ],
     [
       'a message to another node',
       asPeer,
       frame(FrameKind.envelope, encodeEnvelope('g', [numbered('9', '3', 1)])),
-      /addressed from 9 to 3, but was sent by 9 to 1/,
+      /expected sender 9 and recipient 1, got sender 9 and recipient 3/,
     ],
   ])('%s', async (_, greeting, bytes, reason) => {
     const before = box.messages.length;

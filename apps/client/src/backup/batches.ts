@@ -67,7 +67,7 @@ async function* entriesOf(
   }
   if (hasEnd) return;
   throw new NotDoneError(
-    'the export is incomplete: its end marker is missing; the entries it contains were imported',
+    'the export is incomplete: its end marker is missing. The entries read so far were imported',
     exitCodes.failed,
   );
 }

@@ -50,8 +50,8 @@ export async function exportStore(
     }
   } catch (error) {
     if (!(error instanceof HistoryGoneError)) throw error;
-    const reason = "the changes made during the export exceeded the servers' change history";
-    throw new RaftError(error.code, `${reason}; export again to a faster destination`, { cause: error });
+    const reason = 'the export failed: more changes were made while it ran than the servers keep in their history';
+    throw new RaftError(error.code, `${reason}; try again with a faster destination`, { cause: error });
   } finally {
     clearInterval(ticker);
   }

@@ -39,7 +39,7 @@ export function readLine(line: string): Entry | 'begin' | 'end' {
   const fields = parse(line);
   if (fields['export'] === 1) return 'begin';
   if (fields['export'] !== undefined)
-    throw new LineError('is the header of a newer export format: upgrade raft-client');
+    throw new LineError('specifies an export format that this version does not support: upgrade raft-client');
   if (fields['end'] === true) return 'end';
   const key = bytesOf('key', fields);
   if (key === undefined) throw new LineError('has no "key" or "keyBase64" field');

@@ -151,7 +151,9 @@ export async function addressesOf(
     .find((address) => address !== undefined);
   const address = itself ?? inMembership;
   if (address === undefined) {
-    throw new UsageError(`no reachable server knows node ${server}; use an ID from "members list", or a host:port`);
+    throw new UsageError(
+      `cannot find the address of node ${server} on any reachable server; use an ID from "members list", or a host:port`,
+    );
   }
   return [address];
 }

@@ -42,7 +42,7 @@ export function readConfigure(words: readonly string[], isForAll: boolean): Conf
   if (server !== undefined && isForAll) throw new UsageError(`cannot use both a server (${server}) and --all`);
   if (given.length > 0 && server === undefined && !isForAll) {
     throw new UsageError(
-      `configure needs a server to change: ${startCommand('raft-client')} configure ID|HOST:PORT NAME=VALUE, or --all`,
+      `specify which server to configure: ${startCommand('raft-client')} configure ID|HOST:PORT NAME=VALUE, or --all`,
     );
   }
   return {

@@ -73,11 +73,13 @@ async function provide({ cert, key }: Pair, request: CertificateRequest, issuer?
   const missing = request.names?.find((name) => !localNames.includes(name) && !isNamed(name));
   if (missing !== undefined) {
     throw new UsageError(
-      `${cert} already exists and is not valid for ${missing}; remove it and ${key} to generate new ones`,
+      `${cert} already exists and is not valid for ${missing}; to generate a new certificate, remove this file and ${key}`,
     );
   }
   if (Date.parse(certificate.validTo) < Date.now()) {
-    throw new UsageError(`${cert} expired on ${certificate.validTo}; remove it and ${key} to generate new ones`);
+    throw new UsageError(
+      `${cert} expired on ${certificate.validTo}; to generate a new certificate, remove this file and ${key}`,
+    );
   }
   const what = { ca: 'CA', node: `node ${request.commonName}`, client: 'client' }[request.kind];
   const until = new Date(certificate.validTo).toISOString().slice(0, 10);

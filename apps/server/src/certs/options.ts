@@ -33,6 +33,6 @@ export function readCertificatesOptions(line: CommandLine): CertificatesOptions 
   const taken = clients.find((name) => name === 'ca' || name.startsWith('node-'));
   if (taken === undefined) return { directory: out, nodes, clients, days };
   throw new UsageError(
-    `${line.source(flags.clients)}: ${taken} is reserved for CA and node files; choose another name`,
+    `${line.source(flags.clients)}: ${taken} is reserved for the CA and node certificates; choose another name`,
   );
 }

@@ -68,7 +68,7 @@ async function wipe(directory: string, known: boolean): Promise<void> {
   const unexpected = names.filter((name) => !ownFile.test(name));
   if (unexpected.length > 0 && !known) {
     throw new UsageError(
-      `refusing to clear ${directory}: it contains ${unexpected[0]} and no ${basename(stateFile(''))}, and --fresh only removes cluster data`,
+      `refusing to clear ${directory}: it does not look like a cluster directory (it contains ${unexpected[0]}, and ${basename(stateFile(''))} is missing); --fresh only removes cluster data`,
     );
   }
   for (const name of names.filter((name) => ownFile.test(name))) {

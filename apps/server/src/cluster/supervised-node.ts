@@ -14,7 +14,8 @@ import { delegate } from './delegate.js';
  */
 export async function runSupervisedNode(args: readonly string[]): Promise<never> {
   const values = await readFlags(program, args, {}, version);
-  if (typeof values === 'string') throw new UsageError('a supervised node requires raft-server flags');
+  if (typeof values === 'string')
+    throw new UsageError('cannot start a supervised node: expected the flags for running raft-server');
   const options = readOptions(values);
   const { transport, storage } = options;
   let isIsolated = false;

@@ -46,7 +46,7 @@ export async function settleDirectory(
   }
   const [, path, left] = /^(.*?(^~[^/]*|\$\w+|\$\{\w+\})[^/]*)/.exec(directory) ?? [];
   if (path !== undefined && !(await exists(path))) {
-    throw new UsageError(`${name}: ${left} was not expanded in ${directory}; use the full path`);
+    throw new UsageError(`${name}: ${directory} contains ${left}, which was not expanded; use the full path`);
   }
   return { directory, note: undefined };
 }

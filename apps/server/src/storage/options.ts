@@ -75,7 +75,9 @@ export function readStorageOptions(line: CommandLine, suffix: string): StorageOp
   const { storage: name, group, output } = line.read(flags);
   const flag = line.source(flags.storage);
   if (name !== undefined && !inspectableNames.includes(name)) {
-    throw new UsageError(`${flag} ${name} stores nothing on disk to inspect; use ${listOf(inspectableNames)}`);
+    throw new UsageError(
+      `${flag} ${name} cannot be inspected because it does not store data on disk; use ${listOf(inspectableNames)}`,
+    );
   }
   return {
     command,

@@ -45,7 +45,7 @@ export async function recover(inspector: StorageInspector, options: StorageOptio
   }
   const group = onlyGroup((await inspector.verify()).groups, options.directory);
   if (identity === undefined) {
-    throw new UsageError(`cannot recover from ${options.directory}: its identity is unreadable`);
+    throw new UsageError(`cannot recover from ${options.directory}: the stored cluster ID and node ID are unreadable`);
   }
   const configuration = await membersOf(inspector, identity.nodeId, group?.snapshot, options);
   const plan = await inspector.recover({ apply, copyTo, clusterId: newClusterId, configuration });
@@ -63,7 +63,8 @@ async function membersOf(
 ): Promise<Configuration> {
   const none = { outgoing: [], learners: [], stores: {}, returning: [] };
   if (peers !== undefined) {
-    if (!peers.has(nodeId)) throw new UsageError(`--peers must include node ${nodeId}, which owns this data`);
+    if (!peers.has(nodeId))
+      throw new UsageError(`--peers must include node ${nodeId}, because the data directory belongs to that node`);
     return { ...none, voters: [...peers.keys()].toSorted(), addresses: Object.fromEntries(peers) };
   }
   let latest = snapshot?.configuration;

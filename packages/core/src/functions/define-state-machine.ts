@@ -97,7 +97,7 @@ export function defineStateMachine<
     const asyncName = Object.keys(functions).find((name) => functions[name]?.constructor.name === 'AsyncFunction');
     if (asyncName !== undefined)
       throw new InvalidArgumentError(
-        `${kind}.${asyncName} is async, but must be synchronous; await the value first and pass it as an argument`,
+        `${kind}.${asyncName} is async, but must be synchronous; do any asynchronous work in the caller and pass the result as an argument`,
       );
   }
   if (definition.digest !== undefined && typeof definition.digest !== 'function')

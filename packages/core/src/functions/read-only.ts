@@ -19,7 +19,7 @@ export function runReadOnly<State>(state: State, query: (state: State) => unknow
 
 function rejectChange(): never {
   throw new InvalidArgumentError(
-    'a query must not change the state, since only one node runs it; modify a copy, or use a command instead',
+    'a query must not change the state, because the change would not be replicated; modify a copy, or use a command instead',
   );
 }
 
@@ -111,7 +111,7 @@ class Attempt implements ProxyHandler<object> {
   #needCopyOf(target: object): void {
     if (this.#isFinished) return;
     this.#unsupported.add(this.#originalOf(target));
-    throw new Error('the query will run again on a copy of the state');
+    throw new Error('this query attempt was interrupted and will be retried on a copy of the state');
   }
 
   /** A proxy has to report the actual value of a property that can never change. */

@@ -125,7 +125,7 @@ function transportOf<Command, Result, Query, Answer>(
   if (onCall === undefined) return typeof given === 'function' ? given(forTransport(options)) : given;
   if (typeof given !== 'function' && given.serve === undefined) {
     throw new InvalidArgumentError(
-      'cannot add a service to this transport object: set transport to a function that creates the transport and passes it the onCall option',
+      'cannot add a service to this transport object: set the transport option to a function that receives onCall and passes it to the new transport',
     );
   }
   const transport = typeof given === 'function' ? given({ ...forTransport(options), onCall }) : given;

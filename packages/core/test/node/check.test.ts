@@ -175,7 +175,7 @@ test('a member that skips the marker with a snapshot is reported as failed, and 
   await cluster.clock.advance(1000);
   unblock();
   expect(statuses(await ended(outcome))).toEqual(['agrees', 'agrees', 'failed']);
-  expect(outcome.value?.members[2]?.reason).toBe('it is catching up from a snapshot');
+  expect(outcome.value?.members[2]?.reason).toBe('the member is catching up from a snapshot');
   expect(statuses(await check())).toEqual(allAgree);
 });
 

@@ -166,10 +166,10 @@ test('a change with an expected configuration is rejected if the current one dif
   const now = first.node.status().membership.index;
   expect(late.error).toMatchObject({
     code: 'RAFT_CONFIGURATION_CONFLICT',
-    message: `the current configuration is at index ${now}, not at the expected index; review it and try again`,
+    message: `the configuration index is ${now}, which does not match the expected index; review the current membership and try again`,
   });
   expect(() => first.node.previewMembership({ remove: ['4'] }, { expected: index })).toThrow(
-    'configuration is at index',
+    'does not match the expected index',
   );
   expect(first.node.status().membership.learners).toEqual(['4']);
 });

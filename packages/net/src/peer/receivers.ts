@@ -70,7 +70,7 @@ export class Receivers {
     for (const message of messages) {
       if (message.from === from && message.to === this.#nodeId) continue;
       throw new DecodeError(
-        `misrouted message: it is addressed from ${message.from} to ${message.to}, but was sent by ${from} to ${this.#nodeId}`,
+        `misrouted message: expected sender ${from} and recipient ${this.#nodeId}, got sender ${message.from} and recipient ${message.to}`,
       );
     }
     if (messages.length > 0) this.#receivers.get(groupId)?.receive(messages);

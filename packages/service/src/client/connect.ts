@@ -77,7 +77,7 @@ export function connect(options: StateMachineClientOptions<object>): ClusterClie
   const codecs: unknown = typeof stateMachine === 'function' ? stateMachine() : stateMachine;
   if (typeof codecs !== 'object' || codecs === null) {
     throw new InvalidArgumentError(
-      'stateMachine is required: pass the state machine that the nodes run, or {} if all its values are bytes',
+      'stateMachine is required: pass the state machine that the nodes run, or {} if commands, queries and results are all raw bytes',
     );
   }
   return new StateMachineClient(new Dispatcher(options, protocol), codecs);

@@ -60,7 +60,10 @@ export class LogReader {
   #rejectCompacted(from: LogIndex): void {
     const { firstIndex } = this.#options.state;
     if (from >= firstIndex) return;
-    throw new StorageError('RAFT_STORAGE_COMPACTED', `entry ${from} is compacted: the log begins at ${firstIndex}`);
+    throw new StorageError(
+      'RAFT_STORAGE_COMPACTED',
+      `entry ${from} has been compacted: the log begins at index ${firstIndex}`,
+    );
   }
 
   /** Reads the entries of one extent. Returns false when the byte limit is reached. */

@@ -60,7 +60,9 @@ export class LogState extends LogBounds {
       throw new InvalidArgumentError(`entry ${first} cannot follow entry ${next - 1}: indexes must be consecutive`);
     }
     if (compactTo && (compactTo.index >= next || compactTo.index < (resetTo ?? this.base).index)) {
-      throw new InvalidArgumentError(`cannot compact through ${compactTo.index}: the log ends at ${next - 1}`);
+      throw new InvalidArgumentError(
+        `cannot compact through index ${compactTo.index}: the log ends at index ${next - 1}`,
+      );
     }
   }
 

@@ -66,7 +66,10 @@ export async function readDirectory(fileSystem: FileSystem, directory: string): 
 export async function checkStartable(fileSystem: FileSystem, directory: string): Promise<void> {
   const { storeCorruption, logCorruption, snapshotCorruption } = await readDirectory(fileSystem, directory);
   const corruption = storeCorruption ?? logCorruption ?? snapshotCorruption;
-  if (corruption) throw new Error(`the result would still be corrupt (${corruption.message}), so nothing was changed`);
+  if (corruption)
+    throw new Error(
+      `the storage would still be corrupt after this operation (${corruption.message}), so nothing was changed`,
+    );
 }
 
 /** Returns the result of `work`, or the corruption error that it threw. */

@@ -16,7 +16,10 @@ export async function writeLog(options: LogOptions, batch: LogBatch): Promise<Lo
     failure: new FailStop(() => undefined),
     segmentStarted: () => undefined,
     mark: () => Promise.resolve(),
-    saveHardState: () => Promise.reject(new Error('an offline change must write the hard state to the log')),
+    saveHardState: () =>
+      Promise.reject(
+        new Error('cannot save the hard state separately: an offline repair or recovery must write it to the log'),
+      ),
   });
   try {
     await writer.append(batch);

@@ -25,7 +25,7 @@ export function checkLatestSnapshot(
   };
   if (id < snapshot.id) throw new FileCorruptionError(place, 'the snapshot file is missing');
   if (last === undefined || (last.index === snapshot.last.index && last.term === snapshot.last.term)) return;
-  throw new FileCorruptionError(place, `the file contains a different snapshot, of entries 1 to ${last.index}`);
+  throw new FileCorruptionError(place, `the file contains the wrong snapshot (one that ends at index ${last.index})`);
 }
 
 export interface LatestSnapshot {

@@ -36,7 +36,7 @@ export class LogBuilder {
     }
     const batch = this.#batch;
     if (!batch || header.firstIndex !== batch.first + batch.count) {
-      throw new RangeError('a frame does not continue the batch that it belongs to');
+      throw new RangeError('a log frame is out of sequence: it does not follow the previous frame of its batch');
     }
     this.#addEntries(batch, header, buffer, payload + header.controlBytes, at + header.length);
     if (header.flags & FrameFlag.lastOfBatch) this.#apply(batch, header.segment);

@@ -30,7 +30,10 @@ export async function readEntries(
   while (group.rewriting) await group.rewriting;
   const { firstIndex, lastIndex } = group.state;
   if (from < firstIndex) {
-    throw new StorageError('RAFT_STORAGE_COMPACTED', `entry ${from} is compacted: the log begins at ${firstIndex}`);
+    throw new StorageError(
+      'RAFT_STORAGE_COMPACTED',
+      `entry ${from} has been compacted: the log begins at index ${firstIndex}`,
+    );
   }
   const end = Math.min(to, lastIndex);
   if (from > end) return [];

@@ -50,7 +50,9 @@ export class LogState extends LogBounds {
       next++;
     }
     if (compactTo && compactTo.index >= next) {
-      throw new InvalidArgumentError(`cannot compact through ${compactTo.index}: the log ends at ${next - 1}`);
+      throw new InvalidArgumentError(
+        `cannot compact through index ${compactTo.index}: the log ends at index ${next - 1}`,
+      );
     }
   }
 

@@ -57,7 +57,10 @@ export async function applyChange(
     }
     // LevelDB does not report a failure to remove an old log. If that log is corrupt, the next startup would reject it.
     const left = (await findCorruptFiles(made, false)).find(({ kind }) => kind !== 'torn');
-    if (left) throw new Error(`an old log could not be removed (${left.message}), so nothing was changed; try again`);
+    if (left)
+      throw new Error(
+        `an old LevelDB log file could not be removed (${left.message}), so nothing was changed; try again`,
+      );
     await writeSuperblock(made, store, writes);
     await changeDirectory(path, made);
   });

@@ -182,10 +182,7 @@ class LevelInspector implements StorageInspector {
     if (corruption) throw repairFirstError(`${this.#path} is corrupt: ${corruption.message}`, corruption.kind);
     const before = this.identity;
     if (before === undefined) {
-      throw new StorageError(
-        'RAFT_STORAGE_CORRUPT',
-        `${this.#path} does not contain a group to start a new cluster from`,
-      );
+      throw new StorageError('RAFT_STORAGE_CORRUPT', `cannot recover: ${this.#path} does not contain any Raft groups`);
     }
     const { plan, change } = planDatabaseRecovery(this.#use().findings, before, options);
     if (options.apply) await this.#apply(change, options.copyTo);

@@ -194,7 +194,7 @@ export class ScriptedCluster {
   #check({ id, raft }: ScriptedNode): void {
     if (raft.role === 'leader') {
       const other = this.#leaders.get(raft.term) ?? id;
-      if (other !== id) throw new Error(`${other} and ${id} both lead in term ${raft.term}`);
+      if (other !== id) throw new Error(`${other} and ${id} are both leaders in term ${raft.term}`);
       this.#leaders.set(raft.term, id);
     }
     for (let index = raft.firstIndex; index <= raft.commitIndex; index++) {

@@ -23,7 +23,8 @@ export class ScriptState {
   #cluster: ScriptedCluster | undefined;
 
   get cluster(): ScriptedCluster {
-    if (this.#cluster === undefined) throw new Error('the cluster does not exist until the first action');
+    if (this.#cluster === undefined)
+      throw new Error('the cluster has not been created yet: the scenario must run an action first');
     return this.#cluster;
   }
 

@@ -103,7 +103,7 @@ describe('a scenario', () => {
     // Break Raft's assumptions on purpose. Without storage ids, wiping node 3 lets it vote twice in the same term.
     const script = `voters 1 2 3\ncut 1\ntimeout 2\ndeliver 2->3 preVote\ndeliver 3->2 preVoted\ndeliver 2->3 vote\ndeliver 3->2 voted
 expect 2 is leader\ncrash 3\nwipe 3\ncut 2\nmend 1->3 3->1\nrestart 3\ntimeout 1\ndeliver 1->3 preVote\ndeliver 3->1 preVoted\ndeliver 1->3 vote\ndeliver 3->1 voted`;
-    expect(() => runScenario(script)).toThrow('2 and 1 both lead in term 2');
+    expect(() => runScenario(script)).toThrow('2 and 1 are both leaders in term 2');
   });
 });
 

@@ -47,7 +47,7 @@ describe('a simulated cluster', () => {
     const all = faults();
     expect(all.length).toBeGreaterThan(1);
     expect(faults([Number(all[0])])).toEqual([all[0]]);
-    expect(() => faults([999])).toThrow('seed 7 has no fault 999');
+    expect(() => faults([999])).toThrow('invalid fault index 999 for seed 7');
   });
 
   it('runs in a batch, which prints the log on request', async () => {

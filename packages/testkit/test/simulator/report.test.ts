@@ -114,12 +114,12 @@ describe('a batch', () => {
     await expect(run({ from: undefined })).rejects.toThrow('from must be an integer from 0 to 4294967295');
     await expect(run({ seeds: 0 })).rejects.toThrow('seeds must be an integer from 1 to 4294967295, not 0');
     await expect(run({ nodes: 12 })).rejects.toThrow('nodes must be an integer from 1 to 9, not 12');
-    await expect(run({ seeds: 2, onlyFaults: [0] })).rejects.toThrow('seeds must be 1 when faults are selected');
-    await expect(run({ onlyFaults: [999] })).rejects.toThrow('seed 1 has no fault 999');
+    await expect(run({ seeds: 2, onlyFaults: [0] })).rejects.toThrow('selecting faults requires a single seed');
+    await expect(run({ onlyFaults: [999] })).rejects.toThrow('invalid fault index 999 for seed 1');
     await expect(simulate({ seed: 1.5 })).rejects.toThrow('seed must be an integer');
     await expect(simulate({ seed: 1, nodes: 0 })).rejects.toThrow('nodes must be an integer');
     await expect(simulate({ seed: 1, onlyFaults: [999] })).rejects.toThrow(
-      /^seed 1 has no fault 999: valid faults are 0 to \d+$/,
+      /^invalid fault index 999 for seed 1: valid indexes are 0 to \d+$/,
     );
   });
 

@@ -76,7 +76,8 @@ export class Admin {
       case 'changeMembership':
         return changes.add(request.change, { ...request.options, ...caller.options }, caller);
       case 'transferLeadership':
-        if (typeof (request.target ?? '') !== 'string') throw new InvalidArgumentError('target must be a node id');
+        if (typeof (request.target ?? '') !== 'string')
+          throw new InvalidArgumentError('cannot transfer leadership: the target must be a node id');
         return transfers.add(request.target, caller.options, caller);
       case 'digest':
         return digests.arm(request.marker, caller.options, caller);

@@ -24,7 +24,7 @@ export function checkCommandVersion<Command>(
   const version = versions.of(command);
   if (!Number.isSafeInteger(version) || version < 0) {
     throw new InvalidArgumentError(
-      `commandVersions.of must return a non-negative integer (0 for the original commands), not ${version}`,
+      `commandVersions.of must return a non-negative integer (versions start at 0), not ${version}`,
     );
   }
   if (version <= inUse) return;

@@ -75,7 +75,7 @@ export class LoggedProposals {
     for (const proposal of this.#all()) {
       if (proposal.index > appliedIndex) continue;
       this.delete(proposal);
-      proposal.call.reject(new UnknownOutcomeError('a snapshot replaced the entry before it was applied on this node'));
+      proposal.call.reject(new UnknownOutcomeError('this node installed a snapshot before it could apply the command'));
     }
   }
 

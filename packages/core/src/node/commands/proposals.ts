@@ -207,7 +207,7 @@ function lateResponseError(index: LogIndex, term: Term, appliedTerm: Term | unde
   // The term is undefined when the entry was compacted since.
   return appliedTerm === undefined || appliedTerm === term
     ? new UnknownOutcomeError(
-        "the leader's response arrived after this node had applied the entry and discarded its result",
+        "the command's result is no longer available because the leader's response arrived too late",
       )
     : new ProposalDroppedError(index);
 }

@@ -41,7 +41,7 @@ export class AppendedChange {
     this.#isCommitted ||= term === this.#term;
     if (!this.#isCommitted)
       return new UnknownOutcomeError(
-        'a snapshot replaced the log entry of the membership change before this node saw it commit',
+        'this node installed a snapshot before it learned whether the membership change was committed',
       );
     if (commitIndex < configurationIndex) return undefined;
     const isJoint = this.#joint && (configurationIndex === this.index || configuration.outgoing.length > 0);

@@ -19,7 +19,7 @@ export function rejectedChange(reason: ChangeRejection, notLeader: () => NotLead
     case 'conflict':
       return new MembershipError(
         'RAFT_CONFIGURATION_CONFLICT',
-        `the current configuration is at index ${reason.index}, not at the expected index; review it and try again`,
+        `the configuration index is ${reason.index}, which does not match the expected index; review the current membership and try again`,
       );
     case 'transferring':
       return inProgress('a leadership transfer is in progress');
@@ -43,6 +43,6 @@ export function laggingVoters({ behind }: ChangePreview): MembershipError | unde
   );
   return new MembershipError(
     'RAFT_LEARNER_BEHIND',
-    `${lags.join(', ')}; add it as a learner first, and promote it once it has caught up`,
+    `${lags.join(', ')}; add a new node as a learner first, and promote it once it has caught up`,
   );
 }

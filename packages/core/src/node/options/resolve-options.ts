@@ -158,7 +158,7 @@ function wholeNumber(option: string, value: number): number {
 
 function fraction(option: string, value: number): number {
   if (!(value >= 0 && value < 1)) {
-    throw new InvalidArgumentError(`${option} must be at least 0 and below 1, not ${value}`);
+    throw new InvalidArgumentError(`${option} must be at least 0 and less than 1, not ${value}`);
   }
   return value;
 }
@@ -182,6 +182,6 @@ function electionTimeout(
       `electionTimeoutMs.min must be at least twice heartbeatIntervalMs (${2 * heartbeatIntervalMs}), not ${min}`,
     );
   }
-  if (max <= min) throw new InvalidArgumentError(`electionTimeoutMs.max must be above min (${min}), not ${max}`);
+  if (max <= min) throw new InvalidArgumentError(`electionTimeoutMs.max must be greater than min (${min}), not ${max}`);
   return timeout;
 }

@@ -44,7 +44,7 @@ export class IndexedList<T> {
   add(index: LogIndex, item: T): void {
     const last = this.#segments.at(-1);
     if (last !== undefined && (last.indexes.at(-1) as LogIndex) >= index) {
-      throw new Error(`index ${index} is out of order`);
+      throw new Error(`cannot add index ${index}: indexes must be added in increasing order`);
     }
     this.#size++;
     if (last === undefined || last.items.length >= SEGMENT_ITEMS) {

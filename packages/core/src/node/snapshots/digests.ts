@@ -89,8 +89,8 @@ export class Digests {
     };
     const expired = (why: string): AbortedError | TimeoutError =>
       why === 'abort'
-        ? new AbortedError('it lost contact with the node that runs the check')
-        : new TimeoutError(`it timed out while waiting for ${waitsFor}`);
+        ? new AbortedError('the member lost contact with the node that started the check')
+        : new TimeoutError(`the member timed out while waiting for ${waitsFor}`);
     runTask(this.#host.calls, options, expired, work).then(caller.resolve, caller.reject);
   }
 
@@ -99,7 +99,7 @@ export class Digests {
    * blocked by a hung state machine.
    */
   interrupt(): void {
-    this.#fail?.(new AbortedError('it is catching up from a snapshot'));
+    this.#fail?.(new AbortedError('the member is catching up from a snapshot'));
     this.#unlock();
   }
 
@@ -140,6 +140,7 @@ function createHash(): Hash {
     process?: { getBuiltinModule?(name: 'crypto'): { createHash(algorithm: string): Hash } | undefined };
   };
   const hash = process?.getBuiltinModule?.('crypto')?.createHash('sha256');
-  if (hash === undefined) throw new InvalidArgumentError('it cannot compute a digest without the crypto module');
+  if (hash === undefined)
+    throw new InvalidArgumentError('cannot compute a digest: the node:crypto module is not available');
   return hash;
 }

@@ -143,7 +143,10 @@ export class SnapshotStream {
       send({ offset: start, data, done: this.sent === reader.size });
     }
     if (this.sent === reader.size) return;
-    throw new StorageError('RAFT_STORAGE_CORRUPT', `the snapshot has ${this.sent} bytes instead of ${reader.size}`);
+    throw new StorageError(
+      'RAFT_STORAGE_CORRUPT',
+      `snapshot size mismatch: expected ${reader.size} bytes, but read ${this.sent}`,
+    );
   }
 
   /**

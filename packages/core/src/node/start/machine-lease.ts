@@ -98,7 +98,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
 
   snapshot(): AsyncIterable<Uint8Array> {
     if (typeof this.#machine.restore !== 'function')
-      throw new InvalidArgumentError('the state machine has no restore method, so a snapshot cannot replace the log');
+      throw new InvalidArgumentError('cannot take a snapshot: the state machine has no restore method');
     return this.#machine.snapshot();
   }
 

@@ -53,6 +53,9 @@ test('the list behaves like a map, and its views are immutable', () => {
 test('an index out of order is rejected', () => {
   const series = new IndexedList<string>();
   series.add(3, 'a');
-  for (const index of [3, 2]) expect(() => series.add(index, 'b')).toThrow(`index ${index} is out of order`);
+  for (const index of [3, 2])
+    expect(() => series.add(index, 'b')).toThrow(
+      `cannot add index ${index}: indexes must be added in increasing order`,
+    );
   expect([...series]).toEqual([[3, 'a']]);
 });

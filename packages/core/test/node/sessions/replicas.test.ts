@@ -162,7 +162,7 @@ test('an invalid session table is rejected and changes nothing', () => {
   const refused: [readonly Uint8Array[], string][] = [
     [[bytesOf('nonsense')], 'unsupported session table version 110'],
     [[Uint8Array.of(...good, 9)], 'unknown item kind 9'],
-    [[good, good.subarray(1)], 'index 2 is out of order'],
+    [[good, good.subarray(1)], 'cannot add index 2: indexes must be added in increasing order'],
     [[Uint8Array.of(2, 2, 7, 255, 255, 255, 127)], 'exceeds the limit'],
   ];
   for (const [blocks, why] of refused) {

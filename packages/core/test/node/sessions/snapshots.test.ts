@@ -73,6 +73,6 @@ test('UnknownOutcome: a snapshot replaced the entry that a follower waits for', 
   await cluster.clock.advance(2000);
   expect([outcome.end, third.node.status().snapshotIndex > 0]).toEqual(['RAFT_UNKNOWN_OUTCOME', true]);
   expect(outcome.error).toMatchObject({
-    message: expect.stringContaining('a snapshot replaced the entry before it was applied'),
+    message: expect.stringContaining('installed a snapshot before it could apply the command'),
   });
 });

@@ -69,7 +69,9 @@ export async function simulateMany(options: BatchOptions, print: (line: string) 
   if (options.workers !== undefined) checkInteger('workers', options.workers, 1, 64);
   if (options.onlyFaults !== undefined) {
     if (options.seeds > 1)
-      throw new RangeError('seeds must be 1 when faults are selected, because each seed plans different faults');
+      throw new RangeError(
+        'selecting faults requires a single seed (seeds must be 1), because each seed generates different faults',
+      );
     checkOptions(optionsOf(options, options.from), levels[level].drawProfile);
   }
   const start = performance.now();

@@ -57,7 +57,9 @@ export class Content {
     let next = resetTo === undefined ? this.lastIndex + 1 : first;
     if (truncateFrom !== undefined) {
       if (truncateFrom < first || truncateFrom > next)
-        throw new InvalidArgumentError(`cannot truncate from ${truncateFrom}: the log holds ${first} to ${next - 1}`);
+        throw new InvalidArgumentError(
+          `cannot truncate from index ${truncateFrom}: the log contains entries ${first} to ${next - 1}`,
+        );
       next = truncateFrom;
     }
     for (const { index } of entries)
@@ -72,7 +74,10 @@ export class Content {
   }
 
   compact(through: LogIndex): void {
-    if (through > this.lastIndex) throw new InvalidArgumentError(`cannot compact through ${through}: not in the log`);
+    if (through > this.lastIndex)
+      throw new InvalidArgumentError(
+        `cannot compact through index ${through}: the log ends at index ${this.lastIndex}`,
+      );
     if (through <= this.base.index) return;
     const compacted = through - this.base.index;
     this.base = { index: through, term: (this.entries[compacted - 1] as Entry).term };

@@ -45,7 +45,7 @@ export function checkOptions({ seed, nodes, onlyFaults = [] }: RunOptions, drawP
   const unknown = onlyFaults.find((number) => !(number in faults));
   if (unknown !== undefined)
     throw new RangeError(
-      `seed ${seed} has no fault ${unknown}: ${faults.length === 0 ? 'it plans none' : `valid faults are 0 to ${faults.length - 1}`}`,
+      `invalid fault index ${unknown} for seed ${seed}: ${faults.length === 0 ? 'this seed generates no faults' : `valid indexes are 0 to ${faults.length - 1}`}`,
     );
 }
 
