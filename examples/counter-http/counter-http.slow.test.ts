@@ -27,7 +27,7 @@ test(
     const leader = nodes.find((node) => roleOf(node) === 'leader') ?? expect.fail('no leader');
     const followers = nodes.filter((node) => node !== leader);
     for (const { kill } of followers) kill('SIGSTOP');
-    expect(await call(leader.id, 'POST')).toMatch(/^504 .*may or may not be done/);
+    expect(await call(leader.id, 'POST')).toMatch(/^504 .*may or may not have been applied/);
     // The leader has stepped down by now, so it no longer appends commands.
     expect(await call(leader.id, 'POST')).toMatch(/^503/);
     for (const { kill } of followers) kill('SIGCONT');

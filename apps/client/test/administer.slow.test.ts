@@ -163,7 +163,7 @@ describe('cluster administration with raft-client', () => {
     const unknown = await client('snapshot', '99');
     expect([unknown.code, unknown.stderr]).toEqual([
       2,
-      expect.stringMatching('cannot find the address of node 99 on any reachable server'),
+      expect.stringMatching('no reachable server knows the address of node 99'),
     ]);
   });
 

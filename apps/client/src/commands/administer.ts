@@ -152,7 +152,7 @@ export async function addressesOf(
   const address = itself ?? inMembership;
   if (address === undefined) {
     throw new UsageError(
-      `cannot find the address of node ${server} on any reachable server; use an ID from "members list", or a host:port`,
+      `no reachable server knows the address of node ${server}; use an ID from "members list", or a host:port`,
     );
   }
   return [address];

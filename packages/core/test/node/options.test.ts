@@ -48,7 +48,7 @@ describe('rejects invalid options with an error that names the option', () => {
       { electionTimeoutMs: { min: 199, max: 400 } },
       'electionTimeoutMs.min must be at least twice heartbeatIntervalMs (200), not 199',
     ],
-    [{ electionTimeoutMs: { min: 300, max: 300 } }, 'electionTimeoutMs.max must be greater than min (300), not 300'],
+    [{ electionTimeoutMs: { min: 300, max: 300 } }, 'electionTimeoutMs.max (300) must be greater than its min (300)'],
     [
       { electionTimeoutMs: { min: 300, max: Infinity } },
       'electionTimeoutMs.max must be a positive number of milliseconds, not Infinity',

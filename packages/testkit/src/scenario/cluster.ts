@@ -235,7 +235,7 @@ export class ScriptedCluster {
       }
       yield* this.timeout(due.id);
     }
-    throw new Error('time does not advance: deadlines keep expiring at the same instant');
+    throw new Error('the simulated clock is stuck: timers keep firing at the same timestamp');
   }
 
   /**

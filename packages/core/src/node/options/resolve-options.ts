@@ -182,6 +182,7 @@ function electionTimeout(
       `electionTimeoutMs.min must be at least twice heartbeatIntervalMs (${2 * heartbeatIntervalMs}), not ${min}`,
     );
   }
-  if (max <= min) throw new InvalidArgumentError(`electionTimeoutMs.max must be greater than min (${min}), not ${max}`);
+  if (max <= min)
+    throw new InvalidArgumentError(`electionTimeoutMs.max (${max}) must be greater than its min (${min})`);
   return timeout;
 }

@@ -55,7 +55,8 @@ export async function replaySessions(
 async function* entriesBetween(storage: Storage, from: LogIndex, to: LogIndex): AsyncGenerator<Entry> {
   for (let next = from; next <= to;) {
     const entries = await storage.entries(next, to, BATCH_BYTES);
-    if (entries.length === 0) throw new StorageError('RAFT_STORAGE_CORRUPT', `the log has no entry ${next}`);
+    if (entries.length === 0)
+      throw new StorageError('RAFT_STORAGE_CORRUPT', `the log is corrupt: entry ${next} is missing`);
     yield* entries;
     next += entries.length;
   }
