@@ -146,3 +146,4 @@ export type {
   Term,
   TermRun,
 } from './types.js';
+export type { JobContext } from './job.js';

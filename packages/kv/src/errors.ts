@@ -13,3 +13,17 @@ export class HistoryGoneError extends RaftError {
     this.oldest = oldest;
   }
 }
+
+/** The lease has expired or was revoked. The request changed nothing. */
+export class LeaseNotFoundError extends RaftError {
+  constructor(message: string) {
+    super('RAFT_LEASE_NOT_FOUND', message);
+  }
+}
+
+/** A lease or lock of this client has ended, or could not be renewed in time. Another client may hold the lock now. */
+export class LeaseLostError extends RaftError {
+  constructor(message: string, options?: { cause?: unknown }) {
+    super('RAFT_LEASE_LOST', message, options);
+  }
+}

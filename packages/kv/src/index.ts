@@ -6,7 +6,7 @@
 export { KvClient } from './client/client.js';
 export type { KvClientOptions, ListOptions } from './client/client.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
-export { HistoryGoneError } from './errors.js';
+export { HistoryGoneError, LeaseLostError, LeaseNotFoundError } from './errors.js';
 export type { Peers, ServerStatus as KvStatus } from '@raft/service';
 export type { Bytes } from './bytes.js';
 export type { Expected } from './wire/command.js';
@@ -19,6 +19,10 @@ export type {
   KvPage,
   KvSelection,
   KvValue,
+  GetManyResult,
+  LeaseInfo,
+  OperationResult,
+  TransactionResult,
   SetResult,
 } from './types.js';
 

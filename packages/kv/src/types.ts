@@ -27,6 +27,12 @@ export interface KvValue {
   readonly value: Uint8Array;
   /** Log index of the key's last write. */
   readonly revision: LogIndex;
+  /** The revision at which the key was created. */
+  readonly createRevision?: LogIndex;
+  /** The number of writes since the key was created, starting at 1. */
+  readonly version?: number;
+  /** The id of the lease that the key is attached to, if any. */
+  readonly lease?: LogIndex;
 }
 
 export interface KvItem extends KvValue {
@@ -38,6 +44,42 @@ export interface KvPage {
   readonly items: readonly KvItem[];
   /** Whether more keys follow the last one. */
   readonly more: boolean;
+  /** The page includes every change up to this revision, so a watch from `revision + 1` misses nothing. */
+  readonly revision?: LogIndex;
+}
+
+export interface GetManyResult {
+  /** One item per key, in the order of the request; undefined for an absent key. */
+  readonly items: readonly (KvValue | undefined)[];
+  /** The items include every change up to this revision. */
+  readonly revision: LogIndex;
+}
+
+/** The result of one operation of a transaction. */
+export type OperationResult =
+  | { readonly type: 'get'; readonly found: KvValue | undefined }
+  | { readonly type: 'set' }
+  | { readonly type: 'delete'; readonly existed: boolean }
+  | { readonly type: 'deletePrefix'; readonly deleted: number }
+  | { readonly type: 'increment'; readonly value: number };
+
+export interface TransactionResult {
+  /** Whether all comparisons held, in which case `success` ran instead of `failure`. */
+  readonly succeeded: boolean;
+  /** The revision that all changes of the transaction share. */
+  readonly revision: LogIndex;
+  /** One result per operation that ran. */
+  readonly results: readonly OperationResult[];
+}
+
+export interface LeaseInfo {
+  readonly id: LogIndex;
+  readonly ttlMs: number;
+  /** The number of attached keys. */
+  readonly keys: number;
+  /** The name of the lock that the lease holds or waits for. */
+  readonly lock: Uint8Array | undefined;
+  readonly holdsLock: boolean;
 }
 
 export interface SetResult {
@@ -76,10 +118,27 @@ export type KvResult =
   | ({ readonly type: 'set' } & SetResult)
   | ({ readonly type: 'delete' } & DeleteResult)
   | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
+  | ({ readonly type: 'transaction' } & TransactionResult)
+  /** `id` is 0 if the lock was held and the request had `ifFree`. */
+  | { readonly type: 'grantLease'; readonly id: LogIndex; readonly holdsLock: boolean }
+  | { readonly type: 'renewLeases'; readonly missing: readonly LogIndex[] }
+  | { readonly type: 'revokeLease'; readonly existed: boolean; readonly revision: LogIndex }
+  /** The result of the leader's `expire` and `tick` commands. */
+  | { readonly type: 'done' }
+  /** The command is not valid in the current state. Nothing was changed. Clients receive this as an error. */
+  | {
+      readonly type: 'rejected';
+      readonly code: 'RAFT_LEASE_NOT_FOUND' | 'RAFT_INVALID_ARGUMENT';
+      readonly message: string;
+    }
   /** The entry is not a valid command. Nothing was changed. */
   | { readonly type: 'malformed' };
 
 export type KvQuery =
+  | { readonly type: 'getMany'; readonly keys: readonly Uint8Array[] }
+  /** Lists at most 1000 leases whose id is greater than `after`. */
+  | { readonly type: 'listLeases'; readonly after: LogIndex }
+  | { readonly type: 'lease'; readonly id: LogIndex }
   | {
       readonly type: 'get';
       readonly key: Uint8Array;
@@ -116,6 +175,9 @@ export type KvQuery =
     };
 
 export type KvAnswer =
+  | ({ readonly type: 'getMany' } & GetManyResult)
+  | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
+  | { readonly type: 'lease'; readonly lease: LeaseInfo | undefined }
   | {
       readonly type: 'get';
       readonly found: KvValue | undefined;

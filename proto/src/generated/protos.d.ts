@@ -3236,6 +3236,27 @@ export namespace kv {
             /** Request check. */
             check?: (kv.v1.CheckRequest.$Properties|null);
 
+            /** Request getMany. */
+            getMany?: (kv.v1.GetManyRequest.$Properties|null);
+
+            /** Request transaction. */
+            transaction?: (kv.v1.TransactionRequest.$Properties|null);
+
+            /** Request grantLease. */
+            grantLease?: (kv.v1.GrantLeaseRequest.$Properties|null);
+
+            /** Request renewLeases. */
+            renewLeases?: (kv.v1.RenewLeasesRequest.$Properties|null);
+
+            /** Request revokeLease. */
+            revokeLease?: (kv.v1.RevokeLeaseRequest.$Properties|null);
+
+            /** Request listLeases. */
+            listLeases?: (kv.v1.ListLeasesRequest.$Properties|null);
+
+            /** Request waitForLock. */
+            waitForLock?: (kv.v1.WaitForLockRequest.$Properties|null);
+
             /** Request session. */
             session?: (kv.v1.Session.$Properties|null);
 
@@ -3246,7 +3267,7 @@ export namespace kv {
             historyId?: (number|null);
 
             /** Request body. */
-            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
+            body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock");
 
             /**
              * Encodes the specified Request message. Does not implicitly {@link kv.v1.Request.verify|verify} messages.
@@ -3332,6 +3353,27 @@ export namespace kv {
                 /** Request check */
                 check?: (kv.v1.CheckRequest.$Properties|null);
 
+                /** Request getMany */
+                getMany?: (kv.v1.GetManyRequest.$Properties|null);
+
+                /** Request transaction */
+                transaction?: (kv.v1.TransactionRequest.$Properties|null);
+
+                /** Request grantLease */
+                grantLease?: (kv.v1.GrantLeaseRequest.$Properties|null);
+
+                /** Request renewLeases */
+                renewLeases?: (kv.v1.RenewLeasesRequest.$Properties|null);
+
+                /** Request revokeLease */
+                revokeLease?: (kv.v1.RevokeLeaseRequest.$Properties|null);
+
+                /** Request listLeases */
+                listLeases?: (kv.v1.ListLeasesRequest.$Properties|null);
+
+                /** Request waitForLock */
+                waitForLock?: (kv.v1.WaitForLockRequest.$Properties|null);
+
                 /** Request session */
                 session?: (kv.v1.Session.$Properties|null);
 
@@ -3342,7 +3384,7 @@ export namespace kv {
                 historyId?: (number|null);
 
                 /** Request body */
-                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
+                body?: ("get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3370,12 +3412,19 @@ export namespace kv {
               propose?: kv.v1.ProposeRequest.$Shape|null;
               read?: kv.v1.ReadRequest.$Shape|null;
               check?: kv.v1.CheckRequest.$Shape|null;
+              getMany?: kv.v1.GetManyRequest.$Shape|null;
+              transaction?: kv.v1.TransactionRequest.$Shape|null;
+              grantLease?: kv.v1.GrantLeaseRequest.$Shape|null;
+              renewLeases?: kv.v1.RenewLeasesRequest.$Shape|null;
+              revokeLease?: kv.v1.RevokeLeaseRequest.$Shape|null;
+              listLeases?: kv.v1.ListLeasesRequest.$Shape|null;
+              waitForLock?: kv.v1.WaitForLockRequest.$Shape|null;
               session?: kv.v1.Session.$Shape|null;
               forward?: boolean|null;
               historyId?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null; check?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null; check?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape; check?: null }|{ body?: "check"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckRequest.$Shape })
+              ({ body?: undefined; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "get"; get: kv.v1.GetRequest.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "set"; get?: null; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "delete"; get?: null; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "compareAndSet"; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "list"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListRequest.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "status"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusRequest.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "watch"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchRequest.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "openSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionRequest.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "keepSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionRequest.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "closeSession"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionRequest.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "members"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersRequest.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "previewMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersRequest.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "changeMembers"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersRequest.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "transferLeadership"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipRequest.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "snapshot"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotRequest.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "configure"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureRequest.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "propose"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeRequest.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "read"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadRequest.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "check"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckRequest.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "getMany"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "transaction"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "grantLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "renewLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "revokeLease"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; listLeases?: null; waitForLock?: null }|{ body?: "listLeases"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesRequest.$Shape; waitForLock?: null }|{ body?: "waitForLock"; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockRequest.$Shape })
             );
         }
 
@@ -3458,8 +3507,29 @@ export namespace kv {
             /** Response check. */
             check?: (kv.v1.CheckResponse.$Properties|null);
 
+            /** Response getMany. */
+            getMany?: (kv.v1.GetManyResponse.$Properties|null);
+
+            /** Response transaction. */
+            transaction?: (kv.v1.TransactionResponse.$Properties|null);
+
+            /** Response grantLease. */
+            grantLease?: (kv.v1.GrantLeaseResponse.$Properties|null);
+
+            /** Response renewLeases. */
+            renewLeases?: (kv.v1.RenewLeasesResponse.$Properties|null);
+
+            /** Response revokeLease. */
+            revokeLease?: (kv.v1.RevokeLeaseResponse.$Properties|null);
+
+            /** Response listLeases. */
+            listLeases?: (kv.v1.ListLeasesResponse.$Properties|null);
+
+            /** Response waitForLock. */
+            waitForLock?: (kv.v1.WaitForLockResponse.$Properties|null);
+
             /** Response body. */
-            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
+            body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock");
 
             /**
              * Encodes the specified Response message. Does not implicitly {@link kv.v1.Response.verify|verify} messages.
@@ -3545,8 +3615,29 @@ export namespace kv {
                 /** Response check */
                 check?: (kv.v1.CheckResponse.$Properties|null);
 
+                /** Response getMany */
+                getMany?: (kv.v1.GetManyResponse.$Properties|null);
+
+                /** Response transaction */
+                transaction?: (kv.v1.TransactionResponse.$Properties|null);
+
+                /** Response grantLease */
+                grantLease?: (kv.v1.GrantLeaseResponse.$Properties|null);
+
+                /** Response renewLeases */
+                renewLeases?: (kv.v1.RenewLeasesResponse.$Properties|null);
+
+                /** Response revokeLease */
+                revokeLease?: (kv.v1.RevokeLeaseResponse.$Properties|null);
+
+                /** Response listLeases */
+                listLeases?: (kv.v1.ListLeasesResponse.$Properties|null);
+
+                /** Response waitForLock */
+                waitForLock?: (kv.v1.WaitForLockResponse.$Properties|null);
+
                 /** Response body */
-                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check");
+                body?: ("error"|"get"|"set"|"delete"|"compareAndSet"|"list"|"status"|"watch"|"openSession"|"keepSession"|"closeSession"|"members"|"previewMembers"|"changeMembers"|"transferLeadership"|"snapshot"|"configure"|"propose"|"read"|"check"|"getMany"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"listLeases"|"waitForLock");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3574,9 +3665,16 @@ export namespace kv {
               propose?: kv.v1.ProposeResponse.$Shape|null;
               read?: kv.v1.ReadResponse.$Shape|null;
               check?: kv.v1.CheckResponse.$Shape|null;
+              getMany?: kv.v1.GetManyResponse.$Shape|null;
+              transaction?: kv.v1.TransactionResponse.$Shape|null;
+              grantLease?: kv.v1.GrantLeaseResponse.$Shape|null;
+              renewLeases?: kv.v1.RenewLeasesResponse.$Shape|null;
+              revokeLease?: kv.v1.RevokeLeaseResponse.$Shape|null;
+              listLeases?: kv.v1.ListLeasesResponse.$Shape|null;
+              waitForLock?: kv.v1.WaitForLockResponse.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null; check?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null; check?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null; check?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape; check?: null }|{ body?: "check"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckResponse.$Shape })
+              ({ body?: undefined; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "error"; error: kv.v1.Error.$Shape; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "get"; error?: null; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "set"; error?: null; get?: null; set: kv.v1.SetResponse.$Shape; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "delete"; error?: null; get?: null; set?: null; "delete": kv.v1.DeleteResponse.$Shape; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "compareAndSet"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetResponse.$Shape; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "list"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list: kv.v1.ListResponse.$Shape; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "status"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status: kv.v1.StatusResponse.$Shape; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "watch"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch: kv.v1.WatchResponse.$Shape; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "openSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession: kv.v1.OpenSessionResponse.$Shape; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "keepSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession: kv.v1.KeepSessionResponse.$Shape; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "closeSession"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession: kv.v1.CloseSessionResponse.$Shape; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "members"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members: kv.v1.MembersResponse.$Shape; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "previewMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers: kv.v1.PreviewMembersResponse.$Shape; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "changeMembers"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers: kv.v1.ChangeMembersResponse.$Shape; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "transferLeadership"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership: kv.v1.TransferLeadershipResponse.$Shape; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "snapshot"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot: kv.v1.SnapshotResponse.$Shape; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "configure"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure: kv.v1.ConfigureResponse.$Shape; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "propose"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose: kv.v1.ProposeResponse.$Shape; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "read"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read: kv.v1.ReadResponse.$Shape; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "check"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check: kv.v1.CheckResponse.$Shape; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "getMany"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany: kv.v1.GetManyResponse.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "transaction"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction: kv.v1.TransactionResponse.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "grantLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease: kv.v1.GrantLeaseResponse.$Shape; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "renewLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesResponse.$Shape; revokeLease?: null; listLeases?: null; waitForLock?: null }|{ body?: "revokeLease"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseResponse.$Shape; listLeases?: null; waitForLock?: null }|{ body?: "listLeases"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases: kv.v1.ListLeasesResponse.$Shape; waitForLock?: null }|{ body?: "waitForLock"; error?: null; get?: null; set?: null; "delete"?: null; compareAndSet?: null; list?: null; status?: null; watch?: null; openSession?: null; keepSession?: null; closeSession?: null; members?: null; previewMembers?: null; changeMembers?: null; transferLeadership?: null; snapshot?: null; configure?: null; propose?: null; read?: null; check?: null; getMany?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; listLeases?: null; waitForLock: kv.v1.WaitForLockResponse.$Shape })
             );
         }
 
@@ -3770,8 +3868,26 @@ export namespace kv {
             /** Command compareAndSet. */
             compareAndSet?: (kv.v1.CompareAndSetRequest.$Properties|null);
 
+            /** Command transaction. */
+            transaction?: (kv.v1.TransactionRequest.$Properties|null);
+
+            /** Command grantLease. */
+            grantLease?: (kv.v1.GrantLeaseRequest.$Properties|null);
+
+            /** Command renewLeases. */
+            renewLeases?: (kv.v1.RenewLeasesRequest.$Properties|null);
+
+            /** Command revokeLease. */
+            revokeLease?: (kv.v1.RevokeLeaseRequest.$Properties|null);
+
+            /** Command expire. */
+            expire?: (kv.v1.ExpireCommand.$Properties|null);
+
+            /** Command tick. */
+            tick?: (kv.v1.TickCommand.$Properties|null);
+
             /** Command body. */
-            body?: ("set"|"delete"|"compareAndSet");
+            body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick");
 
             /**
              * Encodes the specified Command message. Does not implicitly {@link kv.v1.Command.verify|verify} messages.
@@ -3806,8 +3922,26 @@ export namespace kv {
                 /** Command compareAndSet */
                 compareAndSet?: (kv.v1.CompareAndSetRequest.$Properties|null);
 
+                /** Command transaction */
+                transaction?: (kv.v1.TransactionRequest.$Properties|null);
+
+                /** Command grantLease */
+                grantLease?: (kv.v1.GrantLeaseRequest.$Properties|null);
+
+                /** Command renewLeases */
+                renewLeases?: (kv.v1.RenewLeasesRequest.$Properties|null);
+
+                /** Command revokeLease */
+                revokeLease?: (kv.v1.RevokeLeaseRequest.$Properties|null);
+
+                /** Command expire */
+                expire?: (kv.v1.ExpireCommand.$Properties|null);
+
+                /** Command tick */
+                tick?: (kv.v1.TickCommand.$Properties|null);
+
                 /** Command body */
-                body?: ("set"|"delete"|"compareAndSet");
+                body?: ("set"|"delete"|"compareAndSet"|"transaction"|"grantLease"|"renewLeases"|"revokeLease"|"expire"|"tick");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3818,10 +3952,268 @@ export namespace kv {
               set?: kv.v1.SetRequest.$Shape|null;
               "delete"?: kv.v1.DeleteRequest.$Shape|null;
               compareAndSet?: kv.v1.CompareAndSetRequest.$Shape|null;
+              transaction?: kv.v1.TransactionRequest.$Shape|null;
+              grantLease?: kv.v1.GrantLeaseRequest.$Shape|null;
+              renewLeases?: kv.v1.RenewLeasesRequest.$Shape|null;
+              revokeLease?: kv.v1.RevokeLeaseRequest.$Shape|null;
+              expire?: kv.v1.ExpireCommand.$Shape|null;
+              tick?: kv.v1.TickCommand.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; set?: null; "delete"?: null; compareAndSet?: null }|{ body?: "set"; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null }|{ body?: "delete"; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null }|{ body?: "compareAndSet"; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape })
+              ({ body?: undefined; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "set"; set: kv.v1.SetRequest.$Shape; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "delete"; set?: null; "delete": kv.v1.DeleteRequest.$Shape; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "compareAndSet"; set?: null; "delete"?: null; compareAndSet: kv.v1.CompareAndSetRequest.$Shape; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "transaction"; set?: null; "delete"?: null; compareAndSet?: null; transaction: kv.v1.TransactionRequest.$Shape; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "grantLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease: kv.v1.GrantLeaseRequest.$Shape; renewLeases?: null; revokeLease?: null; expire?: null; tick?: null }|{ body?: "renewLeases"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases: kv.v1.RenewLeasesRequest.$Shape; revokeLease?: null; expire?: null; tick?: null }|{ body?: "revokeLease"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease: kv.v1.RevokeLeaseRequest.$Shape; expire?: null; tick?: null }|{ body?: "expire"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire: kv.v1.ExpireCommand.$Shape; tick?: null }|{ body?: "tick"; set?: null; "delete"?: null; compareAndSet?: null; transaction?: null; grantLease?: null; renewLeases?: null; revokeLease?: null; expire?: null; tick: kv.v1.TickCommand.$Shape })
             );
+        }
+
+        /**
+         * Properties of an ExpireCommand.
+         * @deprecated Use kv.v1.ExpireCommand.$Properties instead.
+         */
+        interface IExpireCommand extends kv.v1.ExpireCommand.$Properties {
+        }
+
+        /** Represents an ExpireCommand. */
+        class ExpireCommand {
+
+            /**
+             * Constructs a new ExpireCommand.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.ExpireCommand.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExpireCommand leases. */
+            leases: kv.v1.ExpireCommand.Lease.$Properties[];
+
+            /** ExpireCommand keys. */
+            keys: kv.v1.ExpireCommand.Key.$Properties[];
+
+            /**
+             * Encodes the specified ExpireCommand message. Does not implicitly {@link kv.v1.ExpireCommand.verify|verify} messages.
+             * @param message ExpireCommand message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.ExpireCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExpireCommand message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.ExpireCommand & kv.v1.ExpireCommand.$Shape} ExpireCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ExpireCommand & kv.v1.ExpireCommand.$Shape;
+        }
+
+        namespace ExpireCommand {
+
+            /** Properties of an ExpireCommand. */
+            interface $Properties {
+
+                /** ExpireCommand leases */
+                leases?: (kv.v1.ExpireCommand.Lease.$Properties[]|null);
+
+                /** ExpireCommand keys */
+                keys?: (kv.v1.ExpireCommand.Key.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExpireCommand. */
+            type $Shape = kv.v1.ExpireCommand.$Properties;
+
+            /**
+             * Properties of a Lease.
+             * @deprecated Use kv.v1.ExpireCommand.Lease.$Properties instead.
+             */
+            interface ILease extends kv.v1.ExpireCommand.Lease.$Properties {
+            }
+
+            /** Represents a Lease. */
+            class Lease {
+
+                /**
+                 * Constructs a new Lease.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.ExpireCommand.Lease.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Lease id. */
+                id: number;
+
+                /** Lease renewedIndex. */
+                renewedIndex: number;
+
+                /**
+                 * Encodes the specified Lease message. Does not implicitly {@link kv.v1.ExpireCommand.Lease.verify|verify} messages.
+                 * @param message Lease message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.ExpireCommand.Lease.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Lease message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.ExpireCommand.Lease & kv.v1.ExpireCommand.Lease.$Shape} Lease
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ExpireCommand.Lease & kv.v1.ExpireCommand.Lease.$Shape;
+            }
+
+            namespace Lease {
+
+                /** Properties of a Lease. */
+                interface $Properties {
+
+                    /** Lease id */
+                    id?: (number|null);
+
+                    /** Lease renewedIndex */
+                    renewedIndex?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Lease. */
+                type $Shape = kv.v1.ExpireCommand.Lease.$Properties;
+            }
+
+            /**
+             * Properties of a Key.
+             * @deprecated Use kv.v1.ExpireCommand.Key.$Properties instead.
+             */
+            interface IKey extends kv.v1.ExpireCommand.Key.$Properties {
+            }
+
+            /** Represents a Key. */
+            class Key {
+
+                /**
+                 * Constructs a new Key.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.ExpireCommand.Key.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Key key. */
+                key: Uint8Array;
+
+                /** Key ttlIndex. */
+                ttlIndex: number;
+
+                /**
+                 * Encodes the specified Key message. Does not implicitly {@link kv.v1.ExpireCommand.Key.verify|verify} messages.
+                 * @param message Key message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.ExpireCommand.Key.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Key message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.ExpireCommand.Key & kv.v1.ExpireCommand.Key.$Shape} Key
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ExpireCommand.Key & kv.v1.ExpireCommand.Key.$Shape;
+            }
+
+            namespace Key {
+
+                /** Properties of a Key. */
+                interface $Properties {
+
+                    /** Key key */
+                    key?: (Uint8Array|null);
+
+                    /** Key ttlIndex */
+                    ttlIndex?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Key. */
+                type $Shape = kv.v1.ExpireCommand.Key.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a TickCommand.
+         * @deprecated Use kv.v1.TickCommand.$Properties instead.
+         */
+        interface ITickCommand extends kv.v1.TickCommand.$Properties {
+        }
+
+        /** Represents a TickCommand. */
+        class TickCommand {
+
+            /**
+             * Constructs a new TickCommand.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.TickCommand.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TickCommand previousIndex. */
+            previousIndex: number;
+
+            /** TickCommand elapsedMs. */
+            elapsedMs: number;
+
+            /**
+             * Encodes the specified TickCommand message. Does not implicitly {@link kv.v1.TickCommand.verify|verify} messages.
+             * @param message TickCommand message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.TickCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TickCommand message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.TickCommand & kv.v1.TickCommand.$Shape} TickCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.TickCommand & kv.v1.TickCommand.$Shape;
+        }
+
+        namespace TickCommand {
+
+            /** Properties of a TickCommand. */
+            interface $Properties {
+
+                /** TickCommand previousIndex */
+                previousIndex?: (number|null);
+
+                /** TickCommand elapsedMs */
+                elapsedMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TickCommand. */
+            type $Shape = kv.v1.TickCommand.$Properties;
         }
 
         /**
@@ -4008,6 +4400,15 @@ export namespace kv {
             /** GetResponse revision. */
             revision: number;
 
+            /** GetResponse createRevision. */
+            createRevision: number;
+
+            /** GetResponse version. */
+            version: number;
+
+            /** GetResponse lease. */
+            lease: number;
+
             /**
              * Encodes the specified GetResponse message. Does not implicitly {@link kv.v1.GetResponse.verify|verify} messages.
              * @param message GetResponse message or plain object to encode
@@ -4040,6 +4441,15 @@ export namespace kv {
 
                 /** GetResponse revision */
                 revision?: (number|null);
+
+                /** GetResponse createRevision */
+                createRevision?: (number|null);
+
+                /** GetResponse version */
+                version?: (number|null);
+
+                /** GetResponse lease */
+                lease?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4573,6 +4983,9 @@ export namespace kv {
             /** ListResponse more. */
             more: boolean;
 
+            /** ListResponse revision. */
+            revision: number;
+
             /**
              * Encodes the specified ListResponse message. Does not implicitly {@link kv.v1.ListResponse.verify|verify} messages.
              * @param message ListResponse message or plain object to encode
@@ -4602,6 +5015,9 @@ export namespace kv {
 
                 /** ListResponse more */
                 more?: (boolean|null);
+
+                /** ListResponse revision */
+                revision?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4639,6 +5055,15 @@ export namespace kv {
             /** KeyValue revision. */
             revision: number;
 
+            /** KeyValue createRevision. */
+            createRevision: number;
+
+            /** KeyValue version. */
+            version: number;
+
+            /** KeyValue lease. */
+            lease: number;
+
             /**
              * Encodes the specified KeyValue message. Does not implicitly {@link kv.v1.KeyValue.verify|verify} messages.
              * @param message KeyValue message or plain object to encode
@@ -4672,12 +5097,1445 @@ export namespace kv {
                 /** KeyValue revision */
                 revision?: (number|null);
 
+                /** KeyValue createRevision */
+                createRevision?: (number|null);
+
+                /** KeyValue version */
+                version?: (number|null);
+
+                /** KeyValue lease */
+                lease?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a KeyValue. */
             type $Shape = kv.v1.KeyValue.$Properties;
+        }
+
+        /**
+         * Properties of a GetManyRequest.
+         * @deprecated Use kv.v1.GetManyRequest.$Properties instead.
+         */
+        interface IGetManyRequest extends kv.v1.GetManyRequest.$Properties {
+        }
+
+        /** Represents a GetManyRequest. */
+        class GetManyRequest {
+
+            /**
+             * Constructs a new GetManyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.GetManyRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetManyRequest keys. */
+            keys: Uint8Array[];
+
+            /** GetManyRequest level. */
+            level?: (kv.v1.ReadLevel.$Properties|null);
+
+            /**
+             * Encodes the specified GetManyRequest message. Does not implicitly {@link kv.v1.GetManyRequest.verify|verify} messages.
+             * @param message GetManyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.GetManyRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetManyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.GetManyRequest & kv.v1.GetManyRequest.$Shape} GetManyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.GetManyRequest & kv.v1.GetManyRequest.$Shape;
+        }
+
+        namespace GetManyRequest {
+
+            /** Properties of a GetManyRequest. */
+            interface $Properties {
+
+                /** GetManyRequest keys */
+                keys?: (Uint8Array[]|null);
+
+                /** GetManyRequest level */
+                level?: (kv.v1.ReadLevel.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetManyRequest. */
+            type $Shape = {
+              keys?: Uint8Array[]|null;
+              level?: kv.v1.ReadLevel.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a GetManyResponse.
+         * @deprecated Use kv.v1.GetManyResponse.$Properties instead.
+         */
+        interface IGetManyResponse extends kv.v1.GetManyResponse.$Properties {
+        }
+
+        /** Represents a GetManyResponse. */
+        class GetManyResponse {
+
+            /**
+             * Constructs a new GetManyResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.GetManyResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetManyResponse items. */
+            items: kv.v1.GetResponse.$Properties[];
+
+            /** GetManyResponse revision. */
+            revision: number;
+
+            /**
+             * Encodes the specified GetManyResponse message. Does not implicitly {@link kv.v1.GetManyResponse.verify|verify} messages.
+             * @param message GetManyResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.GetManyResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetManyResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.GetManyResponse & kv.v1.GetManyResponse.$Shape} GetManyResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.GetManyResponse & kv.v1.GetManyResponse.$Shape;
+        }
+
+        namespace GetManyResponse {
+
+            /** Properties of a GetManyResponse. */
+            interface $Properties {
+
+                /** GetManyResponse items */
+                items?: (kv.v1.GetResponse.$Properties[]|null);
+
+                /** GetManyResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetManyResponse. */
+            type $Shape = kv.v1.GetManyResponse.$Properties;
+        }
+
+        /**
+         * Properties of a TransactionRequest.
+         * @deprecated Use kv.v1.TransactionRequest.$Properties instead.
+         */
+        interface ITransactionRequest extends kv.v1.TransactionRequest.$Properties {
+        }
+
+        /** Represents a TransactionRequest. */
+        class TransactionRequest {
+
+            /**
+             * Constructs a new TransactionRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.TransactionRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransactionRequest compare. */
+            compare: kv.v1.Comparison.$Properties[];
+
+            /** TransactionRequest success. */
+            success: kv.v1.Operation.$Properties[];
+
+            /** TransactionRequest failure. */
+            failure: kv.v1.Operation.$Properties[];
+
+            /** TransactionRequest session. */
+            session?: (kv.v1.Session.$Properties|null);
+
+            /**
+             * Encodes the specified TransactionRequest message. Does not implicitly {@link kv.v1.TransactionRequest.verify|verify} messages.
+             * @param message TransactionRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.TransactionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransactionRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.TransactionRequest & kv.v1.TransactionRequest.$Shape} TransactionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.TransactionRequest & kv.v1.TransactionRequest.$Shape;
+        }
+
+        namespace TransactionRequest {
+
+            /** Properties of a TransactionRequest. */
+            interface $Properties {
+
+                /** TransactionRequest compare */
+                compare?: (kv.v1.Comparison.$Properties[]|null);
+
+                /** TransactionRequest success */
+                success?: (kv.v1.Operation.$Properties[]|null);
+
+                /** TransactionRequest failure */
+                failure?: (kv.v1.Operation.$Properties[]|null);
+
+                /** TransactionRequest session */
+                session?: (kv.v1.Session.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransactionRequest. */
+            type $Shape = {
+              compare?: kv.v1.Comparison.$Shape[]|null;
+              success?: kv.v1.Operation.$Shape[]|null;
+              failure?: kv.v1.Operation.$Shape[]|null;
+              session?: kv.v1.Session.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a Comparison.
+         * @deprecated Use kv.v1.Comparison.$Properties instead.
+         */
+        interface IComparison extends kv.v1.Comparison.$Properties {
+        }
+
+        /** Represents a Comparison. */
+        class Comparison {
+
+            /**
+             * Constructs a new Comparison.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.Comparison.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Comparison key. */
+            key: Uint8Array;
+
+            /** Comparison absent. */
+            absent?: (boolean|null);
+
+            /** Comparison value. */
+            value?: (Uint8Array|null);
+
+            /** Comparison revision. */
+            revision?: (number|null);
+
+            /** Comparison createRevision. */
+            createRevision?: (number|null);
+
+            /** Comparison version. */
+            version?: (number|null);
+
+            /** Comparison token. */
+            token?: (number|null);
+
+            /** Comparison expected. */
+            expected?: ("absent"|"value"|"revision"|"createRevision"|"version"|"token");
+
+            /**
+             * Encodes the specified Comparison message. Does not implicitly {@link kv.v1.Comparison.verify|verify} messages.
+             * @param message Comparison message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.Comparison.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Comparison message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.Comparison & kv.v1.Comparison.$Shape} Comparison
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.Comparison & kv.v1.Comparison.$Shape;
+        }
+
+        namespace Comparison {
+
+            /** Properties of a Comparison. */
+            interface $Properties {
+
+                /** Comparison key */
+                key?: (Uint8Array|null);
+
+                /** Comparison absent */
+                absent?: (boolean|null);
+
+                /** Comparison value */
+                value?: (Uint8Array|null);
+
+                /** Comparison revision */
+                revision?: (number|null);
+
+                /** Comparison createRevision */
+                createRevision?: (number|null);
+
+                /** Comparison version */
+                version?: (number|null);
+
+                /** Comparison token */
+                token?: (number|null);
+
+                /** Comparison expected */
+                expected?: ("absent"|"value"|"revision"|"createRevision"|"version"|"token");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of a Comparison. */
+            type $Shape = {
+              key?: Uint8Array|null;
+              absent?: boolean|null;
+              value?: Uint8Array|null;
+              revision?: number|null;
+              createRevision?: number|null;
+              version?: number|null;
+              token?: number|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ expected?: undefined; absent?: null; value?: null; revision?: null; createRevision?: null; version?: null; token?: null }|{ expected?: "absent"; absent: boolean; value?: null; revision?: null; createRevision?: null; version?: null; token?: null }|{ expected?: "value"; absent?: null; value: Uint8Array; revision?: null; createRevision?: null; version?: null; token?: null }|{ expected?: "revision"; absent?: null; value?: null; revision: number; createRevision?: null; version?: null; token?: null }|{ expected?: "createRevision"; absent?: null; value?: null; revision?: null; createRevision: number; version?: null; token?: null }|{ expected?: "version"; absent?: null; value?: null; revision?: null; createRevision?: null; version: number; token?: null }|{ expected?: "token"; absent?: null; value?: null; revision?: null; createRevision?: null; version?: null; token: number })
+            );
+        }
+
+        /**
+         * Properties of an Operation.
+         * @deprecated Use kv.v1.Operation.$Properties instead.
+         */
+        interface IOperation extends kv.v1.Operation.$Properties {
+        }
+
+        /** Represents an Operation. */
+        class Operation {
+
+            /**
+             * Constructs a new Operation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.Operation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Operation get. */
+            get?: (Uint8Array|null);
+
+            /** Operation set. */
+            set?: (kv.v1.Operation.Set.$Properties|null);
+
+            /** Operation delete. */
+            delete?: (Uint8Array|null);
+
+            /** Operation deletePrefix. */
+            deletePrefix?: (Uint8Array|null);
+
+            /** Operation increment. */
+            increment?: (kv.v1.Operation.Increment.$Properties|null);
+
+            /** Operation body. */
+            body?: ("get"|"set"|"delete"|"deletePrefix"|"increment");
+
+            /**
+             * Encodes the specified Operation message. Does not implicitly {@link kv.v1.Operation.verify|verify} messages.
+             * @param message Operation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.Operation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Operation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.Operation & kv.v1.Operation.$Shape} Operation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.Operation & kv.v1.Operation.$Shape;
+        }
+
+        namespace Operation {
+
+            /** Properties of an Operation. */
+            interface $Properties {
+
+                /** Operation get */
+                get?: (Uint8Array|null);
+
+                /** Operation set */
+                set?: (kv.v1.Operation.Set.$Properties|null);
+
+                /** Operation delete */
+                "delete"?: (Uint8Array|null);
+
+                /** Operation deletePrefix */
+                deletePrefix?: (Uint8Array|null);
+
+                /** Operation increment */
+                increment?: (kv.v1.Operation.Increment.$Properties|null);
+
+                /** Operation body */
+                body?: ("get"|"set"|"delete"|"deletePrefix"|"increment");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of an Operation. */
+            type $Shape = {
+              get?: Uint8Array|null;
+              set?: kv.v1.Operation.Set.$Shape|null;
+              "delete"?: Uint8Array|null;
+              deletePrefix?: Uint8Array|null;
+              increment?: kv.v1.Operation.Increment.$Shape|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ body?: undefined; get?: null; set?: null; "delete"?: null; deletePrefix?: null; increment?: null }|{ body?: "get"; get: Uint8Array; set?: null; "delete"?: null; deletePrefix?: null; increment?: null }|{ body?: "set"; get?: null; set: kv.v1.Operation.Set.$Shape; "delete"?: null; deletePrefix?: null; increment?: null }|{ body?: "delete"; get?: null; set?: null; "delete": Uint8Array; deletePrefix?: null; increment?: null }|{ body?: "deletePrefix"; get?: null; set?: null; "delete"?: null; deletePrefix: Uint8Array; increment?: null }|{ body?: "increment"; get?: null; set?: null; "delete"?: null; deletePrefix?: null; increment: kv.v1.Operation.Increment.$Shape })
+            );
+
+            /**
+             * Properties of a Set.
+             * @deprecated Use kv.v1.Operation.Set.$Properties instead.
+             */
+            interface ISet extends kv.v1.Operation.Set.$Properties {
+            }
+
+            /** Represents a Set. */
+            class Set {
+
+                /**
+                 * Constructs a new Set.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.Operation.Set.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Set key. */
+                key: Uint8Array;
+
+                /** Set value. */
+                value: Uint8Array;
+
+                /** Set ttlMs. */
+                ttlMs: number;
+
+                /** Set lease. */
+                lease: number;
+
+                /**
+                 * Encodes the specified Set message. Does not implicitly {@link kv.v1.Operation.Set.verify|verify} messages.
+                 * @param message Set message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.Operation.Set.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Set message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.Operation.Set & kv.v1.Operation.Set.$Shape} Set
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.Operation.Set & kv.v1.Operation.Set.$Shape;
+            }
+
+            namespace Set {
+
+                /** Properties of a Set. */
+                interface $Properties {
+
+                    /** Set key */
+                    key?: (Uint8Array|null);
+
+                    /** Set value */
+                    value?: (Uint8Array|null);
+
+                    /** Set ttlMs */
+                    ttlMs?: (number|null);
+
+                    /** Set lease */
+                    lease?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Set. */
+                type $Shape = kv.v1.Operation.Set.$Properties;
+            }
+
+            /**
+             * Properties of an Increment.
+             * @deprecated Use kv.v1.Operation.Increment.$Properties instead.
+             */
+            interface IIncrement extends kv.v1.Operation.Increment.$Properties {
+            }
+
+            /** Represents an Increment. */
+            class Increment {
+
+                /**
+                 * Constructs a new Increment.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.Operation.Increment.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Increment key. */
+                key: Uint8Array;
+
+                /** Increment by. */
+                by: number;
+
+                /**
+                 * Encodes the specified Increment message. Does not implicitly {@link kv.v1.Operation.Increment.verify|verify} messages.
+                 * @param message Increment message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.Operation.Increment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Increment message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.Operation.Increment & kv.v1.Operation.Increment.$Shape} Increment
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.Operation.Increment & kv.v1.Operation.Increment.$Shape;
+            }
+
+            namespace Increment {
+
+                /** Properties of an Increment. */
+                interface $Properties {
+
+                    /** Increment key */
+                    key?: (Uint8Array|null);
+
+                    /** Increment by */
+                    by?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an Increment. */
+                type $Shape = kv.v1.Operation.Increment.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a TransactionResponse.
+         * @deprecated Use kv.v1.TransactionResponse.$Properties instead.
+         */
+        interface ITransactionResponse extends kv.v1.TransactionResponse.$Properties {
+        }
+
+        /** Represents a TransactionResponse. */
+        class TransactionResponse {
+
+            /**
+             * Constructs a new TransactionResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.TransactionResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransactionResponse succeeded. */
+            succeeded: boolean;
+
+            /** TransactionResponse revision. */
+            revision: number;
+
+            /** TransactionResponse results. */
+            results: kv.v1.OperationResult.$Properties[];
+
+            /**
+             * Encodes the specified TransactionResponse message. Does not implicitly {@link kv.v1.TransactionResponse.verify|verify} messages.
+             * @param message TransactionResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.TransactionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransactionResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.TransactionResponse & kv.v1.TransactionResponse.$Shape} TransactionResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.TransactionResponse & kv.v1.TransactionResponse.$Shape;
+        }
+
+        namespace TransactionResponse {
+
+            /** Properties of a TransactionResponse. */
+            interface $Properties {
+
+                /** TransactionResponse succeeded */
+                succeeded?: (boolean|null);
+
+                /** TransactionResponse revision */
+                revision?: (number|null);
+
+                /** TransactionResponse results */
+                results?: (kv.v1.OperationResult.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransactionResponse. */
+            type $Shape = {
+              succeeded?: boolean|null;
+              revision?: number|null;
+              results?: kv.v1.OperationResult.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of an OperationResult.
+         * @deprecated Use kv.v1.OperationResult.$Properties instead.
+         */
+        interface IOperationResult extends kv.v1.OperationResult.$Properties {
+        }
+
+        /** Represents an OperationResult. */
+        class OperationResult {
+
+            /**
+             * Constructs a new OperationResult.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.OperationResult.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OperationResult get. */
+            get?: (kv.v1.GetResponse.$Properties|null);
+
+            /** OperationResult set. */
+            set?: (boolean|null);
+
+            /** OperationResult delete. */
+            delete?: (boolean|null);
+
+            /** OperationResult deletePrefix. */
+            deletePrefix?: (number|null);
+
+            /** OperationResult increment. */
+            increment?: (number|null);
+
+            /** OperationResult body. */
+            body?: ("get"|"set"|"delete"|"deletePrefix"|"increment");
+
+            /**
+             * Encodes the specified OperationResult message. Does not implicitly {@link kv.v1.OperationResult.verify|verify} messages.
+             * @param message OperationResult message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.OperationResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OperationResult message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.OperationResult & kv.v1.OperationResult.$Shape} OperationResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.OperationResult & kv.v1.OperationResult.$Shape;
+        }
+
+        namespace OperationResult {
+
+            /** Properties of an OperationResult. */
+            interface $Properties {
+
+                /** OperationResult get */
+                get?: (kv.v1.GetResponse.$Properties|null);
+
+                /** OperationResult set */
+                set?: (boolean|null);
+
+                /** OperationResult delete */
+                "delete"?: (boolean|null);
+
+                /** OperationResult deletePrefix */
+                deletePrefix?: (number|null);
+
+                /** OperationResult increment */
+                increment?: (number|null);
+
+                /** OperationResult body */
+                body?: ("get"|"set"|"delete"|"deletePrefix"|"increment");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of an OperationResult. */
+            type $Shape = {
+              get?: kv.v1.GetResponse.$Shape|null;
+              set?: boolean|null;
+              "delete"?: boolean|null;
+              deletePrefix?: number|null;
+              increment?: number|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ body?: undefined; get?: null; set?: null; "delete"?: null; deletePrefix?: null; increment?: null }|{ body?: "get"; get: kv.v1.GetResponse.$Shape; set?: null; "delete"?: null; deletePrefix?: null; increment?: null }|{ body?: "set"; get?: null; set: boolean; "delete"?: null; deletePrefix?: null; increment?: null }|{ body?: "delete"; get?: null; set?: null; "delete": boolean; deletePrefix?: null; increment?: null }|{ body?: "deletePrefix"; get?: null; set?: null; "delete"?: null; deletePrefix: number; increment?: null }|{ body?: "increment"; get?: null; set?: null; "delete"?: null; deletePrefix?: null; increment: number })
+            );
+        }
+
+        /**
+         * Properties of a GrantLeaseRequest.
+         * @deprecated Use kv.v1.GrantLeaseRequest.$Properties instead.
+         */
+        interface IGrantLeaseRequest extends kv.v1.GrantLeaseRequest.$Properties {
+        }
+
+        /** Represents a GrantLeaseRequest. */
+        class GrantLeaseRequest {
+
+            /**
+             * Constructs a new GrantLeaseRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.GrantLeaseRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GrantLeaseRequest ttlMs. */
+            ttlMs: number;
+
+            /** GrantLeaseRequest lock. */
+            lock: Uint8Array;
+
+            /** GrantLeaseRequest ifFree. */
+            ifFree: boolean;
+
+            /** GrantLeaseRequest session. */
+            session?: (kv.v1.Session.$Properties|null);
+
+            /**
+             * Encodes the specified GrantLeaseRequest message. Does not implicitly {@link kv.v1.GrantLeaseRequest.verify|verify} messages.
+             * @param message GrantLeaseRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.GrantLeaseRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GrantLeaseRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.GrantLeaseRequest & kv.v1.GrantLeaseRequest.$Shape} GrantLeaseRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.GrantLeaseRequest & kv.v1.GrantLeaseRequest.$Shape;
+        }
+
+        namespace GrantLeaseRequest {
+
+            /** Properties of a GrantLeaseRequest. */
+            interface $Properties {
+
+                /** GrantLeaseRequest ttlMs */
+                ttlMs?: (number|null);
+
+                /** GrantLeaseRequest lock */
+                lock?: (Uint8Array|null);
+
+                /** GrantLeaseRequest ifFree */
+                ifFree?: (boolean|null);
+
+                /** GrantLeaseRequest session */
+                session?: (kv.v1.Session.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GrantLeaseRequest. */
+            type $Shape = kv.v1.GrantLeaseRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GrantLeaseResponse.
+         * @deprecated Use kv.v1.GrantLeaseResponse.$Properties instead.
+         */
+        interface IGrantLeaseResponse extends kv.v1.GrantLeaseResponse.$Properties {
+        }
+
+        /** Represents a GrantLeaseResponse. */
+        class GrantLeaseResponse {
+
+            /**
+             * Constructs a new GrantLeaseResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.GrantLeaseResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GrantLeaseResponse id. */
+            id: number;
+
+            /** GrantLeaseResponse holdsLock. */
+            holdsLock: boolean;
+
+            /**
+             * Encodes the specified GrantLeaseResponse message. Does not implicitly {@link kv.v1.GrantLeaseResponse.verify|verify} messages.
+             * @param message GrantLeaseResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.GrantLeaseResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GrantLeaseResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.GrantLeaseResponse & kv.v1.GrantLeaseResponse.$Shape} GrantLeaseResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.GrantLeaseResponse & kv.v1.GrantLeaseResponse.$Shape;
+        }
+
+        namespace GrantLeaseResponse {
+
+            /** Properties of a GrantLeaseResponse. */
+            interface $Properties {
+
+                /** GrantLeaseResponse id */
+                id?: (number|null);
+
+                /** GrantLeaseResponse holdsLock */
+                holdsLock?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GrantLeaseResponse. */
+            type $Shape = kv.v1.GrantLeaseResponse.$Properties;
+        }
+
+        /**
+         * Properties of a RenewLeasesRequest.
+         * @deprecated Use kv.v1.RenewLeasesRequest.$Properties instead.
+         */
+        interface IRenewLeasesRequest extends kv.v1.RenewLeasesRequest.$Properties {
+        }
+
+        /** Represents a RenewLeasesRequest. */
+        class RenewLeasesRequest {
+
+            /**
+             * Constructs a new RenewLeasesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.RenewLeasesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RenewLeasesRequest ids. */
+            ids: number[];
+
+            /**
+             * Encodes the specified RenewLeasesRequest message. Does not implicitly {@link kv.v1.RenewLeasesRequest.verify|verify} messages.
+             * @param message RenewLeasesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.RenewLeasesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RenewLeasesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.RenewLeasesRequest & kv.v1.RenewLeasesRequest.$Shape} RenewLeasesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.RenewLeasesRequest & kv.v1.RenewLeasesRequest.$Shape;
+        }
+
+        namespace RenewLeasesRequest {
+
+            /** Properties of a RenewLeasesRequest. */
+            interface $Properties {
+
+                /** RenewLeasesRequest ids */
+                ids?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RenewLeasesRequest. */
+            type $Shape = kv.v1.RenewLeasesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RenewLeasesResponse.
+         * @deprecated Use kv.v1.RenewLeasesResponse.$Properties instead.
+         */
+        interface IRenewLeasesResponse extends kv.v1.RenewLeasesResponse.$Properties {
+        }
+
+        /** Represents a RenewLeasesResponse. */
+        class RenewLeasesResponse {
+
+            /**
+             * Constructs a new RenewLeasesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.RenewLeasesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RenewLeasesResponse missing. */
+            missing: number[];
+
+            /**
+             * Encodes the specified RenewLeasesResponse message. Does not implicitly {@link kv.v1.RenewLeasesResponse.verify|verify} messages.
+             * @param message RenewLeasesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.RenewLeasesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RenewLeasesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.RenewLeasesResponse & kv.v1.RenewLeasesResponse.$Shape} RenewLeasesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.RenewLeasesResponse & kv.v1.RenewLeasesResponse.$Shape;
+        }
+
+        namespace RenewLeasesResponse {
+
+            /** Properties of a RenewLeasesResponse. */
+            interface $Properties {
+
+                /** RenewLeasesResponse missing */
+                missing?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RenewLeasesResponse. */
+            type $Shape = kv.v1.RenewLeasesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a RevokeLeaseRequest.
+         * @deprecated Use kv.v1.RevokeLeaseRequest.$Properties instead.
+         */
+        interface IRevokeLeaseRequest extends kv.v1.RevokeLeaseRequest.$Properties {
+        }
+
+        /** Represents a RevokeLeaseRequest. */
+        class RevokeLeaseRequest {
+
+            /**
+             * Constructs a new RevokeLeaseRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.RevokeLeaseRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevokeLeaseRequest id. */
+            id: number;
+
+            /** RevokeLeaseRequest session. */
+            session?: (kv.v1.Session.$Properties|null);
+
+            /**
+             * Encodes the specified RevokeLeaseRequest message. Does not implicitly {@link kv.v1.RevokeLeaseRequest.verify|verify} messages.
+             * @param message RevokeLeaseRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.RevokeLeaseRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokeLeaseRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.RevokeLeaseRequest & kv.v1.RevokeLeaseRequest.$Shape} RevokeLeaseRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.RevokeLeaseRequest & kv.v1.RevokeLeaseRequest.$Shape;
+        }
+
+        namespace RevokeLeaseRequest {
+
+            /** Properties of a RevokeLeaseRequest. */
+            interface $Properties {
+
+                /** RevokeLeaseRequest id */
+                id?: (number|null);
+
+                /** RevokeLeaseRequest session */
+                session?: (kv.v1.Session.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevokeLeaseRequest. */
+            type $Shape = kv.v1.RevokeLeaseRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RevokeLeaseResponse.
+         * @deprecated Use kv.v1.RevokeLeaseResponse.$Properties instead.
+         */
+        interface IRevokeLeaseResponse extends kv.v1.RevokeLeaseResponse.$Properties {
+        }
+
+        /** Represents a RevokeLeaseResponse. */
+        class RevokeLeaseResponse {
+
+            /**
+             * Constructs a new RevokeLeaseResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.RevokeLeaseResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevokeLeaseResponse existed. */
+            existed: boolean;
+
+            /** RevokeLeaseResponse revision. */
+            revision: number;
+
+            /**
+             * Encodes the specified RevokeLeaseResponse message. Does not implicitly {@link kv.v1.RevokeLeaseResponse.verify|verify} messages.
+             * @param message RevokeLeaseResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.RevokeLeaseResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokeLeaseResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.RevokeLeaseResponse & kv.v1.RevokeLeaseResponse.$Shape} RevokeLeaseResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.RevokeLeaseResponse & kv.v1.RevokeLeaseResponse.$Shape;
+        }
+
+        namespace RevokeLeaseResponse {
+
+            /** Properties of a RevokeLeaseResponse. */
+            interface $Properties {
+
+                /** RevokeLeaseResponse existed */
+                existed?: (boolean|null);
+
+                /** RevokeLeaseResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevokeLeaseResponse. */
+            type $Shape = kv.v1.RevokeLeaseResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ListLeasesRequest.
+         * @deprecated Use kv.v1.ListLeasesRequest.$Properties instead.
+         */
+        interface IListLeasesRequest extends kv.v1.ListLeasesRequest.$Properties {
+        }
+
+        /** Represents a ListLeasesRequest. */
+        class ListLeasesRequest {
+
+            /**
+             * Constructs a new ListLeasesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.ListLeasesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListLeasesRequest after. */
+            after: number;
+
+            /**
+             * Encodes the specified ListLeasesRequest message. Does not implicitly {@link kv.v1.ListLeasesRequest.verify|verify} messages.
+             * @param message ListLeasesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.ListLeasesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListLeasesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.ListLeasesRequest & kv.v1.ListLeasesRequest.$Shape} ListLeasesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ListLeasesRequest & kv.v1.ListLeasesRequest.$Shape;
+        }
+
+        namespace ListLeasesRequest {
+
+            /** Properties of a ListLeasesRequest. */
+            interface $Properties {
+
+                /** ListLeasesRequest after */
+                after?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListLeasesRequest. */
+            type $Shape = kv.v1.ListLeasesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListLeasesResponse.
+         * @deprecated Use kv.v1.ListLeasesResponse.$Properties instead.
+         */
+        interface IListLeasesResponse extends kv.v1.ListLeasesResponse.$Properties {
+        }
+
+        /** Represents a ListLeasesResponse. */
+        class ListLeasesResponse {
+
+            /**
+             * Constructs a new ListLeasesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.ListLeasesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListLeasesResponse leases. */
+            leases: kv.v1.ListLeasesResponse.Lease.$Properties[];
+
+            /** ListLeasesResponse more. */
+            more: boolean;
+
+            /**
+             * Encodes the specified ListLeasesResponse message. Does not implicitly {@link kv.v1.ListLeasesResponse.verify|verify} messages.
+             * @param message ListLeasesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.ListLeasesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListLeasesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.ListLeasesResponse & kv.v1.ListLeasesResponse.$Shape} ListLeasesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ListLeasesResponse & kv.v1.ListLeasesResponse.$Shape;
+        }
+
+        namespace ListLeasesResponse {
+
+            /** Properties of a ListLeasesResponse. */
+            interface $Properties {
+
+                /** ListLeasesResponse leases */
+                leases?: (kv.v1.ListLeasesResponse.Lease.$Properties[]|null);
+
+                /** ListLeasesResponse more */
+                more?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListLeasesResponse. */
+            type $Shape = kv.v1.ListLeasesResponse.$Properties;
+
+            /**
+             * Properties of a Lease.
+             * @deprecated Use kv.v1.ListLeasesResponse.Lease.$Properties instead.
+             */
+            interface ILease extends kv.v1.ListLeasesResponse.Lease.$Properties {
+            }
+
+            /** Represents a Lease. */
+            class Lease {
+
+                /**
+                 * Constructs a new Lease.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kv.v1.ListLeasesResponse.Lease.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Lease id. */
+                id: number;
+
+                /** Lease ttlMs. */
+                ttlMs: number;
+
+                /** Lease keys. */
+                keys: number;
+
+                /** Lease lock. */
+                lock: Uint8Array;
+
+                /** Lease holdsLock. */
+                holdsLock: boolean;
+
+                /**
+                 * Encodes the specified Lease message. Does not implicitly {@link kv.v1.ListLeasesResponse.Lease.verify|verify} messages.
+                 * @param message Lease message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: kv.v1.ListLeasesResponse.Lease.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Lease message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {kv.v1.ListLeasesResponse.Lease & kv.v1.ListLeasesResponse.Lease.$Shape} Lease
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.ListLeasesResponse.Lease & kv.v1.ListLeasesResponse.Lease.$Shape;
+            }
+
+            namespace Lease {
+
+                /** Properties of a Lease. */
+                interface $Properties {
+
+                    /** Lease id */
+                    id?: (number|null);
+
+                    /** Lease ttlMs */
+                    ttlMs?: (number|null);
+
+                    /** Lease keys */
+                    keys?: (number|null);
+
+                    /** Lease lock */
+                    lock?: (Uint8Array|null);
+
+                    /** Lease holdsLock */
+                    holdsLock?: (boolean|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Lease. */
+                type $Shape = kv.v1.ListLeasesResponse.Lease.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a WaitForLockRequest.
+         * @deprecated Use kv.v1.WaitForLockRequest.$Properties instead.
+         */
+        interface IWaitForLockRequest extends kv.v1.WaitForLockRequest.$Properties {
+        }
+
+        /** Represents a WaitForLockRequest. */
+        class WaitForLockRequest {
+
+            /**
+             * Constructs a new WaitForLockRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.WaitForLockRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WaitForLockRequest lease. */
+            lease: number;
+
+            /** WaitForLockRequest waitMs. */
+            waitMs: number;
+
+            /**
+             * Encodes the specified WaitForLockRequest message. Does not implicitly {@link kv.v1.WaitForLockRequest.verify|verify} messages.
+             * @param message WaitForLockRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.WaitForLockRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WaitForLockRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.WaitForLockRequest & kv.v1.WaitForLockRequest.$Shape} WaitForLockRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.WaitForLockRequest & kv.v1.WaitForLockRequest.$Shape;
+        }
+
+        namespace WaitForLockRequest {
+
+            /** Properties of a WaitForLockRequest. */
+            interface $Properties {
+
+                /** WaitForLockRequest lease */
+                lease?: (number|null);
+
+                /** WaitForLockRequest waitMs */
+                waitMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WaitForLockRequest. */
+            type $Shape = kv.v1.WaitForLockRequest.$Properties;
+        }
+
+        /**
+         * Properties of a WaitForLockResponse.
+         * @deprecated Use kv.v1.WaitForLockResponse.$Properties instead.
+         */
+        interface IWaitForLockResponse extends kv.v1.WaitForLockResponse.$Properties {
+        }
+
+        /** Represents a WaitForLockResponse. */
+        class WaitForLockResponse {
+
+            /**
+             * Constructs a new WaitForLockResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.WaitForLockResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WaitForLockResponse holdsLock. */
+            holdsLock: boolean;
+
+            /**
+             * Encodes the specified WaitForLockResponse message. Does not implicitly {@link kv.v1.WaitForLockResponse.verify|verify} messages.
+             * @param message WaitForLockResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.WaitForLockResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WaitForLockResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.WaitForLockResponse & kv.v1.WaitForLockResponse.$Shape} WaitForLockResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.WaitForLockResponse & kv.v1.WaitForLockResponse.$Shape;
+        }
+
+        namespace WaitForLockResponse {
+
+            /** Properties of a WaitForLockResponse. */
+            interface $Properties {
+
+                /** WaitForLockResponse holdsLock */
+                holdsLock?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WaitForLockResponse. */
+            type $Shape = kv.v1.WaitForLockResponse.$Properties;
         }
 
         /**

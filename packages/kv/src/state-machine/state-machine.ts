@@ -69,6 +69,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   query(query: KvQuery): KvAnswer {
     if (query.type === 'list') return { type: 'list', ...this.#list(query) };
     if (query.type === 'changes') return this.#changes(query);
+    if (query.type !== 'get') throw new Error(`unsupported query ${query.type}`);
     const stored = this.#map.find(query.key, 0, query.key.length);
     if (stored !== undefined && query.maxBytes !== undefined && stored.value.length > query.maxBytes) {
       return { type: 'get', found: undefined, leftOutBytes: stored.value.length };

@@ -59,6 +59,8 @@ export function resultBody(result: AppliedResult): Body {
       return { delete: { existed: result.existed, revision: result.revision } };
     case 'compareAndSet':
       return { compareAndSet: { swapped: result.swapped, current: currentBody(result) } };
+    default:
+      throw new Error(`unsupported result ${result.type}`);
   }
 }
 
