@@ -44,7 +44,7 @@ export class KvReads {
     let found: Body | undefined;
     const visit = (value: string, revision: LogIndex): void => {
       // Do not share the buffer with an in-process client, which receives it directly and may modify it.
-      found = call?.whenRoom === undefined ? encodedValueBody(value, revision) : this.#sharedBody(value, revision);
+      found = call?.whenRoom === undefined ? encodedValueBody(value, { revision }) : this.#sharedBody(value, revision);
     };
     const answer = await this.#read({ type: 'get', key, visit }, 'local', options);
     return found ?? answerBody(answer);
@@ -53,7 +53,7 @@ export class KvReads {
   /** Caches the last encoded value. Many clients often read the same one, such as a newly changed configuration. */
   #sharedBody(value: string, revision: LogIndex): Body {
     if (this.#lastLong?.revision !== revision || this.#lastLong.value !== value) {
-      this.#lastLong = { value, revision, body: encodedValueBody(value, revision) };
+      this.#lastLong = { value, revision, body: encodedValueBody(value, { revision }) };
     }
     return this.#lastLong.body;
   }

@@ -1,5 +1,5 @@
-import { InvalidArgumentError, type LogIndex, type RaftError } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { InvalidArgumentError, type RaftError } from '@raft/core';
+import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import {
   allocatePooled,
   bytesFieldBytes,
@@ -18,7 +18,7 @@ import {
   type ResponseBody,
 } from '@raft/service/internal';
 import { writeBinary } from '../bytes.js';
-import { HistoryGoneError } from '../errors.js';
+import { HistoryGoneError, LeaseNotFoundError } from '../errors.js';
 import { BodyTag } from './command.js';
 import type {
   CompareAndSetResult,
@@ -29,6 +29,8 @@ import type {
   KvPage,
   KvResult,
   KvValue,
+  LeaseInfo,
+  OperationResult,
 } from '../types.js';
 
 /** A Response before it is encoded. */
@@ -37,14 +39,18 @@ export type Body = ResponseBody & {
   readonly encoded?: Uint8Array;
 };
 
-/** The result of a valid command. */
-export type AppliedResult = Exclude<KvResult, { type: 'malformed' }>;
+/** The result of a client's command that was valid. */
+export type AppliedResult = Exclude<KvResult, { type: 'malformed' | 'rejected' | 'done' }>;
 
 /** A decoded response to a key-value request. */
 export type KeyValueResponse =
   | AppliedResult
-  | Extract<KvAnswer, { type: 'get' | 'list' }>
-  | ({ readonly type: 'watch' } & KvChanges);
+  | Extract<KvAnswer, { type: 'get' | 'list' | 'getMany' | 'listLeases' }>
+  | ({ readonly type: 'watch' } & KvChanges)
+  | { readonly type: 'waitForLock'; readonly holdsLock: boolean };
+
+/** Everything about a key except its value. */
+export type KeyMetadata = Omit<KvValue, 'value'>;
 
 export type KvResponse = KeyValueResponse | ClusterResponse | ErrorResponse;
 
@@ -59,8 +65,31 @@ export function resultBody(result: AppliedResult): Body {
       return { delete: { existed: result.existed, revision: result.revision } };
     case 'compareAndSet':
       return { compareAndSet: { swapped: result.swapped, current: currentBody(result) } };
-    default:
-      throw new Error(`unsupported result ${result.type}`);
+    case 'transaction': {
+      const { succeeded, revision, results } = result;
+      return { transaction: { succeeded, revision, results: results.map(operationBody) } };
+    }
+    case 'grantLease':
+      return { grantLease: { id: result.id, holdsLock: result.holdsLock } };
+    case 'renewLeases':
+      return { renewLeases: { missing: [...result.missing] } };
+    case 'revokeLease':
+      return { revokeLease: { existed: result.existed, revision: result.revision } };
+  }
+}
+
+function operationBody(result: OperationResult): kvV1.OperationResult.$Properties {
+  switch (result.type) {
+    case 'get':
+      return { get: foundBody(result.found) };
+    case 'set':
+      return { set: true };
+    case 'delete':
+      return { delete: result.existed };
+    case 'deletePrefix':
+      return { deletePrefix: result.deleted };
+    case 'increment':
+      return { increment: result.value };
   }
 }
 
@@ -69,21 +98,32 @@ function currentBody(result: CompareAndSetResult): kvV1.GetResponse.$Properties 
 }
 
 function foundBody(found: KvValue | undefined): kvV1.GetResponse.$Properties {
-  return found === undefined ? {} : { found: true, value: found.value, revision: found.revision };
+  if (found === undefined) return {};
+  const { value, revision, createRevision = null, version = null, lease = null } = found;
+  return { found: true, value, revision, createRevision, version, lease };
 }
 
-/** Converts the result of a get or list query. */
+/** Converts the result of a query that a client can send. */
 export function answerBody(answer: KvAnswer): Body {
-  if (answer.type === 'get') return { get: foundBody(answer.found) };
-  if (answer.type === 'list') return { list: { items: [...answer.items], more: answer.more } };
-  throw new Error(`cannot encode a ${answer.type} result as a get or list response`);
+  switch (answer.type) {
+    case 'get':
+      return { get: foundBody(answer.found) };
+    case 'list':
+      return { list: { items: [...answer.items], more: answer.more, revision: answer.revision ?? null } };
+    case 'getMany':
+      return { getMany: { items: answer.items.map(foundBody), revision: answer.revision } };
+    case 'listLeases': {
+      const leases = answer.leases.map((lease) => ({ ...lease, lock: lease.lock ?? null }));
+      return { listLeases: { leases, more: answer.more } };
+    }
+    default:
+      throw new Error(`cannot encode a ${answer.type} result as a response`);
+  }
 }
 
 /** Builds a get response from a stored binary string, copying the value only once. */
-export function encodedValueBody(binary: string, revision: LogIndex): Body {
-  const encoded = encodeFound(true, binary, revision);
-  const end = encoded.length - varintFieldBytes(revision);
-  return { get: { found: true, value: encoded.subarray(end - binary.length, end), revision }, encoded };
+export function encodedValueBody(binary: string, metadata: KeyMetadata): Body {
+  return { encoded: encodeFound(true, binary, metadata) };
 }
 
 export function changesBody({ changes, next }: KvChanges): Body {
@@ -95,26 +135,33 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
   return change.type === 'delete' ? { key, revision, deleted: true } : { key, revision, value: change.value };
 }
 
-/** Throws {@link InvalidArgumentError} for a malformed command, which another server version may have accepted. */
+/**
+ * Encodes a rejected command as an error response. Throws {@link InvalidArgumentError} for a malformed command, which
+ * another server version may have accepted.
+ */
 export function encodeResult(result: KvResult): Uint8Array {
   if (result.type === 'set') return encodeSetResult(result.revision);
   if (result.type === 'malformed') throw new InvalidArgumentError('malformed command; nothing was changed');
+  if (result.type === 'done') throw new Error('cannot encode the result of an expire or tick command as a response');
+  if (result.type === 'rejected') return encodeResponse({ error: { code: result.code, message: result.message } });
   return encodeResponse(resultBody(result));
 }
 
 export function encodeBody(body: Body): Uint8Array {
   const { get, encoded } = body;
-  if (get) return encoded ?? encodeFound(get.found === true, get.value ?? nothing, get.revision ?? 0);
-  return encodeResponse(body);
+  if (encoded) return encoded;
+  return get ? encodeFound(get.found === true, get.value ?? nothing, get) : encodeResponse(body);
 }
 
 /** Returns the approximate size of a response in bytes. */
-export function bodyBytes({ get, list, watch, compareAndSet }: Body): number {
-  if (get) return smallBytes + (get.value?.length ?? 0);
-  let bytes = smallBytes + (compareAndSet?.current?.value?.length ?? 0);
+export function bodyBytes({ get, list, getMany, watch, compareAndSet, transaction, listLeases }: Body): number {
+  let bytes = smallBytes + ((get ?? compareAndSet?.current)?.value?.length ?? 0);
   for (const { key, value } of list?.items ?? watch?.changes ?? []) {
     bytes += smallBytes + (key?.length ?? 0) + (value?.length ?? 0);
   }
+  for (const { value } of getMany?.items ?? []) bytes += smallBytes + (value?.length ?? 0);
+  for (const result of transaction?.results ?? []) bytes += smallBytes + (result.get?.value?.length ?? 0);
+  for (const { lock } of listLeases?.leases ?? []) bytes += smallBytes + (lock?.length ?? 0);
   return bytes;
 }
 
@@ -124,13 +171,22 @@ export function encodeError(error: RaftError): Uint8Array {
 }
 
 const revisionTag = 0x08;
-const GetTag = { found: 0x08, value: 0x12, revision: 0x18 } as const;
+const GetTag = { found: 0x08, value: 0x12, revision: 0x18, createRevision: 0x20, version: 0x28, lease: 0x30 } as const;
 const nothing = new Uint8Array(0);
 
 /** Encodes a get response without the generated encoder, because it is on the hot path. */
-function encodeFound(found: boolean, value: Uint8Array | string, revision: LogIndex): Uint8Array {
+function encodeFound(found: boolean, value: Uint8Array | string, metadata: kvV1.GetResponse.$Properties): Uint8Array {
+  const revision = metadata.revision ?? 0;
+  const createRevision = metadata.createRevision ?? 0;
+  const version = metadata.version ?? 0;
+  const lease = metadata.lease ?? 0;
   const bodyBytes =
-    (found ? 2 : 0) + (value.length === 0 ? 0 : bytesFieldBytes(value.length)) + varintFieldBytes(revision);
+    (found ? 2 : 0) +
+    (value.length === 0 ? 0 : bytesFieldBytes(value.length)) +
+    varintFieldBytes(revision) +
+    varintFieldBytes(createRevision) +
+    varintFieldBytes(version) +
+    varintFieldBytes(lease);
   const out = allocatePooled(bytesFieldBytes(bodyBytes));
   out[0] = BodyTag.get;
   let at = writeVarintField(out, writeVarint(out, 1, bodyBytes), GetTag.found, found ? 1 : 0);
@@ -140,7 +196,10 @@ function encodeFound(found: boolean, value: Uint8Array | string, revision: LogIn
     if (typeof value === 'string') writeBinary(out, value, at);
     else out.set(value, at);
   }
-  writeVarintField(out, at + value.length, GetTag.revision, revision);
+  at = writeVarintField(out, at + value.length, GetTag.revision, revision);
+  at = writeVarintField(out, at, GetTag.createRevision, createRevision);
+  at = writeVarintField(out, at, GetTag.version, version);
+  writeVarintField(out, at, GetTag.lease, lease);
   return out;
 }
 
@@ -151,14 +210,20 @@ function decodeFound(bytes: Uint8Array): KvResponse {
   let found = false;
   let value: Uint8Array = nothing;
   let revision = 0;
+  let createRevision = 0;
+  let version = 0;
+  let lease = 0;
   while (!body.done) {
     const tag = body.varint();
     if (tag === GetTag.found) found = body.varint() !== 0;
     else if (tag === GetTag.value) value = body.bytes();
     else if (tag === GetTag.revision) revision = body.varint();
+    else if (tag === GetTag.createRevision) createRevision = body.varint();
+    else if (tag === GetTag.version) version = body.varint();
+    else if (tag === GetTag.lease) lease = body.varint();
     else body.skip(tag % 8);
   }
-  return { type: 'get', found: found ? { value, revision } : undefined };
+  return { type: 'get', found: found ? valueFrom({ value, revision, createRevision, version, lease }) : undefined };
 }
 
 /** Encodes a set response without the generated encoder, because it is on the hot path. */
@@ -183,6 +248,9 @@ export function decodeResponse(bytes: Uint8Array): KvResponse {
       maybeDone: false,
     };
   }
+  if (response.error?.code === 'RAFT_LEASE_NOT_FOUND') {
+    return { type: 'error', error: new LeaseNotFoundError(response.error.message ?? ''), maybeDone: false };
+  }
   if (response.set) return { type: 'set', revision: response.set.revision ?? 0 };
   if (response.delete) {
     return { type: 'delete', existed: response.delete.existed ?? false, revision: response.delete.revision ?? 0 };
@@ -190,7 +258,48 @@ export function decodeResponse(bytes: Uint8Array): KvResponse {
   if (response.compareAndSet) return { type: 'compareAndSet', ...compareAndSetFrom(response.compareAndSet) };
   if (response.list) return { type: 'list', ...pageFrom(response.list) };
   if (response.watch) return { type: 'watch', ...changesFrom(response.watch) };
-  return clusterResponseFrom(response);
+  return coordinationFrom(response) ?? clusterResponseFrom(response);
+}
+
+function coordinationFrom(response: ResponseBody): KeyValueResponse | undefined {
+  const { getMany, transaction, grantLease, renewLeases, revokeLease, listLeases, waitForLock } = response;
+  if (getMany) return { type: 'getMany', items: (getMany.items ?? []).map(foundFrom), revision: getMany.revision ?? 0 };
+  if (transaction) {
+    const { succeeded, revision, results } = new kvV1.TransactionResponse(transaction);
+    return { type: 'transaction', succeeded, revision, results: results.map(operationFrom) };
+  }
+  if (grantLease) return { type: 'grantLease', id: grantLease.id ?? 0, holdsLock: grantLease.holdsLock ?? false };
+  if (renewLeases) return { type: 'renewLeases', missing: renewLeases.missing ?? [] };
+  if (revokeLease) {
+    return { type: 'revokeLease', existed: revokeLease.existed ?? false, revision: revokeLease.revision ?? 0 };
+  }
+  if (listLeases) {
+    return { type: 'listLeases', leases: (listLeases.leases ?? []).map(leaseFrom), more: listLeases.more ?? false };
+  }
+  return waitForLock ? { type: 'waitForLock', holdsLock: waitForLock.holdsLock ?? false } : undefined;
+}
+
+function operationFrom(properties: kvV1.OperationResult.$Properties): OperationResult {
+  const result = new kvV1.OperationResult(properties);
+  switch (result.body) {
+    case 'get':
+      return { type: 'get', found: foundFrom(result.get!) };
+    case 'set':
+      return { type: 'set' };
+    case 'delete':
+      return { type: 'delete', existed: result.delete! };
+    case 'deletePrefix':
+      return { type: 'deletePrefix', deleted: result.deletePrefix! };
+    case 'increment':
+      return { type: 'increment', value: result.increment! };
+    default:
+      throw new DecodeError('malformed response: unknown type of operation result');
+  }
+}
+
+function leaseFrom(properties: kvV1.ListLeasesResponse.Lease.$Properties): LeaseInfo {
+  const { id, ttlMs, keys, lock, holdsLock } = new kvV1.ListLeasesResponse.Lease(properties);
+  return { id, ttlMs, keys, lock: lock.length === 0 ? undefined : lock, holdsLock };
 }
 
 function decodeSetResult(bytes: Uint8Array): KvResponse {
@@ -207,7 +316,17 @@ function decodeSetResult(bytes: Uint8Array): KvResponse {
 }
 
 function foundFrom(get: kvV1.GetResponse.$Properties): KvValue | undefined {
-  return get.found === true ? { value: get.value ?? new Uint8Array(0), revision: get.revision ?? 0 } : undefined;
+  return get.found === true ? valueFrom(get) : undefined;
+}
+
+/** An older server sends no metadata. The defaults are what a current server reports until the cluster is upgraded. */
+function valueFrom(fields: kvV1.GetResponse.$Properties): KvValue {
+  const value = fields.value ?? nothing;
+  const revision = fields.revision ?? 0;
+  const createRevision = fields.createRevision || revision;
+  const version = fields.version || 1;
+  const { lease } = fields;
+  return lease ? { value, revision, createRevision, version, lease } : { value, revision, createRevision, version };
 }
 
 function compareAndSetFrom({ swapped, current }: kvV1.CompareAndSetResponse.$Properties): CompareAndSetResult {
@@ -215,8 +334,8 @@ function compareAndSetFrom({ swapped, current }: kvV1.CompareAndSetResponse.$Pro
   return { swapped: false, current: foundFrom(current ?? {}) };
 }
 
-function pageFrom({ items, more }: kvV1.ListResponse.$Properties): KvPage {
-  return { items: (items ?? []).map(itemFrom), more: more ?? false };
+function pageFrom({ items, more, revision }: kvV1.ListResponse.$Properties): KvPage {
+  return { items: (items ?? []).map(itemFrom), more: more ?? false, revision: revision ?? 0 };
 }
 
 function changesFrom({ changes, nextRevision }: kvV1.WatchResponse.$Properties): KvChanges {
@@ -228,6 +347,6 @@ function changeFrom(properties: kvV1.Change.$Properties): KvChange {
   return deleted ? { type: 'delete', key, revision } : { type: 'put', key, value, revision };
 }
 
-function itemFrom({ key, value, revision }: kvV1.KeyValue.$Properties): KvItem {
-  return { key: key ?? new Uint8Array(0), value: value ?? new Uint8Array(0), revision: revision ?? 0 };
+function itemFrom(item: kvV1.KeyValue.$Properties): KvItem {
+  return { key: item.key ?? nothing, ...valueFrom(item) };
 }
