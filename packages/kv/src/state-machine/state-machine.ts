@@ -1,6 +1,7 @@
 import type { Applied, Codec, LogIndex, StateMachine } from '@raft/core';
 import { fromBinary, toBinary } from '../bytes.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
+import { Expirations } from './expirations.js';
 import { changeOf, defaultHistoryLimits, History, type HistoryLimits } from './history.js';
 import { KvMap } from './map.js';
 import type { KvMemory } from './memory.js';
@@ -39,6 +40,8 @@ export interface KvStateMachineOptions {
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
   readonly resultCodec: Codec<KvResult> = resultCodec;
+  /** @internal */
+  readonly expirations: Expirations = new Expirations();
   readonly #historyLimits: HistoryLimits;
   readonly #memory: KvMemory | undefined;
   #map = new KvMap();
