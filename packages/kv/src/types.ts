@@ -17,6 +17,8 @@ export interface StoredChange {
   readonly key: string;
   /** Undefined for a deletion. */
   readonly value: string | undefined;
+  /** Present if the key has a TTL or a lease after this change. */
+  readonly ephemeral?: true;
 }
 
 /** The contents of the store, sorted by key in byte order. */
@@ -37,6 +39,8 @@ export interface KvValue {
 
 export interface KvItem extends KvValue {
   readonly key: Uint8Array;
+  /** Present if the key has a TTL or a lease. A backup must not turn such a key into a permanent one. */
+  readonly ephemeral?: true;
 }
 
 /** One page of a listing, sorted by key in byte order. */
@@ -103,7 +107,14 @@ export type KvSelection = { readonly key: Uint8Array } | { readonly prefix: Uint
 
 /** The change that one command made to one key. */
 export type KvChange =
-  | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array; readonly revision: LogIndex }
+  | {
+      readonly type: 'put';
+      readonly key: Uint8Array;
+      readonly value: Uint8Array;
+      readonly revision: LogIndex;
+      /** Present if the key has a TTL or a lease after this change. */
+      readonly ephemeral?: true;
+    }
   | { readonly type: 'delete'; readonly key: Uint8Array; readonly revision: LogIndex };
 
 /** Changes in order, without a gap from the requested revision to `next`. */

@@ -5064,6 +5064,9 @@ export namespace kv {
             /** KeyValue lease. */
             lease: number;
 
+            /** KeyValue ephemeral. */
+            ephemeral: boolean;
+
             /**
              * Encodes the specified KeyValue message. Does not implicitly {@link kv.v1.KeyValue.verify|verify} messages.
              * @param message KeyValue message or plain object to encode
@@ -5105,6 +5108,9 @@ export namespace kv {
 
                 /** KeyValue lease */
                 lease?: (number|null);
+
+                /** KeyValue ephemeral */
+                ephemeral?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7337,6 +7343,9 @@ export namespace kv {
             /** Change deleted. */
             deleted: boolean;
 
+            /** Change ephemeral. */
+            ephemeral: boolean;
+
             /**
              * Encodes the specified Change message. Does not implicitly {@link kv.v1.Change.verify|verify} messages.
              * @param message Change message or plain object to encode
@@ -7372,6 +7381,9 @@ export namespace kv {
 
                 /** Change deleted */
                 deleted?: (boolean|null);
+
+                /** Change ephemeral */
+                ephemeral?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -7590,6 +7590,7 @@ export const kv = $root.kv = (() => {
             KeyValue.prototype.createRevision = 0;
             KeyValue.prototype.version = 0;
             KeyValue.prototype.lease = 0;
+            KeyValue.prototype.ephemeral = false;
 
             KeyValue.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7610,6 +7611,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(40).uint64(message.version);
                 if (message.lease != null && $Object.hasOwnProperty.call(message, "lease") && (typeof message.lease === "object" ? message.lease.low || message.lease.high : message.lease !== 0))
                     writer.uint32(48).uint64(message.lease);
+                if (message.ephemeral != null && $Object.hasOwnProperty.call(message, "ephemeral") && message.ephemeral !== false)
+                    writer.uint32(56).bool(message.ephemeral);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7695,6 +7698,15 @@ export const kv = $root.kv = (() => {
                                 message.lease = value;
                             else
                                 delete message.lease;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.ephemeral = value;
+                            else
+                                delete message.ephemeral;
                             continue;
                         }
                     }
@@ -11011,6 +11023,7 @@ export const kv = $root.kv = (() => {
             Change.prototype.value = $util.newBuffer([]);
             Change.prototype.revision = 0;
             Change.prototype.deleted = false;
+            Change.prototype.ephemeral = false;
 
             Change.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11027,6 +11040,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint64(message.revision);
                 if (message.deleted != null && $Object.hasOwnProperty.call(message, "deleted") && message.deleted !== false)
                     writer.uint32(32).bool(message.deleted);
+                if (message.ephemeral != null && $Object.hasOwnProperty.call(message, "ephemeral") && message.ephemeral !== false)
+                    writer.uint32(40).bool(message.ephemeral);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -11094,6 +11109,15 @@ export const kv = $root.kv = (() => {
                                 message.deleted = value;
                             else
                                 delete message.deleted;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.ephemeral = value;
+                            else
+                                delete message.ephemeral;
                             continue;
                         }
                     }
