@@ -4,12 +4,15 @@ import { readLevelFrom, type RouteOptions, type ServiceContext, TaskThrottle, wh
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
 import { maxPageBytes } from '../state-machine/state-machine.js';
 import type { KvAnswer, KvQuery } from '../types.js';
-import { parseGet } from '../wire/request.js';
+import { checkRepeated, parseGet } from '../wire/request.js';
 import { answerBody, type Body, encodedValueBody } from '../wire/response.js';
 import type { KvNode } from './node.js';
 
 /** Maximum list pages read per event-loop iteration. Each takes a few milliseconds. */
 const pagesPerIteration = 4;
+
+/** Maximum keys in one GetMany request. */
+const maxKeys = 128;
 
 /** Reading copies the value, so larger values are skipped at first and read once the response can be sent. */
 const longValueBytes = 4096;
@@ -66,6 +69,21 @@ export class KvReads {
     if (!forward) this.#context.role.checkHasLeader(level);
     const query = { type: 'list' as const, prefix, after: after.length === 0 ? undefined : after };
     return this.#listPage(limit === 0 ? query : { ...query, limit }, level, options, call);
+  }
+
+  getMany(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
+    checkRepeated(body, ['keys'], maxKeys);
+    const { keys, level: levelField } = decodeMessage(kvV1.GetManyRequest, body, 'get many request');
+    for (const key of keys) checkKeyBytes(key.length, this.#limits);
+    const level = readLevelFrom(levelField);
+    if (!forward) this.#context.role.checkHasLeader(level);
+    return this.#listPage({ type: 'getMany', keys }, level, options, call);
+  }
+
+  listLeases(body: Uint8Array, { forward, call, ...options }: RouteOptions): Promise<Body> {
+    const { after } = decodeMessage(kvV1.ListLeasesRequest, body, 'list leases request');
+    if (!forward) this.#context.role.checkHasLeader('linearizable');
+    return this.#listPage({ type: 'listLeases', after }, 'linearizable', options, call);
   }
 
   /**

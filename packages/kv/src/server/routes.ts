@@ -8,11 +8,19 @@ import {
   type Routes,
   ServiceContext,
 } from '@raft/service/internal';
-import { HistoryGoneError } from '../errors.js';
+import { HistoryGoneError, LeaseNotFoundError } from '../errors.js';
 import { checkKeyBytes, checkStartKey, checkValueBytes, type KvLimits, resolveLimits } from '../limits.js';
 import type { KvAnswer, KvResult, KvSelection } from '../types.js';
 import { BodyTag, type CommandSpans, parseCommand } from '../wire/command.js';
 import { type Body, bodyBytes, changesBody, encodeBody, encodeResult, resultBody } from '../wire/response.js';
+import {
+  type CheckCommand,
+  checkGrantLease,
+  checkRenewLeases,
+  checkRevokeLease,
+  checkTransaction,
+} from './commands.js';
+import { LockWaits } from './lock-waits.js';
 import type { KvNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
 import { KvReads } from './reads.js';
@@ -31,11 +39,17 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
   });
   const reads = new KvReads(node, context, limits);
   const watches = new Watches(node, maxWatches);
+  const lockWaits = new LockWaits(node, maxWatches);
 
   function write(command: Uint8Array, request: RouteOptions): Promise<KvResult> {
     const { type } = checkCommand(command, limits);
-    if (type === 'delete' || memory === undefined) return propose(command, request);
-    const release = memory.admit(command.length);
+    return admit(command, type === 'delete' ? 0 : command.length, request);
+  }
+
+  /** Proposes a command if the memory that it may add is available. */
+  function admit(command: Uint8Array, growthBytes: number, request: RouteOptions): Promise<KvResult> {
+    if (growthBytes === 0 || memory === undefined) return propose(command, request);
+    const release = memory.admit(growthBytes);
     let proposing: Promise<KvResult>;
     try {
       proposing = propose(command, request);
@@ -75,6 +89,16 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     return changesBody(changes);
   }
 
+  async function waitForLock(body: Uint8Array, { timeoutMs, signal, forward, caller }: RouteOptions): Promise<Body> {
+    const { lease, waitMs } = decodeMessage(kvV1.WaitForLockRequest, body, 'wait for lock request');
+    if (!forward) context.role.checkHasLeader('linearizable');
+    context.role.checkMember();
+    const holdsLock = await lockWaits.wait(lease, waitMs, { timeoutMs, signal });
+    // As for a watch, the token may have been revoked during the wait.
+    context.access.check({ role: 'read' }, caller);
+    return { waitForLock: { holdsLock } };
+  }
+
   const writeRoute = (tag: number): Route<KvResult> => ({
     tag,
     // The body with its tag is a serialized Command.
@@ -85,6 +109,19 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     encode: encodeResult,
     // The response to a compare-and-set may contain the current value.
     bytesOf: (result) => (result.type === 'compareAndSet' ? bodyBytes(resultBody(result)) : 0),
+  });
+  // The write role includes the read role, so it covers every operation in a transaction. A transaction that only reads
+  // needs it too, because it is appended to the log.
+  const commandRoute = (tag: number, check: CheckCommand): Route<KvResult> => ({
+    tag,
+    role: 'write',
+    kind: 'command',
+    perform(body, request) {
+      const { bytes, growthBytes } = check(body, limits);
+      return admit(bytes, growthBytes, request);
+    },
+    encode: encodeAccepted,
+    bytesOf: (result) => (result.type === 'transaction' ? bodyBytes(resultBody(result)) : 0),
   });
   const readRoute = (tag: number, perform: Route<Body>['perform']): Route<Body> => ({
     tag,
@@ -102,8 +139,25 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     get: readRoute(BodyTag.get, (body, request) => reads.get(body, request)),
     list: { ...readRoute(BodyTag.list, (body, request) => reads.list(body, request)), bytesOf: bodyBytes },
     watch: { ...readRoute(BodyTag.watch, watch), abort: (controller) => watches.cancel(controller) },
+    getMany: { ...readRoute(BodyTag.getMany, (body, request) => reads.getMany(body, request)), bytesOf: bodyBytes },
+    transaction: commandRoute(BodyTag.transaction, checkTransaction),
+    grantLease: commandRoute(BodyTag.grantLease, checkGrantLease),
+    renewLeases: { ...commandRoute(BodyTag.renewLeases, checkRenewLeases), isUrgent: true },
+    revokeLease: commandRoute(BodyTag.revokeLease, checkRevokeLease),
+    listLeases: {
+      ...readRoute(BodyTag.listLeases, (body, request) => reads.listLeases(body, request)),
+      bytesOf: bodyBytes,
+    },
+    waitForLock: { ...readRoute(BodyTag.waitForLock, waitForLock), abort: (controller) => watches.cancel(controller) },
   };
   return { context, routes };
+}
+
+/** Throws the error of a rejected command, so that a unary method reports it as a gRPC status. */
+function encodeAccepted(result: KvResult): Uint8Array {
+  if (result.type !== 'rejected') return encodeResult(result);
+  const { code, message } = result;
+  throw code === 'RAFT_LEASE_NOT_FOUND' ? new LeaseNotFoundError(message) : new InvalidArgumentError(message);
 }
 
 function selectionOf({ key, prefix }: kvV1.WatchRequest.$Properties): KvSelection | undefined {

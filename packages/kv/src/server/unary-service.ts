@@ -21,7 +21,7 @@ export interface UnaryService {
 }
 
 /** These may take longer than the default timeout. The client's own deadline aborts them. */
-const longRequests: ReadonlySet<string> = new Set(['watch', 'changeMembers', 'snapshot', 'check']);
+const longRequests: ReadonlySet<string> = new Set(['watch', 'waitForLock', 'changeMembers', 'snapshot', 'check']);
 const longTimeoutMs = 60_000;
 
 /**
@@ -48,7 +48,8 @@ export function kvUnaryService(node: KvNode, options: KvServiceOptions = {}): Un
 
 function perform(context: ServiceContext, route: Route, payload: Uint8Array, options: RouteOptions): unknown {
   if (route.kind !== 'command') return route.perform(payload, options);
-  const proposing = route.perform(wrapCommand(route.tag, payload), { ...options, session: sessionWithin(payload) });
+  const body = route.includesTag === true ? wrapCommand(route.tag, payload) : payload;
+  const proposing = route.perform(body, { ...options, session: sessionWithin(payload) });
   return Promise.resolve(proposing).catch((error: unknown) => {
     throw context.changeError(error);
   });

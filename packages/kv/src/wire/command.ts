@@ -18,6 +18,13 @@ export const BodyTag = {
   compareAndSet: 0x2a,
   list: 0x32,
   watch: 0x42,
+  getMany: 0xc2,
+  transaction: 0xca,
+  grantLease: 0xd2,
+  renewLeases: 0xda,
+  revokeLease: 0xe2,
+  listLeases: 0xea,
+  waitForLock: 0xf2,
 } as const;
 
 const Tag = {

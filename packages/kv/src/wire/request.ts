@@ -1,4 +1,4 @@
-import type { ReadLevel } from '@raft/core';
+import { InvalidArgumentError, type ReadLevel } from '@raft/core';
 import { WireReader } from '@raft/proto/wire';
 import { type EncodeRequest, headerBytes, parseReadLevel, writeHeader } from '@raft/service/internal';
 import { encodeKeyValue } from './command.js';
@@ -26,4 +26,22 @@ export function parseGet(body: Uint8Array): { readonly key: Uint8Array; readonly
     else reader.skip(tag % 8);
   }
   return { key, level };
+}
+
+/**
+ * Limits the repeated fields of a serialized message, where `names[0]` describes field 1, and so on. Call this before
+ * decoding, which turns every two bytes of empty elements into an object. Throws {@link InvalidArgumentError} and
+ * {@link DecodeError}.
+ */
+export function checkRepeated(body: Uint8Array, names: readonly string[], limit: number): void {
+  const counts = names.map(() => 0);
+  const reader = new WireReader(body);
+  while (!reader.done) {
+    const tag = reader.varint();
+    const field = (tag >>> 3) - 1;
+    reader.skip(tag % 8);
+    if (field in counts && ++counts[field]! > limit) {
+      throw new InvalidArgumentError(`too many ${names[field]} (the limit is ${limit})`);
+    }
+  }
 }

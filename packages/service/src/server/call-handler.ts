@@ -84,7 +84,16 @@ export function callHandler(
     }
   }
 
-  return queueCalls(start, reject);
+  function isUrgent({ payload }: Call): boolean {
+    try {
+      return parseRequest(payload, routesByTag)?.type.isUrgent === true;
+    } catch {
+      // `start` reports the error when the call leaves the queue.
+      return false;
+    }
+  }
+
+  return queueCalls(start, reject, Object.values(routes).some((route) => route.isUrgent) ? isUrgent : undefined);
 }
 
 /**

@@ -25,6 +25,8 @@ export interface Route<Reply = unknown> extends Permission {
    * - `command`: a change that goes into the log, and that the client cannot cancel.
    */
   readonly kind: 'read' | 'change' | 'command';
+  /** The request goes ahead of queued calls and is not shed under load. Only for small requests with a deadline. */
+  readonly isUrgent?: boolean;
   /** Throws, or rejects with a {@link DecodeError}, only before it has changed anything. */
   perform(body: Uint8Array, options: RouteOptions): Reply | Promise<Reply>;
   /** Returns the serialized Response. */

@@ -1,0 +1,108 @@
+import {
+  type CallOptions,
+  InvalidArgumentError,
+  type LogIndex,
+  NotLeaderError,
+  onAbort,
+  OverloadedError,
+  systemClock,
+} from '@raft/core';
+import { instrumentsOf } from '@raft/core/internal';
+import { LeaseNotFoundError } from '../errors.js';
+import type { KvAnswer } from '../types.js';
+import type { KvNode } from './node.js';
+
+/** Maximum wait in milliseconds. Limits how long a request can outlive its client. */
+const maxWaitMs = 60_000;
+
+interface LockWait {
+  resolve(holdsLock: boolean): void;
+  reject(error: unknown): void;
+}
+
+/** Serves WaitForLock from this node's state, on leaders and followers alike. */
+export class LockWaits {
+  readonly #node: KvNode;
+  readonly #maxWaiting: number;
+  readonly #byLease = new Map<LogIndex, Set<LockWait>>();
+  #size = 0;
+  #isListening = false;
+
+  constructor(node: KvNode, maxWaiting: number) {
+    this.#node = node;
+    this.#maxWaiting = maxWaiting;
+  }
+
+  /**
+   * Resolves with true when the lease holds its lock, and with false after `waitMs`. Rejects with {@link
+   * LeaseNotFoundError}, {@link OverloadedError}, {@link NotLeaderError}, or an error from the node's `read`.
+   */
+  async wait(id: LogIndex, waitMs: number, { timeoutMs = maxWaitMs, signal }: CallOptions): Promise<boolean> {
+    const clock = instrumentsOf(this.#node)?.host.clock ?? systemClock();
+    const until = clock.now() + Math.min(waitMs, maxWaitMs, timeoutMs);
+    // A follower may not have applied the grant yet. After this read, a lease that is missing locally has ended.
+    const answer = await this.#node.read({ type: 'lease', id }, { timeoutMs, signal, level: 'linearizable' });
+    if (holdsLock(id, answer)) return true;
+    if (clock.now() >= until || signal?.aborted === true) return false;
+    if (this.#size >= this.#maxWaiting) {
+      throw new OverloadedError(`too many pending lock requests (the limit is ${this.#maxWaiting}); try again later`);
+    }
+    let wait!: LockWait;
+    const result = new Promise<boolean>((resolve, reject) => (wait = { resolve, reject }));
+    const giveUp = (): void => wait.resolve(false);
+    const timer = clock.setTimer(until, giveUp);
+    const stopListening = signal && onAbort(signal, giveUp);
+    const waits = this.#byLease.get(id) ?? new Set();
+    this.#byLease.set(id, waits.add(wait));
+    this.#size++;
+    this.#listen();
+    // The lock may have been handed over since the first read.
+    void this.#check(id);
+    try {
+      return await result;
+    } finally {
+      timer.cancel();
+      stopListening?.();
+      this.#size--;
+      waits.delete(wait);
+      if (waits.size === 0) this.#byLease.delete(id);
+    }
+  }
+
+  #listen(): void {
+    if (this.#isListening) return;
+    this.#isListening = true;
+    const onChange = (): void => {
+      for (const id of this.#byLease.keys()) void this.#check(id);
+    };
+    this.#node.on('applied', onChange);
+    this.#node.on('snapshot', onChange);
+    // A node that is cut off would not see the handoff, and the lock would stay idle. Send its clients elsewhere.
+    const redirect = (): void => this.#rejectAll(new NotLeaderError(undefined, undefined));
+    this.#node.on('role', ({ leaderId }) => {
+      if (leaderId === undefined) redirect();
+    });
+    this.#node.on('removed', redirect);
+  }
+
+  async #check(id: LogIndex): Promise<void> {
+    try {
+      if (!holdsLock(id, await this.#node.read({ type: 'lease', id }, { level: 'local' }))) return;
+      for (const wait of this.#byLease.get(id) ?? []) wait.resolve(true);
+    } catch (error) {
+      for (const wait of this.#byLease.get(id) ?? []) wait.reject(error);
+    }
+  }
+
+  #rejectAll(error: unknown): void {
+    for (const waits of this.#byLease.values()) for (const wait of waits) wait.reject(error);
+  }
+}
+
+/** Throws if the lease can never hold a lock. */
+function holdsLock(id: LogIndex, answer: KvAnswer): boolean {
+  const { lease } = answer as KvAnswer & { type: 'lease' };
+  if (lease === undefined) throw new LeaseNotFoundError(`lease ${id} has expired or was revoked`);
+  if (lease.lock === undefined) throw new InvalidArgumentError(`cannot wait for lease ${id}: it has no lock`);
+  return lease.holdsLock;
+}
