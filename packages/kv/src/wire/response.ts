@@ -132,7 +132,8 @@ export function changesBody({ changes, next }: KvChanges): Body {
 
 function changeBody(change: KvChange): kvV1.Change.$Properties {
   const { key, revision } = change;
-  return change.type === 'delete' ? { key, revision, deleted: true } : { key, revision, value: change.value };
+  if (change.type === 'delete') return { key, revision, deleted: true };
+  return { key, revision, value: change.value, ephemeral: change.ephemeral ?? null };
 }
 
 /**
@@ -343,10 +344,11 @@ function changesFrom({ changes, nextRevision }: kvV1.WatchResponse.$Properties):
 }
 
 function changeFrom(properties: kvV1.Change.$Properties): KvChange {
-  const { key, value, revision, deleted } = new kvV1.Change(properties);
-  return deleted ? { type: 'delete', key, revision } : { type: 'put', key, value, revision };
+  const { key, value, revision, deleted, ephemeral } = new kvV1.Change(properties);
+  if (deleted) return { type: 'delete', key, revision };
+  return ephemeral ? { type: 'put', key, value, revision, ephemeral } : { type: 'put', key, value, revision };
 }
 
 function itemFrom(item: kvV1.KeyValue.$Properties): KvItem {
-  return { key: item.key ?? nothing, ...valueFrom(item) };
+  return { key: item.key ?? nothing, ...valueFrom(item), ...(item.ephemeral === true && { ephemeral: true }) };
 }
