@@ -1,3 +1,7 @@
+import type { Clock } from './clock.js';
+import type { Logger } from './logger.js';
+import type { RaftNode } from './node/api.js';
+import type { CommandVersions } from './node/commands/command-versions.js';
 import type { LogIndex, Term } from './types.js';
 
 /** A committed command and its position in the log. */
@@ -26,6 +30,14 @@ export interface StateMachineCodecs<Command = unknown, Result = unknown, Query =
   readonly resultCodec?: Codec<Result> | undefined;
   readonly queryCodec?: QueryCodec<Query> | undefined;
   readonly answerCodec?: Codec<Answer> | undefined;
+}
+
+/** The argument of {@link StateMachine.attach}. */
+export interface AttachContext<Command = unknown, Result = unknown> {
+  readonly node: Pick<RaftNode<Command, Result, never, unknown>, 'id' | 'on' | 'propose' | 'status'>;
+  /** The node's clock. Use it for all timers, so that a simulator can control them. */
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 /** Makes `codec` optional if `Command` is bytes or unknown, and required otherwise. */
@@ -127,4 +139,21 @@ export interface StateMachine<
    * it, and other members receive that snapshot instead of this call. A crash may cause a second call.
    */
   recovered?(index: LogIndex): void;
+  /** The default for the node option `commandVersions`. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- `{ ...machine, codec, apply }` may change the command type.
+  readonly commandVersions?: CommandVersions<any>;
+  /**
+   * Called when the cluster's command version rises, between the same two commands on every node. From then on, the
+   * state machine may behave in ways that older members could not reproduce, such as writing a new snapshot format.
+   *
+   * Unless the version is 0, it is also called after every `restore`, and at startup for a state machine with
+   * {@link appliedIndex}, so the version need not be stored. If it throws, the node stops.
+   */
+  upgraded?(version: number): void;
+  /**
+   * Called once when the node has started, before it applies further entries. Start background work here, such as
+   * proposing a command when a deadline passes. Such work must change the state only by proposing commands. The returned
+   * function is called when the node stops or fails.
+   */
+  attach?(context: AttachContext): () => void;
 }

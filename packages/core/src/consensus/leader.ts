@@ -2,6 +2,7 @@ import { EntryType } from '../types.js';
 import type { Entry, LogIndex } from '../types.js';
 import { assert } from './assert.js';
 import type { ProposalRejection } from './effects.js';
+import { isChoosingCommandVersion } from './extensions/command-version.js';
 import { isFullForLong } from './extensions/disk-health.js';
 import { schedulePriorityTransfer } from './extensions/priority.js';
 import { wakeGroup } from './extensions/quiescence.js';
@@ -57,7 +58,8 @@ export function validateProposal(state: RaftState, bytes: number): ProposalRejec
   if (!state.isLeader()) return 'notLeader';
   if (state.leader.mustStepDown) return 'transferring';
   if (isFullForLong(state)) return 'diskFull';
-  if (state.transfer !== undefined) return 'transferring';
+  // Every release treats this reason as a request to keep the command and propose it again shortly.
+  if (state.transfer !== undefined || isChoosingCommandVersion(state)) return 'transferring';
   const fits =
     state.leader.uncommittedBytes === 0 || state.leader.uncommittedBytes + bytes <= state.options.maxUncommittedBytes;
   return fits ? undefined : 'overloaded';

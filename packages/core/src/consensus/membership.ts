@@ -136,10 +136,25 @@ function plan(state: Leader, change: Change): Configuration | { readonly refusal
 function validateTiming(state: Leader, { expected }: Change): ChangeRejection | undefined {
   const { configurationIndex: index, log } = state;
   if (log.commitIndex < state.leader.emptyEntryIndex) return { why: 'notReady' };
-  if (index > log.commitIndex || state.configuration.outgoing.length > 0) return { why: 'inProgress', index };
+  const since = membershipIndex(state);
+  if (since > log.commitIndex || state.configuration.outgoing.length > 0) return { why: 'inProgress', index };
   if (state.disk.retryAt !== undefined) return { why: 'diskFull' };
   if (state.transfer !== undefined) return { why: 'transferring' };
-  return expected === undefined || expected === index ? undefined : { why: 'conflict', index };
+  return expected === undefined || (expected >= since && expected <= index) ? undefined : { why: 'conflict', index };
+}
+
+/**
+ * The index of the entry that last changed anything but the command version. An entry that only raises the version has
+ * the same members as its predecessor, so it neither delays a change nor conflicts with it.
+ */
+function membershipIndex({ configuration, configurationIndex, configurations }: Leader): LogIndex {
+  for (let index = configurationIndex; ;) {
+    const before = configurations.at(index - 1);
+    const raised = { ...before.configuration, commandVersion: configuration.commandVersion };
+    const isRaise = before.configuration.commandVersion !== configurations.at(index).configuration.commandVersion;
+    if (!isRaise || !isSame(raised, configuration)) return index;
+    index = before.index;
+  }
 }
 
 function validateChange(configuration: Configuration, change: Change): ChangeRejection | undefined {

@@ -1,5 +1,6 @@
 import type { Configuration, Entry, LogIndex, NodeId, Term } from '../types.js';
 import type { ActiveRole } from './effects.js';
+import { isCommandVersionKnown } from './extensions/command-version.js';
 import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
 import { CAMPAIGNS_UNTIL_NOTICE } from './extensions/missing-votes.js';
 import { readmission, wipedMembers } from './extensions/readmission.js';
@@ -109,6 +110,11 @@ export class RaftStatus {
   /** `Configuration.commandVersion`, or 0 until it is committed. */
   get commandVersion(): number {
     return this.configurationAt(this.commitIndex).configuration.commandVersion ?? 0;
+  }
+
+  /** False while `commandVersion` may be lower than the version that the cluster uses or is about to use. */
+  get isCommandVersionKnown(): boolean {
+    return isCommandVersionKnown(this.state);
   }
 
   get progress(): ReadonlyMap<NodeId, Readonly<Progress>> {

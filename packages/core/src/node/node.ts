@@ -5,7 +5,7 @@ import type { Restored, Storage } from '../storage.js';
 import { describeThrown } from '../thrown.js';
 import type { Transport } from '../transport.js';
 import { EntryType } from '../types.js';
-import type { Entry, LogIndex, NodeId } from '../types.js';
+import type { LogIndex, NodeId } from '../types.js';
 import type {
   CallOptions,
   CheckResult,
@@ -23,9 +23,10 @@ import type {
   SnapshotInfo,
 } from './api.js';
 import { PendingCalls } from './calls/pending-calls.js';
-import { checkCommandVersion } from './commands/command-versions.js';
+import { commandVersionOf } from './commands/command-versions.js';
 import type { CommandVersions } from './commands/command-versions.js';
 import { encodeCommand } from './commands/encode-command.js';
+import type { Payload } from './commands/proposal.js';
 import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
@@ -57,6 +58,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #recovered: (index: LogIndex) => void;
   readonly #commandVersions: CommandVersions<Command> | undefined;
+  readonly #attach: () => (() => void) | undefined;
   readonly #events: EventEmitter;
   readonly #incidents: Incidents;
   readonly #instruments: Instruments;
@@ -73,10 +75,16 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #closing: Promise<void> | undefined;
   #restored: Restored | undefined;
   #driver: Driver<Command, Result, Query, Answer> | undefined;
+  /** Ends the work that {@link StateMachine.attach} started. */
+  #detach: (() => void) | undefined;
 
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
-    this.#given = options;
-    this.#options = resolveOptions(options);
+    // `validateParts` reports a missing state machine.
+    const stateMachine = options.stateMachine as typeof options.stateMachine | undefined;
+    this.#commandVersions = options.commandVersions ?? stateMachine?.commandVersions;
+    this.#given =
+      this.#commandVersions === undefined ? options : { ...options, commandVersions: this.#commandVersions };
+    this.#options = resolveOptions(this.#given);
     validateParts(options);
     const { clock, logger, maxSessions, raft, sessionTimeoutMs } = this.#options;
     this.id = options.id;
@@ -94,7 +102,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
     this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
     this.#recovered = (index) => options.stateMachine.recovered?.(index);
-    this.#commandVersions = options.commandVersions;
+    this.#attach = () => options.stateMachine.attach?.({ node: this, clock, logger });
     this.#events = new EventEmitter(logger);
     this.#incidents = new Incidents(this.id, logger, this.#events);
     this.#calls = new PendingCalls(clock);
@@ -104,9 +112,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         logger,
         calls: this.#calls,
         encode: (command) => this.#encode(command),
-        submit: (type, data, callOptions) => {
-          const result = this.#submit(callOptions, () => ({ type, data }));
-          if (type === EntryType.sessionCommand) this.#instruments.proposed(result);
+        submit: (payload, callOptions) => {
+          const result = this.#submit(callOptions, () => payload);
+          if (payload.type === EntryType.sessionCommand) this.#instruments.proposed(result);
           return result;
         },
       },
@@ -165,6 +173,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     );
     this.#driver.attach(startup.restored.storeId);
     this.#state = 'running';
+    this.#detach = this.#attach();
     this.#driver.step();
   }
 
@@ -191,6 +200,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     if (this.#closing !== undefined) return this.#closing;
     const wasRunning = this.#state === 'running';
     this.#state = 'stopped';
+    this.#detachMachine();
     if (wasRunning) this.#driver?.detach();
     this.#sessionCalls.stop();
     const stopped = this.#driver?.stop(() => this.#stoppedError(true));
@@ -199,6 +209,17 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     // This comes last, because a listener may call `stop` again.
     if (wasRunning) this.#driver?.announceRole(this.#failure === undefined ? 'the node is stopped' : 'the node failed');
     return this.#closing;
+  }
+
+  /** Logs an error instead of throwing it, so that the node still releases its storage and transport. */
+  #detachMachine(): void {
+    const detach = this.#detach;
+    this.#detach = undefined;
+    try {
+      detach?.();
+    } catch (error) {
+      this.#options.logger('error', 'detaching the state machine failed', { error });
+    }
   }
 
   /** Leaves the storage alone if opening it failed, because it may belong to another node. */
@@ -227,29 +248,27 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   propose(command: Command, options: ProposeOptions = {}): Promise<Result> {
     const result = this.#submit(options, () => {
-      const data = this.#encode(command);
-      if (options.session === undefined) return { type: EntryType.command, data };
-      return { type: EntryType.sessionCommand, data: this.#sessionCalls.entryOf(data, options.session) };
+      const payload = this.#encode(command);
+      return options.session === undefined ? payload : this.#sessionCalls.entryOf(payload, options.session);
     });
     this.#instruments.proposed(result);
     return result as Promise<Result>;
   }
 
   /** `make` builds the entry or throws. It is called only if the node accepts the call. */
-  #submit(options: ProposeOptions, make: () => Pick<Entry, 'type' | 'data'>): Promise<unknown> {
+  #submit(options: ProposeOptions, make: () => Payload): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const driver = this.#accept(options);
       if (driver instanceof RaftError) return reject(driver);
-      const { type, data } = make();
-      driver.proposals.add(type, data, options, { resolve, reject });
+      driver.proposals.add(make(), options, { resolve, reject });
       driver.steps.schedule();
     });
   }
 
-  #encode(command: Command): Uint8Array {
-    const versions = this.#commandVersions;
-    if (versions !== undefined) checkCommandVersion(command, versions, this.#driver?.raft.commandVersion ?? 0);
-    return encodeCommand(command, this.#machine.codec, this.#options.maxEntryBytes);
+  #encode(command: Command): Payload {
+    const version = commandVersionOf(command, this.#commandVersions);
+    const data = encodeCommand(command, this.#machine.codec, this.#options.maxEntryBytes);
+    return { type: EntryType.command, data, version };
   }
 
   openSession(options: CallOptions = {}): Promise<Session<Command, Result>> {

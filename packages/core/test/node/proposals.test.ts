@@ -31,7 +31,11 @@ async function forwarded(found: { termAt?: number | undefined }) {
   } as unknown as Raft;
   const outcome: Outcome<unknown> = watch(
     new Promise((resolve, reject) => {
-      proposals.add(EntryType.command, Uint8Array.of(1), { timeoutMs: 100 }, { resolve, reject });
+      proposals.add(
+        { type: EntryType.command, data: Uint8Array.of(1), version: 0 },
+        { timeoutMs: 100 },
+        { resolve, reject },
+      );
     }),
   );
   proposals.propose(raft, clock.now());

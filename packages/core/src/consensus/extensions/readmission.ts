@@ -6,6 +6,7 @@ import { appendEntry } from '../leader.js';
 import type { Change } from '../membership.js';
 import type { Leader } from '../state.js';
 import { newUuid } from './cluster-uuid.js';
+import { withCommonCommandVersion } from './command-version.js';
 import { isUnrecorded, storeOf, withStores } from './store-identity.js';
 
 /**
@@ -24,7 +25,15 @@ export function completeConfiguration(state: Leader): void {
   const clusterUuid = configuration.clusterUuid ?? chooseClusterUuid(state);
   if (missing.length === 0 && clusterUuid === configuration.clusterUuid) return;
   const stores = withStores(state, configuration.stores, missing);
-  appendEntry(state, EntryType.configuration, encodeConfiguration({ ...configuration, stores, clusterUuid }));
+  const next = { ...withCommonCommandVersion(state), stores, clusterUuid };
+  appendEntry(state, EntryType.configuration, encodeConfiguration(next));
+}
+
+/** Records a higher command version once every member supports it (`command-version.ts`). */
+export function raiseCommandVersion(state: Leader): void {
+  const next = withCommonCommandVersion(state);
+  if (next === state.configuration || !isSettled(state)) return;
+  appendEntry(state, EntryType.configuration, encodeConfiguration(next));
 }
 
 /**
@@ -63,7 +72,7 @@ export function readmission(state: Leader): Change | undefined {
 }
 
 /** Whether the leader has committed an entry in its own term and no configuration change is in progress. */
-export function isSettled(state: Leader): boolean {
+function isSettled(state: Leader): boolean {
   const { commitIndex } = state.log;
   return (
     commitIndex >= state.leader.emptyEntryIndex &&

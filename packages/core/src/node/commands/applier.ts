@@ -1,4 +1,5 @@
 import type { Clock } from '../../clock.js';
+import { decodeConfiguration } from '../../consensus/configuration.js';
 import type { Applied, StateMachine } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
@@ -161,7 +162,7 @@ export class Applier<Command, Result> {
 
   #apply(fetched: readonly Entry[]): void {
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
-    const entries = this.#endAtMarker(batch);
+    const entries = this.#endAtMarker(this.#endAtConfiguration(batch));
     this.#fetched = fetched.slice(entries.length);
     this.#check(entries);
     const commands: Applied<Command>[] = [];
@@ -184,6 +185,13 @@ export class Applier<Command, Result> {
     if (!(results instanceof Promise)) return finish(results);
     this.#batch = results;
     this.#await(results, finish);
+  }
+
+  /** A configuration may raise the command version, which the state machine must learn before any later command. */
+  #endAtConfiguration(batch: readonly Entry[]): readonly Entry[] {
+    if (this.#machine.upgraded === undefined) return batch;
+    const position = batch.findIndex(({ type }) => type === EntryType.configuration);
+    return position < 0 ? batch : batch.slice(0, position + 1);
   }
 
   #endAtMarker(batch: readonly Entry[]): readonly Entry[] {
@@ -217,6 +225,11 @@ export class Applier<Command, Result> {
       throw new Error(`the state machine returned ${results.length} results for ${commands} commands`);
     }
     const outcomes = steps.length === 0 ? results : this.#outcomes(entries, steps, results);
+    const last = entries.at(-1);
+    if (last?.type === EntryType.configuration) {
+      this.#suspect(last.index, last.index);
+      this.#machine.upgraded?.(decodeConfiguration(last.data).commandVersion ?? 0);
+    }
     this.#suspect(0, 0);
     this.appliedIndex += entries.length;
     this.#endBatch();

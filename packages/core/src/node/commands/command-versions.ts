@@ -12,27 +12,26 @@ export interface CommandVersions<Command> {
   of(command: Command): number;
 }
 
-/**
- * Throws {@link CommandVersionError} if some member may not support the command. `inUse` is the highest version that
- * all members support.
- */
-export function checkCommandVersion<Command>(
-  command: Command,
-  versions: CommandVersions<Command>,
-  inUse: number,
-): void {
+/** Returns the version of a command. Throws {@link CommandVersionError} if this node does not support it. */
+export function commandVersionOf<Command>(command: Command, versions: CommandVersions<Command> | undefined): number {
+  if (versions === undefined) return 0;
   const version = versions.of(command);
   if (!Number.isSafeInteger(version) || version < 0) {
     throw new InvalidArgumentError(
       `commandVersions.of must return a non-negative integer (versions start at 0), not ${version}`,
     );
   }
-  if (version <= inUse) return;
-  const why =
-    version > versions.latest
-      ? `this node only supports up to version ${versions.latest}; raise commandVersions.latest when you add the code that applies it`
-      : `not all members have reported support for a version above ${inUse}; upgrade the other members, or try again shortly`;
-  throw new CommandVersionError(`the command has version ${version}, but ${why}`);
+  if (version <= versions.latest) return version;
+  throw new CommandVersionError(
+    `the command has version ${version}, but this node only supports up to version ${versions.latest}; raise commandVersions.latest (raft-server: --command-version) to enable it`,
+  );
+}
+
+/** The error for a command that some member may not support. All members support the versions up to `inUse`. */
+export function unsupportedVersionError(version: number, inUse: number): CommandVersionError {
+  return new CommandVersionError(
+    `the command has version ${version}, but not all members have reported support for a version above ${inUse}; upgrade the other members, or try again shortly`,
+  );
 }
 
 /** Returns an error if the node does not support every command version that may be in the log. */

@@ -1,6 +1,13 @@
 import type { EntryType, LogIndex, Term } from '../../types.js';
 import type { TimedCall } from '../calls/pending-calls.js';
 
+/** The contents of a log entry, and the command version that the cluster must use before it can be appended. */
+export interface Payload {
+  readonly type: EntryType;
+  readonly data: Uint8Array;
+  readonly version: number;
+}
+
 /**
  * A command that is waiting to be appended or applied.
  *
@@ -11,6 +18,7 @@ import type { TimedCall } from '../calls/pending-calls.js';
 export class Proposal {
   readonly type: EntryType;
   readonly data: Uint8Array;
+  readonly version: number;
   readonly onAppended: ((index: LogIndex) => void) | undefined;
   /** Assigned right after construction. */
   call!: TimedCall<unknown>;
@@ -28,9 +36,10 @@ export class Proposal {
   /** The batch in which it was most recently forwarded. */
   batch: ProposalBatch | undefined;
 
-  constructor(type: EntryType, data: Uint8Array, onAppended: Proposal['onAppended']) {
+  constructor({ type, data, version }: Payload, onAppended: Proposal['onAppended']) {
     this.type = type;
     this.data = data;
+    this.version = version;
     this.onAppended = onAppended;
   }
 }

@@ -13,11 +13,13 @@ import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
 import type { Expiry, PendingCall, PendingCalls } from '../calls/pending-calls.js';
+import { unsupportedVersionError } from './command-versions.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardingOptions } from './forwarding.js';
 import { LoadShedder } from './load-shedder.js';
 import { LoggedProposals } from './logged-proposals.js';
 import { Proposal } from './proposal.js';
+import type { Payload } from './proposal.js';
 
 export interface ProposalsOptions extends ForwardingOptions {
   readonly forward: boolean;
@@ -40,6 +42,10 @@ export class Proposals {
   readonly #shedder: LoadShedder;
   #queue = new Set<Proposal>();
   #queuedBytes = 0;
+  /** The highest command version among the queued proposals that have not been checked yet. */
+  #uncheckedVersion = 0;
+  /** Whether the queue is waiting for the Raft core, in which case a backoff from forwarding does not apply. */
+  #isHeld = false;
 
   constructor(calls: PendingCalls, options: ProposalsOptions) {
     this.#calls = calls;
@@ -50,10 +56,11 @@ export class Proposals {
 
   /** When to retry commands that the leader rejected, in milliseconds; Infinity if no retry is pending. */
   get retryAt(): number {
-    return this.#queue.size === 0 ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
+    return this.#queue.size === 0 || this.#isHeld ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
   }
 
-  add(type: EntryType, data: Uint8Array, options: ProposeOptions, caller: PendingCall<unknown>): void {
+  add(payload: Payload, options: ProposeOptions, caller: PendingCall<unknown>): void {
+    const { data, version } = payload;
     const shed = this.#shedder.check(options);
     if (shed !== undefined) return caller.reject(shed);
     const { maxUncommittedBytes } = this.#options;
@@ -62,7 +69,8 @@ export class Proposals {
         overloaded(`the proposal queue is full with ${this.#queuedBytes} bytes`, maxUncommittedBytes),
       );
     }
-    const proposal = new Proposal(type, data, options.onAppended);
+    const proposal = new Proposal(payload, options.onAppended);
+    if (version > this.#uncheckedVersion) this.#uncheckedVersion = version;
     proposal.call = this.#calls.add(caller, options, (why) => this.#expired(proposal, why));
     this.#queue.add(proposal);
     this.#queuedBytes += data.length;
@@ -70,19 +78,44 @@ export class Proposals {
 
   /**
    * Appends or forwards the queued proposals; called once per step. They stay queued while there is no leader to
-   * forward to, or during a leadership transfer.
+   * forward to, during a leadership transfer, or until the cluster's command version is known.
    */
   propose(raft: Raft, now: number): void {
     this.#shedder.step();
     this.#forwarding.failEarlierTerms(raft.term);
+    this.#isHeld = false;
     if (this.#queue.size === 0) return;
+    const isTooEarly = !this.#checkVersions(raft);
+    if (raft.role === 'leader') this.#isHeld = isTooEarly || raft.validateProposal(0) === 'transferring';
+    else this.#isHeld = isTooEarly && this.#options.forward;
+    if (this.#isHeld) return;
     if (raft.role === 'leader') this.#append(raft, now);
     else if (this.#options.forward) this.#forward(raft, now);
     else for (const proposal of this.#takeQueue()) proposal.call.reject(this.#options.notLeader());
   }
 
+  /**
+   * Rejects the commands that some member may not support. Returns false if it is too early to tell. In that case the
+   * whole queue waits, so that commands keep their order.
+   */
+  #checkVersions(raft: Raft): boolean {
+    if (this.#uncheckedVersion === 0) return true;
+    const inUse = raft.commandVersion;
+    if (this.#uncheckedVersion > inUse) {
+      const isKnown = raft.isCommandVersionKnown;
+      for (const proposal of this.#queue) {
+        if (proposal.version <= inUse) continue;
+        if (!isKnown) return false;
+        this.#queue.delete(proposal);
+        this.#queuedBytes -= proposal.data.length;
+        proposal.call.reject(unsupportedVersionError(proposal.version, inUse));
+      }
+    }
+    this.#uncheckedVersion = 0;
+    return true;
+  }
+
   #append(raft: Raft, now: number): void {
-    if (raft.validateProposal(0) === 'transferring') return;
     for (const proposal of this.#takeQueue()) {
       const rejection = raft.validateProposal(proposal.data.length);
       if (rejection === undefined) {

@@ -91,7 +91,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * Gates new commands during a rolling upgrade. A command is rejected with {@link CommandVersionError} until every
    * member supports its version ({@link NodeStatus.commandVersion}). After that, nodes that only support older versions
    * cannot start or join.
-   * @defaultValue none: every command has version 0.
+   * @defaultValue the state machine's `commandVersions`. Without either, every command has version 0.
    */
   readonly commandVersions?: CommandVersions<Command>;
   /**

@@ -6,6 +6,7 @@ import type { LogIndex } from '../../types.js';
 import type { CallOptions, KeepSessionOptions, Session, SessionPosition } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
+import type { Payload } from '../commands/proposal.js';
 import { ClientSession } from './client-session.js';
 import type { SessionHost } from './client-session.js';
 import { encodeSessionCommand, encodeSessionEntry } from './entries.js';
@@ -21,8 +22,8 @@ export interface SessionCallsHost<Command> {
   readonly logger: Logger;
   readonly calls: PendingCalls;
   /** Encodes a command. Throws if it cannot be proposed. */
-  encode(command: Command): Uint8Array;
-  submit(type: EntryType, data: Uint8Array, options: CallOptions): Promise<unknown>;
+  encode(command: Command): Payload;
+  submit(payload: Payload, options: CallOptions): Promise<unknown>;
 }
 
 /**
@@ -73,27 +74,29 @@ export class SessionCalls<Command, Result> {
 
   async register(options: CallOptions): Promise<LogIndex> {
     const data = encodeSessionEntry({ kind: 'register', maxSessions: this.#options.maxSessions });
-    return (await this.#host.submit(EntryType.session, data, options)) as LogIndex;
+    return (await this.#host.submit({ type: EntryType.session, data, version: 0 }, options)) as LogIndex;
   }
 
   async keep(id: LogIndex, { firstUnacknowledged = 0, ...options }: KeepSessionOptions): Promise<void> {
     checkNumber('the session id', id, 1);
     checkNumber('firstUnacknowledged', firstUnacknowledged, 0);
     const data = encodeSessionEntry({ kind: 'keepAlive', id, firstUnacknowledged });
-    await this.#host.submit(EntryType.session, data, options);
+    await this.#host.submit({ type: EntryType.session, data, version: 0 }, options);
   }
 
   async close(id: LogIndex, options: CallOptions): Promise<void> {
     checkNumber('the session id', id, 1);
-    await this.#host.submit(EntryType.session, encodeSessionEntry({ kind: 'close', id }), options);
+    const data = encodeSessionEntry({ kind: 'close', id });
+    await this.#host.submit({ type: EntryType.session, data, version: 0 }, options);
   }
 
   /** Encodes the entry for a session command. Throws {@link InvalidArgumentError} if the position is invalid. */
-  entryOf(command: Uint8Array, { id, sequence, firstUnacknowledged = 0 }: SessionPosition): Uint8Array {
+  entryOf({ data: command, version }: Payload, { id, sequence, firstUnacknowledged = 0 }: SessionPosition): Payload {
     checkNumber('session.id', id, 1);
     checkNumber('session.sequence', sequence, 1);
     checkNumber('session.firstUnacknowledged', firstUnacknowledged, 0);
-    return encodeSessionCommand({ id, sequence, firstUnacknowledged, command });
+    const data = encodeSessionCommand({ id, sequence, firstUnacknowledged, command });
+    return { type: EntryType.sessionCommand, data, version };
   }
 
   stop(): void {
@@ -110,8 +113,7 @@ export class SessionCalls<Command, Result> {
       retryDelayMs: this.#options.electionTimeoutMs.min / 4,
       keepAliveMs: this.#options.sessionTimeoutMs / 3,
       encode,
-      propose: (data, position, options) =>
-        submit(EntryType.sessionCommand, this.entryOf(data, position), options) as Promise<Result>,
+      propose: (payload, position, options) => submit(this.entryOf(payload, position), options) as Promise<Result>,
       keepSession: (id, options) => this.keep(id, options),
       closeSession: (id, options) => this.close(id, options),
       sleep: (timeoutMs, signal) => calls.sleep({ timeoutMs, signal }),

@@ -13,6 +13,7 @@ import type { Logger } from '../../logger.js';
 import type { LogIndex } from '../../types.js';
 import type { CallOptions, Session, SessionPosition } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
+import type { Payload } from '../commands/proposal.js';
 import { MAX_UNACKNOWLEDGED } from './table.js';
 
 export interface SessionHost<Command, Result> {
@@ -24,8 +25,8 @@ export interface SessionHost<Command, Result> {
   readonly retryDelayMs: number;
   /** Milliseconds of inactivity before a keep-alive is sent. */
   readonly keepAliveMs: number;
-  encode(command: Command): Uint8Array;
-  propose(data: Uint8Array, position: Required<SessionPosition>, options: CallOptions): Promise<Result>;
+  encode(command: Command): Payload;
+  propose(payload: Payload, position: Required<SessionPosition>, options: CallOptions): Promise<Result>;
   keepSession(id: LogIndex, options: CallOptions & { readonly firstUnacknowledged: number }): Promise<void>;
   closeSession(id: LogIndex, options: CallOptions): Promise<void>;
   /** Resolves after `ms` milliseconds. Rejects when the signal fires or the node stops. */
@@ -61,7 +62,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
   async propose(command: Command, options: CallOptions = {}): Promise<Result> {
     const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
     this.#checkOpen();
-    const data = this.#host.encode(command);
+    const payload = this.#host.encode(command);
     // Fail early, because the cluster rejects commands beyond its limit of unacknowledged results.
     if (this.#nextSequence >= this.#firstUnacknowledged + MAX_UNACKNOWLEDGED) {
       const message = `session ${this.id} has too many commands in flight (the limit is ${MAX_UNACKNOWLEDGED}); wait for some to finish, or open another session`;
@@ -69,7 +70,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
     }
     const sequence = this.#nextSequence++;
     try {
-      return await this.#proposeUntil(this.#host.clock.now() + timeoutMs, data, sequence, signal);
+      return await this.#proposeUntil(this.#host.clock.now() + timeoutMs, payload, sequence, signal);
     } catch (error) {
       if (error instanceof SessionExpiredError) this.#end();
       throw error;
@@ -81,7 +82,7 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
   /** Retries the command until the deadline. All attempts share a sequence number, so it is applied at most once. */
   async #proposeUntil(
     deadline: number,
-    data: Uint8Array,
+    payload: Payload,
     sequence: number,
     signal: AbortSignal | undefined,
   ): Promise<Result> {
@@ -91,7 +92,10 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
       try {
         const position = { id: this.id, sequence, firstUnacknowledged: this.#firstUnacknowledged };
         this.#lastUsedAt = this.#host.clock.now();
-        return await this.#host.propose(data, position, { timeoutMs: Math.min(leftMs, this.#host.attemptMs), signal });
+        return await this.#host.propose(payload, position, {
+          timeoutMs: Math.min(leftMs, this.#host.attemptMs),
+          signal,
+        });
       } catch (error) {
         isUnknown ||= error instanceof UnknownOutcomeError;
         const mayRetry = this.#host.clock.now() < deadline && signal?.aborted !== true;

@@ -2,7 +2,7 @@ import type { Clock } from '../../clock.js';
 import { StorageError } from '../../errors.js';
 import type { StateMachine } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
-import type { LogIndex, SnapshotMeta } from '../../types.js';
+import type { SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
 import { TimeSlice } from './time-slice.js';
@@ -13,7 +13,7 @@ const SLICE_BYTES = 64 * 1024;
 
 export interface Restorable {
   readonly clock: Clock;
-  readonly machine: Pick<StateMachine, 'appliedIndex' | 'restore'>;
+  readonly machine: Pick<StateMachine, 'appliedIndex' | 'restore' | 'upgraded'>;
   readonly sessions: SessionTable;
 }
 
@@ -27,10 +27,11 @@ export function isCorrupt(error: unknown): error is StorageError {
  * snapshot is corrupt. Errors from the state machine propagate.
  */
 export function restoreSnapshot(storage: Storage, { machine, ...rest }: Restorable): Promise<void> {
-  return readSnapshot(storage, rest, async (state, index) => {
+  return readSnapshot(storage, rest, async (state, { index, configuration }) => {
     await machine.restore(state, index);
     // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
     for await (const chunk of state) void chunk;
+    machine.upgraded?.(configuration.commandVersion ?? 0);
   });
 }
 
@@ -45,7 +46,7 @@ export function restoreSessions(storage: Storage, restorable: Omit<Restorable, '
 async function readSnapshot(
   storage: Storage,
   { clock, sessions }: Omit<Restorable, 'machine'>,
-  takeState: (state: AsyncIterable<Uint8Array>, index: LogIndex) => Promise<void>,
+  takeState: (state: AsyncIterable<Uint8Array>, meta: SnapshotMeta) => Promise<void>,
 ): Promise<void> {
   const reader = await storage.openSnapshot();
   if (reader === undefined) throw new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is missing');
@@ -56,7 +57,7 @@ async function readSnapshot(
       table.take(block);
       return slice.worked(block.length);
     });
-    await takeState(state, reader.meta.index);
+    await takeState(state, reader.meta);
     table.finish();
   } finally {
     await reader.close();

@@ -28,12 +28,14 @@ const usages = new WeakMap<object, Map<GroupId, Usage>>();
  * state was changed, so that a later node does not replay the log onto a state that already contains it.
  */
 export class MachineLease<Command, Result, Query, Answer> implements Record<
-  Exclude<keyof StateMachine, 'queryCodec' | 'answerCodec'>,
+  Exclude<keyof StateMachine, 'queryCodec' | 'answerCodec' | 'commandVersions' | 'attach'>,
   unknown
 > {
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
   readonly #holder: { readonly id: NodeId };
   readonly #usage: Usage;
+  /** The command version that the current state was told about. */
+  #version = 0;
 
   constructor(machine: StateMachine<Command, Result, Query, Answer>, id: NodeId, groupId: GroupId) {
     const key = (machine as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? machine;
@@ -87,7 +89,19 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
     return this.#track(this.#machine.apply(entries));
   }
 
+  /** Takes the version of any applied configuration, and passes it on only if it is higher than the last one. */
+  get upgraded(): ((version: number) => void) | undefined {
+    if (this.#machine.upgraded === undefined) return undefined;
+    return (version) => {
+      if (version <= this.#version) return;
+      this.#version = version;
+      this.#usage.isChanged = true;
+      this.#machine.upgraded?.(version);
+    };
+  }
+
   restore(chunks: AsyncIterable<Uint8Array>, index?: LogIndex): Promise<void> {
+    this.#version = 0;
     this.#usage.isChanged = true;
     return this.#track(this.#machine.restore(chunks, index));
   }

@@ -1,3 +1,4 @@
+import { ConfigurationLog } from '../../consensus/configuration-log.js';
 import { bootstrapConfiguration, decodeConfiguration, membersOf } from '../../consensus/configuration.js';
 import type { ConfigurationAt, InitialState } from '../../consensus/options.js';
 import type { Logger } from '../../logger.js';
@@ -40,6 +41,9 @@ export async function prepareStartup(storage: Storage, opened: Restored, options
     snapshot === undefined || (await isReadable(() => restore(storage, options), configurations, options));
   if (isRestored) await replaySessions(storage, options.sessions, snapshotIndex + 1, persistentIndex);
   const appliedIndex = Math.max(snapshotIndex, persistentIndex);
+  if (isRestored) {
+    options.machine.upgraded?.(new ConfigurationLog(configurations).at(appliedIndex).configuration.commandVersion ?? 0);
+  }
   // Applied entries are committed, even if the stored commit index lags behind.
   const commitIndex = Math.max(hardState.commitIndex, appliedIndex);
   return {
