@@ -1,0 +1,94 @@
+import type { Clock } from '@raft/core';
+import type { Expiration, ExpirationId, ExpirationListener, Expirations } from '../state-machine/expirations.js';
+import { Deadline, DeadlineHeap } from './heap.js';
+
+/**
+ * When each lease and TTL may be expired, on this node's monotonic clock. Deadlines are not replicated. Every replica
+ * keeps its own, so an election resets nothing.
+ *
+ * A deadline is never early, because it counts from when this node applied the renewal, which is after the holder sent
+ * it. It can be much too late if the node applied the renewal long afterward, by replaying its log or restoring a
+ * snapshot. `reconcile` corrects that with the replicated clock.
+ */
+export class Deadlines implements ExpirationListener {
+  /** Called when a deadline is queued. */
+  onQueued: ((at: number) => void) | undefined;
+  readonly #expirations: Expirations;
+  readonly #clock: Clock;
+  /** Has no entry for a restored record until it is renewed or reconciled. */
+  #byId = new Map<ExpirationId, Deadline>();
+  #heap = new DeadlineHeap();
+  #restoredAt: number;
+  #tickedAt: number;
+
+  constructor(expirations: Expirations, clock: Clock) {
+    this.#expirations = expirations;
+    this.#clock = clock;
+    this.#restoredAt = this.#tickedAt = clock.now();
+  }
+
+  /** The earliest deadline, or Infinity if there is none. */
+  get next(): number {
+    return this.#heap.first?.at ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** When this node applied the latest tick, or restored the state that contains it. */
+  get tickedAt(): number {
+    return this.#tickedAt;
+  }
+
+  renewed(record: Expiration): void {
+    this.#set(record, this.#clock.now() + record.ttlMs);
+  }
+
+  removed({ id }: Expiration): void {
+    const deadline = this.#byId.get(id);
+    if (deadline === undefined) return;
+    this.#byId.delete(id);
+    this.#heap.delete(deadline);
+  }
+
+  ticked(): void {
+    this.#tickedAt = this.#clock.now();
+  }
+
+  restored(): void {
+    this.#byId = new Map();
+    this.#heap = new DeadlineHeap();
+    this.#restoredAt = this.#tickedAt = this.#clock.now();
+  }
+
+  /** Subtracts the time that ticks prove to have passed since the renewal. Ignores a record that has been replaced. */
+  reconcile(record: Expiration): void {
+    const { id, stamp, ttlMs } = record;
+    if (this.#expirations.get(id) !== record) return;
+    const local = this.#byId.get(id)?.at ?? this.#restoredAt + ttlMs;
+    const replicated = stamp === undefined ? local : this.#tickedAt + (ttlMs - (this.#expirations.clock - stamp));
+    this.#set(record, Math.min(local, replicated));
+  }
+
+  /** Dequeues the earliest record if its deadline is at most `cutoff`. Pass it to `putBack` afterward. */
+  take(cutoff: number): Expiration | undefined {
+    const { first } = this.#heap;
+    if (first === undefined || first.at > cutoff) return undefined;
+    this.#heap.delete(first);
+    return first.record;
+  }
+
+  /** Requeues a record from `take`, unless it has been removed or renewed since. Returns whether it did. */
+  putBack(record: Expiration): boolean {
+    const deadline = this.#byId.get(record.id);
+    if (deadline?.record !== record) return false;
+    this.#set(record, deadline.at);
+    return true;
+  }
+
+  #set(record: Expiration, at: number): void {
+    let deadline = this.#byId.get(record.id);
+    if (deadline === undefined) this.#byId.set(record.id, (deadline = new Deadline(record, at)));
+    deadline.record = record;
+    deadline.at = at;
+    this.#heap.place(deadline);
+    this.onQueued?.(at);
+  }
+}

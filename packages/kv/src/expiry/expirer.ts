@@ -1,0 +1,116 @@
+import type { AttachContext, Timer } from '@raft/core';
+import type { Expiration } from '../state-machine/expirations.js';
+import { encodeExpire } from './commands.js';
+import type { Deadlines } from './deadlines.js';
+
+/** One batch is in flight at a time, so a renewal never waits behind more than this many expiries. */
+const MAX_BATCH_ITEMS = 1000;
+/** A batch ends with the key that reaches this many bytes. */
+const MAX_BATCH_KEY_BYTES = 64 * 1024;
+/** The wait between noticing a deadline and acting on it. A key expires at most twice this late, plus a commit. */
+const MIN_GRACE_MS = 40;
+/** The wait grows with the length of a stall, up to this limit. */
+const MAX_GRACE_MS = 500;
+/** How long a new leader waits for the renewals that were held up by the election. */
+const ELECTION_GRACE_MS = 200;
+const MIN_RETRY_MS = 50;
+const MAX_RETRY_MS = 1000;
+
+/**
+ * Proposes the expiry of overdue leases and keys during one term as leader.
+ *
+ * Safety does not depend on this class being the only proposer or being up to date: each item names the renewal that it
+ * saw, and the state machine skips it if there has been another.
+ *
+ * After a stall, timers run before sockets are read, so renewals that arrived in time may still be waiting. The expirer
+ * therefore works in rounds. It notes the time, waits for such renewals to enter the log, and then expires only what
+ * was already due at the noted time.
+ */
+export class Expirer {
+  readonly #deadlines: Deadlines;
+  readonly #context: AttachContext;
+  readonly #signal: AbortSignal;
+  #timer: Timer | undefined;
+  /** When the next round starts: Infinity if nothing can expire, and -Infinity during a round. */
+  #roundAt = Number.POSITIVE_INFINITY;
+  readonly #notBefore: number;
+  #batchItems = MAX_BATCH_ITEMS;
+  #failures = 0;
+
+  /** Runs until `signal` aborts. */
+  constructor(deadlines: Deadlines, context: AttachContext, signal: AbortSignal) {
+    this.#deadlines = deadlines;
+    this.#context = context;
+    this.#signal = signal;
+    this.#notBefore = context.clock.now() + ELECTION_GRACE_MS;
+    signal.addEventListener('abort', () => this.#timer?.cancel());
+    this.wakeBy(deadlines.next);
+  }
+
+  /** Makes sure that a round starts at `deadline` or earlier. */
+  wakeBy(deadline: number): void {
+    if (deadline >= this.#roundAt) return;
+    const at = Math.max(deadline, this.#context.clock.now());
+    if (at >= this.#roundAt) return;
+    this.#roundAt = at;
+    this.#setTimer(at, () => this.#startRound(at));
+  }
+
+  #startRound(scheduledAt: number): void {
+    const { clock } = this.#context;
+    const now = clock.now();
+    if (this.#deadlines.next > now) return this.#endRound();
+    this.#roundAt = Number.NEGATIVE_INFINITY;
+    const graceMs = Math.min(Math.max(now - scheduledAt, MIN_GRACE_MS), MAX_GRACE_MS);
+    // `defer` lets pending I/O run first, even if another stall has used up the whole grace period.
+    this.#setTimer(Math.max(now + graceMs, this.#notBefore), () => clock.defer(() => this.#expire(now)));
+  }
+
+  #endRound(): void {
+    this.#roundAt = Number.POSITIVE_INFINITY;
+    this.wakeBy(this.#deadlines.next);
+  }
+
+  #expire(cutoff: number): void {
+    if (this.#signal.aborted) return;
+    const batch = this.#takeBatch(cutoff);
+    if (batch.length === 0) return this.#endRound();
+    this.#context.node.propose(encodeExpire(batch), { signal: this.#signal }).then(
+      () => this.#settled(batch, cutoff, undefined),
+      (error: unknown) => this.#settled(batch, cutoff, error),
+    );
+  }
+
+  #takeBatch(cutoff: number): Expiration[] {
+    const batch: Expiration[] = [];
+    for (let bytes = 0; batch.length < this.#batchItems && bytes < MAX_BATCH_KEY_BYTES;) {
+      const record = this.#deadlines.take(cutoff);
+      if (record === undefined) break;
+      batch.push(record);
+      if (typeof record.id === 'string') bytes += record.id.length;
+    }
+    return batch;
+  }
+
+  /** The state decides what to retry, because a proposal that failed may still have been applied. */
+  #settled(batch: readonly Expiration[], cutoff: number, error: unknown): void {
+    const { clock, logger } = this.#context;
+    const left = batch.filter((record) => this.#deadlines.putBack(record)).length;
+    if (this.#signal.aborted) return;
+    if (left === 0) {
+      this.#failures = 0;
+      this.#batchItems = Math.min(this.#batchItems + Math.ceil(this.#batchItems / 8), MAX_BATCH_ITEMS);
+      return clock.defer(() => this.#expire(cutoff));
+    }
+    // The batch may have been too large for `maxEntryBytes`, or for what is left of `maxUncommittedBytes`.
+    this.#batchItems = Math.ceil(this.#batchItems / 2);
+    const delayMs = Math.min(MIN_RETRY_MS * 2 ** this.#failures, MAX_RETRY_MS);
+    logger(this.#failures++ === 0 ? 'warn' : 'debug', `failed to expire ${left} leases or keys; will retry`, { error });
+    this.#setTimer(clock.now() + delayMs, () => this.#expire(cutoff));
+  }
+
+  #setTimer(at: number, task: () => void): void {
+    this.#timer?.cancel();
+    this.#timer = this.#context.clock.setTimer(at, task);
+  }
+}
