@@ -1,12 +1,4 @@
 import type { LogIndex } from '@raft/core';
-import type { BTree } from './state-machine/btree.js';
-
-/** A value in the tree. It changes in place only if no snapshot shares it. */
-export interface Stored {
-  readonly key: string;
-  value: string;
-  revision: LogIndex;
-}
 
 /**
  * The change that one command made to one key, with binary strings (see bytes.ts). It is immutable, because watches
@@ -20,9 +12,6 @@ export interface StoredChange {
   /** Present if the key has a TTL or a lease after this change. */
   readonly ephemeral?: true;
 }
-
-/** The contents of the store, sorted by key in byte order. */
-export type Tree = BTree<string, Stored>;
 
 /** The value of a key. */
 export interface KvValue {
@@ -159,7 +148,7 @@ export type KvQuery =
        * If set, the value is passed to this callback as a latin1 string instead of being returned. Not called for a
        * missing key.
        */
-      readonly visit?: ((value: string, revision: LogIndex) => void) | undefined;
+      readonly visit?: ((value: string, revision: LogIndex, metadata: Omit<KvValue, 'value'>) => void) | undefined;
     }
   | {
       readonly type: 'list';

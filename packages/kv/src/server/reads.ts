@@ -2,10 +2,10 @@ import type { Call, CallOptions, LogIndex, ReadLevel } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { readLevelFrom, type RouteOptions, type ServiceContext, TaskThrottle, whenRoom } from '@raft/service/internal';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
-import { maxPageBytes } from '../state-machine/state-machine.js';
+import { maxPageBytes } from '../state-machine/queries.js';
 import type { KvAnswer, KvQuery } from '../types.js';
 import { checkRepeated, parseGet } from '../wire/request.js';
-import { answerBody, type Body, encodedValueBody } from '../wire/response.js';
+import { answerBody, type Body, encodedValueBody, type KeyMetadata } from '../wire/response.js';
 import type { KvNode } from './node.js';
 
 /** Maximum list pages read per event-loop iteration. Each takes a few milliseconds. */
@@ -23,7 +23,7 @@ export class KvReads {
   readonly #context: ServiceContext;
   readonly #limits: KvLimits;
   readonly #pages = new TaskThrottle(pagesPerIteration);
-  #lastLong: { readonly value: string; readonly revision: LogIndex; readonly body: Body } | undefined;
+  #lastLong: { readonly value: string; readonly metadata: string; readonly body: Body } | undefined;
 
   constructor(node: KvNode, context: ServiceContext, limits: KvLimits) {
     this.#node = node;
@@ -45,18 +45,20 @@ export class KvReads {
   async #getLong(key: Uint8Array, bytes: number, options: CallOptions, call: Call | undefined): Promise<Body> {
     await new Promise<void>((resolve) => this.#context.answers.schedule(call, bytes, resolve));
     let found: Body | undefined;
-    const visit = (value: string, revision: LogIndex): void => {
+    const visit = (value: string, _revision: LogIndex, metadata: KeyMetadata): void => {
       // Do not share the buffer with an in-process client, which receives it directly and may modify it.
-      found = call?.whenRoom === undefined ? encodedValueBody(value, { revision }) : this.#sharedBody(value, revision);
+      found = call?.whenRoom === undefined ? encodedValueBody(value, metadata) : this.#sharedBody(value, metadata);
     };
     const answer = await this.#read({ type: 'get', key, visit }, 'local', options);
     return found ?? answerBody(answer);
   }
 
   /** Caches the last encoded value. Many clients often read the same one, such as a newly changed configuration. */
-  #sharedBody(value: string, revision: LogIndex): Body {
-    if (this.#lastLong?.revision !== revision || this.#lastLong.value !== value) {
-      this.#lastLong = { value, revision, body: encodedValueBody(value, { revision }) };
+  #sharedBody(value: string, metadata: KeyMetadata): Body {
+    // One transaction can write the same value to several keys, whose other metadata differs.
+    const key = Object.values(metadata).join();
+    if (this.#lastLong?.metadata !== key || this.#lastLong.value !== value) {
+      this.#lastLong = { value, metadata: key, body: encodedValueBody(value, metadata) };
     }
     return this.#lastLong.body;
   }

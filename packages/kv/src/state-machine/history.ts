@@ -26,6 +26,7 @@ export class History {
   #revisions: LogIndex[] = [];
   #keys: string[] = [];
   #values: (string | undefined)[] = [];
+  #ephemeral: boolean[] = [];
   #first = 0;
   #bytes = 0;
   #droppedTo: LogIndex;
@@ -53,11 +54,14 @@ export class History {
     return this.#bytes;
   }
 
-  /** `value` is undefined for a deletion. */
-  add(revision: LogIndex, key: string, value: string | undefined): void {
+  /** `value` is undefined for a deletion. `isEphemeral` is true if the key now has a lease or a TTL. */
+  add(revision: LogIndex, key: string, value: string | undefined, isEphemeral: boolean): void {
+    // The revision alone exceeded the limits and was dropped, so its remaining changes are of no use to any watch.
+    if (revision === this.#droppedTo) return;
     this.#revisions.push(revision);
     this.#keys.push(key);
     this.#values.push(value);
+    this.#ephemeral.push(isEphemeral);
     this.#bytes += bytesOf(key, value);
     this.unreported.add(key.length);
     this.unreported.add(value?.length ?? 0);
@@ -70,7 +74,8 @@ export class History {
   /** Yields the changes from `revision` on, which must be at least {@link oldest}. */
   *from(revision: LogIndex): Generator<StoredChange, void, void> {
     for (let at = this.#find(revision); at < this.#revisions.length; at++) {
-      yield { revision: this.#revisions[at]!, key: this.#keys[at]!, value: this.#values[at] };
+      const change = { revision: this.#revisions[at]!, key: this.#keys[at]!, value: this.#values[at] };
+      yield this.#ephemeral[at]! ? { ...change, ephemeral: true } : change;
     }
   }
 
@@ -91,6 +96,7 @@ export class History {
       this.#revisions = this.#revisions.slice(this.#first);
       this.#keys = this.#keys.slice(this.#first);
       this.#values = this.#values.slice(this.#first);
+      this.#ephemeral = this.#ephemeral.slice(this.#first);
       this.#first = 0;
     }
   }
@@ -112,7 +118,8 @@ function bytesOf(key: string, value: string | undefined): number {
   return key.length + (value?.length ?? 0) + overheadBytes;
 }
 
-export function changeOf({ key, value, revision }: StoredChange): KvChange {
+export function changeOf({ key, value, revision, ephemeral }: StoredChange): KvChange {
   if (value === undefined) return { type: 'delete', key: fromBinary(key), revision };
-  return { type: 'put', key: fromBinary(key), value: fromBinary(value), revision };
+  const change = { type: 'put', key: fromBinary(key), value: fromBinary(value), revision } as const;
+  return ephemeral ? { ...change, ephemeral } : change;
 }

@@ -1,11 +1,40 @@
 import type { LogIndex } from '@raft/core';
-import { toBinary } from '../bytes.js';
-import type { Stored, Tree } from '../types.js';
+import { fromBinary, toBinary } from '../bytes.js';
+import type { KvValue } from '../types.js';
 import { BTree } from './btree.js';
 import { Unreported } from './unreported.js';
 
+/** The `lease` of a key that does not expire. */
+export const noLease = 0;
+/** The `lease` of a key with a TTL. With this marker, writes to other keys never have to search `Expirations`. */
+export const ownTtl = -1;
+
+/** A key and its value as binary strings. It changes in place only if no snapshot shares it. */
+export interface Stored {
+  readonly key: string;
+  value: string;
+  revision: LogIndex;
+  createRevision: LogIndex;
+  version: number;
+  /** The id of the key's lease, {@link noLease} or {@link ownTtl}. */
+  lease: LogIndex;
+}
+
+/** The contents of the store, sorted by key in byte order. */
+export type Tree = BTree<string, Stored>;
+
+export function metadataOf({ revision, createRevision, version, lease }: Stored): Omit<KvValue, 'value'> {
+  return lease > 0 ? { revision, createRevision, version, lease } : { revision, createRevision, version };
+}
+
+export function valueOf(stored: Stored): KvValue {
+  const { revision, createRevision, version, lease } = stored;
+  const value = fromBinary(stored.value);
+  return lease > 0 ? { value, revision, createRevision, version, lease } : { value, revision, createRevision, version };
+}
+
 /** Heap overhead per key in bytes: two string headers, an object, and a tree slot. */
-const overheadBytes = 123;
+const overheadBytes = 147;
 
 /** Maximum number of cache slots (under 1 MiB). The cache grows with the map. */
 const maxSlots = 2 ** 16;
@@ -49,9 +78,15 @@ export class KvMap {
     return stored;
   }
 
+  /** Looks up a key that is already a binary string. */
+  get(key: string): Stored | undefined {
+    return this.#tree.get(key);
+  }
+
   /** Adds a key that the map does not have. */
-  add(key: string, value: string, revision: LogIndex): void {
-    this.#tree.set(key, { key, value, revision });
+  add(stored: Stored): void {
+    const { key, value } = stored;
+    this.#tree.set(key, stored);
     this.#bytes += key.length + value.length + overheadBytes;
     this.unreported.add(key.length);
     this.unreported.add(value.length);
@@ -61,20 +96,23 @@ export class KvMap {
     this.#hashes = new Int32Array(2 * slots);
   }
 
-  update(stored: Stored, value: string, revision: LogIndex): void {
+  /** Returns the updated item. No snapshot shares it, so the caller may change its metadata. */
+  update(stored: Stored, value: string, revision: LogIndex): Stored {
     this.#bytes += value.length - stored.value.length;
     this.unreported.add(value.length);
     this.unreported.remove(stored.value.length);
     if (stored.revision > this.#sharedThrough) {
       stored.value = value;
       stored.revision = revision;
-      return;
+      return stored;
     }
     this.dropped.bytes += stored.value.length;
     this.dropped.unreported.add(stored.value.length);
-    const copy = { key: stored.key, value, revision };
-    this.#tree.set(copy.key, copy);
-    this.#remember(hashOf(copy.key), copy);
+    const { key, createRevision, version, lease } = stored;
+    const copy = { key, value, revision, createRevision, version, lease };
+    this.#tree.set(key, copy);
+    this.#remember(hashOf(key), copy);
+    return copy;
   }
 
   delete({ key, value, revision }: Stored): void {

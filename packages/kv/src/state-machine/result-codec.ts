@@ -1,25 +1,60 @@
 import type { Codec } from '@raft/core';
-import { DecodeError } from '@raft/proto';
-import { detached } from '@raft/service/internal';
+import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import { detached, encodeResponse } from '@raft/service/internal';
 import { decodeResponse, encodeResult } from '../wire/response.js';
-import type { KvResult } from '../types.js';
+import type { KvResult, KvValue } from '../types.js';
+
+/** No Response starts with this byte, because 0 is not a field number. */
+const doneByte = 0;
+const errorTag = 0x0a;
 
 /** Encodes results for the session table: the Response that the client gets, and no bytes for a malformed command. */
-export const resultCodec: Codec<KvResult> = {
-  encode: (result) => (result.type === 'malformed' ? new Uint8Array(0) : encodeResult(result)),
-  decode(bytes) {
-    if (bytes.length === 0) return { type: 'malformed' };
-    const response = decodeResponse(bytes);
-    switch (response.type) {
-      case 'set':
-      case 'delete':
-        return response;
-      case 'compareAndSet':
-        // Copy the value. It is a view of the session table and would otherwise keep the whole table in memory.
-        if (response.swapped || response.current === undefined) return response;
-        return { ...response, current: { ...response.current, value: detached(response.current.value) } };
-      default:
-        throw new DecodeError(`malformed result: unexpected type ${response.type}`);
+export const resultCodec: Codec<KvResult> = { encode, decode };
+
+function encode(result: KvResult): Uint8Array {
+  if (result.type === 'malformed') return new Uint8Array(0);
+  if (result.type === 'done') return Uint8Array.of(doneByte);
+  if (result.type === 'compareAndSet' && !result.swapped && result.current?.version === 1 && !result.current.lease) {
+    // The session table is replicated state, so until the upgrade it must have the same bytes as on members that do not
+    // know key metadata. Every key has version 1 until then, and the decoder restores the omitted defaults.
+    const { value, revision } = result.current;
+    return encodeResponse({ compareAndSet: { swapped: false, current: { found: true, value, revision } } });
+  }
+  return encodeResult(result);
+}
+
+function decode(bytes: Uint8Array): KvResult {
+  if (bytes.length === 0) return { type: 'malformed' };
+  if (bytes.length === 1 && bytes[0] === doneByte) return { type: 'done' };
+  if (bytes[0] === errorTag) return decodeRejection(bytes);
+  const response = decodeResponse(bytes);
+  switch (response.type) {
+    case 'set':
+    case 'delete':
+    case 'grantLease':
+    case 'renewLeases':
+    case 'revokeLease':
+      return response;
+    case 'compareAndSet':
+      return response.swapped ? response : { ...response, current: copyOf(response.current) };
+    case 'transaction': {
+      const results = response.results.map((one) => (one.type === 'get' ? { ...one, found: copyOf(one.found) } : one));
+      return { ...response, results };
     }
-  },
-};
+    default:
+      throw new DecodeError(`malformed result: unexpected type ${response.type}`);
+  }
+}
+
+function decodeRejection(bytes: Uint8Array): KvResult {
+  const { code, message } = decodeMessage(kvV1.Response, bytes, 'result').error ?? {};
+  if (code !== 'RAFT_LEASE_NOT_FOUND' && code !== 'RAFT_INVALID_ARGUMENT') {
+    throw new DecodeError('malformed result: unexpected type error');
+  }
+  return { type: 'rejected', code, message: message ?? '' };
+}
+
+/** A decoded value is a view of the session table, and would otherwise keep the whole table in memory. */
+function copyOf(found: KvValue | undefined): KvValue | undefined {
+  return found && { ...found, value: detached(found.value) };
+}

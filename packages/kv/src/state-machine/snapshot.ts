@@ -1,232 +1,238 @@
-import { crc32, type LogIndex, StorageError } from '@raft/core';
-import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
+import type { LogIndex } from '@raft/core';
 import { nextIteration } from '@raft/service/internal';
-import type { Tree } from '../types.js';
+import { type Expiration, type ExpirationId, Expirations, type ExpirationsView } from './expirations.js';
+import { type LeasesView, LeaseTable } from './leases.js';
+import { KvMap, noLease, ownTtl, type Stored, type Tree } from './map.js';
+import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks.js';
 
-// A snapshot is a sequence of blocks, independent of how it is split into chunks. Integers are little-endian.
+// The kinds of blocks (see snapshot-blocks.ts), in the order in which they appear. Integers are uint64 unless noted.
+// The store writes format 2 until the cluster is upgraded. That format lacks the parts marked with *.
 //
-//   block    uint32 bytes of the body | uint32 CRC-32 | body
-//            The CRC covers the length and the body, and continues from the previous block's, so that a missing,
-//            duplicated or reordered block is detected.
-//   body     uint8 kind, then
-//     0      header, the first block: "raft.kv" | uint8 version
-//     1      records, in the order of their keys, each
-//            uint32 bytes of the key | uint32 bytes of the value | uint64 revision | key | value
-//     2      end, the last block: uint64 number of records | uint64 revision of the latest change, perhaps a deletion
+//   0  header     "raft.kv" | uint8 format
+//   3  globals *  clock | index of the latest tick | index of the latest recovery | longest TTL of a lock |
+//                 revision of the latest deletion
+//   4  leases *   in the order of their ids, each: id | lifetime | uint32 bytes of the lock's name | name
+//   1  records    in the order of their keys, each:
+//                 uint32 bytes of the key | uint32 bytes of the value | revision | metadata * | key | value
+//   2  end        number of records | revision of the latest change, perhaps a deletion
+//
+//   metadata      uint8 flags | if flag 1: create revision, version | if flag 2: lease id | if flag 4: lifetime
+//   lifetime      TTL | index of the latest renewal | stamp, or 0 if no tick has followed the renewal
 
-const Kind = { header: 0, records: 1, end: 2 } as const;
+const Kind = { header: 0, records: 1, end: 2, globals: 3, leases: 4 } as const;
+const Flag = { rewritten: 1, lease: 2, ttl: 4 } as const;
 const magic = 'raft.kv';
-const version = 2;
-const blockHeaderBytes = 8;
-const recordHeaderBytes = 16;
-const twoTo32 = 0x1_0000_0000;
+const lifetimeBytes = 24;
 
-/** Record bytes per block, unless a single record is larger. A block takes a few hundred microseconds to process. */
-const blockBytes = 64 * 1024;
-/** No record is this large, so a greater length indicates corruption and the reader fails immediately. */
-const maxBodyBytes = 256 * 1024 * 1024;
+interface Summary {
+  /** Selects format 3. */
+  isUpgraded: boolean;
+  /** The revision of the latest change. */
+  latest: LogIndex;
+  latestDeletion: LogIndex;
+}
 
-/** Yields the blocks of an immutable tree, returning to the event loop after each. */
-export async function* writeSnapshot(tree: Tree, latest: LogIndex): AsyncGenerator<Uint8Array> {
-  const seal = sealer();
-  const header = newBlock(Kind.header, magic.length + 1);
-  writeBinary(header, magic, blockHeaderBytes + 1);
-  header[header.length - 1] = version;
-  yield seal(header, header.length);
+/** The state that a snapshot is written from. */
+export interface ContentsView extends Readonly<Summary> {
+  readonly keys: Tree;
+  readonly leases: LeasesView;
+  readonly expirations: ExpirationsView;
+}
 
-  let block = newBlock(Kind.records, blockBytes);
-  let at = blockHeaderBytes + 1;
-  // The iterator reuses one array for all pairs.
-  for (const [key, { value, revision }] of tree.entries(undefined, [])) {
-    const bytes = recordHeaderBytes + key.length + value.length;
-    if (at + bytes > block.length) {
-      if (at > blockHeaderBytes + 1) {
-        yield seal(block, at);
-        await nextIteration();
-      }
-      block = newBlock(Kind.records, Math.max(blockBytes, bytes));
-      at = blockHeaderBytes + 1;
-    }
-    at = writeRecord(block, at, key, value, revision);
+/** The state that is read from a snapshot. */
+export interface Contents extends Summary {
+  readonly map: KvMap;
+  readonly leases: LeaseTable;
+  expirations: Expirations;
+}
+
+export function emptyContents(): Contents {
+  const tables = { map: new KvMap(), leases: new LeaseTable(), expirations: new Expirations() };
+  return { isUpgraded: false, latest: 0, latestDeletion: 0, ...tables };
+}
+
+/** Yields the blocks of a view, returning to the event loop after each. */
+export async function* writeSnapshot(view: ContentsView): AsyncGenerator<Uint8Array> {
+  for (const block of blocksOf(view)) {
+    yield block;
+    if (block.length > 1024) await nextIteration();
   }
-  if (at > blockHeaderBytes + 1) yield seal(block, at);
-
-  const end = newBlock(Kind.end, 16);
-  writeUint64(end, blockHeaderBytes + 1, tree.size);
-  writeUint64(end, blockHeaderBytes + 9, latest);
-  yield seal(end, end.length);
 }
 
-function newBlock(kind: number, bytes: number): Uint8Array {
-  const block = asBuffer(new Uint8Array(blockHeaderBytes + 1 + bytes));
-  block[blockHeaderBytes] = kind;
-  return block;
+function* blocksOf(view: ContentsView): Generator<Uint8Array> {
+  const { isUpgraded, keys, leases, expirations } = view;
+  const out = new BlockWriter();
+  out.begin(Kind.header, magic.length + 1);
+  out.binary(magic);
+  out.uint8(isUpgraded ? 3 : 2);
+
+  if (isUpgraded) {
+    const { clock, tickIndex } = expirations;
+    const globals = [clock, tickIndex, leases.recoveredIndex, leases.longestLockTtlMs, view.latestDeletion];
+    yield out.begin(Kind.globals, 8 * globals.length)!;
+    for (const value of globals) out.uint64(value);
+  }
+
+  // The iterators reuse one array for all pairs.
+  for (const [id, { lock }] of leases.byId.entries(undefined, [])) {
+    const full = out.begin(Kind.leases, 12 + lifetimeBytes + lock.length);
+    if (full !== undefined) yield full;
+    out.uint64(id);
+    writeLifetime(out, expirations, id);
+    out.uint32(lock.length);
+    out.binary(lock);
+  }
+
+  for (const [key, stored] of keys.entries(undefined, [])) {
+    const { value } = stored;
+    const full = out.begin(Kind.records, 16 + (isUpgraded ? metadataBytes(stored) : 0) + key.length + value.length);
+    if (full !== undefined) yield full;
+    out.uint32(key.length);
+    out.uint32(value.length);
+    out.uint64(stored.revision);
+    if (isUpgraded) writeMetadata(out, expirations, stored);
+    out.binary(key);
+    out.binary(value);
+  }
+
+  yield out.begin(Kind.end, 16)!;
+  out.uint64(keys.size);
+  out.uint64(view.latest);
+  yield out.seal();
 }
 
-function writeRecord(block: Uint8Array, start: number, key: string, value: string, revision: number): number {
-  writeUint32(block, start, key.length);
-  writeUint32(block, start + 4, value.length);
-  writeUint64(block, start + 8, revision);
-  writeBinary(block, key, start + recordHeaderBytes);
-  writeBinary(block, value, start + recordHeaderBytes + key.length);
-  return start + recordHeaderBytes + key.length + value.length;
+function metadataBytes({ version, lease }: Stored): number {
+  return 1 + (version > 1 ? 16 : 0) + (lease === ownTtl ? lifetimeBytes : lease === noLease ? 0 : 8);
 }
 
-/** Returns a function that fills in each block's length and running checksum. */
-function sealer(): (block: Uint8Array, end: number) => Uint8Array {
-  let crc = 0;
-  return (block, end) => {
-    writeUint32(block, 0, end - blockHeaderBytes);
-    crc = crc32(block.subarray(blockHeaderBytes, end), crc32(block.subarray(0, 4), crc));
-    writeUint32(block, 4, crc);
-    return block.subarray(0, end);
-  };
+function writeMetadata(out: BlockWriter, expirations: ExpirationsView, stored: Stored): void {
+  const { version, lease } = stored;
+  out.uint8((version > 1 ? Flag.rewritten : 0) | (lease > 0 ? Flag.lease : 0) | (lease === ownTtl ? Flag.ttl : 0));
+  if (version > 1) {
+    out.uint64(stored.createRevision);
+    out.uint64(version);
+  }
+  if (lease > 0) out.uint64(lease);
+  if (lease === ownTtl) writeLifetime(out, expirations, stored.key);
 }
 
-type Take = (key: string, value: string, revision: number) => void;
+function writeLifetime(out: BlockWriter, { records, tickIndex }: ExpirationsView, id: ExpirationId): void {
+  const { ttlMs, renewedIndex, stamp } = records.get(id)!;
+  out.uint64(ttlMs);
+  out.uint64(renewedIndex);
+  // A tick may have stamped the record after the view was taken.
+  out.uint64(renewedIndex < tickIndex ? stamp! : 0);
+}
 
 /**
- * Calls `take` for each record in order, yielding to the event loop after each block, and returns the latest revision.
- * Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stream is truncated, corrupt, has trailing data, or has an
- * unknown format. The caller must then discard the records it received.
+ * Reads a snapshot of either format. After each block, calls `progress` and yields to the event loop. Throws
+ * {@link StorageError} `RAFT_STORAGE_CORRUPT` if the stream is truncated, corrupt, has trailing data, or has an unknown
+ * format.
  */
-export async function readSnapshot(chunks: AsyncIterable<Uint8Array>, take: Take): Promise<LogIndex> {
-  const reader = new BlockReader();
-  const records = new RecordReader(take);
+export async function readSnapshot(
+  chunks: AsyncIterable<Uint8Array>,
+  progress: (partial: Contents) => void,
+): Promise<Contents> {
+  const blocks = new BlockReader();
+  const reader = new ContentsReader();
   for await (const chunk of chunks) {
-    reader.push(chunk);
-    for (let body = reader.next(); body !== undefined; body = reader.next()) {
-      records.read(body);
+    blocks.push(chunk);
+    for (let body = blocks.next(); body !== undefined; body = blocks.next()) {
+      reader.read(new BodyReader(body));
+      progress(reader.contents);
       await nextIteration();
     }
   }
-  if (records.latest === undefined || reader.partialBytes > 0) throw corrupt('truncated data');
-  return records.latest;
+  if (!reader.isComplete || blocks.partialBytes > 0) throw corrupt('truncated data');
+  return reader.contents;
 }
 
-/** Splits a stream of chunks into blocks. */
-class BlockReader {
-  #chunks: Uint8Array[] = [];
-  #bytes = 0;
-  #crc = 0;
-
-  /** Buffered bytes of an incomplete block. */
-  get partialBytes(): number {
-    return this.#bytes;
-  }
-
-  push(chunk: Uint8Array): void {
-    if (chunk.length === 0) return;
-    this.#chunks.push(chunk);
-    this.#bytes += chunk.length;
-  }
-
-  /** Returns the body of the next block, or undefined if the block is incomplete. */
-  next(): Uint8Array | undefined {
-    if (this.#bytes < blockHeaderBytes) return undefined;
-    const length = readUint32(this.#peek(blockHeaderBytes), 0);
-    if (length === 0 || length > maxBodyBytes) throw corrupt(`invalid block length ${length}`);
-    if (this.#bytes < blockHeaderBytes + length) return undefined;
-    const block = this.#peek(blockHeaderBytes + length);
-    const body = block.subarray(blockHeaderBytes, blockHeaderBytes + length);
-    this.#crc = crc32(body, crc32(block.subarray(0, 4), this.#crc));
-    if (readUint32(block, 4) !== this.#crc) throw corrupt('checksum mismatch');
-    this.#chunks[0] = block.subarray(blockHeaderBytes + length);
-    this.#bytes -= blockHeaderBytes + length;
-    return body;
-  }
-
-  /** Returns at least `bytes` contiguous bytes, joining as few chunks as possible. */
-  #peek(bytes: number): Uint8Array {
-    const [first] = this.#chunks as [Uint8Array];
-    if (first.length >= bytes) return asBuffer(first);
-    let count = 0;
-    let length = 0;
-    while (length < bytes) length += this.#chunks[count++]!.length;
-    const joined = asBuffer(concat(this.#chunks.slice(0, count)));
-    this.#chunks.splice(0, count, joined);
-    return joined;
-  }
-}
+type Lifetime = Pick<Expiration, 'ttlMs' | 'renewedIndex'> & { readonly stamp: number };
 
 /** Reads the bodies of blocks, and checks their order. */
-class RecordReader {
-  readonly #take: Take;
-  #started = false;
-  #latest: LogIndex | undefined;
-  #count = 0;
+class ContentsReader {
+  readonly contents: Contents = emptyContents();
+  #previousKind: number | undefined;
+  #lastLease: LogIndex = 0;
   #lastKey = '';
 
-  constructor(take: Take) {
-    this.#take = take;
+  get isComplete(): boolean {
+    return this.#previousKind === Kind.end;
   }
 
-  /** Revision of the latest change; undefined before the end block. */
-  get latest(): LogIndex | undefined {
-    return this.#latest;
+  read(body: BodyReader): void {
+    const kind = body.uint8();
+    const previous = this.#previousKind;
+    if (previous === Kind.end) throw corrupt('unexpected data after the end block');
+    if (previous === undefined) this.#readHeader(kind, body);
+    else if (previous === Kind.header && this.contents.isUpgraded) this.#readGlobals(kind, body);
+    else if (kind === Kind.records) while (!body.done) this.#readRecord(body);
+    else if (kind === Kind.end) this.#readEnd(body);
+    else if (kind === Kind.leases && previous >= Kind.globals) while (!body.done) this.#readLease(body);
+    else throw corrupt(`unknown block kind ${kind}`);
+    if (!body.done) throw corrupt(`unexpected data in a block of kind ${kind}`);
+    this.#previousKind = kind;
   }
 
-  read(body: Uint8Array): void {
-    if (this.#latest !== undefined) throw corrupt('unexpected data after the end block');
-    if (!this.#started) this.#readHeader(body);
-    else if (body[0] === Kind.records) this.#readRecords(body);
-    else if (body[0] === Kind.end) this.#readEnd(body);
-    else throw corrupt(`unknown block kind ${body[0]}`);
+  #readHeader(kind: number, body: BodyReader): void {
+    if (kind !== Kind.header || body.binary(magic.length) !== magic) throw corrupt('invalid header');
+    const format = body.uint8();
+    if (format !== 2 && format !== 3) throw corrupt(`unsupported format version ${format} (expected 2 or 3)`);
+    this.contents.isUpgraded = format === 3;
   }
 
-  #readHeader(body: Uint8Array): void {
-    if (body[0] !== Kind.header || body.length !== magic.length + 2 || toBinary(body, 1, body.length - 1) !== magic) {
-      throw corrupt('invalid header');
+  #readGlobals(kind: number, body: BodyReader): void {
+    if (kind !== Kind.globals) throw corrupt('the block after the header is missing');
+    const { contents } = this;
+    contents.expirations = new Expirations(body.uint64(), body.uint64());
+    contents.leases.recoveredIndex = body.uint64();
+    contents.leases.longestLockTtlMs = body.uint64();
+    contents.latestDeletion = body.uint64();
+  }
+
+  #readLease(body: BodyReader): void {
+    const id = body.uint64();
+    if (id <= this.#lastLease) throw corrupt('leases are out of order');
+    this.#lastLease = id;
+    this.#addLifetime(id, readLifetime(body));
+    this.contents.leases.add(id, body.binary(body.uint32()));
+  }
+
+  #readRecord(body: BodyReader): void {
+    const { isUpgraded, map, leases } = this.contents;
+    const keyBytes = body.uint32();
+    const valueBytes = body.uint32();
+    const revision = body.uint64();
+    const flags = isUpgraded ? body.uint8() : 0;
+    if (flags >= (Flag.lease | Flag.ttl)) throw corrupt(`invalid record flags ${flags}`);
+    const createRevision = flags & Flag.rewritten ? body.uint64() : revision;
+    const version = flags & Flag.rewritten ? body.uint64() : 1;
+    const lease = flags & Flag.lease ? body.uint64() : flags & Flag.ttl ? ownTtl : noLease;
+    const lifetime = flags & Flag.ttl ? readLifetime(body) : undefined;
+    const key = body.binary(keyBytes);
+    const value = body.binary(valueBytes);
+    if (key <= this.#lastKey) throw corrupt('keys are out of order');
+    this.#lastKey = key;
+    if (flags & Flag.lease) {
+      if (leases.get(lease) === undefined) throw corrupt(`a key is attached to the unknown lease ${lease}`);
+      leases.attach(lease, key);
     }
-    const found = body.at(-1);
-    if (found !== version) throw corrupt(`unsupported format version ${found} (expected ${version})`);
-    this.#started = true;
+    if (lifetime !== undefined) this.#addLifetime(key, lifetime);
+    map.add({ key, value, revision, createRevision, version, lease });
   }
 
-  #readRecords(body: Uint8Array): void {
-    let at = 1;
-    while (at < body.length) {
-      if (body.length - at < recordHeaderBytes) throw corrupt('truncated record');
-      const keyStart = at + recordHeaderBytes;
-      const valueStart = keyStart + readUint32(body, at);
-      const end = valueStart + readUint32(body, at + 4);
-      if (end > body.length) throw corrupt('truncated record');
-      const key = toBinary(body, keyStart, valueStart);
-      if (key <= this.#lastKey) throw corrupt('keys are out of order');
-      this.#take(key, toBinary(body, valueStart, end), readUint64(body, at + 8));
-      this.#lastKey = key;
-      this.#count++;
-      at = end;
-    }
+  #addLifetime(id: ExpirationId, { ttlMs, renewedIndex, stamp }: Lifetime): void {
+    const { expirations } = this.contents;
+    expirations.renew(id, ttlMs, renewedIndex, renewedIndex < expirations.tickIndex ? stamp : undefined);
   }
 
-  #readEnd(body: Uint8Array): void {
-    if (body.length !== 17 || readUint64(body, 1) !== this.#count)
-      throw corrupt(`the end block does not match the ${this.#count} records read`);
-    this.#latest = readUint64(body, 9);
+  #readEnd(body: BodyReader): void {
+    const { size } = this.contents.map;
+    if (body.uint64() !== size) throw corrupt(`the end block does not match the ${size} records read`);
+    this.contents.latest = body.uint64();
   }
 }
 
-function corrupt(what: string): StorageError {
-  return new StorageError('RAFT_STORAGE_CORRUPT', `cannot read the key-value snapshot: ${what}`);
-}
-
-function writeUint32(out: Uint8Array, at: number, value: number): void {
-  out[at] = value;
-  out[at + 1] = value >>> 8;
-  out[at + 2] = value >>> 16;
-  out[at + 3] = value >>> 24;
-}
-
-function readUint32(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0;
-}
-
-function writeUint64(out: Uint8Array, at: number, value: number): void {
-  writeUint32(out, at, value % twoTo32);
-  writeUint32(out, at + 4, Math.floor(value / twoTo32));
-}
-
-function readUint64(bytes: Uint8Array, at: number): number {
-  return readUint32(bytes, at) + readUint32(bytes, at + 4) * twoTo32;
+function readLifetime(body: BodyReader): Lifetime {
+  return { ttlMs: body.uint64(), renewedIndex: body.uint64(), stamp: body.uint64() };
 }

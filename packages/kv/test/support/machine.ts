@@ -39,7 +39,7 @@ export class ReferenceModel {
     if (step.type === 'compareAndSet' && !isThere(current, step.expected)) {
       return { type: 'compareAndSet', swapped: false, current };
     }
-    this.#map.set(key, { value: step.value, revision: index });
+    this.#map.set(key, { value: step.value, revision: index, createRevision: index, version: 1 });
     if (step.type === 'set') return { type: 'set', revision: index };
     return { type: 'compareAndSet', swapped: true, revision: index };
   }

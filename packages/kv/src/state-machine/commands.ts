@@ -1,0 +1,129 @@
+import type { CommandVersions, LogIndex } from '@raft/core';
+import { decodeMessage, kvV1 } from '@raft/proto';
+import { toBinary } from '../bytes.js';
+import type { KvResult } from '../types.js';
+import { type CommandSpans, parseCommand } from '../wire/command.js';
+import { type Stored, valueOf } from './map.js';
+import type { KvStore } from './store.js';
+import { applyTransaction, invalid } from './transaction.js';
+
+/** The fields of Command that have version 1. Their tags are two bytes long. */
+const version1Fields = new Set([25, 26, 27, 28, 31, 32]);
+const lengthDelimited = 2;
+
+export const commandVersions: CommandVersions<Uint8Array> = {
+  latest: 1,
+  of: (command) => (isVersion1(command) ? 1 : 0),
+};
+
+function isVersion1(command: Uint8Array): boolean {
+  if (command.length < 2 || command[0]! < 0x80) return false;
+  const tag = (command[0]! & 0x7f) | (command[1]! << 7);
+  return tag % 8 === lengthDelimited && version1Fields.has(tag >> 3);
+}
+
+/** Never throws for invalid input. Every replica returns the same result instead, so they stay consistent. */
+export function applyCommand(store: KvStore, bytes: Uint8Array, index: LogIndex): KvResult {
+  // Before the upgrade, treat every command exactly as a member that does not support version 1 does.
+  return store.isUpgraded && isVersion1(bytes) ? applyVersion1(store, bytes, index) : applyWrite(store, bytes, index);
+}
+
+/** Applies a set, delete or compare-and-set, without copying more than the key and the value. */
+function applyWrite(store: KvStore, bytes: Uint8Array, index: LogIndex): KvResult {
+  let command: CommandSpans;
+  try {
+    command = parseCommand(bytes);
+  } catch {
+    return { type: 'malformed' };
+  }
+  const current = store.map.find(bytes, command.keyStart, command.keyEnd);
+  if (command.type === 'delete') {
+    if (current !== undefined) store.delete(current, index);
+    return { type: 'delete', existed: current !== undefined, revision: index };
+  }
+  if (command.type === 'compareAndSet' && !isExpected(current, command, bytes)) {
+    return { type: 'compareAndSet', swapped: false, current: current && valueOf(current) };
+  }
+  const key = current?.key ?? toBinary(bytes, command.keyStart, command.keyEnd);
+  store.put(current, key, toBinary(bytes, command.valueStart, command.valueEnd), index);
+  if (command.type === 'set') return { type: 'set', revision: index };
+  return { type: 'compareAndSet', swapped: true, revision: index };
+}
+
+function isExpected(current: Stored | undefined, command: CommandSpans, bytes: Uint8Array): boolean {
+  const expected = command.expected!;
+  if (expected.type === 'absent') return current === undefined;
+  if (current === undefined) return false;
+  if (expected.type === 'revision') return current.revision === expected.revision;
+  return current.value === toBinary(bytes, expected.start, expected.end);
+}
+
+function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): KvResult {
+  let command: kvV1.Command;
+  try {
+    command = decodeMessage(kvV1.Command, bytes, 'command');
+  } catch {
+    return { type: 'malformed' };
+  }
+  // The decoder returns instances, in which absent fields have their default values.
+  switch (command.body) {
+    case 'transaction':
+      return applyTransaction(store, command.transaction as kvV1.TransactionRequest, index);
+    case 'grantLease':
+      return grantLease(store, command.grantLease as kvV1.GrantLeaseRequest, index);
+    case 'renewLeases':
+      return renewLeases(store, command.renewLeases as kvV1.RenewLeasesRequest, index);
+    case 'revokeLease':
+      return revokeLease(store, command.revokeLease as kvV1.RevokeLeaseRequest, index);
+    case 'expire':
+      return expire(store, command.expire as kvV1.ExpireCommand, index);
+    case 'tick': {
+      const { previousIndex, elapsedMs } = command.tick as kvV1.TickCommand;
+      store.expirations.tick(previousIndex, elapsedMs, index);
+      return { type: 'done' };
+    }
+    default:
+      return { type: 'malformed' };
+  }
+}
+
+function grantLease(store: KvStore, { ttlMs, lock, ifFree }: kvV1.GrantLeaseRequest, index: LogIndex): KvResult {
+  if (ttlMs === 0) return invalid('invalid TTL 0: a lease must last at least 1 ms');
+  const name = toBinary(lock);
+  const holdsLock = name !== '' && store.leases.isFree(name);
+  if (ifFree && name !== '' && !holdsLock) return { type: 'grantLease', id: 0, holdsLock };
+  store.grant(index, ttlMs, name);
+  return { type: 'grantLease', id: index, holdsLock };
+}
+
+function renewLeases(store: KvStore, { ids }: kvV1.RenewLeasesRequest, index: LogIndex): KvResult {
+  const missing: LogIndex[] = [];
+  for (const id of ids) {
+    const lease = store.leases.usable(id);
+    if (lease === undefined) missing.push(id);
+    else store.renew(lease, index);
+  }
+  return { type: 'renewLeases', missing };
+}
+
+function revokeLease(store: KvStore, { id }: kvV1.RevokeLeaseRequest, index: LogIndex): KvResult {
+  const lease = store.leases.get(id);
+  if (lease !== undefined) store.revoke(lease, index);
+  return { type: 'revokeLease', existed: lease !== undefined, revision: index };
+}
+
+/**
+ * Skips whatever was renewed or written after the leader decided to expire it. That leader may have been stalled or
+ * deposed in the meantime, and the holder may have been told that its renewal succeeded.
+ */
+function expire(store: KvStore, { leases, keys }: kvV1.ExpireCommand, index: LogIndex): KvResult {
+  const { expirations } = store;
+  for (const { id, renewedIndex } of leases as kvV1.ExpireCommand.Lease[]) {
+    if (expirations.get(id)?.renewedIndex === renewedIndex) store.revoke(store.leases.get(id)!, index);
+  }
+  for (const item of keys as kvV1.ExpireCommand.Key[]) {
+    const key = toBinary(item.key);
+    if (expirations.get(key)?.renewedIndex === item.ttlIndex) store.delete(store.map.get(key)!, index);
+  }
+  return { type: 'done' };
+}

@@ -1,0 +1,131 @@
+import { InvalidArgumentError, type LogIndex } from '@raft/core';
+import { fromBinary, toBinary } from '../bytes.js';
+import type { KvAnswer, KvChange, KvItem, KvPage, KvQuery, KvSelection, LeaseInfo, StoredChange } from '../types.js';
+import { changeOf, type History } from './history.js';
+import type { Lease } from './leases.js';
+import { metadataOf, noLease, valueOf } from './map.js';
+import { ReadBudget } from './read-budget.js';
+import type { KvStore } from './store.js';
+
+/** Maximum items, and key and value bytes, per page of keys, changes or leases. A page always holds at least one. */
+const maxPageItems = 1000;
+export const maxPageBytes: number = 1024 * 1024;
+
+/** Throws {@link InvalidArgumentError} if the values of a `getMany` do not fit in one response. */
+export function runQuery(store: KvStore, query: KvQuery): KvAnswer {
+  switch (query.type) {
+    case 'get':
+      return get(store, query);
+    case 'getMany':
+      return getMany(store, query.keys);
+    case 'list':
+      return { type: 'list', ...list(store, query) };
+    case 'changes':
+      return changesSince(store, query);
+    case 'listLeases':
+      return listLeases(store, query.after);
+    case 'lease': {
+      const lease = store.leases.usable(query.id);
+      return { type: 'lease', lease: lease && leaseInfo(store, lease) };
+    }
+  }
+}
+
+function get({ map }: KvStore, query: KvQuery & { type: 'get' }): KvAnswer {
+  const stored = map.find(query.key, 0, query.key.length);
+  if (stored !== undefined && query.maxBytes !== undefined && stored.value.length > query.maxBytes) {
+    return { type: 'get', found: undefined, leftOutBytes: stored.value.length };
+  }
+  if (query.visit === undefined) return { type: 'get', found: stored && valueOf(stored) };
+  if (stored !== undefined) query.visit(stored.value, stored.revision, metadataOf(stored));
+  return { type: 'get', found: undefined };
+}
+
+function getMany({ map, history }: KvStore, keys: readonly Uint8Array[]): KvAnswer {
+  const budget = new ReadBudget();
+  const items = keys.map((key) => {
+    const stored = map.find(key, 0, key.length);
+    if (!budget.take(stored?.value)) throw new InvalidArgumentError(ReadBudget.exceeded);
+    return stored && valueOf(stored);
+  });
+  return { type: 'getMany', items, revision: history.latest };
+}
+
+function listLeases(store: KvStore, after: LogIndex): KvAnswer {
+  const leases: LeaseInfo[] = [];
+  let bytes = 0;
+  for (const lease of store.leases.from(after + 1)) {
+    if (leases.length >= maxPageItems || bytes > maxPageBytes) return { type: 'listLeases', leases, more: true };
+    bytes += lease.lock.length;
+    leases.push(leaseInfo(store, lease));
+  }
+  return { type: 'listLeases', leases, more: false };
+}
+
+function leaseInfo({ leases, expirations }: KvStore, { id, lock, keys }: Lease): LeaseInfo {
+  const { ttlMs } = expirations.get(id)!;
+  if (lock === '') return { id, ttlMs, keys, lock: undefined, holdsLock: false };
+  return { id, ttlMs, keys, lock: fromBinary(lock), holdsLock: leases.holderOf(lock) === id };
+}
+
+function list({ map, history }: KvStore, query: KvQuery & { type: 'list' }): KvPage {
+  const revision = history.latest;
+  const prefix = toBinary(query.prefix);
+  const after = query.after === undefined ? undefined : toBinary(query.after);
+  const limit = Math.min(query.limit ?? maxPageItems, maxPageItems);
+  const items: KvItem[] = [];
+  let bytes = 0;
+  for (const [key, stored] of map.entries(after !== undefined && after > prefix ? after : prefix)) {
+    if (key === after) continue;
+    if (!key.startsWith(prefix)) break;
+    bytes += key.length + stored.value.length;
+    if (items.length >= limit || (items.length > 0 && bytes > maxPageBytes)) return { items, more: true, revision };
+    const item = { key: fromBinary(key), ...valueOf(stored) };
+    items.push(stored.lease === noLease ? item : { ...item, ephemeral: true });
+  }
+  return { items, more: false, revision };
+}
+
+/** Never splits the changes of one revision. */
+function changesSince({ history }: KvStore, { select, from, visit }: KvQuery & { type: 'changes' }): KvAnswer {
+  const { oldest, latest } = history;
+  const next = Math.max(from, latest + 1);
+  if (from === 0) return { type: 'changes', changes: [], next, more: false };
+  if (from < oldest) return { type: 'forgotten', oldest };
+  if (visit !== undefined) return visitChanges(history, from, visit);
+  const isSelected = selector(select);
+  const changes: KvChange[] = [];
+  let bytes = 0;
+  for (const change of history.from(from)) {
+    if (!isSelected(change.key)) continue;
+    const isFull = changes.length >= maxPageItems || bytes > maxPageBytes;
+    if (isFull && change.revision !== changes.at(-1)?.revision) {
+      return { type: 'changes', changes, next: change.revision, more: true };
+    }
+    bytes += change.key.length + (change.value?.length ?? 0);
+    changes.push(changeOf(change));
+  }
+  return { type: 'changes', changes, next, more: false };
+}
+
+function visitChanges(history: History, from: LogIndex, visit: (change: StoredChange) => boolean): KvAnswer {
+  let lastRevision: LogIndex | undefined;
+  for (const change of history.from(from)) {
+    const { revision } = change;
+    if (lastRevision !== undefined && revision > lastRevision) {
+      return { type: 'changes', changes: [], next: revision, more: true };
+    }
+    if (!visit(change)) lastRevision = revision;
+  }
+  return { type: 'changes', changes: [], next: history.latest + 1, more: false };
+}
+
+function selector(select: KvSelection | undefined): (key: string) => boolean {
+  if (select === undefined) return () => true;
+  if ('key' in select) {
+    const wanted = toBinary(select.key);
+    return (key) => key === wanted;
+  }
+  const prefix = toBinary(select.prefix);
+  return (key) => key.startsWith(prefix);
+}

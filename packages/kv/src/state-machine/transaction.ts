@@ -1,0 +1,172 @@
+import type { LogIndex } from '@raft/core';
+import type { kvV1 } from '@raft/proto';
+import { toBinary } from '../bytes.js';
+import type { KvResult, OperationResult } from '../types.js';
+import { type Stored, valueOf } from './map.js';
+import { ReadBudget } from './read-budget.js';
+import type { KvStore } from './store.js';
+
+type Rejection = Extract<KvResult, { type: 'rejected' }>;
+
+/** An operation with binary strings. For `deletePrefix`, `key` is the prefix. */
+type Operation =
+  | { readonly type: 'get' | 'delete' | 'deletePrefix'; readonly key: string }
+  | { readonly type: 'increment'; readonly key: string; readonly by: number }
+  | {
+      readonly type: 'set';
+      readonly key: string;
+      readonly value: string;
+      readonly ttlMs: number;
+      readonly lease: LogIndex;
+    };
+
+/** The limit on comparisons, and on the operations of each branch. Replicas would diverge if it differed. */
+const maxItems = 128;
+
+export function invalid(message: string): Rejection {
+  return { type: 'rejected', code: 'RAFT_INVALID_ARGUMENT', message };
+}
+
+/** Applies all operations of the selected branch, or none. */
+export function applyTransaction(store: KvStore, request: kvV1.TransactionRequest, index: LogIndex): KvResult {
+  const compare = request.compare as kvV1.Comparison[];
+  if (Math.max(compare.length, request.success.length, request.failure.length) > maxItems) {
+    return invalid(
+      `the transaction is too large: the limit is ${maxItems} comparisons, and as many operations per branch`,
+    );
+  }
+  if (compare.some(({ key, expected }) => key.length === 0 || expected === undefined)) {
+    return invalid('invalid comparison: it must have a key and a condition');
+  }
+  const succeeded = compare.every((comparison) => holds(store, comparison));
+  const operations: Operation[] = [];
+  for (const message of succeeded ? request.success : request.failure) {
+    const operation = operationOf(message as kvV1.Operation);
+    if (operation === undefined) return invalid('invalid operation: its type is missing or unknown');
+    if (operation.key === '') return invalid(`invalid ${operation.type} operation: the key or prefix is empty`);
+    operations.push(operation);
+  }
+  const rejection = dryRun(store, operations);
+  if (rejection !== undefined) return rejection;
+  const results = operations.map((operation) => run(store, operation, index));
+  return { type: 'transaction', succeeded, revision: index, results };
+}
+
+function holds(store: KvStore, comparison: kvV1.Comparison): boolean {
+  const { key, expected } = comparison;
+  if (expected === 'token') return store.leases.holderOf(toBinary(key)) === comparison.token;
+  const stored = store.map.find(key, 0, key.length);
+  if (expected === 'absent') return (stored === undefined) === comparison.absent;
+  if (expected === 'value') return stored?.value === toBinary(comparison.value!);
+  return (stored?.[expected!] ?? 0) === comparison[expected!];
+}
+
+function operationOf(message: kvV1.Operation): Operation | undefined {
+  const type = message.body;
+  if (type === 'set') {
+    const { key, value, ttlMs, lease } = message.set as kvV1.Operation.Set;
+    return { type, key: toBinary(key), value: toBinary(value), ttlMs, lease };
+  }
+  if (type === 'increment') {
+    const { key, by } = message.increment as kvV1.Operation.Increment;
+    return { type, key: toBinary(key), by };
+  }
+  return type && { type, key: toBinary(message[type]!) };
+}
+
+/**
+ * Finds the first operation that would fail, without changing the store. This is simpler than a rollback, which would
+ * also have to undo the history and the calls to the expiry listener.
+ */
+function dryRun(store: KvStore, operations: readonly Operation[]): Rejection | undefined {
+  /** The values that earlier operations would have written; undefined for a deleted key. */
+  const written = new Map<string, string | undefined>();
+  const deletedPrefixes: string[] = [];
+  const budget = new ReadBudget();
+  const read = (key: string): string | undefined => {
+    if (written.has(key)) return written.get(key);
+    return deletedPrefixes.some((prefix) => key.startsWith(prefix)) ? undefined : store.map.get(key)?.value;
+  };
+  for (const [at, operation] of operations.entries()) {
+    const { key } = operation;
+    switch (operation.type) {
+      case 'get':
+        if (!budget.take(read(key))) return invalid(ReadBudget.exceeded);
+        break;
+      case 'set': {
+        const { lease, ttlMs } = operation;
+        if (lease !== 0 && ttlMs !== 0) return invalid('a key cannot have both a lease and a TTL');
+        if (lease !== 0 && store.leases.usable(lease) === undefined) {
+          const message = `lease ${lease} was not found: it has expired or was revoked`;
+          return { type: 'rejected', code: 'RAFT_LEASE_NOT_FOUND', message };
+        }
+        written.set(key, operation.value);
+        break;
+      }
+      case 'delete':
+        written.set(key, undefined);
+        break;
+      case 'deletePrefix':
+        for (const other of written.keys()) if (other.startsWith(key)) written.delete(other);
+        deletedPrefixes.push(key);
+        break;
+      case 'increment': {
+        const value = read(key) ?? '0';
+        const problem = incrementProblem(value, operation.by);
+        if (problem !== undefined) {
+          return invalid(
+            `cannot increment the key${operations.length > 1 ? ` of operation ${at + 1}` : ''}: ${problem}`,
+          );
+        }
+        written.set(key, String(Number(value) + operation.by));
+      }
+    }
+  }
+  return undefined;
+}
+
+function incrementProblem(value: string, by: number): string | undefined {
+  if (!Number.isSafeInteger(by)) return `the amount ${by} is not a safe integer`;
+  if (!/^-?\d{1,16}$/.test(value) || !Number.isSafeInteger(Number(value))) {
+    return 'its value is not a decimal integer within ±(2^53 - 1)';
+  }
+  return Number.isSafeInteger(Number(value) + by) ? undefined : 'the result would be outside ±(2^53 - 1)';
+}
+
+function run(store: KvStore, operation: Operation, index: LogIndex): OperationResult {
+  if (operation.type === 'deletePrefix') {
+    return { type: 'deletePrefix', deleted: deletePrefix(store, operation.key, index) };
+  }
+  const current = store.map.get(operation.key);
+  // Reuse the map's string, so that the history and the lease table do not keep a second copy of the key.
+  const key = current?.key ?? operation.key;
+  switch (operation.type) {
+    case 'set':
+      if (operation.ttlMs === 0) store.put(current, key, operation.value, index, operation.lease);
+      else store.putWithTtl(current, key, operation.value, index, operation.ttlMs);
+      return { type: 'set' };
+    case 'increment': {
+      // Adding 0 turns -0 into 0.
+      const value = Number(current?.value ?? 0) + operation.by + 0;
+      if (current === undefined) store.put(current, key, String(value), index);
+      else store.replaceValue(current, String(value), index);
+      return { type: 'increment', value };
+    }
+    case 'delete':
+      if (current !== undefined) store.delete(current, index);
+      return { type: 'delete', existed: current !== undefined };
+    default:
+      return { type: 'get', found: current && valueOf(current) };
+  }
+}
+
+function deletePrefix(store: KvStore, prefix: string, index: LogIndex): number {
+  // Collect the items first, because a deletion invalidates the iterator.
+  const items: Stored[] = [];
+  for (const [key, stored] of store.map.entries(prefix)) {
+    if (!key.startsWith(prefix)) break;
+    items.push(stored);
+  }
+  for (const stored of items) store.delete(stored, index);
+  return items.length;
+}
