@@ -1,4 +1,5 @@
-import type { Applied, Codec, CommandVersions, LogIndex, StateMachine } from '@raft/core';
+import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, StateMachine } from '@raft/core';
+import { attachExpiry } from '../expiry/attach.js';
 import type { KvAnswer, KvQuery, KvResult } from '../types.js';
 import { applyCommand, commandVersions } from './commands.js';
 import type { Expirations } from './expirations.js';
@@ -68,6 +69,11 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   /** From version 1 on, the store applies the new commands, tracks key metadata and writes snapshot format 3. */
   upgraded(version: number): void {
     if (version >= 1) this.#store.upgrade();
+  }
+
+  /** Called by the node. Expires leases and keys with a TTL while the node is the leader. */
+  attach(context: AttachContext): () => void {
+    return attachExpiry(this.expirations, context);
   }
 
   /** Yields the state as of this call. Tree pages are copied on write, so nothing is copied up front. */
