@@ -3,7 +3,7 @@ import { nearest } from './nearest.js';
 
 /** Environment variables of raft-client, raft-server and raft-cluster, without their prefix `RAFT_`. */
 export const variables: readonly string[] = [
-  ...['PEERS', 'TRANSPORT', 'TIMEOUT', 'OUTPUT', 'ENCODING', 'TOKEN', 'TOKEN_FILE'],
+  ...['PEERS', 'TRANSPORT', 'TIMEOUT', 'OUTPUT', 'ENCODING', 'TOKEN', 'TOKEN_FILE', 'FENCING_TOKEN'],
   ...['CONFIG', 'PRINT_CONFIG', 'ID', 'JOIN', 'STORAGE', 'DATA', 'LISTEN'],
   ...['ADVERTISE', 'CLUSTER_ID', 'HTTP', 'LOG_FORMAT', 'LOG_LEVEL', 'STOP_ON_STDIN_END'],
   ...['HEARTBEAT_INTERVAL', 'ELECTION_TIMEOUT', 'PRIORITY', 'LEASE_READS', 'MAX_CLOCK_DRIFT', 'SESSION_TIMEOUT'],

@@ -21,12 +21,15 @@ export class CommandLine {
   readonly command: string | undefined;
   /** The positional arguments after the subcommand. */
   readonly words: readonly string[];
+  /** The arguments after `--`. They are also the last of {@link words}. */
+  readonly rest: readonly string[];
   readonly env: Environment;
   readonly #settings: ReadonlyMap<string, Setting>;
 
-  constructor(parts: Pick<CommandLine, 'command' | 'words' | 'env'>, settings: ReadonlyMap<string, Setting>) {
+  constructor(parts: Pick<CommandLine, 'command' | 'words' | 'rest' | 'env'>, settings: ReadonlyMap<string, Setting>) {
     this.command = parts.command;
     this.words = parts.words;
+    this.rest = parts.rest;
     this.env = parts.env;
     this.#settings = settings;
   }
@@ -82,6 +85,7 @@ export class CommandLine {
 /** Whether errors should be printed as JSON. This must work for a command line that cannot be parsed. */
 export function wantsJson(args: readonly string[], env: Environment): boolean {
   const at = args.findIndex((arg) => /^--?output(=|$)/i.test(arg));
-  const given = at < 0 ? env['RAFT_OUTPUT'] : (/=(.*)$/s.exec(args[at] ?? '')?.[1] ?? args[at + 1]);
+  const isOwn = at >= 0 && !args.slice(0, at).includes('--');
+  const given = !isOwn ? env['RAFT_OUTPUT'] : (/=(.*)$/s.exec(args[at] ?? '')?.[1] ?? args[at + 1]);
   return plainValue(given ?? '').toLowerCase() === 'json';
 }

@@ -83,6 +83,33 @@ export function decimal(name: string, describe: string, options: Bounds & { read
   return { name, describe, type: 'number', parse, ...options };
 }
 
+const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+/** A length of time, such as `500ms`, `30s`, `5m` or `1.5h`. A bare number, the bounds and the value are milliseconds. */
+export function duration<Default extends number | undefined = undefined>(
+  name: string,
+  describe: string,
+  options: Omit<Bounds, 'unit'> & FlagOptions<Default>,
+): Flag<number | NoInfer<Default>> {
+  const { min, max } = options;
+  const parse = (given: string, source: string): number => {
+    const [, whole, fraction = '', unit = 'ms'] = /^(\d+)(?:\.(\d+))?(ms|s|m|h)?$/.exec(given) ?? [];
+    // Divide last, because 1.1 * 3_600_000 is not an integer in floating point.
+    const ms = (Number(`${whole}${fraction}`) * unitsMs[unit]!) / 10 ** fraction.length;
+    if (Number.isInteger(ms) && ms >= min && ms <= max) return ms;
+    const bounds = `from ${formatDuration(min)} to ${formatDuration(max)}`;
+    return reject(given, source, `a duration ${bounds}, in ms (the default), s, m or h, such as 30s`);
+  };
+  const shown = options.default === undefined ? {} : { defaultDescription: formatDuration(options.default) };
+  return { name, describe, type: 'string', parse, ...shown, ...options };
+}
+
+/** Formats milliseconds in the largest unit that needs no fraction. */
+export function formatDuration(ms: number): string {
+  const [unit, size] = Object.entries(unitsMs).findLast(([, size]) => ms >= size && ms % size === 0) ?? ['ms', 1];
+  return `${ms / size}${unit}`;
+}
+
 /** Two integers, written `min-max`. */
 export function range(
   name: string,

@@ -64,7 +64,8 @@ export async function parseCommandLine(
       throw new UsageError(`the ${operand} was given both as an argument and as --${operand}; specify it only once`);
     settings.set(operand, { text, source: operand });
   }
-  return new CommandLine({ command, words, env }, settings);
+  const rest = args.includes('--') ? args.slice(args.indexOf('--') + 1) : [];
+  return new CommandLine({ command, words, rest, env }, settings);
 }
 
 /** Returns the positional arguments, and every value of each flag that was given. */
