@@ -61,11 +61,13 @@ export class Watch implements KvWatch {
     return this.#next;
   }
 
+  get timeoutMs(): number {
+    return this.#timeoutMs;
+  }
+
   async *[Symbol.asyncIterator](): AsyncGenerator<KvChange, void, void> {
-    const options = { timeoutMs: this.#timeoutMs, signal: this.#signal };
     for (;;) {
-      // Reads fail over to another server after half their timeout, so the long poll must end before then.
-      const { changes, next } = await this.#poll(Math.floor(Math.min(waitMs, this.#timeoutMs / 4)), options);
+      const { changes, next } = await this.#longPoll(waitMs);
       for (const [at, change] of changes.entries()) {
         // Another watch that starts at `next` must see a whole revision, so `next` moves on only after its last change.
         this.#next = changes[at + 1]?.revision === change.revision ? change.revision : change.revision + 1;
@@ -75,10 +77,23 @@ export class Watch implements KvWatch {
     }
   }
 
+  /** Waits for the next changes, which are whole revisions, and moves `next` past them. There may be none. */
+  async advance(maxWaitMs: number = waitMs): Promise<KvChange[]> {
+    const { changes, next } = await this.#longPoll(maxWaitMs);
+    this.#next = Math.max(this.#next, next);
+    return changes.map(detachedChange);
+  }
+
   /** Fetches the available changes without waiting for new ones. */
   async present(options: CallOptions): Promise<KvChanges> {
     const { changes, next } = await this.#poll(0, options);
     return { changes: changes.map(detachedChange), next };
+  }
+
+  #longPoll(maxWaitMs: number): Promise<KvChanges> {
+    // Reads fail over to another server after half their timeout, so the long poll must end before then.
+    const waitMs = Math.floor(Math.min(maxWaitMs, this.#timeoutMs / 4));
+    return this.#poll(waitMs, { timeoutMs: this.#timeoutMs, signal: this.#signal });
   }
 
   async #poll(waitMs: number, options: CallOptions): Promise<KvChanges> {

@@ -17,6 +17,13 @@ export interface WatchRequest {
 /** Maximum wait in milliseconds. Limits how long a watch can outlive its client. */
 const maxWaitMs = 60_000;
 
+/**
+ * While only other keys change, waiting watches get an empty response this often, so that their clients can resume from
+ * a recent revision if this node goes away. With many watches the interval grows, to about 1000 responses per second.
+ */
+const minProgressMs = 500;
+const progressMsPerWatch = 1;
+
 /** Response bytes built per event-loop iteration, and the overhead charged per response and per change. */
 const responseBytesPerIteration = 512 * 1024;
 const responseOverheadBytes = 4096;
@@ -39,6 +46,8 @@ interface WatchOptions extends CallOptions {
 
 interface WaitingWatch extends PendingWatch {
   readonly call: Call | undefined;
+  /** The revision that the client asked for. It would resume from there after losing this node. */
+  readonly requested: LogIndex;
   /** The `performance.now()` time at which the watch ends if nothing has changed. */
   readonly until: number;
   /** Set once the watch has caught up. */
@@ -65,6 +74,7 @@ export class Watches {
   #hasNewChanges = false;
   #isReading = false;
   #isListening = false;
+  #progressTimer: NodeJS.Timeout | undefined;
   readonly #answers = new ResponseThrottle(responseBytesPerIteration);
   /** Each ending watch has weight 1. A separate queue keeps them from waiting behind large responses. */
   readonly #ends = new ResponseThrottle(endsPerIteration);
@@ -106,6 +116,7 @@ export class Watches {
         const watch: WaitingWatch = {
           select,
           from,
+          requested: from,
           found: [],
           bytes: 0,
           call,
@@ -195,6 +206,7 @@ export class Watches {
         if (await this.#readPart(this.#catchingUp)) hasMore = true;
         else this.#joinCaughtUp();
       }
+      this.#scheduleProgress();
       const isDone = this.#catchingUp.size + this.#next.size === 0 && !(this.#hasNewChanges && this.#caughtUp.size > 0);
       if (isDone) {
         // Clear the flag synchronously with the check, so a change applied in the next microtask starts a new read.
@@ -203,6 +215,18 @@ export class Watches {
       }
       if (hasMore) await nextIteration();
     }
+  }
+
+  #scheduleProgress(): void {
+    if (this.#progressTimer !== undefined || this.#caughtUp.size === 0) return;
+    const report = (): void => {
+      this.#progressTimer = undefined;
+      for (const watch of this.#caughtUp as Iterable<WaitingWatch>) {
+        if (watch.requested < this.#caughtUp.next) this.#expire(watch);
+      }
+    };
+    this.#progressTimer = setTimeout(report, Math.max(minProgressMs, this.#size * progressMsPerWatch));
+    this.#progressTimer.unref?.();
   }
 
   /** Advances a scan by one event-loop iteration's budget. Returns whether there is more to read. */
