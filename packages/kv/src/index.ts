@@ -5,6 +5,21 @@
 // For clients.
 export { KvClient } from './client/client.js';
 export type { KvClientOptions, ListOptions } from './client/client.js';
+export type { ElectionOptions } from './client/election.js';
+export type { Lease } from './client/lease.js';
+export type { LeaseOptions, RevokeLeaseResult } from './client/leases.js';
+export type { Job, LockOptions, TryLockResult } from './client/locks.js';
+export type { OnceOptions, OnceResult } from './client/once.js';
+export type { Comparison, KeyLifetime, Operation, Transaction } from './client/transactions.js';
+export type {
+  ConditionalDeleteResult,
+  ConditionalSetResult,
+  DeleteCondition,
+  DeletePrefixResult,
+  IncrementResult,
+  SetCondition,
+  SetOptions,
+} from './client/writes.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
 export { HistoryGoneError, LeaseLostError, LeaseNotFoundError } from './errors.js';
 export type { Peers, ServerStatus as KvStatus } from '@raft/service';

@@ -2,7 +2,10 @@
 export { checkTimeout } from './check-timeout.js';
 export { ClusterClient } from './client/cluster-client.js';
 export { Dispatcher } from './client/dispatcher.js';
+export type { KnownHistory } from './client/known-history.js';
+export { clientOptionNames } from './client/options.js';
 export type { PreparedRequest, Protocol } from './client/request.js';
+export { callOptionNames, noOptions, rejectUnknownOptions } from './client/unknown-options.js';
 export { detached } from './detached.js';
 export { HistoryChangedError } from './errors.js';
 export { callHandler } from './server/call-handler.js';

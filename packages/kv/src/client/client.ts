@@ -1,21 +1,57 @@
 import { type CallOptions, InvalidArgumentError, type LogIndex, type ReadOptions } from '@raft/core';
 import type { ClientOptions } from '@raft/service';
 import {
+  callOptionNames,
+  clientOptionNames,
   ClusterClient,
   detached,
   Dispatcher,
   type EncodeRequest,
+  noOptions,
   protoRequest,
   readLevelToProto,
+  rejectUnknownOptions,
 } from '@raft/service/internal';
-import { type Bytes, toBytes } from '../bytes.js';
-import { checkKeyBytes, checkValueBytes, type KvLimitOptions, type KvLimits, resolveLimits } from '../limits.js';
-import type { CompareAndSetResult, DeleteResult, KvChanges, KvItem, KvPage, KvValue, SetResult } from '../types.js';
+import type { Bytes } from '../bytes.js';
+import { type KvLimitOptions, resolveLimits } from '../limits.js';
+import type {
+  CompareAndSetResult,
+  DeleteResult,
+  GetManyResult,
+  KvChanges,
+  KvItem,
+  KvPage,
+  KvValue,
+  LeaseInfo,
+  SetResult,
+  TransactionResult,
+} from '../types.js';
 import { BodyTag, compareAndSetRequest, type Expected } from '../wire/command.js';
 import { keyValueRequest } from '../wire/request.js';
 import type { KeyValueResponse } from '../wire/response.js';
+import { Arguments, checkList } from './arguments.js';
+import { type ElectionOptions, whileLeader } from './election.js';
+import type { Lease } from './lease.js';
+import { type LeaseOptions, Leases, type RevokeLeaseResult } from './leases.js';
+import { type Job, type LockOptions, lockOptionNames, Locks, type TryLockResult } from './locks.js';
+import { once, type OnceOptions, type OnceResult } from './once.js';
 import { kvProtocol } from './protocol.js';
+import { detachedValue, type Transaction, Transactions } from './transactions.js';
 import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './watch.js';
+import {
+  type AnySetOptions,
+  type ConditionalDeleteResult,
+  type ConditionalSetResult,
+  type DeleteCondition,
+  deleteIfRevision,
+  type DeletePrefixResult,
+  type IncrementResult,
+  needsTransaction,
+  onlyResult,
+  type SetCondition,
+  setInTransaction,
+  type SetOptions,
+} from './writes.js';
 
 export interface KvClientOptions extends ClientOptions, KvLimitOptions {}
 
@@ -26,28 +62,43 @@ export interface ListOptions extends ReadOptions {
   readonly limit?: number | undefined;
 }
 
+const constructorOptionNames = [...clientOptionNames, 'maxKeyBytes', 'maxValueBytes'];
+const readOptionNames = [...callOptionNames, 'level'];
+const listOptionNames = [...readOptionNames, 'after', 'limit'];
+const watchOptionNames = [...callOptionNames, 'from'];
+const setOptionNames = [...callOptionNames, 'ttlMs', 'lease', 'ifRevision', 'ifAbsent'];
+const deleteOptionNames = [...callOptionNames, 'ifRevision'];
+
 /**
  * A client for the key-value store. Keys and values are bytes, which must not be modified until the call completes.
  * Strings are encoded as UTF-8. See {@link ClusterClient} for retries, sessions and errors.
  */
 export class KvClient extends ClusterClient {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
-  readonly #limits: KvLimits;
+  readonly #arguments: Arguments;
+  readonly #transactions: Transactions;
+  readonly #leases: Leases;
+  readonly #locks: Locks;
 
   /** Connects lazily on the first call. Throws `RAFT_INVALID_ARGUMENT` for invalid options. */
   constructor(options: KvClientOptions) {
     const dispatcher = new Dispatcher(options, kvProtocol);
     super(dispatcher);
     this.#dispatcher = dispatcher;
-    this.#limits = resolveLimits(options);
+    this.#arguments = new Arguments(resolveLimits(options));
+    this.#transactions = new Transactions(dispatcher, this.#arguments);
+    this.#leases = new Leases(dispatcher);
+    this.#locks = new Locks(dispatcher, this.#leases, this.#arguments);
+    dispatcher.checkOptions('KvClient', options, constructorOptionNames);
   }
 
   /**
    * Resolves with the key's value, or undefined if the key is absent. By default it sees every write that was
    * acknowledged before the call.
    */
-  async get(key: Bytes, options: ReadOptions = {}): Promise<KvValue | undefined> {
-    const bytes = this.#key(key);
+  async get(key: Bytes, options: ReadOptions = noOptions): Promise<KvValue | undefined> {
+    this.#dispatcher.checkOptions('get', options, readOptionNames);
+    const bytes = this.#arguments.key(key);
     const level = readLevelToProto(options.level);
     // A get at the default level is on the hot path, so it bypasses the generated encoder.
     const request =
@@ -59,21 +110,84 @@ export class KvClient extends ClusterClient {
       this.#dispatcher.history.epochOfLevel(options.level),
       bytes,
     );
-    return found && { value: detached(found.value), revision: found.revision };
+    return detachedValue(found);
   }
 
-  async set(key: Bytes, value: Bytes, options: CallOptions = {}): Promise<SetResult> {
-    const bytes = this.#key(key);
-    const request = keyValueRequest(BodyTag.set, bytes, this.#value(value));
+  /** Reads up to 128 keys at one revision. */
+  async getMany(keys: readonly Bytes[], options: ReadOptions = noOptions): Promise<GetManyResult> {
+    rejectUnknownOptions('getMany', options, readOptionNames);
+    const scopes = checkList('keys', keys).map((key) => this.#arguments.key(key));
+    const encode = protoRequest({ getMany: { keys: scopes, level: readLevelToProto(options.level) ?? null } });
+    const epoch = this.#dispatcher.history.epochOfLevel(options.level);
+    const request = { type: 'getMany', encode, kind: 'read', scopes, epoch, needsUpgrade: true } as const;
+    const { items, revision } = await this.#dispatcher.call(request, options);
+    return { items: items.map(detachedValue), revision };
+  }
+
+  // The conditional overloads of `set` and `delete` are generic so that a test double which implements only the plain
+  // form remains assignable to `Pick<KvClient, 'set' | 'delete'>`.
+
+  /** Sets the value if the condition holds; otherwise resolves with the current value. */
+  set<Options extends SetOptions & SetCondition>(
+    key: Bytes,
+    value: Bytes,
+    options: Options,
+  ): Promise<Options extends SetCondition ? ConditionalSetResult : SetResult>;
+  /** Sets the value, and replaces the key's previous TTL or lease with the one in `options`, if any. */
+  set(key: Bytes, value: Bytes, options?: SetOptions): Promise<SetResult>;
+  async set(key: Bytes, value: Bytes, options: AnySetOptions = noOptions): Promise<SetResult | ConditionalSetResult> {
+    if (options !== noOptions) {
+      this.#dispatcher.checkOptions('set', options, setOptionNames);
+      if (needsTransaction(options)) return setInTransaction(this.#transactions, key, value, options);
+    }
+    const bytes = this.#arguments.key(key);
+    const request = keyValueRequest(BodyTag.set, bytes, this.#arguments.value(value));
     const { revision } = await this.#command('set', request, options, bytes);
     return { revision };
   }
 
-  async delete(key: Bytes, options: CallOptions = {}): Promise<DeleteResult> {
-    const bytes = this.#key(key);
+  /** Deletes the key only if its revision is `ifRevision`. */
+  delete<Options extends CallOptions & DeleteCondition>(
+    key: Bytes,
+    options: Options,
+  ): Promise<Options extends DeleteCondition ? ConditionalDeleteResult : DeleteResult>;
+  delete(key: Bytes, options?: CallOptions): Promise<DeleteResult>;
+  async delete(key: Bytes, options: CallOptions & Partial<DeleteCondition> = noOptions): Promise<DeleteResult> {
+    if (options !== noOptions) {
+      this.#dispatcher.checkOptions('delete', options, deleteOptionNames);
+      if (options.ifRevision !== undefined)
+        return deleteIfRevision(this.#transactions, key, options.ifRevision, options);
+    }
+    const bytes = this.#arguments.key(key);
     const request = keyValueRequest(BodyTag.delete, bytes);
     const { existed, revision } = await this.#command('delete', request, options, bytes);
     return { existed, revision };
+  }
+
+  /** Atomically deletes all keys that start with `prefix`, which must not be empty. */
+  async deletePrefix(prefix: Bytes, options: CallOptions = noOptions): Promise<DeletePrefixResult> {
+    rejectUnknownOptions('deletePrefix', options, callOptionNames);
+    const { results, revision } = await this.#transactions.run({ success: [{ deletePrefix: prefix }] }, options);
+    return { deleted: onlyResult(results, 'deletePrefix').deleted, revision };
+  }
+
+  /**
+   * Atomically adds an integer to a counter, which is stored as a decimal string. An absent key counts as 0. Rejects
+   * with `RAFT_INVALID_ARGUMENT` if the value is not an integer or the sum is not a safe integer.
+   */
+  async increment(key: Bytes, by: number = 1, options: CallOptions = noOptions): Promise<IncrementResult> {
+    rejectUnknownOptions('increment', options, callOptionNames);
+    const { results, revision } = await this.#transactions.run({ success: [{ increment: key, by }] }, options);
+    return { value: onlyResult(results, 'increment').value, revision };
+  }
+
+  /**
+   * Atomically runs `success` if all comparisons hold, and `failure` otherwise. If an operation cannot be applied, the
+   * call rejects and nothing changes.
+   */
+  async transaction(transaction: Transaction, options: CallOptions = noOptions): Promise<TransactionResult> {
+    rejectUnknownOptions('transaction', options, callOptionNames);
+    return this.#transactions.run(transaction, options);
   }
 
   /** Sets the value if `expected` holds; otherwise resolves with the current value. */
@@ -81,16 +195,16 @@ export class KvClient extends ClusterClient {
     key: Bytes,
     expected: Expected,
     value: Bytes,
-    options: CallOptions = {},
+    options: CallOptions = noOptions,
   ): Promise<CompareAndSetResult> {
-    if ('value' in expected) this.#value(expected.value);
-    const bytes = this.#key(key);
+    this.#dispatcher.checkOptions('compareAndSet', options);
+    if ('value' in expected) this.#arguments.value(expected.value);
+    const bytes = this.#arguments.key(key);
     const epoch = 'revision' in expected ? this.#dispatcher.history.epochOf(expected.revision, bytes) : undefined;
-    const compareAndSet = compareAndSetRequest(bytes, expected, this.#value(value));
+    const compareAndSet = compareAndSetRequest(bytes, expected, this.#arguments.value(value));
     const result = await this.#command('compareAndSet', protoRequest({ compareAndSet }), options, bytes, epoch);
     if (result.swapped) return { swapped: true, revision: result.revision };
-    const { current } = result;
-    return { swapped: false, current: current && { value: detached(current.value), revision: current.revision } };
+    return { swapped: false, current: detachedValue(result.current) };
   }
 
   /**
@@ -98,6 +212,7 @@ export class KvClient extends ClusterClient {
    * them page by page: each page is consistent, the whole listing is not. The timeout applies to each page.
    */
   async *list(prefix: Bytes, options: ListOptions = {}): AsyncGenerator<KvItem, void, void> {
+    this.#dispatcher.checkOptions('list', options, listOptionNames);
     let { after, limit = Number.POSITIVE_INFINITY } = options;
     checkLimit(limit);
     // Pages from two histories must not be joined into one listing.
@@ -118,6 +233,7 @@ export class KvClient extends ClusterClient {
    * limit.
    */
   async listPage(prefix: Bytes, options: ListOptions = {}): Promise<KvPage> {
+    this.#dispatcher.checkOptions('listPage', options, listOptionNames);
     return this.#listPage(prefix, options, this.#dispatcher.history.epochOfLevel(options.level));
   }
 
@@ -125,15 +241,16 @@ export class KvClient extends ClusterClient {
     const { after = '', limit = 0 } = options;
     checkLimit(limit);
     const list = {
-      prefix: this.#begin(prefix),
-      after: this.#begin(after),
+      prefix: this.#arguments.start(prefix),
+      after: this.#arguments.start(after),
       limit: Math.min(limit, maxPageItems),
       level: readLevelToProto(options.level) ?? null,
     };
-    const { items, more } = await this.#read('list', protoRequest({ list }), options, epoch);
+    const { items, more, revision = 0 } = await this.#read('list', protoRequest({ list }), options, epoch);
     return {
-      items: items.map(({ key, value, revision }) => ({ key: detached(key), value: detached(value), revision })),
+      items: items.map((item) => ({ ...item, key: detached(item.key), value: detached(item.value) })),
       more,
+      revision,
     };
   }
 
@@ -146,11 +263,13 @@ export class KvClient extends ClusterClient {
    * resume from `next`.
    */
   watch(select: WatchSelection, options: WatchOptions = {}): KvWatch {
+    this.#dispatcher.checkOptions('watch', options, watchOptionNames);
     return this.#watch(select, options);
   }
 
   #watch(select: WatchSelection, options: WatchOptions): Watch {
-    const selection = 'key' in select ? { key: this.#key(select.key) } : { prefix: this.#begin(select.prefix) };
+    const selection =
+      'key' in select ? { key: this.#arguments.key(select.key) } : { prefix: this.#arguments.start(select.prefix) };
     return new Watch(this.#dispatcher, selection, options);
   }
 
@@ -160,8 +279,81 @@ export class KvClient extends ClusterClient {
    * Rejects with the same errors as {@link watch}.
    */
   async changes(select: WatchSelection, from: LogIndex, options: CallOptions = {}): Promise<KvChanges> {
+    this.#dispatcher.checkOptions('changes', options);
     const { timeoutMs = this.#dispatcher.options.timeoutMs, signal } = options;
     return this.#watch(select, { from, timeoutMs, signal }).present(options);
+  }
+
+  /**
+   * Creates a lease, which the client renews until it is revoked or the client is closed. Keys that are set with the
+   * lease are deleted when it ends. A held lease keeps the process alive.
+   */
+  async lease(options: LeaseOptions = noOptions): Promise<Lease> {
+    return this.#leases.create(options);
+  }
+
+  /** Yields the leases of all clients in the order of their ids. The timeout applies to each page. */
+  leases(options: CallOptions = noOptions): AsyncGenerator<LeaseInfo, void, void> {
+    return this.#leases.list(options);
+  }
+
+  /** Ends any client's lease, which deletes its keys and releases its lock. Its holder finds out at the next renewal. */
+  async revokeLease(id: LogIndex, options: CallOptions = noOptions): Promise<RevokeLeaseResult> {
+    return this.#leases.revoke(id, options);
+  }
+
+  /**
+   * Waits for a lock, runs `job`, releases the lock and resolves with the job's result. Waiters get the lock in the
+   * order of their arrival, and locks are not reentrant. Rejects with `RAFT_LEASE_LOST` if the lock was lost before the
+   * job ended.
+   */
+  async withLock<Result>(name: Bytes, job: Job<Result>, options: LockOptions = noOptions): Promise<Result> {
+    rejectUnknownOptions('withLock', options, lockOptionNames);
+    return this.#locks.run(this.#locks.prepare(name, job, options), job);
+  }
+
+  /** Like {@link withLock}, but does not wait if the lock is held. `timeoutMs` defaults to the client's timeout. */
+  async tryWithLock<Result>(
+    name: Bytes,
+    job: Job<Result>,
+    options: LockOptions = noOptions,
+  ): Promise<TryLockResult<Result>> {
+    rejectUnknownOptions('tryWithLock', options, lockOptionNames);
+    return this.#locks.tryRun(this.#locks.prepare(name, job, options), job);
+  }
+
+  /**
+   * Elects one leader among the clients that use `name`, and starts `job` each time this client becomes the leader. The
+   * client remains the leader after the job returns. If the job throws, the error is reported and the job is restarted
+   * after a backoff. A run never starts before the previous one has ended.
+   *
+   * Returns a function that aborts the job, waits for it to end, and resigns. The job must not await that function.
+   */
+  whileLeader(name: Bytes, job: Job<unknown>, options: ElectionOptions = noOptions): () => Promise<void> {
+    return whileLeader(this.#dispatcher, this.#locks, name, job, options);
+  }
+
+  /**
+   * Runs `job` unless a client has already run a job with this name. Concurrent callers wait for the one that runs it.
+   * {@link OnceOptions.ifInterrupted} chooses between at least once and at most once.
+   */
+  async once<Result>(name: Bytes, job: Job<Result>, options: OnceOptions = noOptions): Promise<OnceResult<Result>> {
+    return once(this, this.#locks, name, job, options);
+  }
+
+  /** Also aborts the signals of this client's leases and locks, which the cluster keeps until their TTLs expire. */
+  override close(): void {
+    this.#leases.close();
+    super.close();
+  }
+
+  /**
+   * Aborts this client's jobs, revokes its leases, and releases each lock once its job has ended. It waits at most two
+   * seconds for that, then ends the session and closes the client.
+   */
+  override async [Symbol.asyncDispose](): Promise<void> {
+    await this.#leases.releaseAll();
+    await super[Symbol.asyncDispose]();
   }
 
   #read<Type extends 'get' | 'list'>(
@@ -182,23 +374,6 @@ export class KvClient extends ClusterClient {
     epoch?: number,
   ) {
     return this.#dispatcher.call<Type>({ type, encode, kind: 'command', scope: key, epoch }, options);
-  }
-
-  #key(key: Bytes): Uint8Array {
-    const bytes = toBytes(key);
-    checkKeyBytes(bytes.length, this.#limits);
-    return bytes;
-  }
-
-  /** The key at which a listing starts, or an empty one for the beginning. */
-  #begin(key: Bytes): Uint8Array {
-    return key.length === 0 ? toBytes(key) : this.#key(key);
-  }
-
-  #value(value: Bytes): Uint8Array {
-    const bytes = toBytes(value);
-    checkValueBytes(bytes.length, this.#limits);
-    return bytes;
   }
 }
 

@@ -19,6 +19,8 @@ export class ClientCall {
   /** Attempts that were rejected for their history id. */
   historyRejections = 0;
   lostSessions = 0;
+  /** Attempts that a server received and refused to handle. */
+  refusals = 0;
   /** Why the last attempt failed. */
   lastError: RaftError | undefined;
   /** Whether an attempt may have applied the write. */

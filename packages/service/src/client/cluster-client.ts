@@ -19,8 +19,10 @@ import { settingsToProto } from '../wire/settings.js';
 import { runCheck } from './check.js';
 import type { Dispatcher } from './dispatcher.js';
 import { statusRequest } from './request.js';
+import { callOptionNames } from './unknown-options.js';
 
 const endSessionTimeoutMs = 1000;
+const membershipOptionNames = [...callOptionNames, 'expected', 'failIfBehind', 'allowUnreachable'];
 
 /**
  * Methods shared by all clients, regardless of the state machine. A client discovers and follows the leader, and
@@ -52,6 +54,7 @@ export class ClusterClient {
    * it can also reject with `RAFT_CHANNEL_LOST` or `RAFT_CHANNEL_REFUSED`.
    */
   async status(server: NodeId, options: CallOptions = {}): Promise<ServerStatus> {
+    this.#dispatcher.checkOptions('status', options);
     const { status } = await this.#dispatcher.callServer(
       this.#dispatcher.servers.resolve(server),
       statusRequest,
@@ -66,6 +69,7 @@ export class ClusterClient {
    * timeout.
    */
   async snapshot(server: NodeId, options: CallOptions = {}): Promise<SnapshotInfo> {
+    this.#dispatcher.checkOptions('snapshot', options);
     const request = { type: 'snapshot', encode: protoRequest({ snapshot: {} }), kind: 'read' } as const;
     const { index, term } = await this.#dispatcher.callServer(
       this.#dispatcher.servers.resolve(server),
@@ -84,6 +88,7 @@ export class ClusterClient {
     changes: Partial<NodeSettings> = {},
     options: CallOptions = {},
   ): Promise<NodeSettings> {
+    this.#dispatcher.checkOptions('configure', options);
     const encode = protoRequest({ configure: { changes: settingsToProto(changes) } });
     const request = { type: 'configure', encode, kind: 'read' } as const;
     return (await this.#dispatcher.callServer(this.#dispatcher.servers.resolve(server), request, options)).settings;
@@ -91,6 +96,7 @@ export class ClusterClient {
 
   /** Fetches the current members from the leader. */
   async members(options: CallOptions = {}): Promise<Membership> {
+    this.#dispatcher.checkOptions('members', options);
     const { membership } = await this.#call('read', 'members', protoRequest({ members: {} }), options);
     this.#dispatcher.servers.learn(membership);
     return membership;
@@ -101,6 +107,7 @@ export class ClusterClient {
     change: MembershipChange,
     options: CallOptions & Pick<MembershipOptions, 'expected'> = {},
   ): Promise<MembershipPreview> {
+    this.#dispatcher.checkOptions('previewMembers', options, membershipOptionNames);
     const body = { change: changeToProto(change), expectedIndex: options.expected ?? null };
     const epoch = this.#dispatcher.history.epochOf(options.expected);
     return (await this.#call('read', 'previewMembers', protoRequest({ previewMembers: body }), options, epoch)).preview;
@@ -112,6 +119,7 @@ export class ClusterClient {
    * `RAFT_CHANGE_IN_PROGRESS`, `RAFT_CONFIGURATION_CONFLICT`, `RAFT_LEARNER_BEHIND` or `RAFT_MEMBER_UNREACHABLE`.
    */
   async changeMembers(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
+    this.#dispatcher.checkOptions('changeMembers', options, membershipOptionNames);
     const body = {
       change: changeToProto(change),
       expectedIndex: options.expected ?? null,
@@ -134,6 +142,7 @@ export class ClusterClient {
    * Transfers leadership to `target`, or to the voter with the longest log. May reject with `RAFT_TRANSFER_FAILED`.
    */
   async transferLeadership(target?: NodeId, options: CallOptions = {}): Promise<void> {
+    this.#dispatcher.checkOptions('transferLeadership', options);
     const transferLeadership = { target: target ?? '' };
     await this.#call('change', 'transferLeadership', protoRequest({ transferLeadership }), options);
   }
@@ -144,6 +153,7 @@ export class ClusterClient {
    * another check, and with `RAFT_CHANNEL_REFUSED` if no server's version can run it.
    */
   async check(options: CallOptions = {}): Promise<CheckResult> {
+    this.#dispatcher.checkOptions('check', options);
     return runCheck(this.#dispatcher, options);
   }
 

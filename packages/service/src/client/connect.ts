@@ -18,8 +18,11 @@ import { clusterResponseFrom } from '../wire/response.js';
 import { valueFormats } from '../wire/values.js';
 import { ClusterClient } from './cluster-client.js';
 import { Dispatcher } from './dispatcher.js';
-import type { ClientOptions } from './options.js';
+import { clientOptionNames, type ClientOptions } from './options.js';
 import type { Protocol } from './request.js';
+import { callOptionNames, noOptions } from './unknown-options.js';
+
+const readOptionNames = [...callOptionNames, 'level'];
 
 /** A client of a cluster whose nodes run `nodeService`. */
 export interface Client<Command, Result, Query, Answer> extends ClusterClient {
@@ -80,7 +83,9 @@ export function connect(options: StateMachineClientOptions<object>): ClusterClie
       'stateMachine is required: pass the state machine that the nodes run, or {} if commands, queries and results are all raw bytes',
     );
   }
-  return new StateMachineClient(new Dispatcher(options, protocol), codecs);
+  const dispatcher = new Dispatcher(options, protocol);
+  dispatcher.checkOptions('connect', options, [...clientOptionNames, 'stateMachine']);
+  return new StateMachineClient(dispatcher, codecs);
 }
 
 type StateMachineAnswer =
@@ -115,7 +120,8 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     return this.#lastWriteIndex;
   }
 
-  async propose(command: unknown, options: CallOptions = {}): Promise<unknown> {
+  async propose(command: unknown, options: CallOptions = noOptions): Promise<unknown> {
+    this.#dispatcher.checkOptions('propose', options);
     const encode = protoRequest({ propose: { command: this.#formats.command.encode(command) } });
     const { result, index } = await this.#dispatcher.call({ type: 'propose', encode, kind: 'command' }, options);
     // In a new history, indexes may be lower than before.
@@ -129,7 +135,8 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     }
   }
 
-  async read(query: unknown, options: ReadOptions = {}): Promise<unknown> {
+  async read(query: unknown, options: ReadOptions = noOptions): Promise<unknown> {
+    this.#dispatcher.checkOptions('read', options, readOptionNames);
     const read = { query: this.#formats.query.encode(query), level: readLevelToProto(options.level) ?? null };
     const epoch = this.#dispatcher.history.epochOfLevel(options.level);
     const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', epoch } as const;

@@ -25,9 +25,10 @@ import {
   type Protocol,
   statusRequest,
 } from './request.js';
-import { decideRetry, isMaybeDone } from './retry.js';
+import { decideRetry, isMaybeDone, isRefusedCall } from './retry.js';
 import { Servers } from './servers.js';
 import { Sessions } from './sessions.js';
+import { callOptionNames, noOptions, warnUnknownOptions } from './unknown-options.js';
 
 /**
  * Minimum attempt timeout in milliseconds. An idempotent request fails over after half of its remaining time without a
@@ -167,6 +168,16 @@ export class Dispatcher<Own extends Answer> {
     return response as AnswerOf<Own, Type>;
   }
 
+  /** Resolves after `pauseMs`, or as soon as `signal` is aborted, `unless` resolves or the client is closed. */
+  async pause(pauseMs: number, signal?: AbortSignal, unless?: Promise<unknown>): Promise<void> {
+    if (!this.#isClosed && signal?.aborted !== true) await this.#pauses.wait(pauseMs, signal, unless);
+  }
+
+  /** Warns about properties of `options` that are not `known`. */
+  checkOptions(method: string, options: object, known: readonly string[] = callOptionNames): void {
+    if (options !== noOptions) warnUnknownOptions(this.options.logger, method, options, known);
+  }
+
   get sessionId(): LogIndex | undefined {
     return this.#sessions.id;
   }
@@ -198,11 +209,11 @@ export class Dispatcher<Own extends Answer> {
   }
 
   /** Records the log indexes in the response to a request that was sent in `epoch`. */
-  #observe(answer: Answer, { scope }: PreparedRequest, epoch: number): void {
+  #observe(answer: Answer, { scope, scopes }: PreparedRequest, epoch: number): void {
     const known = answer as ClusterResponse;
     if (known.type === 'members' || known.type === 'changeMembers') this.history.note(epoch, known.membership.index);
     else if (known.type === 'status') this.history.note(epoch, known.status.membership.index);
-    else this.#protocol.observe(answer, this.history, epoch, scope);
+    else this.#protocol.observe(answer, this.history, epoch, scope, scopes);
   }
 
   /** Handles the rejection of an attempt with the history id `sent`. Returns whether to retry immediately. */
@@ -270,8 +281,10 @@ export class Dispatcher<Own extends Answer> {
 
   /** Makes one attempt. An idempotent request gets only part of the remaining time, to allow for failover. */
   #attempt(address: string, call: ClientCall, leftMs: number, historyId: number): Promise<Uint8Array> {
-    const timeoutMs = call.isRetrySafe ? Math.min(leftMs, Math.max(minAttemptMs, leftMs / 2)) : leftMs;
     const { request, signal, slot } = call;
+    const timeoutMs = call.isRetrySafe
+      ? Math.min(leftMs, Math.max(minAttemptMs, request.attemptMs ?? leftMs / 2))
+      : leftMs;
     if (this.servers.isUntried(address)) {
       return this.#reach(address, Math.min(reachTimeoutMs, timeoutMs), signal).then(() =>
         this.#attempt(address, call, Math.max(1, call.deadline - this.options.clock.now()), historyId),
@@ -279,7 +292,8 @@ export class Dispatcher<Own extends Answer> {
     }
     // Every server has failed, so request forwarding: the leader may be reachable from a follower but not from here.
     const mustForward = call.failures >= this.servers.count || this.servers.isRelay(address);
-    const forward = mustForward && (request.kind === 'command' || canForward.has(request.type));
+    const forward =
+      mustForward && (request.kind === 'command' || request.needsLeader === true || canForward.has(request.type));
     const payload = request.encode({ timeoutMs: leftMs, session: slot?.position, forward, historyId });
     return this.servers.channel(address).request(payload, {
       timeoutMs,
@@ -288,7 +302,9 @@ export class Dispatcher<Own extends Answer> {
       movingTimeoutMs: leftMs + call.overtimeMs,
       signal,
       onLateAnswer:
-        slot && ((answer) => call.answeredLate(decodeServerResponse(this.#protocol, answer, address, request))),
+        slot === undefined && request.attemptMs === undefined
+          ? undefined
+          : (answer) => call.answeredLate(decodeServerResponse(this.#protocol, answer, address, request)),
     });
   }
 
@@ -313,6 +329,10 @@ export class Dispatcher<Own extends Answer> {
       call.slot = undefined;
       call.failures = 0;
       return undefined;
+    }
+    if (request.needsUpgrade === true && isRefusedCall(error) && ++call.refusals > this.servers.count) {
+      const message = `the cluster refused a ${request.type} request; upgrade all servers to a version that supports it (${error.message})`;
+      throw call.finalError(new RaftError('RAFT_CHANNEL_REFUSED', message, { cause: error }));
     }
     const decision = decideRetry(error, call.isUncertain, call.isRetrySafe);
     if (decision.type === 'fail') throw call.finalError(decision.error);

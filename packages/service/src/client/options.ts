@@ -1,4 +1,4 @@
-import { type Clock, type Connector, InvalidArgumentError, type Random, systemClock } from '@raft/core';
+import { type Clock, type Connector, InvalidArgumentError, type Logger, type Random, systemClock } from '@raft/core';
 import { isToken } from '@raft/proto';
 import { checkTimeout } from '../check-timeout.js';
 import type { Peers } from './servers.js';
@@ -42,7 +42,30 @@ export interface ClientOptions {
   readonly random?: Random | undefined;
   /** Default {@link systemClock}. */
   readonly clock?: Clock | undefined;
+  /** Receives warnings, such as for an unknown option. Default: `process.emitWarning`, or the console in a browser. */
+  readonly logger?: Logger | undefined;
 }
+
+export const clientOptionNames: readonly (keyof ClientOptions)[] = [
+  'peers',
+  'connector',
+  'token',
+  'timeoutMs',
+  'maxInFlight',
+  'backoffMs',
+  'sessions',
+  'keepAliveMs',
+  'refreshMs',
+  'random',
+  'clock',
+  'logger',
+];
+
+const emitWarning: Logger = (_level, message) => {
+  const { process, console } = globalThis;
+  if (typeof process?.emitWarning === 'function') process.emitWarning(message, 'RaftWarning');
+  else console.warn(message);
+};
 
 export interface ResolvedClientOptions {
   readonly timeoutMs: number;
@@ -55,6 +78,7 @@ export interface ResolvedClientOptions {
   readonly refreshMs: number;
   readonly random: Random;
   readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 /** Throws {@link InvalidArgumentError}. */
@@ -79,7 +103,7 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
   const { sessions = true, keepAliveMs = 300_000, refreshMs = 5000 } = options;
   checkTimeout(keepAliveMs, 'keepAliveMs');
   if (refreshMs !== 0) checkTimeout(refreshMs, 'refreshMs');
-  const { random = Math.random, clock = systemClock() } = options;
+  const { random = Math.random, clock = systemClock(), logger = emitWarning } = options;
   const times = { timeoutMs, movingTimeoutMs: options.timeoutMs ?? 60_000, backoffMs, keepAliveMs, refreshMs };
-  return { ...times, maxInFlight, sessions, random, clock };
+  return { ...times, maxInFlight, sessions, random, clock, logger };
 }

@@ -17,6 +17,17 @@ export interface PreparedRequest<Type extends string = string> {
   readonly kind: 'read' | 'command' | 'change';
   /** The part of the state, such as a key, that the log indexes in the response refer to. */
   readonly scope?: Uint8Array | undefined;
+  /** Replaces `scope` in a request with several parts. It has one element per part. */
+  readonly scopes?: readonly Uint8Array[] | undefined;
+  /**
+   * Milliseconds after which an idempotent request fails over, instead of half of its remaining time. A late response
+   * to an abandoned attempt is still accepted, so a short value does not starve the call on a slow cluster.
+   */
+  readonly attemptMs?: number | undefined;
+  /** Set for a `read` that only the leader serves, so that a follower may forward it. */
+  readonly needsLeader?: boolean | undefined;
+  /** Set if older servers do not know the request. The call then fails as soon as the servers keep refusing it. */
+  readonly needsUpgrade?: boolean | undefined;
   /** Set if the request contains a number from an earlier response: it is valid only in this `KnownHistory.epoch`. */
   readonly epoch?: number | undefined;
 }
@@ -35,7 +46,13 @@ export interface Protocol<Own extends Answer> {
   /** Throws {@link DecodeError}. */
   decode(bytes: Uint8Array): Own | ClusterResponse | ErrorResponse;
   /** Reports the log indexes in a response to {@link KnownHistory.note}. */
-  observe(answer: Own | ClusterResponse, history: KnownHistory, epoch: number, scope: Uint8Array | undefined): void;
+  observe(
+    answer: Own | ClusterResponse,
+    history: KnownHistory,
+    epoch: number,
+    scope: Uint8Array | undefined,
+    scopes?: readonly Uint8Array[],
+  ): void;
 }
 
 export const statusRequest: PreparedRequest<'status'> = {

@@ -41,6 +41,11 @@ export function isMaybeDone(error: RaftError, maybeDone: boolean): boolean {
   return error instanceof ChannelError && error.delivered === 'maybe' && error.code !== 'RAFT_CHANNEL_REFUSED';
 }
 
+/** Whether a server received the request and failed the call, as it does for a request type that it does not know. */
+export function isRefusedCall(error: RaftError): boolean {
+  return error instanceof ChannelError && error.code === 'RAFT_CHANNEL_REFUSED' && error.delivered === 'maybe';
+}
+
 /**
  * Wraps the error of a write that may have been applied. A failed leadership transfer with `maybeDone` is kept as is.
  */

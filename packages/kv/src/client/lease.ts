@@ -1,0 +1,104 @@
+import type { Clock, LogIndex } from '@raft/core';
+import type { KnownHistory } from '@raft/service/internal';
+import { LeaseLostError } from '../errors.js';
+import type { Due } from './due-queue.js';
+
+/** A lease that its client renews automatically. */
+export interface Lease {
+  readonly id: LogIndex;
+  readonly ttlMs: number;
+  /** Aborts with a {@link LeaseLostError} when the lease is revoked or could not be renewed, or the client is closed. */
+  readonly signal: AbortSignal;
+  /** Checks the clock, so it reports a loss even if a blocked event loop has delayed `signal`. */
+  isHeld(): boolean;
+  /** Ends the lease and deletes its keys. If the call fails, the lease still expires after its TTL. */
+  revoke(): Promise<void>;
+  /** Like {@link revoke}, but logs a failure instead of rejecting. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** The parts of the client that a lease uses. One object serves all leases. */
+export interface LeaseOwner {
+  readonly clock: Clock;
+  readonly history: KnownHistory;
+  stopRenewing(lease: HeldLease): void;
+  revoke(lease: HeldLease): Promise<unknown>;
+  release(lease: HeldLease): Promise<unknown>;
+}
+
+/**
+ * The holder relies on a lease for only this part of its TTL. The rest covers a server clock that runs faster than the
+ * holder's, and a timer that fires late.
+ */
+const trustedShare = 0.9;
+
+export class HeldLease implements Lease, Due {
+  readonly id: LogIndex;
+  readonly ttlMs: number;
+  /** The `KnownHistory.epoch` in which the lease was granted. */
+  readonly epoch: number;
+  /** Whether the lease holds or waits for a lock. */
+  readonly isLock: boolean;
+  /** When the last acknowledged grant or renewal was sent. No server can have started counting the TTL earlier. */
+  sentAt: number;
+  dueAt = 0;
+  position = -1;
+  /** Why the last renewal failed. */
+  renewalError: unknown;
+  /** Set once the lease has ended for this client. The cluster may still have it. */
+  endReason: LeaseLostError | undefined;
+  readonly #owner: LeaseOwner;
+  /** Created on demand, because a signal needs more memory than the rest of the lease. */
+  #controller: AbortController | undefined;
+
+  constructor(owner: LeaseOwner, grant: Pick<HeldLease, 'id' | 'ttlMs' | 'epoch' | 'isLock' | 'sentAt'>) {
+    this.#owner = owner;
+    this.id = grant.id;
+    this.ttlMs = grant.ttlMs;
+    this.epoch = grant.epoch;
+    this.isLock = grant.isLock;
+    this.sentAt = grant.sentAt;
+  }
+
+  get deadline(): number {
+    return this.sentAt + this.ttlMs * trustedShare;
+  }
+
+  get signal(): AbortSignal {
+    this.#controller ??= new AbortController();
+    if (this.endReason !== undefined) this.#controller.abort(this.endReason);
+    return this.#controller.signal;
+  }
+
+  isHeld(): boolean {
+    if (this.endReason !== undefined) return false;
+    if (this.epoch !== this.#owner.history.epoch) {
+      this.end(new LeaseLostError(`lease ${this.id} was lost: the cluster was restored or restarted empty`));
+    } else if (this.#owner.clock.now() >= this.deadline) {
+      const message = `lease ${this.id} was lost: it could not be renewed within its TTL of ${this.ttlMs} ms`;
+      this.end(new LeaseLostError(message, { cause: this.renewalError }));
+    }
+    return this.endReason === undefined;
+  }
+
+  /** Whether `epoch` refers to this history. Each client counts epochs separately. */
+  isFrom(history: KnownHistory): boolean {
+    return history === this.#owner.history;
+  }
+
+  /** Stops renewing the lease and aborts its signal. Only the first reason counts. */
+  end(reason: LeaseLostError): void {
+    if (this.endReason !== undefined) return;
+    this.endReason = reason;
+    this.#owner.stopRenewing(this);
+    this.#controller?.abort(reason);
+  }
+
+  async revoke(): Promise<void> {
+    await this.#owner.revoke(this);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#owner.release(this);
+  }
+}

@@ -1,0 +1,114 @@
+import type { LogIndex, Timer } from '@raft/core';
+import { type Dispatcher, protoRequest } from '@raft/service/internal';
+import { LeaseLostError } from '../errors.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import { DueQueue } from './due-queue.js';
+import type { HeldLease } from './lease.js';
+
+/** The limit of `RenewLeasesRequest`. */
+const maxBatchSize = 1000;
+
+/**
+ * How long to wait for one server. A paused leader keeps its connections open, so only a timeout reveals it, and there
+ * must be time left to try the others.
+ */
+export function attemptMsFor(ttlMs: number): number {
+  return Math.min(ttlMs / 10, 1000);
+}
+
+/**
+ * Renews all leases of a client with one timer. A lease is queued for its next renewal, or while that is in flight, for
+ * its deadline.
+ */
+export class Renewer {
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #queue = new DueQueue<HeldLease>();
+  #timer: Timer | undefined;
+  #timerAt = Number.POSITIVE_INFINITY;
+
+  constructor(dispatcher: Dispatcher<KeyValueResponse>) {
+    this.#dispatcher = dispatcher;
+  }
+
+  /** Any lease that is being renewed. */
+  get first(): HeldLease | undefined {
+    return this.#queue.first;
+  }
+
+  add(lease: HeldLease): void {
+    this.#scheduleRenewal(lease);
+    this.#updateTimer();
+  }
+
+  remove(lease: HeldLease): void {
+    this.#queue.remove(lease);
+    if (this.#queue.first === undefined) this.#updateTimer();
+  }
+
+  /** Sends one renewal, and resolves with the ids that the cluster no longer has. */
+  async send(ids: LogIndex[], epoch: number, shortestTtlMs: number, timeoutMs: number): Promise<readonly LogIndex[]> {
+    const encode = protoRequest({ renewLeases: { ids } });
+    const attemptMs = attemptMsFor(shortestTtlMs);
+    // A renewal is idempotent. Without a session, it never waits behind the application's writes.
+    const request = { type: 'renewLeases', encode, kind: 'read', epoch, attemptMs, needsLeader: true } as const;
+    return (await this.#dispatcher.call(request, { timeoutMs }, 'own')).missing;
+  }
+
+  /** Rounds the time down to a grid, so that leases that were granted at different times share a request. */
+  #scheduleRenewal(lease: HeldLease): void {
+    const gridMs = 2 ** Math.floor(Math.log2(lease.ttlMs / 16));
+    this.#queue.schedule(lease, Math.floor((lease.sentAt + lease.ttlMs / 4) / gridMs) * gridMs);
+  }
+
+  #updateTimer(): void {
+    const at = this.#queue.first?.dueAt;
+    if (at !== undefined && at >= this.#timerAt) return;
+    this.#timer?.cancel();
+    this.#timerAt = at ?? Number.POSITIVE_INFINITY;
+    this.#timer = at === undefined ? undefined : this.#dispatcher.options.clock.setTimer(at, () => this.#renewDue());
+  }
+
+  #renewDue(): void {
+    const now = Math.max(this.#dispatcher.options.clock.now(), this.#timerAt);
+    this.#timerAt = Number.POSITIVE_INFINITY;
+    const due: HeldLease[] = [];
+    for (let lease = this.#queue.first; lease !== undefined && lease.dueAt <= now; lease = this.#queue.first) {
+      if (!lease.isHeld()) continue;
+      // A clock with a drift can round its reading to just before the deadline. Check again shortly in that case.
+      this.#queue.schedule(lease, Math.max(lease.deadline, now + 0.001));
+      if (lease.deadline > now) due.push(lease);
+    }
+    for (let at = 0; at < due.length; at += maxBatchSize) void this.#renew(due.slice(at, at + maxBatchSize));
+    this.#updateTimer();
+  }
+
+  async #renew(leases: readonly HeldLease[]): Promise<void> {
+    const { clock, timeoutMs } = this.#dispatcher.options;
+    const sentAt = clock.now();
+    const shortestTtlMs = Math.min(...leases.map(({ ttlMs }) => ttlMs));
+    try {
+      const ids = leases.map(({ id }) => id);
+      const missing = new Set(
+        await this.send(ids, leases[0]!.epoch, shortestTtlMs, Math.min(timeoutMs, shortestTtlMs)),
+      );
+      for (const lease of leases) {
+        if (lease.endReason !== undefined) continue;
+        if (missing.has(lease.id)) {
+          lease.end(new LeaseLostError(`lease ${lease.id} was lost: it expired or was revoked`));
+        } else {
+          lease.sentAt = Math.max(lease.sentAt, sentAt);
+          lease.renewalError = undefined;
+          this.#scheduleRenewal(lease);
+        }
+      }
+    } catch (error) {
+      // Keep trying until each lease's deadline. The error becomes the cause of the loss.
+      const retryAt = clock.now() + attemptMsFor(shortestTtlMs) / 2;
+      for (const lease of leases) {
+        lease.renewalError = error;
+        if (lease.isHeld()) this.#queue.schedule(lease, Math.min(retryAt, lease.deadline));
+      }
+    }
+    this.#updateTimer();
+  }
+}

@@ -1,0 +1,179 @@
+import { type CallOptions, InvalidArgumentError, type LogIndex } from '@raft/core';
+import type { kvV1 } from '@raft/proto';
+import {
+  detached,
+  type Dispatcher,
+  type KnownHistory,
+  protoRequest,
+  rejectUnknownOptions,
+} from '@raft/service/internal';
+import type { Bytes } from '../bytes.js';
+import type { KvValue, TransactionResult } from '../types.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import { type Arguments, checkBytes, checkInteger, checkList, checkName } from './arguments.js';
+import { HeldLease, type Lease } from './lease.js';
+import { leaseScope } from './protocol.js';
+
+/** A condition of a transaction. The revision, create revision and version of an absent key are 0. */
+export type Comparison =
+  | { readonly key: Bytes; readonly revision: LogIndex }
+  | { readonly key: Bytes; readonly value: Bytes }
+  | { readonly key: Bytes; readonly absent: boolean }
+  | { readonly key: Bytes; readonly version: number }
+  | { readonly key: Bytes; readonly createRevision: LogIndex }
+  /** Holds while the lock is held with this fencing token. */
+  | { readonly lock: Bytes; readonly token: number };
+
+/** Decides when a key is deleted automatically. At most one of the two can be set. */
+export interface KeyLifetime {
+  /** Deletes the key after this many milliseconds, unless it is set again. */
+  readonly ttlMs?: number | undefined;
+  /** Deletes the key when this lease ends. The write fails with `RAFT_LEASE_NOT_FOUND` if it has already ended. */
+  readonly lease?: Lease | LogIndex | undefined;
+}
+
+export type Operation =
+  | { readonly get: Bytes }
+  | ({ readonly set: Bytes; readonly value: Bytes } & KeyLifetime)
+  | { readonly delete: Bytes }
+  | { readonly deletePrefix: Bytes }
+  | { readonly increment: Bytes; readonly by?: number | undefined };
+
+/** Each list has at most 128 elements. An operation sees the effects of the earlier ones. */
+export interface Transaction {
+  readonly compare?: readonly Comparison[] | undefined;
+  readonly success?: readonly Operation[] | undefined;
+  readonly failure?: readonly Operation[] | undefined;
+}
+
+/** Validates and sends transactions. */
+export class Transactions {
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #arguments: Arguments;
+
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, args: Arguments) {
+    this.#dispatcher = dispatcher;
+    this.#arguments = args;
+  }
+
+  async run(transaction: Transaction, options: CallOptions): Promise<TransactionResult> {
+    rejectUnknownOptions('a transaction', transaction, ['compare', 'success', 'failure']);
+    const { compare = [], success = [], failure = [] } = transaction;
+    const builder = new RequestBuilder(this.#arguments, this.#dispatcher.history);
+    const body = {
+      compare: checkList('compare', compare).map((comparison) => builder.comparison(comparison)),
+      success: checkList('success', success).map((operation) => builder.operation(operation)),
+      failure: checkList('failure', failure).map((operation) => builder.operation(operation)),
+    };
+    const { epoch, keys: scopes } = builder;
+    const encode = protoRequest({ transaction: body });
+    const request = { type: 'transaction', encode, kind: 'command', scopes, epoch, needsUpgrade: true } as const;
+    const { succeeded, revision, results } = await this.#dispatcher.call(request, options);
+    return {
+      succeeded,
+      revision,
+      results: results.map((result) =>
+        result.type === 'get' ? { type: 'get', found: detachedValue(result.found) } : result,
+      ),
+    };
+  }
+}
+
+/** Returns a value that does not keep the receive buffer alive. */
+export function detachedValue(found: KvValue | undefined): KvValue | undefined {
+  return found && { ...found, value: detached(found.value) };
+}
+
+/** The fields of each kind of comparison and operation, by the field that identifies the kind. */
+const comparisonFields = {
+  revision: ['key', 'revision'],
+  value: ['key', 'value'],
+  absent: ['key', 'absent'],
+  version: ['key', 'version'],
+  createRevision: ['key', 'createRevision'],
+  token: ['lock', 'token'],
+};
+const operationFields = {
+  get: ['get'],
+  set: ['set', 'value', 'ttlMs', 'lease'],
+  delete: ['delete'],
+  deletePrefix: ['deletePrefix'],
+  increment: ['increment', 'by'],
+};
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Converts the parts of one transaction. They may come from JSON or untyped code, so every field is checked. */
+class RequestBuilder {
+  /** The key of each operation so far. */
+  readonly keys: Uint8Array[] = [];
+  /** The oldest history that any log index so far belongs to. */
+  epoch: number | undefined;
+  readonly #arguments: Arguments;
+  readonly #history: KnownHistory;
+
+  constructor(args: Arguments, history: KnownHistory) {
+    this.#arguments = args;
+    this.#history = history;
+  }
+
+  comparison(fields: Fields): kvV1.Comparison.$Properties {
+    const kind = kindOf('comparison', fields, comparisonFields);
+    const expected = fields[kind];
+    const key = this.#arguments.key(
+      kind === 'token' ? checkName('lock name', fields['lock']) : checkName('key', fields['key']),
+    );
+    if (kind === 'value') return { key, value: this.#arguments.value(checkBytes('value', expected)) };
+    if (kind === 'version') return { key, version: checkInteger(kind, expected, 0) };
+    if (kind === 'token') return { key, token: this.#index(checkInteger(kind, expected, 1), leaseScope) };
+    if (kind !== 'absent') return { key, [kind]: this.#index(checkInteger(kind, expected, 0), key) };
+    if (typeof expected !== 'boolean') throw new InvalidArgumentError('invalid absent: must be true or false');
+    return { key, absent: expected };
+  }
+
+  operation(fields: Fields | Operation): kvV1.Operation.$Properties {
+    const kind = kindOf('operation', fields, operationFields);
+    const { [kind]: target, value, ttlMs, lease, by = 1 } = fields as Fields;
+    const key = this.#arguments.key(checkName(kind === 'deletePrefix' ? 'prefix' : 'key', target));
+    this.keys.push(key);
+    if (kind === 'increment') return { increment: { key, by: checkInteger('increment', by, Number.MIN_SAFE_INTEGER) } };
+    if (kind !== 'set') return { [kind]: key };
+    if (ttlMs !== undefined && lease !== undefined) throw new InvalidArgumentError('cannot set both ttlMs and lease');
+    return {
+      set: {
+        key,
+        value: this.#arguments.value(checkBytes('value', value)),
+        ttlMs: ttlMs === undefined ? null : checkInteger('ttlMs', ttlMs, 1),
+        lease: lease === undefined ? null : this.#leaseId(lease),
+      },
+    };
+  }
+
+  #leaseId(lease: unknown): LogIndex {
+    if (lease instanceof HeldLease && lease.isFrom(this.#history)) {
+      this.#requireEpoch(lease.epoch);
+      return lease.id;
+    }
+    const id = typeof lease === 'object' && lease !== null && 'id' in lease ? lease.id : lease;
+    return this.#index(checkInteger('lease', id, 1), leaseScope);
+  }
+
+  #index(index: LogIndex, scope: Uint8Array): LogIndex {
+    this.#requireEpoch(this.#history.epochOf(index, scope));
+    return index;
+  }
+
+  #requireEpoch(epoch: number | undefined): void {
+    if (epoch !== undefined) this.epoch = Math.min(epoch, this.epoch ?? epoch);
+  }
+}
+
+function kindOf<Kind extends string>(what: string, fields: object, kinds: Record<Kind, readonly string[]>): Kind {
+  const names = Object.keys(kinds) as Kind[];
+  const [kind, other] = names.filter((name) => (fields as Fields | null)?.[name] !== undefined);
+  if (kind === undefined || other !== undefined) {
+    throw new InvalidArgumentError(`invalid ${what}: must have exactly one of ${names.join(', ')}`);
+  }
+  rejectUnknownOptions(`the ${kind} ${what}`, fields, kinds[kind]);
+  return kind;
+}

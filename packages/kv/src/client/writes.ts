@@ -1,0 +1,89 @@
+// Conditional writes and TTLs are sent as transactions. An older server rejects those, whereas it would silently ignore
+// a new field of a set or delete request.
+import { type CallOptions, InvalidArgumentError, type LogIndex, RaftError } from '@raft/core';
+import type { Bytes } from '../bytes.js';
+import type { DeleteResult, KvValue, OperationResult, SetResult } from '../types.js';
+import type { Comparison, KeyLifetime, Transactions } from './transactions.js';
+
+export interface SetOptions extends CallOptions, KeyLifetime {}
+
+/** Requires the key to have this revision, or to be absent. */
+export type SetCondition = { readonly ifRevision: LogIndex } | { readonly ifAbsent: true };
+
+export interface DeleteCondition {
+  readonly ifRevision: LogIndex;
+}
+
+export interface AnySetOptions extends SetOptions {
+  readonly ifRevision?: LogIndex | undefined;
+  readonly ifAbsent?: boolean | undefined;
+}
+
+export type ConditionalSetResult =
+  | { readonly succeeded: true; readonly revision: LogIndex }
+  /** `current` is undefined if the key is absent. */
+  | { readonly succeeded: false; readonly current: KvValue | undefined };
+
+export interface ConditionalDeleteResult extends DeleteResult {
+  /** Whether the key had the expected revision. If not, nothing was deleted. */
+  readonly succeeded: boolean;
+}
+
+export interface DeletePrefixResult {
+  /** The number of deleted keys. */
+  readonly deleted: number;
+  readonly revision: LogIndex;
+}
+
+export interface IncrementResult {
+  /** The new value of the counter. */
+  readonly value: number;
+  readonly revision: LogIndex;
+}
+
+export function needsTransaction({ ttlMs, lease, ifRevision, ifAbsent = false }: AnySetOptions): boolean {
+  return ttlMs !== undefined || lease !== undefined || ifRevision !== undefined || ifAbsent !== false;
+}
+
+export async function setInTransaction(
+  transactions: Transactions,
+  key: Bytes,
+  value: Bytes,
+  options: AnySetOptions,
+): Promise<SetResult | ConditionalSetResult> {
+  const { ttlMs, lease, ifRevision, ifAbsent = false } = options;
+  const success = [{ set: key, value, ttlMs, lease }];
+  if (ifRevision === undefined && ifAbsent === false) {
+    return { revision: (await transactions.run({ success }, options)).revision };
+  }
+  if (ifRevision !== undefined && ifAbsent) throw new InvalidArgumentError('cannot set both ifRevision and ifAbsent');
+  const condition: Comparison = ifRevision === undefined ? { key, absent: ifAbsent } : { key, revision: ifRevision };
+  const { succeeded, revision, results } = await transactions.run(
+    { compare: [condition], success, failure: [{ get: key }] },
+    options,
+  );
+  return succeeded ? { succeeded, revision } : { succeeded, current: onlyResult(results, 'get').found };
+}
+
+export async function deleteIfRevision(
+  transactions: Transactions,
+  key: Bytes,
+  ifRevision: LogIndex,
+  options: CallOptions,
+): Promise<ConditionalDeleteResult> {
+  const { succeeded, revision, results } = await transactions.run(
+    { compare: [{ key, revision: ifRevision }], success: [{ delete: key }], failure: [{ get: key }] },
+    options,
+  );
+  const existed = succeeded ? onlyResult(results, 'delete').existed : onlyResult(results, 'get').found !== undefined;
+  return { succeeded, existed, revision };
+}
+
+/** Returns the result of a branch with one operation. */
+export function onlyResult<Type extends OperationResult['type']>(
+  [result]: readonly OperationResult[],
+  type: Type,
+): OperationResult & { readonly type: Type } {
+  if (result?.type === type) return result as OperationResult & { readonly type: Type };
+  throw new RaftError('RAFT_CHANNEL_REFUSED', `invalid response: expected a ${type} result`, { maybeDone: true });
+}
