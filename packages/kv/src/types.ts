@@ -188,4 +188,9 @@ export type KvAnswer =
   /** `more` is true if the history has more changes than fit in the result. */
   | ({ readonly type: 'changes'; readonly more: boolean } & KvChanges)
   /** The history has dropped changes since the requested revision; it is complete from `oldest` on. */
-  | { readonly type: 'forgotten'; readonly oldest: LogIndex };
+  | {
+      readonly type: 'forgotten';
+      readonly oldest: LogIndex;
+      /** No key was deleted after this revision. Without it, a watch cannot prove that it has missed nothing. */
+      readonly latestDeletion?: LogIndex;
+    };

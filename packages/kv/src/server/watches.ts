@@ -4,6 +4,7 @@ import { HistoryGoneError } from '../errors.js';
 import { changeOf } from '../state-machine/history.js';
 import type { KvAnswer, KvChanges, KvSelection } from '../types.js';
 import { ChangeScan, type PendingWatch } from './change-scan.js';
+import { GapCheck } from './gap-check.js';
 import type { KvNode } from './node.js';
 
 export interface WatchRequest {
@@ -52,8 +53,8 @@ interface WaitingWatch extends PendingWatch {
   readonly until: number;
   /** Set once the watch has caught up. */
   timer: NodeJS.Timeout | undefined;
-  resolve(answer: KvChanges): void;
-  reject(error: unknown): void;
+  readonly resolve: (answer: KvChanges) => void;
+  readonly reject: (error: unknown) => void;
 }
 
 type ChangesAnswer = KvAnswer & { type: 'changes' };
@@ -65,6 +66,7 @@ type ChangesAnswer = KvAnswer & { type: 'changes' };
 export class Watches {
   readonly #node: KvNode;
   readonly #maxWaiting: number;
+  readonly #gaps: GapCheck;
   /** The watches that have seen every change and wait for new ones. */
   readonly #caughtUp: ChangeScan = this.#newScan();
   #catchingUp: ChangeScan = this.#newScan();
@@ -84,6 +86,7 @@ export class Watches {
   constructor(node: KvNode, maxWaiting: number) {
     this.#node = node;
     this.#maxWaiting = maxWaiting;
+    this.#gaps = new GapCheck(node);
   }
 
   #newScan(): ChangeScan {
@@ -235,7 +238,7 @@ export class Watches {
       const query = { type: 'changes', from: scan.next, visit: scan.visit } as const;
       const answer = await this.#node.read(query, { level: 'local' });
       if (answer.type === 'forgotten') {
-        this.#rejectForgotten(scan, answer.oldest);
+        this.#endForgotten(scan, answer);
         return true;
       }
       const { next, more } = answer as ChangesAnswer;
@@ -248,14 +251,23 @@ export class Watches {
     }
   }
 
-  /** Rejects watches that need discarded changes. The rest continue from the oldest available revision. */
-  #rejectForgotten(scan: ChangeScan, oldest: LogIndex): void {
+  /** Ends the watches whose position is no longer in the history. The rest continue from its oldest revision. */
+  #endForgotten(scan: ChangeScan, { oldest, latestDeletion = oldest }: KvAnswer & { type: 'forgotten' }): void {
     scan.finishMatched();
     for (const watch of scan as Iterable<WaitingWatch>) {
       const from = Math.max(watch.from, scan.next);
-      if (from < oldest) this.#end(watch, () => watch.reject(new HistoryGoneError(from, oldest)));
+      if (from >= oldest) continue;
+      this.#end(watch, () => {
+        if (latestDeletion >= from) watch.reject(new HistoryGoneError(from, oldest));
+        else this.#skipGap(watch.select, from, oldest).then(watch.resolve, watch.reject);
+      });
     }
     scan.next = oldest;
+  }
+
+  async #skipGap(select: KvSelection | undefined, from: LogIndex, oldest: LogIndex): Promise<KvChanges> {
+    if (await this.#gaps.isEmpty(select, from, oldest)) return { changes: [], next: oldest };
+    throw new HistoryGoneError(from, oldest);
   }
 
   /** Moves the watches that have read the whole history to those that wait for new changes. */
