@@ -66,6 +66,8 @@ export function stepDown(state: RaftState, reason: string, cause?: RoleChange['c
 
 function endLeadership(state: Leader): void {
   resetAttempts(state);
+  // Do not help elect a successor while a leader-only job is still ending.
+  if (state.jobs === 'running') state.leaderContactAt = state.now;
   state.loads = [];
   state.messagesNow = [];
   // The target of a transfer still has to win its election.
@@ -129,9 +131,9 @@ export function campaign(state: RaftState): void {
 }
 
 /** Starts an election without a pre-vote, in response to TimeoutNow (thesis, section 3.10). */
-export function campaignImmediately(state: RaftState): void {
+export function campaignImmediately(state: RaftState, reason: string): void {
   if (!canCampaign(state) || state.apply.isStalled) return;
-  startCampaign(state, false, 'received TimeoutNow from the leader');
+  startCampaign(state, false, reason);
   if (state.isCandidate()) state.candidate.isTransfer = true;
 }
 
@@ -211,6 +213,8 @@ function grantsVote(state: RaftState, request: RequestVote): boolean {
   //    grant the vote. Also reject if this server has not voted but already knows the leader of this term.
   const isFree = state.votedFor === request.from || (state.votedFor === undefined && state.leaderId === undefined);
   if (!isFree || !qualifiesForVote(state, request)) return false;
+  // A response can bring this server into the candidate's term while the previous leader still relies on its lease.
+  if (state.votedFor === undefined && ignoresCandidate(state, request)) return false;
   if (state.votedFor === undefined) state.setTermAndVote(state.currentTerm, request.from);
   state.electionDeadline = state.now + state.electionTimeoutMs;
   return true;

@@ -2,6 +2,7 @@ import type { Message } from '../messages.js';
 import type { Effects } from './effects.js';
 import { stamp } from './extensions/cluster-uuid.js';
 import { clearDiskFull, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
+import { keepLease } from './extensions/leader-jobs.js';
 import { completeConfiguration, raiseCommandVersion } from './extensions/readmission.js';
 import { dropRemovedFollowers } from './followers.js';
 import { sendHeartbeats } from './heartbeats.js';
@@ -65,6 +66,7 @@ function flushLeader(state: Leader): void {
   sendAppends(state);
   sendHeartbeats(state);
   if (state.leader.removedFollowers > 0) dropRemovedFollowers(state);
+  if (state.jobs !== 'none') keepLease(state);
   continueTransfer(state);
   if (state.leader.mustStepDown) stepDownAfterRemoval(state);
 }

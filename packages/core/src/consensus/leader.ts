@@ -58,8 +58,10 @@ export function validateProposal(state: RaftState, bytes: number): ProposalRejec
   if (!state.isLeader()) return 'notLeader';
   if (state.leader.mustStepDown) return 'transferring';
   if (isFullForLong(state)) return 'diskFull';
+  // A transfer first waits for leader-only jobs, which may need their last commands to complete.
+  if (state.transfer !== undefined && state.jobs !== 'running') return 'transferring';
   // Every release treats this reason as a request to keep the command and propose it again shortly.
-  if (state.transfer !== undefined || isChoosingCommandVersion(state)) return 'transferring';
+  if (isChoosingCommandVersion(state)) return 'transferring';
   const fits =
     state.leader.uncommittedBytes === 0 || state.leader.uncommittedBytes + bytes <= state.options.maxUncommittedBytes;
   return fits ? undefined : 'overloaded';

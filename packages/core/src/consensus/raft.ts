@@ -10,7 +10,9 @@ import { isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
 import { receiveWhileFounding, startFounding } from './extensions/founding.js';
+import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
 import { memberConnected, memberDisconnected, memberReturned, probeSoon, wakeGroup } from './extensions/quiescence.js';
+import type { JobActivity } from './extensions/state.js';
 import { finalHeartbeats, wakeForMessage } from './extensions/wake-up.js';
 import { flush } from './flush.js';
 import { appendEntry, validateProposal } from './leader.js';
@@ -188,6 +190,26 @@ export class Raft extends RaftStatus {
    */
   transferLeadership(target: NodeId | undefined, now: number): ChangeRejection | undefined {
     return transferLeadership(this.#atBusy(now), target);
+  }
+
+  // Leader-only jobs
+
+  /**
+   * Reports the state of the host's leader-only jobs, before each flush. While one is `running`, a transfer or the
+   * leader's removal waits, so the host must limit how long it reports that once `jobLeaseMs` has run out.
+   */
+  jobs(activity: JobActivity, now: number): void {
+    recordJobs(this.#at(now), activity);
+  }
+
+  /** Milliseconds for which no other node can start a job; not positive if this node must not run one. */
+  jobLeaseMs(now: number, wallNow: number): number {
+    return jobLeaseMs(this.state, now, wallNow);
+  }
+
+  /** Whether this leader is transferring leadership, or is about to step down after its removal. */
+  get isHandingOver(): boolean {
+    return this.state.isLeader() && isHandingOver(this.state);
   }
 
   // Snapshots

@@ -60,11 +60,20 @@ const quorumAckedRound = (state: Leader): number =>
  * election timeout, measured on its own clock. This holds only with Check Quorum, and not after TimeoutNow.
  */
 export function holdsLease(state: Leader): boolean {
-  const { checkQuorum, electionTimeoutMs, maxClockDrift } = state.options;
+  return leaseRemainingMs(state, state.now, state.wallNow) > 0;
+}
+
+/** Not positive if the leader has no lease. */
+export function leaseRemainingMs(state: Leader, now: number, wallNow: number): number {
+  const { checkQuorum } = state.options;
+  if (!checkQuorum || state.leader.isLeaseRevoked || state.log.commitIndex < state.leader.emptyEntryIndex) return 0;
+  return leaseDurationMs(state) - state.leader.heartbeats.age(quorumAckedRound(state), now, wallNow);
+}
+
+export function leaseDurationMs(state: RaftState): number {
+  const { electionTimeoutMs, maxClockDrift } = state.options;
   const timeoutMs = Math.min(electionTimeoutMs.min, state.leaseTimeoutMs);
-  if (!checkQuorum || state.leader.isLeaseRevoked || state.log.commitIndex < state.leader.emptyEntryIndex) return false;
-  const age = state.leader.heartbeats.age(quorumAckedRound(state), state.now, state.wallNow);
-  return age < timeoutMs * (1 - maxClockDrift);
+  return timeoutMs * (1 - maxClockDrift);
 }
 
 /** Fails all pending reads when this node loses leadership. */

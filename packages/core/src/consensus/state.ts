@@ -4,7 +4,7 @@ import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta, Term } from 
 import { ConfigurationLog } from './configuration-log.js';
 import { decodeConfiguration, isVoter } from './configuration.js';
 import type { ActiveRole, Effects, LoadRequest, ReadOutcome, RoleChange } from './effects.js';
-import type { ApplyHealth, DiskHealth, Forwarding, Founding, Quiescence } from './extensions/state.js';
+import type { ApplyHealth, DiskHealth, Forwarding, Founding, JobActivity, Quiescence } from './extensions/state.js';
 import { WriteTimes } from './extensions/write-times.js';
 import { RaftLog } from './log.js';
 import type { InitialState, RaftOptions, RaftSettings, ReadLevel } from './options.js';
@@ -80,6 +80,7 @@ export class RaftState {
   readonly forwarding: Forwarding = { taken: new Map(), nextRequestId: undefined };
   /** The other voters' responses in the last campaign. */
   readonly voteResponses: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
+  jobs: JobActivity = 'none';
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
 

@@ -29,7 +29,15 @@ export function nextDeadline(state: RaftState): number {
 
 export function nextWakeAt(state: RaftState): number {
   if (state.isLeader()) return nextProbeAt(state);
-  return shouldCampaign(state) || needsLeader(state) ? state.electionDeadline : Number.POSITIVE_INFINITY;
+  return shouldCampaign(state) || needsLeader(state) ? electionAt(state) : Number.POSITIVE_INFINITY;
+}
+
+/** A candidate votes for itself, so it must honor the leader's lease even if its timeout was shortened at runtime. */
+function electionAt(state: RaftState): number {
+  const { electionDeadline, electionTimeoutMs, leaderContactAt, leaseTimeoutMs, options } = state;
+  const shortenedByMs = leaseTimeoutMs - options.electionTimeoutMs.min;
+  if (shortenedByMs <= 0) return electionDeadline;
+  return Math.max(electionDeadline, leaderContactAt + shortenedByMs + electionTimeoutMs);
 }
 
 /** Infinity while the host wakes other groups first (`Raft.hold`). */

@@ -108,6 +108,11 @@ export function stepDownForDisk(state: Leader): void {
 export function continueTransfer(state: Leader): void {
   const { transfer } = state;
   if (transfer === undefined || transfer.sentRound >= state.leader.round) return;
+  if (state.jobs === 'running') {
+    // The host bounds this wait. It does not count against the time that the target has to take over.
+    transfer.deadline = state.now + state.electionTimeoutsMs.max;
+    return;
+  }
   if (state.leader.progress.get(transfer.target)?.matchIndex !== state.log.lastIndex) return;
   transfer.sentRound = state.leader.round;
   sendTimeoutNow(state, transfer.target);
@@ -121,13 +126,14 @@ function sendTimeoutNow(state: Leader, to: NodeId): void {
 
 export function receiveTimeoutNow(state: RaftState, message: TimeoutNow): void {
   if (!state.isFollower() || message.term !== state.currentTerm || message.from !== state.leaderId) return;
-  campaignImmediately(state);
+  campaignImmediately(state, 'received TimeoutNow from the leader');
 }
 
 /**
  * Once the leader's own removal is committed, sends the commit index, tells a successor to campaign, and steps down.
  */
 export function stepDownAfterRemoval(state: Leader): void {
+  if (state.jobs === 'running') return;
   const target = anySuccessor(state);
   if (target !== undefined) sendTimeoutNow(state, target);
   const lastMessages = state.messagesNow;

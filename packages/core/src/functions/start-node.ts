@@ -42,7 +42,7 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
 /** A node whose commands and queries are function calls. Each call resolves with its function's return value. */
 export interface FunctionsNode<Commands, Queries> extends Omit<
   RaftNode<FunctionCall<Commands>, unknown, FunctionCall<Queries>, unknown>,
-  'propose' | 'read' | 'openSession'
+  'propose' | 'read' | 'subscribe' | 'openSession'
 > {
   /**
    * Like {@link RaftNode.propose}. If the function throws, rejects with a {@link CommandRejectedError} that wraps the
@@ -57,6 +57,11 @@ export interface FunctionsNode<Commands, Queries> extends Omit<
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     options?: ReadOptions,
   ): Promise<FunctionResult<Queries, Name>>;
+  /** {@link RaftNode.subscribe} */
+  subscribe<Name extends keyof Queries>(
+    query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
+    listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
+  ): () => void;
   /** {@link RaftNode.openSession} */
   openSession(options?: CallOptions): Promise<FunctionsSession<Commands>>;
 }

@@ -1,4 +1,5 @@
 import type { RaftError } from '../errors.js';
+import type { JobContext } from '../job.js';
 import type { StateMachineCodecs } from '../state-machine.js';
 import type { Address, GroupId, LogIndex, NodeId, Term, TermRun } from '../types.js';
 import type { NodeSettings } from './options/options.js';
@@ -229,6 +230,26 @@ export interface RaftNode<Command, Result, Query, Answer> {
    */
   barrier(options?: ReadOptions): Promise<void>;
   /**
+   * Calls `listener` with the query's result once this node has caught up with the cluster, and again whenever the
+   * result changes (by deep comparison). `previous` is undefined in the first call. The query runs after each batch of
+   * commands and each installed snapshot, so intermediate results can be skipped. Errors of the query and the listener
+   * are logged. Returns the function that ends the subscription. Throws {@link InvalidArgumentError} or
+   * {@link NodeStoppedError}.
+   */
+  subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void;
+  /**
+   * Runs `job` whenever this node leads and has applied all earlier entries. Its signal aborts before another node can
+   * start the job: when the leader lease lapses, before a transfer, and on removal, `stop` or a fatal error. A transfer,
+   * removal or `stop` then waits up to the maximum election timeout for the job to return.
+   *
+   * Runs never overlap on one node. A job that returns keeps its signal, and starts again only after that signal has
+   * aborted. If it throws, the error is logged, its signal aborts, and it restarts after a backoff.
+   *
+   * Returns a function that stops the job for good and resolves once it has returned, so the job itself must not await
+   * it. Throws {@link InvalidArgumentError} (also if `checkQuorum` is off) or {@link NodeStoppedError}.
+   */
+  whileLeader(job: (context: JobContext) => unknown): () => Promise<void>;
+  /**
    * Changes the members by joint consensus (thesis, section 4.3). New voters first catch up as learners. Resolves with
    * the new membership once it is committed. A node that does not lead forwards the call to the leader (option
    * `forward`). Throws {@link MembershipError}, {@link InvalidArgumentError}, {@link NotLeaderError} (also if the
@@ -271,7 +292,8 @@ export interface RaftNode<Command, Result, Query, Answer> {
   on<Name extends keyof NodeEvents>(event: Name, listener: (event: NodeEvents[Name]) => void): () => void;
   /**
    * Leaves the group's transport, rejects pending calls with {@link NodeStoppedError}, and closes the storage. Safe to
-   * call twice. Throws what closing the storage throws.
+   * call twice. Throws what closing the storage throws. A leader with {@link RaftNode.whileLeader} jobs first ends them
+   * and transfers leadership, so that they resume on another node without an election timeout.
    */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

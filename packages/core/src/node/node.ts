@@ -1,4 +1,5 @@
 import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError, RaftError } from '../errors.js';
+import type { JobContext } from '../job.js';
 import { Instruments } from '../observe/instruments.js';
 import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
@@ -30,7 +31,9 @@ import type { Payload } from './commands/proposal.js';
 import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
+import { LeaderJobs } from './jobs/leader-jobs.js';
 import type { NodeSettings, RaftNodeOptions } from './options/options.js';
+import { Subscription } from './reads/subscription.js';
 import { validateLevel } from './reads/validate-level.js';
 import { resolveOptions, validateParts } from './options/resolve-options.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
@@ -65,6 +68,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #calls: PendingCalls;
   readonly #sessions: SessionTable = new SessionTable();
   readonly #sessionCalls: SessionCalls<Command, Result>;
+  readonly #jobs: LeaderJobs;
+  readonly #subscriptions = new Set<Subscription<Answer>>();
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
   /** The fatal error that stopped the node, if any. */
@@ -72,6 +77,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   /** Settles when startup is no longer using the storage. */
   #startup: Promise<Startup> | undefined;
   #isStorageOpen = false;
+  /** Settles when a stopping leader has ended its jobs and tried to transfer leadership. */
+  #handover: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
   #restored: Restored | undefined;
   #driver: Driver<Command, Result, Query, Answer> | undefined;
@@ -106,6 +113,15 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#events = new EventEmitter(logger);
     this.#incidents = new Incidents(this.id, logger, this.#events);
     this.#calls = new PendingCalls(clock);
+    this.#jobs = new LeaderJobs({
+      clock,
+      logger,
+      graceMs: () => raft.electionTimeoutMs.max,
+      scheduleStep: () => this.#driver?.steps.schedule(),
+    });
+    this.#events.on('applied', () => {
+      for (const subscription of this.#subscriptions) subscription.refresh();
+    });
     this.#sessionCalls = new SessionCalls(
       {
         clock,
@@ -165,6 +181,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         calls: this.#calls,
         events: this.#events,
         incidents: this.#incidents,
+        jobs: this.#jobs,
         status: () => this.status(),
         closeSession: (id, options) => this.closeSession(id, options),
         failed: (what, error) => this.#fail(what, error),
@@ -174,11 +191,31 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#driver.attach(startup.restored.storeId);
     this.#state = 'running';
     this.#detach = this.#attach();
+    for (const subscription of this.#subscriptions) subscription.start();
     this.#driver.step();
   }
 
   async stop(): Promise<void> {
+    if (this.#state === 'running' && this.#driver !== undefined && this.#jobs.needsHandover(this.#driver.raft)) {
+      this.#handover ??= this.#handOver();
+      this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
+    }
+    if (this.#handover !== undefined) await this.#handover;
     return this.#close();
+  }
+
+  /** The node keeps running until its jobs have returned, so that its lease keeps a successor out in the meantime. */
+  async #handOver(): Promise<void> {
+    const { logger, raft } = this.#options;
+    await this.#jobs.idle();
+    const { role, membership } = this.status();
+    if (role !== 'leader' || membership.voters.length < 2) return;
+    try {
+      // After this long, the followers elect a leader anyway.
+      await this.transferLeadership(undefined, { timeoutMs: raft.electionTimeoutMs.min });
+    } catch (error) {
+      logger('info', `stopping without a successor: ${describeThrown(error)}`, { error });
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -206,7 +243,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const stopped = this.#driver?.stop(() => this.#stoppedError(true));
     this.#calls.stop((maybeDone) => this.#stoppedError(maybeDone));
     this.#closing = this.#closeStorage(stopped);
-    // This comes last, because a listener may call `stop` again.
+    for (const subscription of this.#subscriptions) subscription.stop();
+    // These come last, because a listener may call `stop` again.
+    this.#jobs.stop(this.#stoppedError(false));
     if (wasRunning) this.#driver?.announceRole(this.#failure === undefined ? 'the node is stopped' : 'the node failed');
     return this.#closing;
   }
@@ -301,6 +340,33 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   async barrier(options: ReadOptions = {}): Promise<void> {
     await this.read(NO_QUERY as Query, options);
+  }
+
+  subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void {
+    if (typeof listener !== 'function') throw new InvalidArgumentError('cannot subscribe: listener is not a function');
+    if (this.#state === 'stopped') throw this.#stoppedError(false);
+    const { clock, logger } = this.#options;
+    const subscription = new Subscription<Answer>({
+      clock,
+      logger,
+      listener,
+      barrier: (signal) => this.barrier({ signal }),
+      query: () => this.#driver!.query(query),
+    });
+    this.#subscriptions.add(subscription);
+    if (this.#state === 'running') subscription.start();
+    return () => {
+      subscription.stop();
+      this.#subscriptions.delete(subscription);
+    };
+  }
+
+  whileLeader(job: (context: JobContext) => unknown): () => Promise<void> {
+    if (typeof job !== 'function') throw new InvalidArgumentError('cannot run whileLeader: job is not a function');
+    if (!this.#options.raft.checkQuorum)
+      throw new InvalidArgumentError('cannot run whileLeader with checkQuorum: false, because the leader has no lease');
+    if (this.#state === 'stopped') throw this.#stoppedError(false);
+    return this.#jobs.add(job);
   }
 
   changeMembership(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {

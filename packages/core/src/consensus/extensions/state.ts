@@ -17,6 +17,12 @@ interface UnreachableMember {
   pauseMs: number;
 }
 
+/**
+ * The host's leader-only jobs: there are `none`, all are `waiting` to start, or one is `running` and must end before a
+ * successor starts.
+ */
+export type JobActivity = 'none' | 'waiting' | 'running';
+
 export interface DiskHealth {
   readonly writeTimes: WriteTimes;
   /** When the current wait for the disk began, or Infinity if no write is in flight. */

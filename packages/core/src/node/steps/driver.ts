@@ -16,6 +16,7 @@ import { LogStorage } from '../commands/log-storage.js';
 import { Proposals } from '../commands/proposals.js';
 import type { EventEmitter } from '../event-emitter.js';
 import type { Incidents } from '../incidents.js';
+import type { LeaderJobs } from '../jobs/leader-jobs.js';
 import { LeadershipTransfers } from '../membership/leadership-transfers.js';
 import { peerAddresses } from '../membership/addresses.js';
 import { MembershipChanges } from '../membership/changes.js';
@@ -43,6 +44,7 @@ export interface DriverHost<Command, Result, Query, Answer> {
   readonly calls: PendingCalls;
   readonly events: EventEmitter;
   readonly incidents: Incidents;
+  readonly jobs: LeaderJobs;
   status(): NodeStatus;
   closeSession(id: LogIndex, options: CallOptions): Promise<void>;
   /** Stops the node after a fatal error. `what` briefly describes the failure. */
@@ -122,7 +124,7 @@ export class Driver<Command, Result, Query, Answer> {
         noLeader,
         moment: () => momentOf(clock),
         appliedIndex: () => this.appliedIndex,
-        query: (query) => this.#query(query),
+        query: (query) => this.query(query),
       },
       { forward, retryDelayMs },
     );
@@ -206,6 +208,7 @@ export class Driver<Command, Result, Query, Answer> {
         this.#host.events.emit('commit', { index: raft.commitIndex });
       }
       this.#applier.advance(raft.applicableIndex);
+      this.#host.jobs.start(raft, this.appliedIndex);
       this.steps.scheduleBy(this.#deadline);
     } catch (error) {
       this.#host.failed('the Raft core failed', error);
@@ -225,6 +228,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.transfers.step(raft, now);
     this.changes.step(raft, now);
     this.#sessionExpiry.propose(raft, now, this.appliedIndex);
+    this.#host.jobs.step(raft, now);
   }
 
   /**
@@ -257,6 +261,7 @@ export class Driver<Command, Result, Query, Answer> {
       this.#sessionExpiry.deadline(this.raft),
       this.#wakeThrottle.deadline,
       this.#applyStallsAt,
+      this.#host.jobs.deadline(this.raft),
     );
   }
 
@@ -328,11 +333,12 @@ export class Driver<Command, Result, Query, Answer> {
   #appliedIndexChanged(): void {
     this.reads.applied(this.appliedIndex);
     this.#host.events.emit('applied', { index: this.appliedIndex });
+    this.#host.jobs.start(this.raft, this.appliedIndex);
     this.steps.scheduleBy(this.#sessionExpiry.deadline(this.raft));
   }
 
   /** Runs a query, first waiting for any snapshot restore in progress. */
-  #query(query: Query): Answer | Promise<Answer> {
+  query(query: Query): Answer | Promise<Answer> {
     const { machine } = this.#host;
     const { restoring } = this.snapshots;
     return restoring === undefined ? machine.query(query) : restoring.then(() => machine.query(query));

@@ -1,0 +1,97 @@
+import type { Clock, Timer } from '../../clock.js';
+import { RaftError } from '../../errors.js';
+import { deepCopy } from '../../functions/deep-copy.js';
+import { deepEqual } from '../../functions/deep-equal.js';
+import type { Logger } from '../../logger.js';
+import { describeThrown } from '../../thrown.js';
+
+const CATCH_UP_RETRY_MS = 100;
+
+export interface SubscriptionHost<Answer> {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Resolves once the node has applied every write that was acknowledged before the call. */
+  barrier(signal: AbortSignal): Promise<void>;
+  query(): Answer | Promise<Answer>;
+  listener(value: Answer, previous: Answer | undefined): unknown;
+}
+
+/** One call of `RaftNode.subscribe`: reruns a query whenever the state may have changed, and reports new results. */
+export class Subscription<Answer> {
+  readonly #host: SubscriptionHost<Answer>;
+  readonly #ended = new AbortController();
+  #retry: Timer | undefined;
+  #hasCaughtUp = false;
+  #isQuerying = false;
+  /** The state has changed since the latest query started. */
+  #isStale = false;
+  #isFailing = false;
+  /** A copy of the last reported result, because a query may return a part of the state that later commands mutate. */
+  #last: { readonly value: Answer } | undefined;
+
+  constructor(host: SubscriptionHost<Answer>) {
+    this.#host = host;
+  }
+
+  /** Waits for the node to catch up first, so that a restarted node does not report the states that it replays. */
+  start(): void {
+    const { clock, logger } = this.#host;
+    const { signal } = this.#ended;
+    this.#host.barrier(signal).then(
+      () => {
+        this.#hasCaughtUp = true;
+        this.refresh();
+      },
+      (error: unknown) => {
+        if (signal.aborted) return;
+        // The node already reports why it has no leader or is overloaded.
+        logger(error instanceof RaftError ? 'debug' : 'error', 'a subscription has not caught up yet', { error });
+        this.#retry = clock.setTimer(clock.now() + CATCH_UP_RETRY_MS, () => this.start());
+      },
+    );
+  }
+
+  refresh(): void {
+    this.#isStale = true;
+    if (this.#hasCaughtUp && !this.#isQuerying) void this.#query();
+  }
+
+  stop(): void {
+    this.#ended.abort();
+    this.#retry?.cancel();
+  }
+
+  /** Runs one query at a time, so that the results of an asynchronous state machine are reported in order. */
+  async #query(): Promise<void> {
+    this.#isQuerying = true;
+    while (this.#isStale && !this.#ended.signal.aborted) {
+      this.#isStale = false;
+      try {
+        const result = this.#host.query();
+        this.#report(result instanceof Promise ? await result : result);
+        this.#isFailing = false;
+      } catch (error) {
+        // Log only the first of consecutive failures, because the query runs again after every batch.
+        if (!this.#isFailing)
+          this.#host.logger('error', `a subscribed query failed: ${describeThrown(error)}`, { error });
+        this.#isFailing = true;
+      }
+    }
+    this.#isQuerying = false;
+  }
+
+  #report(value: Answer): void {
+    const last = this.#last;
+    if (this.#ended.signal.aborted || (last !== undefined && deepEqual(last.value, value))) return;
+    this.#last = { value: deepCopy(value, new Map()) };
+    void this.#notify(value, last?.value);
+  }
+
+  async #notify(value: Answer, previous: Answer | undefined): Promise<void> {
+    try {
+      await this.#host.listener(value, previous);
+    } catch (error) {
+      this.#host.logger('error', 'a listener passed to subscribe threw an error', { error });
+    }
+  }
+}
