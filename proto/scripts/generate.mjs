@@ -39,6 +39,17 @@ function $readUint64(reader) {
     }
     throw $RangeError("invalid varint encoding");
 }
+
+// Appends the elements of a packed field to the array.
+function $readUint64s(reader, values) {
+    const end = reader.uint32() + reader.pos;
+    if (end > reader.len)
+        throw $RangeError("index out of range");
+    while (reader.pos < end)
+        values.push($readUint64(reader));
+    if (reader.pos !== end)
+        throw $RangeError("index out of range");
+}
 `;
 
 function run(script, args) {
@@ -59,9 +70,10 @@ function withNumbers(code) {
     'if ((value = $readUint64(reader)) !== 0)',
   );
   text = text.replaceAll('reader.uint64()', '$readUint64(reader)');
+  text = text.replaceAll('reader.uint64s(', '$readUint64s(reader, ');
   text = replaceAll(text, '$util.Long ? $util.Long.fromBits(0,0,true) : 0', '0');
   text = replaceAll(text, '\nconst $root =', `${readUint64}\nconst $root =`);
-  const left = /Long|reader\.\w*(?:int|fixed)64\(/.exec(text);
+  const left = /Long|reader\.\w*(?:int|fixed)64s?\(/.exec(text);
   if (left !== null)
     throw new Error(`the generated code still has a 64-bit read that does not return a number: ${left[0]}`);
   return text;

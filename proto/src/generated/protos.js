@@ -21,6 +21,17 @@ function $readUint64(reader) {
     throw $RangeError("invalid varint encoding");
 }
 
+// Appends the elements of a packed field to the array.
+function $readUint64s(reader, values) {
+    const end = reader.uint32() + reader.pos;
+    if (end > reader.len)
+        throw $RangeError("index out of range");
+    while (reader.pos < end)
+        values.push($readUint64(reader));
+    if (reader.pos !== end)
+        throw $RangeError("index out of range");
+}
+
 const $root = $protobuf.roots["@raft/proto"] || ($protobuf.roots["@raft/proto"] = {});
 
 export const raft = $root.raft = (() => {
@@ -9023,7 +9034,7 @@ export const kv = $root.kv = (() => {
                             if (wireType === 2) {
                                 if (!(message.ids && message.ids.length))
                                     message.ids = [];
-                                reader.uint64s(message.ids);
+                                $readUint64s(reader, message.ids);
                                 continue;
                             }
                             if (wireType !== 0)
@@ -9111,7 +9122,7 @@ export const kv = $root.kv = (() => {
                             if (wireType === 2) {
                                 if (!(message.missing && message.missing.length))
                                     message.missing = [];
-                                reader.uint64s(message.missing);
+                                $readUint64s(reader, message.missing);
                                 continue;
                             }
                             if (wireType !== 0)
