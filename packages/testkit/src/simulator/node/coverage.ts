@@ -3,6 +3,39 @@ import type { SharedSituation } from '../shared/coverage.js';
 import { featureNames, areCompatible } from './features.js';
 import type { Features } from './features.js';
 
+/** Situations in runs that use leases, TTLs, locks and transactions. */
+const coordinationSituations = [
+  'transactionsSucceeded',
+  'transactionsFailed',
+  'transactionsRejected',
+  'increments',
+  'multiKeyReads',
+  'leasesGranted',
+  'leasesRevoked',
+  'leasesExpired',
+  'leasesKeptInFailover',
+  'renewalsRefused',
+  'ttlsExpired',
+  'keysEndedTogether',
+  // A renewal was applied between the leader's decision to expire a lease and its command.
+  'expiriesOvertaken',
+  'expiriesAfterFailover',
+  'expiriesAfterRestart',
+  'ticksCounted',
+  'locksAcquired',
+  'locksRefused',
+  'locksLost',
+  'locksAfterRestore',
+  'lockHandoffs',
+  'waitersLeft',
+  'waitersExpired',
+  'staleTokensRefused',
+  'staleWritesFenced',
+  'clientsPaused',
+  'clientsDisconnected',
+  'clientsKilled',
+] as const;
+
 /** Coverage counters specific to the node-level simulator. */
 const situations = [
   // Raft core.
@@ -68,12 +101,13 @@ const situations = [
   'writesRefusedByFullDisk',
   'snapshotsRefusedByFullDisk',
   'convergences',
+  ...coordinationSituations,
 ] as const;
 
 export type Situation = SharedSituation | (typeof situations)[number];
 
 /** Situations that only the key-value store can produce. */
-const kvStoreOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions']);
+const kvStoreOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions', ...coordinationSituations]);
 
 export type Counts = Record<Situation, number>;
 
@@ -109,6 +143,7 @@ export class Coverage extends SituationCounter<Situation> {
     const pairs = Object.entries(this.strikes).flatMap(([fault, row]) =>
       Object.entries(row)
         .filter(([feature, count]) => count === 0 && areCompatible(fault, feature))
+        .filter(([feature]) => this.#isKvStore || feature !== 'coordination')
         .map(([feature]) => `${fault} with ${feature}`),
     );
     return [...super.missing.filter((name) => this.#isKvStore || !kvStoreOnly.has(name)), ...pairs];
@@ -117,7 +152,7 @@ export class Coverage extends SituationCounter<Situation> {
   /** Prepends a table of how often each fault (rows) was injected while each feature (columns) was in use. */
   override table(): string[] {
     const row = (name: string, cells: readonly (string | number)[]): string =>
-      name.padEnd(24) + cells.map((cell) => String(cell).padStart(11)).join('');
+      name.padEnd(24) + cells.map((cell) => String(cell).padStart(13)).join('');
     const rows = Object.entries(this.strikes).map(([fault, counts]) => {
       const cells = featureNames.map((feature) => (areCompatible(fault, feature) ? (counts[feature] ?? 0) : '-'));
       return row(fault, cells);

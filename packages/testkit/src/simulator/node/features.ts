@@ -13,6 +13,8 @@ export const featureNames = [
   'membership',
   /** Idle groups become quiescent. All clients pause at the same time, so that this happens. */
   'quiescence',
+  /** Clients of the key-value store use leases, TTLs, locks and transactions. */
+  'coordination',
 ] as const;
 
 export type Feature = (typeof featureNames)[number];
@@ -28,6 +30,7 @@ const likelihood: Readonly<Record<Feature, number>> = {
   transfers: 0.4,
   membership: 0.4,
   quiescence: 0.4,
+  coordination: 0.4,
 };
 
 export function drawFeatures(rng: Rng): Features {

@@ -107,7 +107,8 @@ export function drawProfile(rng: Rng, nodes: number | undefined): Profile {
     turnDelayMs: { min: 0, max: rng.pick([0.01, 0.5, 5]) },
     clockDrift,
     load: {
-      clients: rng.whole(2, 6),
+      // The clients that use leases and locks come on top of these.
+      clients: rng.whole(2, features.coordination ? 3 : 6),
       gapMs: rng.spread(5, 60),
       keys: rng.whole(1, 6),
       maxValueBytes: rng.pick([0, 10, 200]),

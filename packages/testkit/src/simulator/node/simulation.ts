@@ -8,6 +8,7 @@ import { checkContents, disagreement } from './checks/agreement.js';
 import type { Application } from './clients/application.js';
 import { MAX_TRIES } from './clients/caller.js';
 import type { SimulatedClient, LoadScene, Outcome } from './clients/caller.js';
+import { Coordination } from './coordination/coordination.js';
 import { Coverage } from './coverage.js';
 import { Rng } from '../shared/rng.js';
 import { NodeDisk } from './cluster/disk.js';
@@ -53,6 +54,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly application: Application;
   readonly agenda: EventQueue = new EventQueue();
   readonly coverage: Coverage = new Coverage(faultNames);
+  readonly coordination: Coordination | undefined;
   readonly trace: Trace;
   readonly profile: Profile;
   readonly invariants: Invariants;
@@ -94,7 +96,9 @@ class Simulation implements World, NodeScene, LoadScene {
     this.application = options.stateMachine === undefined ? kvApplication() : new OwnApplication(options.stateMachine);
     const profile = drawProfile(rng, options.nodes);
     const sessions = profile.features.sessions && this.application.keepsResults;
-    this.profile = { ...profile, features: { ...profile.features, sessions } };
+    const coordination = profile.features.coordination && options.stateMachine === undefined;
+    this.profile = { ...profile, features: { ...profile.features, sessions, coordination } };
+    this.coordination = coordination ? new Coordination(this) : undefined;
     this.electionTimeoutMs = this.profile.node.electionTimeoutMs;
     this.#rng = rng.fork();
     this.note(() => `profile ${JSON.stringify({ ...this.profile, faults: this.profile.faults.length })}`);
@@ -151,6 +155,8 @@ class Simulation implements World, NodeScene, LoadScene {
       ),
     ];
     for (const caller of callers) this.#track(caller.run(() => !this.#isFaultPhase));
+    if (this.coordination !== undefined)
+      this.#track(this.coordination.run(this.#rng.fork(), () => !this.#isFaultPhase));
     this.#faults.plan(this.profile.faults, this.#options.onlyFaults);
     await this.#runUntil(this.profile.stormMs);
     this.#endFaults();
@@ -161,6 +167,7 @@ class Simulation implements World, NodeScene, LoadScene {
     while (this.#pending > 0 && this.agenda.now < latest)
       await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
     must(this.#pending === 0, () => 'a call hangs: it neither resolved nor rejected by its deadline');
+    await this.coordination?.finish((time) => this.#runUntil(time));
     await this.#serve();
     await this.#converge('after one more write and read');
     await this.application.check(this, this.invariants.commands);

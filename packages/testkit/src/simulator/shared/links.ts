@@ -50,7 +50,7 @@ export class Links<Profile extends LinkProfile = LinkProfile> {
   protected readonly agenda: EventQueue;
   protected readonly rng: Rng;
   protected readonly counts: SharedCounts;
-  protected profile: Profile;
+  profile: Profile;
   readonly #links = new Map<string, Link>();
   /** If set, holds the frames in flight, in the order in which they were sent. */
   flights: Set<Flight> | undefined;

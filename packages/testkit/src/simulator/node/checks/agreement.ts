@@ -2,6 +2,7 @@ import type { NodeStatus } from '@raft/core';
 import { describe } from '../../../values.js';
 import type { Application } from '../clients/application.js';
 import type { Invariants } from './invariants.js';
+import { replay } from '../cluster/machine.js';
 import type { NodeMember } from '../cluster/member.js';
 import { must } from '../../shared/violation.js';
 
@@ -49,7 +50,7 @@ export async function checkContents(
   leader: NodeMember | undefined,
 ): Promise<void> {
   const machine = application.createMachine();
-  for (const { index, term, command } of commands) await machine.apply([{ index, term, command }]);
+  await replay(machine, commands);
   const expected = await application.contents(machine);
   const leading = leader?.status;
   for (const { id, machine: own } of leading === undefined ? [] : participants(members, leading)) {

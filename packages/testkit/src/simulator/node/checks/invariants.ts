@@ -1,7 +1,9 @@
 import { EntryType } from '@raft/core';
+import { decodeConfiguration } from '@raft/core/consensus';
 import type { Applied, Entry, LogBatch, LogIndex, Message, NodeId, NodeStatus, Term } from '@raft/core';
 import type { Content } from '../../shared/content.js';
 import type { NodeDisk } from '../cluster/disk.js';
+import type { VersionedCommand } from '../cluster/machine.js';
 import { Denials } from './denials.js';
 import { checkCommitIndex, checkTermAndVote, isQuorum, isSame, Ledger } from '../../shared/ledger.js';
 import type { Membership } from '../../shared/ledger.js';
@@ -10,10 +12,7 @@ import { digest } from '../../shared/trace.js';
 import { must } from '../../shared/violation.js';
 
 /** A command that the state machines applied, and their result. */
-export interface AppliedCommand {
-  readonly index: LogIndex;
-  readonly term: Term;
-  readonly command: Uint8Array;
+export interface AppliedCommand extends VersionedCommand {
   readonly result: unknown;
 }
 
@@ -64,6 +63,8 @@ export class Invariants {
   readonly commands: AppliedCommand[] = [];
   /** The highest index with a recorded outcome. */
   #outcomeIndex: LogIndex = 0;
+  /** The command version at that index. */
+  #commandVersion = 0;
 
   readonly #describe: (result: unknown) => string;
 
@@ -301,7 +302,8 @@ export class Invariants {
         () => `State Machine Safety: ${id} applies ${index}:${term}, but ${index}:${known.term} is committed`,
       );
       for (let skipped = seen.machineIndex + 1; skipped < index; skipped++) this.#recordOutcome(id, skipped, undefined);
-      if (index > this.#outcomeIndex) this.commands.push({ index, term, command, result: results[position] });
+      if (index > this.#outcomeIndex)
+        this.commands.push({ index, term, command, commandVersion: this.#commandVersion, result: results[position] });
       this.#recordOutcome(id, index, (digest(command) ^ digest(this.#describe(results[position]))) >>> 0);
       seen.machineIndex = index;
     });
@@ -312,7 +314,8 @@ export class Invariants {
 
   /** Every node must reach the same outcome at an index as the first node that applied it. */
   #recordOutcome(id: NodeId, index: LogIndex, outcome: number | undefined): void {
-    const type = this.ledger.committed(index)?.entry.type;
+    const entry = this.ledger.committed(index)?.entry;
+    const type = entry?.type;
     must(type !== EntryType.command || outcome !== undefined, () => `${id} skips the command at ${index}`);
     if (index > this.#outcomeIndex) {
       must(
@@ -321,6 +324,8 @@ export class Invariants {
       );
       this.#outcomes[index] = outcome;
       this.#outcomeIndex = index;
+      if (entry?.type === EntryType.configuration)
+        this.#commandVersion = decodeConfiguration(entry.data).commandVersion ?? 0;
       if (type === EntryType.sessionCommand && outcome === undefined) this.duplicates++;
       return;
     }

@@ -1,6 +1,6 @@
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { encodeCompareAndSet, encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
-import type { KvAnswer, KvResult } from '@raft/kv';
+import type { KvAnswer, KvPage, KvResult } from '@raft/kv';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';
 import type { Operation } from '../../../checker/history.js';
 import { checkLinearizable } from '../../../checker/linearizable.js';
@@ -11,6 +11,8 @@ import { SimulatedClient } from './caller.js';
 import type { LoadScene, Outcome } from './caller.js';
 import type { AppliedCommand } from '../checks/invariants.js';
 import type { NodeMember } from '../cluster/member.js';
+import { canonical, textOf } from '../coordination/model.js';
+import { isCoordination } from '../coordination/timeline.js';
 import { must } from '../../shared/violation.js';
 
 /** Replicates the key-value store. The checkers verify its clients' histories. */
@@ -20,10 +22,10 @@ export function kvApplication(): Application {
     keepsResults: true,
     createClient: (name, rng, scene) => new KvClient(name, rng, scene),
     describe: (value) => JSON.stringify(value) ?? '',
-    contents: async (machine) =>
-      JSON.stringify(await machine.query({ type: 'list', prefix: new Uint8Array() }), (_, value: unknown) =>
-        value instanceof Uint8Array ? textOf(value) : value,
-      ),
+    contents: async (machine) => {
+      const { items } = machine.query({ type: 'list', prefix: new Uint8Array() }) as KvPage;
+      return canonical([items, machine.query({ type: 'listLeases', after: 0 })]);
+    },
     check: async (scene, applied) => checkHistory(scene, applied),
   };
 }
@@ -139,8 +141,6 @@ function valueIn(answer: unknown): string | null {
   return found.type === 'get' && found.found !== undefined ? textOf(found.found.value) : null;
 }
 
-const textOf = (bytes: Uint8Array | null | undefined): string => new TextDecoder().decode(bytes ?? undefined);
-
 /** Checks the calls of the clients and the applied commands against the consistency guarantees. */
 function checkHistory({ history, placed }: LoadScene, applied: readonly AppliedCommand[]): void {
   const commands = history.flatMap(({ value, outcome }) =>
@@ -148,7 +148,7 @@ function checkHistory({ history, placed }: LoadScene, applied: readonly AppliedC
       ? []
       : [{ name: value, end: outcome === 'ok' ? 'done' : outcome === 'fail' ? 'no' : 'maybe' } as const],
   );
-  const parsed = applied.map(parse);
+  const parsed = applied.flatMap(parse);
   const repeated = checkExactlyOnce(
     commands,
     parsed.flatMap(({ name }) => name ?? []),
@@ -170,8 +170,10 @@ interface Parsed {
   readonly write: Write | undefined;
 }
 
-function parse({ index, command, result }: AppliedCommand): Parsed {
-  const { set, compareAndSet, delete: remove } = decodeMessage(kvV1.Command, command, 'command');
+function parse({ index, command, result }: AppliedCommand): Parsed | [] {
+  const decoded = decodeMessage(kvV1.Command, command, 'command');
+  if (isCoordination(decoded)) return [];
+  const { set, compareAndSet, delete: remove } = decoded;
   const body = set ?? compareAndSet ?? remove;
   const key = textOf(body?.key);
   if (remove !== undefined && remove !== null) return { name: undefined, write: { index, key, value: null } };

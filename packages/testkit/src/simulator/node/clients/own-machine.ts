@@ -8,9 +8,10 @@ import type { Application } from './application.js';
 import { SimulatedClient } from './caller.js';
 import type { LoadScene, Outcome } from './caller.js';
 import type { AppliedCommand } from '../checks/invariants.js';
+import { replay } from '../cluster/machine.js';
 import type { Machine } from '../cluster/machine.js';
 import type { NodeMember } from '../cluster/member.js';
-import { encodeFor, tagged, TaggedMachine, tagOf } from './tagged.js';
+import { encodeFor, MACHINE_TAG, tagged, TaggedMachine, tagOf } from './tagged.js';
 import type { PlacedResult } from './tagged.js';
 import { must } from '../../shared/violation.js';
 import { withWallClock } from './wall-clock.js';
@@ -73,7 +74,7 @@ export class OwnApplication implements Application {
     const byTag = new Map(applied.map((one) => [tagOf(one.command), one]));
     const problems = checkExactlyOnce(
       this.submitted.map(({ tag, end }) => ({ name: `command ${tag}`, end: end === 'unknown' ? 'maybe' : end })),
-      applied.map(({ command }) => `command ${tagOf(command)}`),
+      applied.flatMap(({ command }) => (tagOf(command) === MACHINE_TAG ? [] : `command ${tagOf(command)}`)),
     );
     must(problems.length === 0, () => `not exactly once: ${problems.join('; ')}`);
     for (const { tag, received, operation } of this.submitted) {
@@ -102,8 +103,7 @@ export class OwnApplication implements Application {
     const machine = this.createMachine();
     const present = await answers(machine, this.own.queries);
     const writes = present.map((value, query): Write => ({ index: 0, key: `query ${query}`, value }));
-    for (const { index, term, command, result } of applied) {
-      const [again] = await machine.apply([{ index, term, command }]);
+    await replay(machine, applied, async ({ index, result }, again) => {
       must(
         describe(again) === describe(result),
         () => `replayed on a new machine, the command at ${index} gives ${describe(again)}, not ${describe(result)}`,
@@ -113,7 +113,7 @@ export class OwnApplication implements Application {
         present[query] = value;
         writes.push({ index, key: `query ${query}`, value });
       });
-    }
+    });
     return writes;
   }
 }

@@ -1,4 +1,4 @@
-import type { Applied, Codec, StateMachine } from '@raft/core';
+import type { Applied, AttachContext, Codec, CommandVersions, StateMachine } from '@raft/core';
 import { concat } from '../../../values.js';
 import type { Machine } from '../cluster/machine.js';
 
@@ -12,6 +12,9 @@ export interface PlacedResult {
 const TAG_BYTES = 4;
 /** Length of the prefix of each stored result: the log index of the command. */
 const INDEX_BYTES = 8;
+
+/** The number of the commands that the machine proposes itself. Those of clients start at 1. */
+export const MACHINE_TAG = 0;
 
 export function tagged(tag: number, command: Uint8Array): Uint8Array {
   const head = new DataView(new ArrayBuffer(TAG_BYTES));
@@ -35,12 +38,30 @@ export const encodeFor = ({ codec }: AnyMachine, command: unknown): Uint8Array =
 /** Wraps the machine under test. It strips the number of each command, and adds the log index to each result. */
 export class TaggedMachine implements Machine {
   readonly resultCodec?: Codec<unknown>;
+  readonly commandVersions?: CommandVersions<Uint8Array>;
+  readonly upgraded?: (version: number) => void;
   readonly #inner: AnyMachine;
 
   constructor(inner: AnyMachine) {
     this.#inner = inner;
-    const { resultCodec } = inner;
+    const { resultCodec, commandVersions: versions } = inner;
     if (resultCodec !== undefined) this.resultCodec = placedCodec(resultCodec);
+    if (versions !== undefined)
+      this.commandVersions = { latest: versions.latest, of: (bytes) => versions.of(this.#decode(untagged(bytes))) };
+    if (inner.upgraded !== undefined) this.upgraded = inner.upgraded.bind(inner);
+  }
+
+  attach({ node, ...rest }: AttachContext): () => void {
+    const own: AttachContext['node'] = {
+      id: node.id,
+      on: node.on.bind(node),
+      status: () => node.status(),
+      propose: async (command, options) => {
+        const placed = await node.propose(tagged(MACHINE_TAG, encodeFor(this.#inner, command)), options);
+        return (placed as PlacedResult).result;
+      },
+    };
+    return this.#inner.attach?.({ ...rest, node: own }) ?? (() => {});
   }
 
   apply(entries: readonly Applied<Uint8Array>[]): readonly PlacedResult[] | Promise<readonly PlacedResult[]> {

@@ -1,4 +1,5 @@
 import { overrideGlobals } from '../../../globals.js';
+import { optionalMembers } from '../cluster/machine.js';
 import type { Machine } from '../cluster/machine.js';
 
 /**
@@ -15,7 +16,7 @@ export function withWallClock(machine: Machine, now: () => number): Machine {
     }
   };
   return {
-    ...(machine.resultCodec === undefined ? {} : { resultCodec: machine.resultCodec }),
+    ...optionalMembers(machine),
     apply: (entries) => withClock(() => machine.apply(entries)),
     query: (query) => withClock(() => machine.query(query)),
     snapshot: () => withClock(() => machine.snapshot()),

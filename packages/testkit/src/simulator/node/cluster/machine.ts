@@ -1,10 +1,47 @@
-import type { Applied, StateMachine } from '@raft/core';
+import type { Applied, LogIndex, StateMachine } from '@raft/core';
 
 export type Machine = StateMachine<Uint8Array, unknown, unknown, unknown>;
 
 export interface MachineWatcher {
   applied(entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void;
-  restored(): void;
+  restored?(): void;
+  recovered?(index: LogIndex): void;
+}
+
+/** A command, with the cluster's command version at its position in the log. */
+export interface VersionedCommand extends Applied<Uint8Array> {
+  readonly commandVersion: number;
+}
+
+type OptionalMember = 'resultCodec' | 'commandVersions' | 'upgraded' | 'recovered' | 'attach';
+
+/** The members that a wrapper must have exactly if the wrapped machine has them, because the node checks for them. */
+export function optionalMembers<Result, Query, Answer>(
+  machine: StateMachine<Uint8Array, Result, Query, Answer>,
+): Pick<StateMachine<Uint8Array, Result, Query, Answer>, OptionalMember> {
+  const { resultCodec, commandVersions } = machine;
+  return {
+    ...(resultCodec && { resultCodec }),
+    ...(commandVersions && { commandVersions }),
+    ...(machine.upgraded && { upgraded: machine.upgraded.bind(machine) }),
+    ...(machine.recovered && { recovered: machine.recovered.bind(machine) }),
+    ...(machine.attach && { attach: machine.attach.bind(machine) }),
+  };
+}
+
+/** Applies commands without a node, and upgrades the machine where a node would. `onResult` follows each command. */
+export async function replay<Command extends VersionedCommand>(
+  machine: Machine,
+  commands: readonly Command[],
+  onResult?: (command: Command, result: unknown) => Promise<void>,
+): Promise<void> {
+  let version = 0;
+  for (const one of commands) {
+    const { index, term, command, commandVersion } = one;
+    if (commandVersion > version) machine.upgraded?.((version = commandVersion));
+    const [result] = await machine.apply([{ index, term, command }]);
+    await onResult?.(one, result);
+  }
 }
 
 /** Wraps a state machine so that the watcher observes all applied commands and restored snapshots. */
@@ -17,7 +54,7 @@ export function watchMachine<Result, Query, Answer>(
     return results;
   };
   return {
-    ...(machine.resultCodec === undefined ? {} : { resultCodec: machine.resultCodec }),
+    ...optionalMembers(machine),
     ...(machine.appliedIndex === undefined ? {} : { appliedIndex: () => machine.appliedIndex!() }),
     apply(entries) {
       const results = machine.apply(entries);
@@ -27,7 +64,13 @@ export function watchMachine<Result, Query, Answer>(
     snapshot: () => machine.snapshot(),
     async restore(chunks, index) {
       await machine.restore(chunks, index);
-      watcher.restored();
+      watcher.restored?.();
     },
+    ...(machine.recovered && {
+      recovered(index) {
+        machine.recovered?.(index);
+        watcher.recovered?.(index);
+      },
+    }),
   };
 }

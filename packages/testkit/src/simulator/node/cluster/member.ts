@@ -1,6 +1,7 @@
 import { createNode } from '@raft/core';
 import type { Address, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
 import type { EventQueue } from '../../shared/event-queue.js';
+import type { Coordination } from '../coordination/coordination.js';
 import type { Coverage } from '../coverage.js';
 import type { Rng } from '../../shared/rng.js';
 import type { NodeDisk, DiskOperation } from './disk.js';
@@ -27,6 +28,7 @@ export interface World {
   /** Whether state machines keep their state across restarts. */
   readonly stateOnDisk: boolean;
   readonly agenda: EventQueue;
+  readonly coordination: Coordination | undefined;
   readonly coverage: Coverage;
   readonly invariants: Invariants;
   readonly network: Network;
@@ -68,6 +70,8 @@ export class NodeMember implements NodeVictim {
   #peers: Readonly<Record<NodeId, Address>> | undefined;
   /** Number of processes started so far; identifies the current one. */
   generation = 0;
+  /** The virtual time at which the current process started. */
+  startedAt = 0;
   #state: 'up' | 'stopping' | 'down' = 'down';
   #process: Process;
   #node: SimulatedNode | undefined;
@@ -133,6 +137,7 @@ export class NodeMember implements NodeVictim {
     this.#stateDisk?.restart(this.disk.storeId);
     this.#machine = this.#stateDisk?.attach(machine, (index) => invariants.continued(this.id, index)) ?? machine;
     this.generation++;
+    this.startedAt = agenda.now;
     if (this.disk.durable.snapshot !== undefined) this.#world.coverage.counts.startsFromSnapshot++;
     invariants.started(this.id);
     this.#peers ??= this.#world.addressesOf(profile.voters);
@@ -143,7 +148,10 @@ export class NodeMember implements NodeVictim {
         : Object.fromEntries(profile.voters.map((id) => [id, addressOf(id, 1)]));
     const transport = network.transport(this.id, this.address, process);
     const watched = watchMachine(this.#machine, {
-      applied: (entries, results) => invariants.applied(this.id, entries, results),
+      applied: (entries, results) => {
+        invariants.applied(this.id, entries, results);
+        this.#guard(() => this.#world.coordination?.applied(this, entries, results));
+      },
       restored: () => invariants.restored(this.id),
     });
     const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
@@ -291,6 +299,7 @@ export class NodeMember implements NodeVictim {
 
   jump(ms: number): void {
     this.#process.jump(ms);
+    this.#world.coordination?.timeline.clockJumped(ms);
   }
 
   hangMachine(): () => void {
@@ -359,7 +368,7 @@ export class NodeMember implements NodeVictim {
     };
   }
 
-  /** Runs a check inside a storage callback, where the node would treat an exception as a storage error. */
+  /** Runs a check inside a callback of the node, which would treat an exception as a failure of its own. */
   #guard(check: () => void): void {
     try {
       check();

@@ -1,6 +1,7 @@
-import type { Applied, LogIndex } from '@raft/core';
+import type { LogIndex } from '@raft/core';
 import type { Rng } from '../../shared/rng.js';
-import type { Machine } from './machine.js';
+import { optionalMembers, replay } from './machine.js';
+import type { Machine, VersionedCommand } from './machine.js';
 
 /**
  * The disk of a persistent state machine. It holds a full copy of the state and the commands applied since that copy.
@@ -9,7 +10,7 @@ export class StateDisk {
   readonly #rng: Rng;
   #storeId = '';
   #copy: { readonly index: LogIndex; readonly chunks: readonly Uint8Array[] } = { index: 0, chunks: [] };
-  #commands: Applied<Uint8Array>[] = [];
+  #commands: VersionedCommand[] = [];
   /** Commands up to this index survive a crash. */
   #syncedIndex: LogIndex = 0;
   /** Generation number of the current process. Operations by state machines of earlier processes are ignored. */
@@ -38,19 +39,25 @@ export class StateDisk {
   /** Returns the state machine backed by this disk. `continued` is called with the index from which it resumes. */
   attach(machine: Machine, continued: (index: LogIndex) => void): Machine {
     const generation = this.#generation;
+    let commandVersion = 0;
     return {
-      ...(machine.resultCodec === undefined ? {} : { resultCodec: machine.resultCodec }),
+      ...optionalMembers(machine),
+      upgraded: (raised) => {
+        if (raised > commandVersion) machine.upgraded?.((commandVersion = raised));
+      },
       appliedIndex: async () => {
         const { index, chunks } = this.#copy;
         if (index > 0) await machine.restore(streamOf(chunks));
-        if (this.#commands.length > 0) await machine.apply(this.#commands);
+        await replay(machine, this.#commands);
+        commandVersion = this.#commands.at(-1)?.commandVersion ?? 0;
         const last = this.#commands.at(-1)?.index ?? index;
         continued(last);
         return last;
       },
       apply: async (entries) => {
         const results = await machine.apply(entries);
-        if (generation === this.#generation) this.#commands.push(...entries);
+        if (generation === this.#generation)
+          this.#commands.push(...entries.map((entry) => ({ ...entry, commandVersion })));
         return results;
       },
       query: (query) => machine.query(query),
@@ -59,6 +66,7 @@ export class StateDisk {
         const copied: Uint8Array[] = [];
         for await (const chunk of chunks) copied.push(chunk.slice());
         await machine.restore(streamOf(copied));
+        commandVersion = 0;
         if (generation !== this.#generation) return;
         this.#copy = { index, chunks: copied };
         this.#commands = [];

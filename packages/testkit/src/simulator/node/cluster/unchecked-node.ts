@@ -3,7 +3,8 @@ import type { Address, NodeId, Transport } from '@raft/core';
 import type { Rng } from '../../shared/rng.js';
 import { Process } from '../../shared/process.js';
 import type { NodeDisk } from './disk.js';
-import type { Machine } from './machine.js';
+import { watchMachine } from './machine.js';
+import type { Machine, MachineWatcher } from './machine.js';
 import type { SimulatedNode, World } from './member.js';
 import { SimulatedStorage } from './storage.js';
 
@@ -17,7 +18,14 @@ export interface UncheckedNode {
 /**
  * Creates a node that is not a member of the simulated cluster, so no invariant checks its steps. The caller starts it.
  */
-export function uncheckedNode(world: World, id: NodeId, address: Address, disk: NodeDisk, rng: Rng): UncheckedNode {
+export function uncheckedNode(
+  world: World,
+  id: NodeId,
+  address: Address,
+  disk: NodeDisk,
+  rng: Rng,
+  watcher?: MachineWatcher,
+): UncheckedNode {
   const { agenda, application, network, profile } = world;
   const process = new Process(agenda, rng.fork(), { clockRate: 1, turnDelayMs: profile.turnDelayMs });
   const transport = network.transport(id, address, process);
@@ -26,7 +34,7 @@ export function uncheckedNode(world: World, id: NodeId, address: Address, disk: 
     id,
     storage: new SimulatedStorage(disk, process, agenda),
     transport,
-    stateMachine: machine,
+    stateMachine: watcher === undefined ? machine : watchMachine(machine, watcher),
     ...profile.node,
     clock: process,
     random: rng.fork().random,

@@ -1,8 +1,9 @@
 import { encodeRecoveryEntry, EntryType, RaftError } from '@raft/core';
-import type { LogIndex } from '@raft/core';
+import type { Applied, LogIndex } from '@raft/core';
 import type { Application } from '../clients/application.js';
 import type { Content } from '../../shared/content.js';
 import { NodeDisk } from '../cluster/disk.js';
+import { replay } from '../cluster/machine.js';
 import type { Machine } from '../cluster/machine.js';
 import type { NodeMember, SimulatedNode, World } from '../cluster/member.js';
 import { uncheckedNode } from '../cluster/unchecked-node.js';
@@ -34,6 +35,10 @@ export class Backup {
   readonly #scene: Scene;
   readonly #content: Content;
   readonly #rng: Rng;
+  /** The index that was passed to the restored state machine's `recovered`, once it has been called. */
+  #recoveredIndex: LogIndex | undefined;
+  /** The commands that the restored state machine has proposed itself, for example to expire leases. */
+  readonly #later = new Map<LogIndex, Applied<Uint8Array>>();
 
   constructor(scene: Scene, disk: NodeDisk, rng: Rng) {
     this.#scene = scene;
@@ -58,6 +63,9 @@ export class Backup {
     const { agenda, coverage, profile, trace } = this.#scene;
     trace.note(agenda.now, () => `** the backup up to ${this.#content.lastIndex} is recovered`);
     const disk = this.#recoveredDisk();
+    const restoredAt = agenda.now;
+    this.#recoveredIndex = undefined;
+    this.#later.clear();
     // A crash may interrupt the first start at any of its writes.
     const interrupted = this.#start(disk);
     interrupted.started.catch((error: unknown) => this.#scene.violated(error));
@@ -79,6 +87,11 @@ export class Backup {
     const session = await node.registerSession(options);
     const lowest = Math.min(session, node.status().membership.index);
     must(lowest > used, () => `the restored cluster assigns index ${lowest}, but the old cluster had reached ${used}`);
+    await this.#scene.coordination?.checkRestored(node, {
+      used,
+      restoredAt,
+      backupIndex: this.#content.hardState.commitIndex,
+    });
     kill();
     coverage.counts.backupsRestored++;
     return session;
@@ -104,7 +117,13 @@ export class Backup {
   }
 
   #start(disk: NodeDisk): Started {
-    const { node, machine, process } = uncheckedNode(this.#scene, ID, ID, disk, this.#rng);
+    const { node, machine, process } = uncheckedNode(this.#scene, ID, ID, disk, this.#rng, {
+      applied: (entries) => {
+        for (const entry of entries.filter(({ index }) => index > this.#content.lastIndex))
+          this.#later.set(entry.index, entry);
+      },
+      recovered: (index) => void (this.#recoveredIndex = index),
+    });
     const kill = (): void => {
       process.kill();
       disk.crash();
@@ -124,10 +143,15 @@ export class Backup {
       );
     if (!isCommitted) return;
     const reference = application.createMachine();
-    for (const { index, term, command } of invariants.commands) {
-      if (index <= lastIndex) await reference.apply([{ index, term, command }]);
-    }
-    const [expected, found] = [await application.contents(reference), await application.contents(machine)];
+    const [recoveredIndex, later] = [this.#recoveredIndex, [...this.#later.values()]];
+    const found = await application.contents(machine);
+    await replay(
+      reference,
+      invariants.commands.filter(({ index }) => index <= lastIndex),
+    );
+    if (recoveredIndex !== undefined) reference.recovered?.(recoveredIndex);
+    if (later.length > 0) await reference.apply(later);
+    const expected = await application.contents(reference);
     must(
       found === expected,
       () => `the restored cluster has state ${found}, but replaying its backup gives ${expected}`,

@@ -1,0 +1,106 @@
+import type { Applied, LogIndex } from '@raft/core';
+import type { KvAnswer, KvResult } from '@raft/kv';
+import { kvV1 } from '@raft/proto';
+import type { Rng } from '../../shared/rng.js';
+import { must } from '../../shared/violation.js';
+import type { NodeMember, SimulatedNode } from '../cluster/member.js';
+import { checkReads, checkTransactions } from './calls.js';
+import type { GetManyCall, TransactionCall } from './calls.js';
+import { CoordinationClient, MAX_TTL_TIMEOUTS } from './client.js';
+import type { Observations } from './client.js';
+import { Holders } from './holders.js';
+import { bytesOf, canonical } from './model.js';
+import { ENDLESS_TTL_MS } from './scene.js';
+import type { CoordinationScene } from './scene.js';
+import { Timeline } from './timeline.js';
+
+/** Three clients are enough for a holder, a waiter, and a waiter behind that one. */
+const CLIENTS = 3;
+
+/** Covers the grace periods of the leader, and its longest delay before it retries a failed expiry. */
+const RETRY_MS = 2500;
+
+interface Restore {
+  /** The highest log index, and so the highest token, that the lost cluster may have issued. */
+  readonly used: LogIndex;
+  /** The backup has the committed log up to at least this index. */
+  readonly backupIndex: LogIndex;
+  readonly restoredAt: number;
+}
+
+/** Runs leases, TTLs, locks and transactions on the key-value store, and checks their guarantees. */
+export class Coordination implements Observations {
+  readonly timeline: Timeline;
+  readonly holders: Holders;
+  readonly transactions: TransactionCall[] = [];
+  readonly reads: GetManyCall[] = [];
+  readonly #scene: CoordinationScene;
+  #processes = 0;
+
+  constructor(scene: CoordinationScene) {
+    this.#scene = scene;
+    this.timeline = new Timeline(scene);
+    this.holders = new Holders(scene, this.timeline);
+  }
+
+  /** Runs the clients until `isOver`, and replaces those that are killed. */
+  async run(rng: Rng, isOver: () => boolean): Promise<void> {
+    const supervise = async (own: Rng): Promise<void> => {
+      while (!isOver())
+        await new CoordinationClient(`h${++this.#processes}`, own.fork(), this.#scene, this).run(isOver);
+    };
+    await Promise.all(Array.from({ length: CLIENTS }, () => supervise(rng.fork())));
+  }
+
+  /** Throws {@link Violation}. */
+  applied(member: NodeMember, entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void {
+    this.timeline.applied(member, entries, results);
+    this.holders.check();
+  }
+
+  /**
+   * Call it once the faults have ended and the clients are gone. Checks that everything expires, and that the results
+   * that clients received match the log. `runUntil` advances virtual time.
+   */
+  async finish(runUntil: (time: number) => Promise<void>): Promise<void> {
+    const { agenda, profile } = this.#scene;
+    const { min } = profile.node.electionTimeoutMs;
+    const remaining = (): unknown[] => this.timeline.model.lifetimes.filter(({ ttlMs }) => ttlMs < ENDLESS_TTL_MS);
+    const latest = agenda.now + this.#maxExpiryMs;
+    while (remaining().length > 0 && agenda.now < latest) await runUntil(agenda.now + min);
+    must(remaining().length === 0, () => `abandoned leases or TTLs never expire: ${canonical(remaining())}`);
+    checkTransactions(this.transactions, this.timeline.commands);
+    checkReads(this.reads, this.timeline.commands);
+  }
+
+  /**
+   * Checks that a cluster restored from a backup hands out the lock with a higher token than the lost cluster, and only
+   * after the deadline of a holder that may still be running has passed.
+   */
+  async checkRestored(node: SimulatedNode, { used, backupIndex, restoredAt }: Restore): Promise<void> {
+    const { agenda, coverage, profile } = this.#scene;
+    const pause = (): Promise<void> => this.#scene.sleep(profile.node.electionTimeoutMs.min);
+    const ttls = this.timeline.commands.flatMap(({ index, command: { grantLease }, result }) =>
+      index <= backupIndex && grantLease?.lock?.length && 'id' in result && result.id > 0
+        ? (grantLease.ttlMs ?? 0)
+        : [],
+    );
+    if (ttls.length === 0) return;
+    const grant = kvV1.Command.encode({ grantLease: { ttlMs: ENDLESS_TTL_MS, lock: bytesOf('lock') } }).finish();
+    const { id } = (await node.propose(grant)) as KvResult & { type: 'grantLease' };
+    must(id > used, () => `the restored cluster issues token ${id}, but the old cluster had reached ${used}`);
+    const holdsLock = async (): Promise<boolean | undefined> =>
+      ((await node.read({ type: 'lease', id })) as KvAnswer & { type: 'lease' }).lease?.holdsLock;
+    for (const latest = agenda.now + this.#maxExpiryMs; !(await holdsLock()); await pause())
+      must(agenda.now < latest, () => 'the restored cluster never hands out the lock');
+    const waitedMs = agenda.now - restoredAt;
+    must(waitedMs >= Math.max(...ttls), () => `the restored cluster hands out the lock after only ${waitedMs} ms`);
+    coverage.counts.locksAfterRestore++;
+  }
+
+  /** The true time within which a healthy cluster must expire an abandoned lease. */
+  get #maxExpiryMs(): number {
+    const { node, clockDrift } = this.#scene.profile;
+    return (2 * MAX_TTL_TIMEOUTS * node.electionTimeoutMs.max + RETRY_MS) / (1 - clockDrift);
+  }
+}
