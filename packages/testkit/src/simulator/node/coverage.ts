@@ -101,10 +101,9 @@ const situations = [
   'writesRefusedByFullDisk',
   'snapshotsRefusedByFullDisk',
   'convergences',
-  ...coordinationSituations,
 ] as const;
 
-export type Situation = SharedSituation | (typeof situations)[number];
+export type Situation = SharedSituation | (typeof situations)[number] | (typeof coordinationSituations)[number];
 
 /** Situations that only the key-value store can produce. */
 const kvStoreOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions', ...coordinationSituations]);
@@ -121,7 +120,7 @@ export class Coverage extends SituationCounter<Situation> {
 
   /** `isKvStore` is true if the cluster replicates the key-value store. */
   constructor(faults: readonly string[], { isKvStore = true }: { readonly isKvStore?: boolean } = {}) {
-    super(situations);
+    super([...situations, ...coordinationSituations]);
     this.#isKvStore = isKvStore;
     this.strikes = Object.fromEntries(
       faults.map((fault) => [fault, Object.fromEntries(featureNames.map((feature) => [feature, 0]))]),
