@@ -7,8 +7,19 @@ import { ask, FakeNode, requestOf } from './support/node.js';
 import { routes } from './support/wire.js';
 
 const needed: Readonly<Record<string, readonly string[]>> = {
-  read: ['get', 'list', 'watch', 'status', 'members', 'previewMembers'],
-  write: ['set', 'delete', 'compareAndSet', 'openSession', 'keepSession', 'closeSession'],
+  read: ['get', 'list', 'watch', 'status', 'members', 'previewMembers', 'getMany', 'listLeases', 'waitForLock'],
+  write: [
+    'set',
+    'delete',
+    'compareAndSet',
+    'openSession',
+    'keepSession',
+    'closeSession',
+    'transaction',
+    'grantLease',
+    'renewLeases',
+    'revokeLease',
+  ],
   admin: ['changeMembers', 'transferLeadership', 'snapshot', 'configure', 'check'],
 };
 const roles = ['read', 'write', 'admin'] as const;

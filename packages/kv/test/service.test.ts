@@ -518,14 +518,11 @@ describe('the service', () => {
     expect(deleted.response!.get!.found).toBe(false);
   });
 
-  it.each([1, 300, 2 ** 40])(
-    'exposes the value of a pre-encoded response to the unary method at revision %i',
-    (revision) => {
-      const value = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 251));
-      const { get: found } = encodedValueBody(value.toString('latin1'), revision);
-      expect([found!.found, value.equals(found!.value!), found!.revision]).toEqual([true, true, revision]);
-    },
-  );
+  it.each([1, 300, 2 ** 40])('encodes a stored value directly into a response at revision %i', (revision) => {
+    const value = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 251));
+    const { get: found } = kvV1.Response.decode(encodedValueBody(value.toString('latin1'), { revision }).encoded!);
+    expect([found!.found, value.equals(found!.value!), found!.revision]).toEqual([true, true, revision]);
+  });
 
   it('reuses the encoding of a large value until the value or its revision changes', async () => {
     const [node, machine] = [new FakeNode(), new KvStateMachine()];

@@ -16,7 +16,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { statusToProto } from '../../service/src/wire/status.js';
 import { BodyTag } from '../src/wire/command.js';
-import { HistoryGoneError, type KvStatus } from '../src/index.js';
+import { HistoryGoneError, type KvStatus, LeaseNotFoundError } from '../src/index.js';
 import { keyValueRequest, parseGet } from '../src/wire/request.js';
 import {
   answerBody,
@@ -26,7 +26,7 @@ import {
   encodeError,
   encodeResult,
 } from '../src/wire/response.js';
-import type { KvAnswer, KvChange, KvItem, KvResult, KvValue } from '../src/types.js';
+import type { KvAnswer, KvChange, KvResult } from '../src/types.js';
 import { hexified, hex } from './support/machine.js';
 import { parseRequest } from './support/wire.js';
 
@@ -147,9 +147,31 @@ describe('a request', () => {
   });
 });
 
-const value: fc.Arbitrary<KvValue> = fc.record({ value: someBytes, revision: index });
-const item: fc.Arbitrary<KvItem> = fc.record({ key: someBytes, value: someBytes, revision: index });
-const results: fc.Arbitrary<Exclude<KvResult, { type: 'malformed' }>> = fc.oneof(
+const positive = index.filter((number) => number > 0);
+const metadata = { value: someBytes, revision: index, createRevision: positive, version: positive, lease: positive };
+const requiredKeys = ['value', 'revision', 'createRevision', 'version'] as const;
+const value = fc.record(metadata, { requiredKeys: [...requiredKeys] });
+const item = fc.record(
+  { ...metadata, key: someBytes, ephemeral: fc.constant(true as const) },
+  { requiredKeys: [...requiredKeys, 'key'] },
+);
+const maybeValue = fc.option(value, { nil: undefined });
+const typed = <Type extends string>(type: Type): fc.Arbitrary<Type> => fc.constant(type);
+const few = <T>(element: fc.Arbitrary<T>): fc.Arbitrary<T[]> => fc.array(element, { maxLength: 5 });
+const operationResult = fc.oneof(
+  fc.record({ type: typed('get'), found: maybeValue }),
+  fc.record({ type: typed('set') }),
+  fc.record({ type: typed('delete'), existed: fc.boolean() }),
+  fc.record({ type: typed('deletePrefix'), deleted: index }),
+  fc.record({ type: typed('increment'), value: fc.maxSafeInteger() }),
+);
+const lock = fc.option(fc.uint8Array({ minLength: 1 }), { nil: undefined });
+const lease = fc.record({ id: index, ttlMs: index, keys: index, lock, holdsLock: fc.boolean() });
+const results: fc.Arbitrary<Exclude<KvResult, { type: 'malformed' | 'rejected' | 'done' }>> = fc.oneof(
+  fc.record({ type: typed('transaction'), succeeded: fc.boolean(), revision: index, results: few(operationResult) }),
+  fc.record({ type: typed('grantLease'), id: index, holdsLock: fc.boolean() }),
+  fc.record({ type: typed('renewLeases'), missing: few(index) }),
+  fc.record({ type: typed('revokeLease'), existed: fc.boolean(), revision: index }),
   index.map((revision) => ({ type: 'set' as const, revision })),
   fc.record({ type: fc.constant('delete' as const), existed: fc.boolean(), revision: index }),
   index.map((revision) => ({ type: 'compareAndSet' as const, swapped: true as const, revision })),
@@ -157,9 +179,11 @@ const results: fc.Arbitrary<Exclude<KvResult, { type: 'malformed' }>> = fc.oneof
     .option(value, { nil: undefined })
     .map((current) => ({ type: 'compareAndSet' as const, swapped: false as const, current })),
 );
-const answers: fc.Arbitrary<KvAnswer & { type: 'get' | 'list' }> = fc.oneof(
-  fc.option(value, { nil: undefined }).map((found) => ({ type: 'get' as const, found })),
-  fc.record({ type: fc.constant('list' as const), items: fc.array(item, { maxLength: 5 }), more: fc.boolean() }),
+const answers: fc.Arbitrary<KvAnswer> = fc.oneof(
+  fc.record({ type: typed('get'), found: maybeValue }),
+  fc.record({ type: typed('list'), items: few(item), more: fc.boolean(), revision: index }),
+  fc.record({ type: typed('getMany'), items: few(maybeValue), revision: index }),
+  fc.record({ type: typed('listLeases'), leases: few(lease), more: fc.boolean() }),
 );
 const ids = fc.array(fc.string({ maxLength: 8 }), { maxLength: 4 });
 const statuses: fc.Arbitrary<KvStatus> = fc.record({
@@ -219,10 +243,22 @@ describe('a response', () => {
     fc.assert(property, runs);
   });
 
+  it('from a server without key metadata describes a key that was written once', () => {
+    const bytes = kvV1.Response.encode({ get: { found: true, revision: 7 } }).finish();
+    expect(decodeResponse(bytes)).toMatchObject({ found: { revision: 7, createRevision: 7, version: 1 } });
+  });
+
   it('with changes is decoded unchanged', () => {
     const revision = index;
     const change: fc.Arbitrary<KvChange> = fc.oneof(
       fc.record({ type: fc.constant('put' as const), key: someBytes, value: someBytes, revision }),
+      fc.record({
+        type: typed('put'),
+        key: someBytes,
+        value: someBytes,
+        revision,
+        ephemeral: fc.constant(true as const),
+      }),
       fc.record({ type: fc.constant('delete' as const), key: someBytes, revision }),
     );
     const property = fc.property(fc.array(change, { maxLength: 5 }), index, (changes, next) => {
@@ -256,6 +292,7 @@ describe('a response', () => {
     [new TransferError('node 2 did not become leader'), false],
     [new MembershipError('RAFT_LEARNER_BEHIND', 'node 4 lacks 300 entries'), false],
     [new HistoryGoneError(8, 1000), false],
+    [new LeaseNotFoundError('lease 7 has ended'), false],
   ])('with an error is decoded to its class: %s', (error, maybeDone) => {
     const response = decodeResponse(encodeError(error));
     expect(response).toEqual({ type: 'error', error, maybeDone });

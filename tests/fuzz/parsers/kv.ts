@@ -71,8 +71,9 @@ const requests: Parser<Uint8Array> = {
           reject(message.includes('internal server error') ? new TypeError(message) : new DecodeError(message)),
       };
       serve(call);
-      // A watch waits for a change until it is canceled.
-      if (typeOf(input) === 'watch') queueMicrotask(() => (call.oncancel?.(), resolve(cancelled)));
+      // A long poll waits until it is canceled.
+      if (['watch', 'waitForLock'].includes(typeOf(input) ?? ''))
+        queueMicrotask(() => (call.oncancel?.(), resolve(cancelled)));
     });
     if (encodedResponse !== cancelled) decodeResponse(encodedResponse);
     return input;
@@ -161,6 +162,7 @@ function typeOf(input: Uint8Array): string | undefined {
 /** A stub leader that applies commands immediately. */
 function stubNode(): KvNode {
   const machine = new KvStateMachine({ maxHistoryBytes: 1000 });
+  machine.upgraded(1);
   let index = 0;
   const status = {
     role: 'leader',
@@ -205,6 +207,14 @@ function request(rng: Rng): kvV1.Request.$Properties {
     { delete: { key } },
     { compareAndSet: { key, value, expectedRevision: id } },
     { list: { prefix: value, limit: rng.whole(0, 9) } },
+    { getMany: { keys: [key, key] } },
+    { transaction: { compare: [{ key, version: id }], success: [{ set: { key, value, lease: id } }, { get: key }] } },
+    { transaction: { success: [{ increment: { key, by: 1 } }], failure: [{ deletePrefix: key }] } },
+    { grantLease: { ttlMs: id, lock: key } },
+    { renewLeases: { ids: [id, 3] } },
+    { revokeLease: { id } },
+    { listLeases: { after: id } },
+    { waitForLock: { lease: id } },
     { status: {} },
     { watch: { prefix: value } },
     { openSession: {} },
@@ -226,6 +236,10 @@ function response(rng: Rng): kvV1.Response.$Properties {
       error: { code: rng.pick(['RAFT_NOT_LEADER', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_HISTORY_GONE']), message: name(rng) },
     },
     { get: found },
+    { getMany: { items: [found, {}], revision: 4 } },
+    { transaction: { succeeded: true, results: [{ get: found }, { set: true }, { increment: -1 }] } },
+    { renewLeases: { missing: [number(rng)] } },
+    { listLeases: { leases: [{ id: 3, lock: keyOf(rng) }] } },
     { set: { revision: number(rng) } },
     { delete: { existed: true, revision: number(rng) } },
     { compareAndSet: { swapped: rng.chance(0.5), current: found } },

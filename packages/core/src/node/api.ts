@@ -33,6 +33,11 @@ export interface ProposeOptions extends CallOptions {
    * decides whether to reject the command with `RAFT_OVERLOADED`. They do not shorten `timeoutMs`. Default 0.
    */
   readonly waitedMs?: number | undefined;
+  /**
+   * With `false`, the command is accepted even if it is likely to miss its deadline. Use this for small commands that
+   * are still useful when they are late, such as a lease renewal. The node's memory limits still apply. Default true.
+   */
+  readonly shed?: boolean | undefined;
 }
 
 /**

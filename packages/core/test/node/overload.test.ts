@@ -70,6 +70,13 @@ test("the backlog and the time in the caller's queue add up", async () => {
   expect(inTime.end).toBe('hanging');
 });
 
+test('a command with shed: false is accepted although it is likely to be late', async () => {
+  const { leader } = await waiting(1500);
+  const renewal = watch(leader.node.propose('renewal', { timeoutMs: 8000, waitedMs: 1001, shed: false }));
+  await cluster.clock.settle();
+  expect(renewal.end).toBe('hanging');
+});
+
 test.each([-1, Number.NaN])('rejects a waitedMs of %d', async (waitedMs) => {
   cluster = testCluster();
   const { node } = await cluster.elect();

@@ -112,13 +112,14 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
   });
   // The write role includes the read role, so it covers every operation in a transaction. A transaction that only reads
   // needs it too, because it is appended to the log.
-  const commandRoute = (tag: number, check: CheckCommand): Route<KvResult> => ({
+  const commandRoute = (tag: number, check: CheckCommand, isUrgent = false): Route<KvResult> => ({
     tag,
+    isUrgent,
     role: 'write',
     kind: 'command',
     perform(body, request) {
       const { bytes, growthBytes } = check(body, limits);
-      return admit(bytes, growthBytes, request);
+      return admit(bytes, growthBytes, isUrgent ? { ...request, shed: false } : request);
     },
     encode: encodeAccepted,
     bytesOf: (result) => (result.type === 'transaction' ? bodyBytes(resultBody(result)) : 0),
@@ -142,7 +143,8 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     getMany: { ...readRoute(BodyTag.getMany, (body, request) => reads.getMany(body, request)), bytesOf: bodyBytes },
     transaction: commandRoute(BodyTag.transaction, checkTransaction),
     grantLease: commandRoute(BodyTag.grantLease, checkGrantLease),
-    renewLeases: { ...commandRoute(BodyTag.renewLeases, checkRenewLeases), isUrgent: true },
+    // Otherwise a burst of writes would cost every client its leases and locks.
+    renewLeases: commandRoute(BodyTag.renewLeases, checkRenewLeases, true),
     revokeLease: commandRoute(BodyTag.revokeLease, checkRevokeLease),
     listLeases: {
       ...readRoute(BodyTag.listLeases, (body, request) => reads.listLeases(body, request)),

@@ -73,13 +73,13 @@ export class ServiceContext {
   /** Calls `propose` with the client's session id converted to a log index. Throws like {@link throughLeader}. */
   propose<Result>(options: RouteOptions, propose: (options: ProposeOptions) => Promise<Result>): Promise<Result> {
     // This runs for every write, and object literals cost much less than spreads.
-    const { session: given, forward, timeoutMs, waitedMs, signal } = options;
+    const { session: given, forward, timeoutMs, waitedMs, shed, signal } = options;
     const session = given && {
       id: this.history.sessionIndex(given.id),
       sequence: given.sequence,
       firstUnacknowledged: given.firstUnacknowledged,
     };
-    return this.throughLeader(forward, { timeoutMs, waitedMs, signal, session }, propose);
+    return this.throughLeader(forward, { timeoutMs, waitedMs, shed, signal, session }, propose);
   }
 
   /**

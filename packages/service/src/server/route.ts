@@ -6,6 +6,8 @@ export interface RouteOptions extends CallOptions {
   readonly session?: SessionPosition | undefined;
   /** Milliseconds that the request waited in the call queue. The node uses them to shed load. */
   readonly waitedMs?: number | undefined;
+  /** See `ProposeOptions.shed`. */
+  readonly shed?: boolean | undefined;
   /** A follower forwards the request or waits for a leader, instead of redirecting the client. */
   readonly forward: boolean;
   /** The client's call. Its connection applies backpressure to large responses. */
@@ -25,7 +27,7 @@ export interface Route<Reply = unknown> extends Permission {
    * - `command`: a change that goes into the log, and that the client cannot cancel.
    */
   readonly kind: 'read' | 'change' | 'command';
-  /** The request goes ahead of queued calls and is not shed under load. Only for small requests with a deadline. */
+  /** The request goes ahead of queued calls. Only for small requests with a deadline. */
   readonly isUrgent?: boolean;
   /** Throws, or rejects with a {@link DecodeError}, only before it has changed anything. */
   perform(body: Uint8Array, options: RouteOptions): Reply | Promise<Reply>;

@@ -37,10 +37,11 @@ export class LoadShedder {
   }
 
   /** Returns the error for a command that is unlikely to finish before its timeout, or whose `waitedMs` is invalid. */
-  check({ timeoutMs = DEFAULT_TIMEOUT_MS, waitedMs = 0 }: ProposeOptions): RaftError | undefined {
+  check({ timeoutMs = DEFAULT_TIMEOUT_MS, waitedMs = 0, shed }: ProposeOptions): RaftError | undefined {
     if (!Number.isFinite(waitedMs) || waitedMs < 0) {
       return new InvalidArgumentError(`waitedMs must be a non-negative number of milliseconds, not ${waitedMs}`);
     }
+    if (shed === false) return undefined;
     const delayMs = waitedMs + this.#backlogMs();
     if (delayMs > 0 && delayMs > timeoutMs * maxQueuedShare) {
       const message = `the node is overloaded: commands are delayed by ${Math.ceil(delayMs)} ms; try again later`;
