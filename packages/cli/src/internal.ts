@@ -7,7 +7,19 @@
 export { checkName, findDuplicate, parseAddress, splitList } from './flags/addresses.js';
 export { CommandLine, wantsJson } from './flags/command-line.js';
 export type { Environment } from './flags/command-line.js';
-export { choice, custom, decimal, describeDefault, duration, formatDuration, integer, listOf, range, text, toggle } from './flags/flag.js';
+export {
+  choice,
+  custom,
+  decimal,
+  describeDefault,
+  duration,
+  formatDuration,
+  integer,
+  listOf,
+  range,
+  text,
+  toggle,
+} from './flags/flag.js';
 export type { Flag, FlagTable } from './flags/flag.js';
 export { completionsOf } from './flags/help.js';
 export { parseCommandLine } from './flags/parse.js';

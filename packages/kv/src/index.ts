@@ -20,6 +20,7 @@ export type {
   SetCondition,
   SetOptions,
 } from './client/writes.js';
+export type { KvMirror, MirrorItem, MirrorOptions } from './client/mirror.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
 export { HistoryGoneError, LeaseLostError, LeaseNotFoundError } from './errors.js';
 export type { Peers, ServerStatus as KvStatus } from '@raft/service';

@@ -34,6 +34,7 @@ import { type ElectionOptions, whileLeader } from './election.js';
 import type { Lease } from './lease.js';
 import { type LeaseOptions, Leases, type RevokeLeaseResult } from './leases.js';
 import { type Job, type LockOptions, lockOptionNames, Locks, type TryLockResult } from './locks.js';
+import { type KvMirror, Mirror, type MirrorOptions } from './mirror.js';
 import { once, type OnceOptions, type OnceResult } from './once.js';
 import { kvProtocol } from './protocol.js';
 import { detachedValue, type Transaction, Transactions } from './transactions.js';
@@ -282,6 +283,15 @@ export class KvClient extends ClusterClient {
     this.#dispatcher.checkOptions('changes', options);
     const { timeoutMs = this.#dispatcher.options.timeoutMs, signal } = options;
     return this.#watch(select, { from, timeoutMs, signal }).present(options);
+  }
+
+  /**
+   * Resolves with a local copy of the keys that start with `prefix`, which stays current until it is closed. It keeps
+   * retrying during an outage, and lists the keys again if it has missed changes.
+   */
+  async mirror(prefix: Bytes, options: MirrorOptions = {}): Promise<KvMirror> {
+    const bytes = Uint8Array.from(this.#arguments.start(prefix));
+    return new Mirror(this.#dispatcher, bytes, (page) => this.listPage(bytes, page), options).open();
   }
 
   /**

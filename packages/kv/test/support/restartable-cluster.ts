@@ -15,7 +15,10 @@ export interface RestartableCluster {
 }
 
 /** Starts real nodes in memory, which stop when the test ends. */
-export async function startCluster(ids: readonly string[], options: KvStateMachineOptions = {}): Promise<RestartableCluster> {
+export async function startCluster(
+  ids: readonly string[],
+  options: KvStateMachineOptions = {},
+): Promise<RestartableCluster> {
   const network = memoryNetwork();
   const peers = Object.fromEntries(ids.map((id) => [id, `node-${id}`]));
   const storages = new Map(ids.map((id) => [id, memoryStorage()]));
