@@ -20,6 +20,7 @@ const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
   cost: 'CPU time of a write or a read, by stage',
   overload: 'load shedding at ten times the sustainable load',
+  coordination: 'lock handoffs, transactions, key expiry and live leases, compared with etcd',
   micro: 'the Raft core, the message codec and the log encoder in isolation',
   storage: 'append rate and recovery time of a storage backend',
   connections: 'write latency next to thousands of idle and stalled connections',
@@ -35,7 +36,7 @@ const help = `pnpm bench NAME [flags]   runs a benchmark on this machine; "pnpm 
 pnpm bench [flags]        measures a running cluster; "pnpm raft-client bench --help" lists the flags
 
 ${Object.entries(benchmarks)
-  .map(([name, summary]) => `  ${name.padEnd(13)}${summary}`)
+  .map(([name, summary]) => `  ${name.padEnd(14)}${summary}`)
   .join('\n')}`;
 
 /** @param {string | undefined} argument */

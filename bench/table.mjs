@@ -1,13 +1,12 @@
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { buildEarlier, knowsCommit } from '../scripts/earlier.mjs';
-import { startCluster, startEtcd } from './harness/cluster.mjs';
+import { requireEtcd, startCluster, startEtcd } from './harness/cluster.mjs';
 import { count, counts, positive, storageFlag, text, toggle, transportFlag, UsageError } from './harness/flags.mjs';
 import { cpuMs } from './harness/processes.mjs';
 import { median, medianAndRange, sum } from './harness/report.mjs';
 
 /** @import { Load, LoadResult } from './harness/cluster.mjs' */
-/** @typedef {Awaited<ReturnType<typeof startEtcd>>} Target */
+/** @typedef {Omit<Awaited<ReturnType<typeof startEtcd>>, 'leaderUrl'>} Target */
 /** @typedef {Omit<LoadResult, 'errors'> & { serverCpuUs: number, clientCpuUs: number }} Measurement */
 /** @typedef {Measurement & { cluster: string, operation: string, callers: number, round: number }} Result */
 
@@ -35,8 +34,7 @@ const operations = ['writes', 'reads'];
  */
 export async function run({ against, etcd, tls, transport, storage, rounds, ...sizes }, directory) {
   if (against !== undefined && !knowsCommit(against)) throw new UsageError(`commit ${against} is not in this clone`);
-  if (etcd && spawnSync('etcd', ['--version']).error !== undefined)
-    throw new UsageError('--etcd requires etcd on the PATH (Debian package etcd-server)');
+  if (etcd) requireEtcd();
 
   const options = { directory: join(directory, 'data'), transport, storage };
   /** @type {[string, () => Promise<Target>][]} */

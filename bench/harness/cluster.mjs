@@ -1,6 +1,8 @@
 // Clusters of `raft-server` or etcd processes on loopback.
+import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { UsageError } from './flags.mjs';
 import { clientProgram, freeAddresses, kill, root, runNode, start, waitFor, workerProgram } from './processes.mjs';
 
 /**
@@ -94,6 +96,12 @@ export async function startCluster(options) {
   };
 }
 
+/** Call this before measuring anything, so that a missing etcd does not waste a run. */
+export function requireEtcd() {
+  if (spawnSync('etcd', ['--version']).error !== undefined)
+    throw new UsageError('--etcd requires etcd on the PATH (Debian package etcd-server)');
+}
+
 /**
  * Starts three members of the `etcd` on the PATH, with its default settings.
  * @param {string} directory
@@ -125,6 +133,7 @@ export async function startEtcd(directory) {
   });
   return {
     processes,
+    leaderUrl: leader,
     /** @type {(load: Load) => Promise<LoadResult>} */
     load: async ({ callers, seconds, warmUp, operation = 'writes' }) =>
       JSON.parse(await runNode([workerProgram('etcd-load'), leader, callers, seconds, warmUp, operation])),
