@@ -75,6 +75,7 @@ const situations = [
   'nodesAdded',
   'nodesReadmitted',
   'moves',
+  'leaderJobsStarted',
   // Network.
   'connectionsBroken',
   'peersLost',

@@ -18,6 +18,7 @@ import { faultNames, faultTable } from './faults/faults.js';
 import type { NodeScene, NodeVictim } from './faults/scene.js';
 import { Backup } from './faults/restore.js';
 import { Invariants } from './checks/invariants.js';
+import { LeaderJobChecks } from './checks/leader-jobs.js';
 import { kvApplication } from './clients/kv.js';
 import { NodeMember } from './cluster/member.js';
 import type { World } from './cluster/member.js';
@@ -58,6 +59,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly trace: Trace;
   readonly profile: Profile;
   readonly invariants: Invariants;
+  readonly leaderJobs: LeaderJobChecks;
   readonly network: Network;
   readonly members: readonly NodeMember[];
   readonly history: Operation[] = [];
@@ -109,6 +111,7 @@ class Simulation implements World, NodeScene, LoadScene {
     if (options.storage !== undefined)
       for (const [id, disk] of disks) disk.mirror = new Mirror(id, options.storage, (error) => this.violated(error));
     this.invariants = new Invariants(disks, (result) => this.application.describe(result));
+    this.leaderJobs = new LeaderJobChecks(this, options.seed);
     this.members = [...disks].map(([id, disk]) => new NodeMember(id, disk, rng.fork(), this));
     this.#views = options.onView && new Views(this.members, this.network, options.onView);
   }
@@ -169,6 +172,7 @@ class Simulation implements World, NodeScene, LoadScene {
     must(this.#pending === 0, () => 'a call hangs: it neither resolved nor rejected by its deadline');
     await this.coordination?.finish((time) => this.#runUntil(time));
     await this.#serve();
+    await this.#awaitLeaderJob();
     await this.#converge('after one more write and read');
     await this.application.check(this, this.invariants.commands);
     await checkContents(this.application, this.invariants.commands, this.members, this.leader);
@@ -181,6 +185,12 @@ class Simulation implements World, NodeScene, LoadScene {
     counts.splitVotes += this.invariants.ledger.termsWithoutLeader;
     counts.repetitionsApplied += this.invariants.duplicates;
     counts.oldTermsCommitted += this.invariants.ledger.oldTermsCommitted;
+  }
+
+  async #awaitLeaderJob(): Promise<void> {
+    for (let timeouts = 0; timeouts < 20 && this.leaderJobs.isMissing; timeouts++)
+      await this.#runUntil(this.agenda.now + this.electionTimeoutMs.max);
+    must(!this.leaderJobs.isMissing, () => 'no node runs the whileLeader job after the faults ended');
   }
 
   async #restoreBackup(): Promise<void> {

@@ -22,6 +22,7 @@ export class Traffic implements NetworkWatcher {
     if (this.#isForeign(from)) return;
     const { invariants, coverage } = this.#world;
     invariants.sending(from, messages);
+    this.#world.leaderJobs.sending(from, messages);
     const { counts } = coverage;
     for (const message of messages) {
       countRejection(counts, message);

@@ -8,6 +8,7 @@ import type { NodeDisk, DiskOperation } from './disk.js';
 import type { NodeVictim } from '../faults/scene.js';
 import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
+import type { LeaderJobChecks } from '../checks/leader-jobs.js';
 import { watchMachine } from './machine.js';
 import type { Machine } from './machine.js';
 import { MachineHangs } from './machine-hangs.js';
@@ -31,6 +32,7 @@ export interface World {
   readonly coordination: Coordination | undefined;
   readonly coverage: Coverage;
   readonly invariants: Invariants;
+  readonly leaderJobs: LeaderJobChecks;
   readonly network: Network;
   readonly profile: Profile;
   readonly trace: Trace;
@@ -167,6 +169,7 @@ export class NodeMember implements NodeVictim {
       logger: (level, message) => this.#note(() => `${level}: ${message}`),
     } satisfies RaftNodeOptions<Uint8Array, unknown, unknown, unknown>);
     this.#node = node;
+    this.#world.leaderJobs.attach(this.id, node, process);
     const health = (this.#health = new HealthChecks(process, profile.node));
     node.on('role', (event) => health.roleEmitted(event));
     node.on('snapshot', ({ source, index }) => {
