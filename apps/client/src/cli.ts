@@ -22,7 +22,7 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 };
 
 /** Commands that show their progress, or print while they run. */
-const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'list', 'watch']);
+const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'list', 'lock', 'watch']);
 
 /** Commands that report errors per server, and therefore return before protocol detection finishes. */
 const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);
@@ -37,6 +37,8 @@ export interface ProgramContext {
   stderr(line: string): void;
   /** Returns a signal that aborts on Ctrl-C. After this call, Ctrl-C no longer terminates the process. */
   interrupted?(): AbortSignal;
+  /** The interactive prompt owns stdin, so a command must not read it. */
+  readonly isPrompt?: boolean;
   /** Shows a progress line. Absent if stderr is not a terminal. */
   progress?(line: string): void;
 }
@@ -83,6 +85,9 @@ async function run(line: CommandLine, context: ProgramContext, connections: Conn
     const source = line.source(outputFlag);
     throw new UsageError(`${source} raw is only supported by get, not by ${request.command}`);
   }
+  if (context.isPrompt === true && readsStdin(request)) {
+    throw new UsageError('cannot read from stdin at the prompt; pass a file name instead of -');
+  }
   // With JSON output, stderr contains at most one JSON object, so notices are suppressed.
   const note = (text: string): void => (given.output === 'json' ? undefined : context.stderr(`raft-client: ${text}\n`));
   const unknown = describeUnknownVariables(context.env);
@@ -104,6 +109,11 @@ async function run(line: CommandLine, context: ProgramContext, connections: Conn
   } finally {
     stopShowing?.();
   }
+}
+
+function readsStdin(request: Request): boolean {
+  const source = 'value' in request ? request.value : request;
+  return 'file' in source && source.file === '-';
 }
 
 async function perform(

@@ -135,7 +135,7 @@ describe('a raft-client command', () => {
   });
 
   const all =
-    'get, set, delete, cas, list, watch, export, import, status, members, transfer-leader, snapshot, check, configure, bench';
+    'get, set, delete, cas, increment, transaction, list, watch, lock, lease, export, import, status, members, transfer-leader, snapshot, check, configure, bench';
   const bad: [args: string[], message: string][] = [
     [[], `missing command: expected one of ${all}; see ${program} --help`],
     [['put', 'k'], `unknown command "put": expected one of ${all}`],
@@ -266,7 +266,10 @@ describe('raft-client options', () => {
     [['--transport', 'inmemory'], 'invalid --transport "inmemory": must be grpc or tcp'],
     [['--output', 'xml'], 'invalid --output "xml": must be text, json or raw'],
     [['--encoding', 'hex'], 'invalid --encoding "hex": must be utf8 or base64'],
-    [['--timeout', '5s'], 'invalid --timeout "5s": must be an integer from 1 to 3600000'],
+    [
+      ['--timeout', '5d'],
+      'invalid --timeout "5d": must be a duration from 1ms to 1h, in ms (the default), s, m or h, such as 30s',
+    ],
   ];
   it.each(bad)('reject %j', async (args, message) => {
     const line = await parse(args);

@@ -12,9 +12,9 @@ export interface Entry {
 /** The header of an export. The number is the format version. */
 export const firstLine: string = '{"export":1}';
 
-/** The last line, without which an export is incomplete. */
-export function lastLine(revision: number): string {
-  return JSON.stringify({ end: true, revision });
+/** The last line, without which an export is incomplete. `omitted` counts the keys with a TTL or a lease. */
+export function lastLine(revision: number, omitted: number): string {
+  return JSON.stringify({ end: true, revision, omitted: omitted > 0 ? omitted : undefined });
 }
 
 /** Formats an entry as a line. Data that is not UTF-8 is base64-encoded under a different field name. */
@@ -44,7 +44,9 @@ export function readLine(line: string): Entry | 'begin' | 'end' {
   const key = bytesOf('key', fields);
   if (key === undefined) throw new LineError('has no "key" or "keyBase64" field');
   if (key.length === 0) throw new LineError('has an empty key');
-  if (fields['type'] === 'delete') return { key, value: undefined };
+  // A key with a TTL or a lease must not become permanent, nor may the value that it replaced remain.
+  if (fields['type'] === 'delete' || fields['ephemeral'] === true || fields['lease'] !== undefined)
+    return { key, value: undefined };
   const value = bytesOf('value', fields);
   if (value === undefined) throw new LineError('has no "value" or "valueBase64" field');
   return { key, value };

@@ -1,7 +1,7 @@
 import type { KvClient } from '@raft/kv';
 import type { CommonOptions } from '../flags/options.js';
 import { exitCodes } from '../output/exit-codes.js';
-import { itemLine, jsonOf } from '../output/print.js';
+import { itemJson, itemLine } from '../output/print.js';
 import type { Request } from '../flags/request.js';
 import type { Result } from '../output/result.js';
 
@@ -21,8 +21,7 @@ export async function list(
   // One more than the limit, to know whether there are more.
   for await (const item of client.list(prefix, { limit: limit + 1, after, level })) {
     if (++count > limit) break;
-    const { key, value, revision } = item;
-    if (asJson) chunk += `${count > 1 ? ',' : ''}${JSON.stringify({ ...jsonOf({ key, value }, encoding), revision })}`;
+    if (asJson) chunk += `${count > 1 ? ',' : ''}${JSON.stringify(itemJson(item, encoding))}`;
     else chunk += `${itemLine(item, encoding)}\n`;
     if (chunk.length < chunkLength) continue;
     await stdout(chunk);

@@ -3,15 +3,18 @@ import { UsageError } from '@raft/cli';
 import type { ValueSource } from '../flags/request.js';
 
 /** The largest value that any server accepts. */
-const maxBytes = 2 ** 21;
+const maxValueBytes = 2 ** 21;
 
 /**
  * Reads the value of a request. Throws {@link UsageError} for a file that cannot be read or is too large; such a file
  * is not read to its end.
  */
 export async function readValue(source: ValueSource): Promise<Uint8Array> {
-  if ('bytes' in source) return source.bytes;
-  const { file } = source;
+  return 'bytes' in source ? source.bytes : readInput(source.file, `--value-file ${source.file}`, maxValueBytes);
+}
+
+/** Reads a file, or stdin for `-`. Throws a {@link UsageError} that calls the input `name`. */
+export async function readInput(file: string, name: string, maxBytes: number): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   try {
@@ -22,8 +25,8 @@ export async function readValue(source: ValueSource): Promise<Uint8Array> {
       if (bytes > maxBytes) break;
     }
   } catch (error) {
-    throw new UsageError(`cannot read --value-file ${file} (${(error as NodeJS.ErrnoException).code})`);
+    throw new UsageError(`cannot read ${name} (${(error as NodeJS.ErrnoException).code})`);
   }
-  if (bytes > maxBytes) throw new UsageError(`--value-file ${file} is larger than the limit of ${maxBytes} bytes`);
+  if (bytes > maxBytes) throw new UsageError(`${name} is larger than the limit of ${maxBytes} bytes`);
   return Buffer.concat(chunks);
 }

@@ -52,5 +52,6 @@ function changeJson(change: KvChange, encoding: Encoding): string {
     type,
     revision,
     ...jsonOf(type === 'put' ? { key, value: change.value } : { key }, encoding),
+    ephemeral: type === 'put' ? change.ephemeral : undefined,
   });
 }

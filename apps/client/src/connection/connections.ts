@@ -50,6 +50,7 @@ export class Connections {
       maxValueBytes: 2 ** 21,
       maxInFlight,
       sessions,
+      logger: (_level, text) => note(text),
     });
     // A watch may outlive its certificate.
     const stopReloading = cluster.tls?.watch((level, text) => void (level !== 'info' && note(text))) ?? (() => {});

@@ -1,10 +1,11 @@
 import type { ReadLevel } from '@raft/core';
 import { UsageError } from '@raft/cli';
-import { custom, decimal, integer, startCommand, text, toggle } from '@raft/cli/internal';
+import { custom, decimal, duration, integer, startCommand, text, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag, Program, Subcommand } from '@raft/cli/internal';
 import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 import { readConfigure, settingNames } from './configure-request.js';
+import { leaseActions, lockDetails, lockFlags, readLease, readLock, ttlBounds } from './lock-request.js';
 import { memberActions, membersUsage, readMembers } from './members-request.js';
 import { groups } from './options.js';
 import type { Expected, Request, ValueSource } from './request.js';
@@ -27,6 +28,10 @@ const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_00
 const fromLine = integer('from-line', 'Skip the lines before this one', { ...positive, default: 1 });
 const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=MS';
 const consistency = custom('consistency', levels, parseConsistency, { defaultDescription: 'linearizable' });
+const ttl = duration('ttl', 'Delete the key after this long, such as 30s, unless it is set again', ttlBounds);
+const ifRevision = integer('if-revision', 'Only if this is the current revision of the key', positive);
+const ifAbsent = toggle('if-absent', 'Only if the key does not exist');
+const by = custom('by', 'The integer to add, which may be negative', parseAmount, { default: 1 });
 const conditions = {
   absent: toggle('absent', 'Only if the key does not exist'),
   value: text('expect', 'Only if this is the current value', verbatim),
@@ -54,7 +59,7 @@ const bench = {
 type Decode = (flag: DataFlag) => Uint8Array | undefined;
 
 interface ClientCommand extends Subcommand {
-  read(line: CommandLine, bytes: Decode): Request;
+  read(line: CommandLine, bytes: Decode, encoding: Encoding): Request;
 }
 
 const commands: Readonly<Record<Request['command'], ClientCommand>> = {
@@ -69,15 +74,21 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
     usage: 'KEY VALUE',
     describe: 'Set a key',
     operands: [key, value],
-    flags: [valueFile, noSession],
-    read: (line, bytes) => ({ command: 'set', key: readKey(line, bytes), value: readValue(line, bytes) }),
+    flags: [valueFile, ttl, ifRevision, ifAbsent, noSession],
+    read: (line, bytes) => ({
+      command: 'set',
+      key: readKey(line, bytes),
+      value: readValue(line, bytes),
+      ttlMs: line.get(ttl),
+      condition: readCondition(line),
+    }),
   },
   delete: {
     usage: 'KEY',
-    describe: 'Delete a key',
+    describe: 'Delete a key, or all keys with --prefix',
     operands: [key],
-    flags: [noSession],
-    read: (line, bytes) => ({ command: 'delete', key: readKey(line, bytes) }),
+    flags: [prefix, ifRevision, noSession],
+    read: readDelete,
   },
   cas: {
     usage: 'KEY VALUE',
@@ -90,6 +101,22 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
       expected: readExpected(line, bytes),
       value: readValue(line, bytes),
     }),
+  },
+  increment: {
+    usage: 'KEY [N]',
+    describe: 'Add N (default 1) to a counter and print the new value',
+    operands: [key, by],
+    flags: [noSession],
+    read: (line, bytes) => ({ command: 'increment', key: readKey(line, bytes), by: line.get(by) }),
+  },
+  transaction: {
+    usage: '[FILE]',
+    describe: 'Apply several operations atomically, given as JSON in a file or on stdin',
+    details:
+      'Example: {"compare": [{"key": "a", "value": "1"}], "success": [{"set": "a", "value": "2"}, {"delete": "b"}], "failure": [{"get": "a"}]}',
+    operands: [file],
+    flags: [noSession],
+    read: (line) => ({ command: 'transaction', file: line.get(file) }),
   },
   list: {
     usage: '[PREFIX]',
@@ -111,9 +138,23 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
     flags: [prefix, ...Object.values(watch)],
     read: (line, bytes) => ({ command: 'watch', select: readSelection(bytes), ...line.read(watch) }),
   },
+  lock: {
+    usage: 'NAME -- COMMAND …',
+    describe: 'Run a command while holding a lock',
+    details: lockDetails,
+    words: [],
+    flags: Object.values(lockFlags),
+    read: (line, _bytes, encoding) => ({ command: 'lock', ...readLock(line, encoding) }),
+  },
+  lease: {
+    usage: 'list | revoke ID',
+    describe: 'List the leases, or end one, which deletes its keys and releases its lock',
+    words: leaseActions,
+    read: (line) => ({ command: 'lease', ...readLease(line.words) }),
+  },
   export: {
     usage: '[PREFIX]',
-    describe: 'Print all keys and values at one revision, as a backup',
+    describe: 'Print the keys at one revision as a backup, except those with a TTL or a lease',
     operands: [prefix],
     read: (_line, bytes) => ({ command: 'export', prefix: bytes(prefix) ?? Buffer.alloc(0) }),
   },
@@ -179,7 +220,8 @@ export const program: Program = {
   epilogue:
     'Connection, security and format flags can be set in the environment: RAFT_PEERS, RAFT_TLS_KEY, and so on.\n' +
     'Exit codes: 0 success, 1 failed and certainly not applied, 2 usage error, 3 outcome unknown, 4 key not found,\n' +
-    '5 the history that a watch needs is no longer available, 6 the output could not be written.',
+    '5 the history that a watch needs is no longer available, 6 the output could not be written,\n' +
+    '7 the comparisons of a transaction failed, 124 the lock was not acquired, 125 the lock was lost.',
 };
 
 /** Throws {@link UsageError}. */
@@ -188,12 +230,13 @@ export function readRequest(line: CommandLine, encoding: Encoding): Request {
     const names = Object.keys(commands).join(', ');
     throw new UsageError(`missing command: expected one of ${names}; see ${startCommand('raft-client')} --help`);
   }
-  return commands[line.command as Request['command']].read(line, (flag) => {
+  const bytes: Decode = (flag) => {
     const given = line.get(flag);
     return given === undefined
       ? undefined
       : toBytes(given, encoding, flag === key || flag === value ? flag.name : `value of --${flag.name}`);
-  });
+  };
+  return commands[line.command as Request['command']].read(line, bytes, encoding);
 }
 
 function readKey({ command }: CommandLine, bytes: Decode): Uint8Array {
@@ -209,6 +252,28 @@ function readValue(line: CommandLine, bytes: Decode): ValueSource {
   if (given !== undefined) return { bytes: given };
   const example = `${startCommand('raft-client')} ${line.command} KEY VALUE`;
   throw new UsageError(`${line.command} needs a value: ${example}, or --value-file FILE`);
+}
+
+function readCondition(line: CommandLine): Extract<Request, { command: 'set' }>['condition'] {
+  const revision = line.get(ifRevision);
+  if (!line.get(ifAbsent)) return revision === undefined ? undefined : { ifRevision: revision };
+  if (revision === undefined) return { ifAbsent: true };
+  throw new UsageError('cannot use both --if-revision and --if-absent');
+}
+
+function readDelete(line: CommandLine, bytes: Decode): Request {
+  const [many, revision] = [bytes(prefix), line.get(ifRevision)];
+  if (many === undefined) return { command: 'delete', key: readKey(line, bytes), ifRevision: revision };
+  if (bytes(key) !== undefined) throw new UsageError('cannot use both a key and --prefix');
+  if (revision !== undefined) throw new UsageError('cannot use both --if-revision and --prefix');
+  // An empty prefix is usually an unset shell variable.
+  if (many.length === 0) throw new UsageError('--prefix must not be empty, because that would delete every key');
+  return { command: 'delete', prefix: many };
+}
+
+function parseAmount(given: string): number {
+  if (/^[+-]?\d+$/.test(given) && Number.isSafeInteger(Number(given))) return Number(given);
+  throw new UsageError(`invalid amount ${JSON.stringify(given)}: must be an integer within ±(2^53 - 1)`);
 }
 
 function readSelection(bytes: Decode): { key: Uint8Array } | { prefix: Uint8Array } {

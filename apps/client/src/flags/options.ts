@@ -1,5 +1,5 @@
 import type { NamedFile, TlsFileNames } from '@raft/cli';
-import { choice, custom, integer, readTlsFiles, text, tlsFileFlags } from '@raft/cli/internal';
+import { choice, custom, duration, readTlsFiles, text, tlsFileFlags } from '@raft/cli/internal';
 import type { CommandLine, Flag, Program } from '@raft/cli/internal';
 import type { Cluster } from '../connection/transports.js';
 import type { Encoding } from '../encoding.js';
@@ -26,11 +26,11 @@ const connection = {
     defaultDescription: 'a cluster on this machine',
   }),
   transport: choice('transport', 'Transport of the servers', ['grpc', 'tcp'], { defaultDescription: 'grpc' }),
-  timeoutMs: integer('timeout', 'Milliseconds until a request fails', {
+  timeoutMs: duration('timeout', 'Time until a request fails', {
     min: 1,
     max: 3_600_000,
     default: 5000,
-    defaultDescription: '5000, or up to 60000 while a large value is transferred',
+    defaultDescription: '5s, or up to 1m while a large value is transferred',
   }),
 };
 export const outputFlag: Flag<Output> = choice(

@@ -1,12 +1,25 @@
 import type { ReadLevel } from '@raft/core';
 import type { ConfigureRequest } from './configure-request.js';
+import type { LeaseRequest, LockRequest } from './lock-request.js';
 import type { MembersRequest } from './members-request.js';
 
 /** A valid request of the command line. */
 export type Request =
   | { readonly command: 'get'; readonly key: Uint8Array; readonly level: ReadLevel | undefined }
-  | { readonly command: 'set'; readonly key: Uint8Array; readonly value: ValueSource }
-  | { readonly command: 'delete'; readonly key: Uint8Array }
+  | {
+      readonly command: 'set';
+      readonly key: Uint8Array;
+      readonly value: ValueSource;
+      readonly ttlMs?: number | undefined;
+      readonly condition?: { readonly ifRevision: number } | { readonly ifAbsent: true } | undefined;
+    }
+  | { readonly command: 'delete'; readonly key: Uint8Array; readonly ifRevision?: number | undefined }
+  | { readonly command: 'delete'; readonly prefix: Uint8Array }
+  | { readonly command: 'increment'; readonly key: Uint8Array; readonly by: number }
+  /** `-` is stdin. */
+  | { readonly command: 'transaction'; readonly file: string }
+  | ({ readonly command: 'lease' } & LeaseRequest)
+  | ({ readonly command: 'lock' } & LockRequest)
   | { readonly command: 'cas'; readonly key: Uint8Array; readonly expected: Expected; readonly value: ValueSource }
   | {
       readonly command: 'list';

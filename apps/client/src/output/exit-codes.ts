@@ -14,6 +14,13 @@ export const exitCodes = {
   historyGone: 5,
   /** The result could not be written to stdout. A change may still have taken effect. */
   output: 6,
+  /** A transaction ran its `failure` operations, which may have changed keys. */
+  comparisonFailed: 7,
+  // `lock` passes on the exit code of its command, so its own are ones that commands rarely use, as in timeout(1).
+  lockNotAcquired: 124,
+  lockLost: 125,
+  cannotRun: 126,
+  commandNotFound: 127,
 } as const;
 
 /** The request completed but had no effect, for example because a compare-and-set failed or the key does not exist. */
@@ -35,6 +42,7 @@ export function exitCodeOf(error: unknown): number | undefined {
   if (!(error instanceof RaftError)) return undefined;
   if (error.code === 'RAFT_UNKNOWN_OUTCOME' || error.maybeDone) return exitCodes.unknown;
   if (error.code === 'RAFT_HISTORY_GONE') return exitCodes.historyGone;
+  if (error.code === 'RAFT_LEASE_LOST') return exitCodes.lockLost;
   return error.code === 'RAFT_INVALID_ARGUMENT' ? exitCodes.usage : exitCodes.failed;
 }
 

@@ -1,3 +1,4 @@
+import type { KvItem } from '@raft/kv';
 import { asUtf8, toBase64 } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 
@@ -12,6 +13,12 @@ export function jsonOf(
     return { key, ...(value === undefined ? {} : { value }), encoding: 'utf8' };
   }
   return { key: toBase64(parts.key), ...(parts.value ? { value: toBase64(parts.value) } : {}), encoding: 'base64' };
+}
+
+/** Encodes a key with its value and metadata for JSON. Fields that do not apply are undefined, and so are omitted. */
+export function itemJson(item: KvItem, encoding: Encoding): object {
+  const { revision, createRevision, version, lease, ephemeral } = item;
+  return { ...jsonOf(item, encoding), revision, createRevision, version, lease, ephemeral };
 }
 
 /** Returns a value, as raw bytes or base64, followed by a line feed. */

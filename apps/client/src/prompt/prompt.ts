@@ -59,6 +59,7 @@ export async function runPrompt(context: ProgramContext): Promise<number> {
     await run(line, connections, {
       ...context,
       env,
+      isPrompt: true,
       interrupted() {
         endsItself = true;
         return ended.signal;
@@ -79,9 +80,6 @@ async function run(line: string, connections: Connections, context: ProgramConte
     const words = splitWords(line);
     if (words.length === 0) return;
     if (words.join(' ').toLowerCase() === 'help') return await context.stdout(help);
-    if (/(^import|value.file[= ]) ?-( |$)/i.test(words.join(' '))) {
-      throw new UsageError('cannot read from stdin at the prompt; pass a file name instead of -');
-    }
     // The servers may be gone, so make the next command rediscover them.
     if ((await runLine(words, context, connections)) === exitCodes.failed) await connections.close();
   } catch (error) {

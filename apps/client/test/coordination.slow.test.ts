@@ -1,0 +1,266 @@
+import { spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { startNode } from '@raft/core';
+import { KvClient, kvService, KvStateMachine } from '@raft/kv';
+import { memoryStorage } from '@raft/storage-memory';
+import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { freeBasePort } from '../../../tests/support/ports.js';
+import { exportStore } from '../src/backup/export.js';
+import { runClient } from '../src/cli.js';
+
+vi.setConfig({ testTimeout: 60_000 });
+
+const program = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+
+let env: Record<string, string | undefined>;
+let kv: KvClient;
+let stopNode: () => Promise<void>;
+
+beforeAll(async () => {
+  const address = `127.0.0.1:${await freeBasePort()}`;
+  const node = await startNode({
+    id: '1',
+    storage: memoryStorage(),
+    transport: tcpTransport({ nodeId: '1', listen: address }),
+    stateMachine: new KvStateMachine(),
+    service: kvService,
+    bootstrap: { 1: address },
+  });
+  stopNode = () => node.stop();
+  env = { PATH: process.env['PATH'], RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '20s' };
+  kv = new KvClient({ peers: [address], connector: tcpConnector(), timeoutMs: 20_000 });
+  await kv.increment('ready');
+}, 60_000);
+
+afterAll(async () => {
+  kv.close();
+  await stopNode();
+});
+
+type Outcome = [exitCode: number | null, stdout: string, stderr: string];
+
+/** Runs a command line in this process. */
+async function run(line: string, isPrompt = false): Promise<Outcome> {
+  let [out, err] = ['', ''];
+  const stdout = (text: string | Uint8Array): void => void (out += String(text));
+  const code = await runClient(line.split(' '), {
+    env,
+    directory: '.',
+    isPrompt,
+    stdout,
+    stderr: (text) => (err += text),
+  });
+  return [code, out, err];
+}
+
+async function json(line: string): Promise<Record<string, unknown>> {
+  return JSON.parse((await run(`${line} --output json`))[1]) as Record<string, unknown>;
+}
+
+interface Started {
+  readonly child: ChildProcess;
+  /** Resolves when stdout is closed, which requires every process that inherited it to have ended. */
+  readonly ended: Promise<Outcome>;
+  printed(text: string): Promise<void>;
+}
+
+function start(args: readonly string[], input = ''): Started {
+  const child = spawn(process.execPath, [program, ...args], { env });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  let [out, err] = ['', ''];
+  child.stdout.on('data', (data) => (out += data));
+  child.stderr.on('data', (data) => (err += data));
+  child.stdin.end(input);
+  return {
+    child,
+    ended: once(child, 'close').then(() => [child.exitCode, out, err]),
+    printed: (text) => vi.waitFor(() => expect(out).toContain(text), 30_000),
+  };
+}
+
+async function leasesOf(lock: string): Promise<number[]> {
+  const ids: number[] = [];
+  for await (const lease of kv.leases()) if (Buffer.from(lease.lock ?? []).toString() === lock) ids.push(lease.id);
+  return ids;
+}
+
+describe('writes', () => {
+  it('set --ttl sets a key that expires', async () => {
+    expect(await run('set short v --ttl 0.2s')).toEqual([0, 'ok\n', '']);
+    await vi.waitFor(async () => expect(await kv.get('short')).toBeUndefined(), 20_000);
+  });
+
+  it('set and delete apply only if their condition holds', async () => {
+    const { revision: first } = (await json('set c 1 --if-absent')) as { revision: number };
+    expect(await run('set c 2 --if-absent')).toEqual([
+      1,
+      '',
+      `raft-client: not set: the key is 1 (revision ${first})\n`,
+    ]);
+    const { revision } = (await json(`set c 2 --if-revision ${first}`)) as { revision: number };
+    expect(await json('get c')).toMatchObject({ value: '2', revision, createRevision: first, version: 2 });
+    expect(await json(`set c 3 --if-revision ${first}`)).toMatchObject({ done: false, value: '2', revision });
+    expect((await run(`delete c --if-revision ${first}`))[0]).toBe(1);
+    expect((await run(`delete c --if-revision ${revision}`))[0]).toBe(0);
+    expect((await run(`delete c --if-revision ${revision}`))[0]).toBe(4);
+  });
+
+  it('increment prints the new value, and rejects a value that is not a number', async () => {
+    expect([await run('increment n'), await run('increment n -5')]).toEqual([
+      [0, '1\n', ''],
+      [0, '-4\n', ''],
+    ]);
+    await kv.set('n', 'text');
+    expect((await run('increment n'))[0]).toBe(2);
+  });
+
+  it('delete --prefix deletes only that prefix', async () => {
+    for (const key of ['d/1', 'd/2', 'd0']) await kv.set(key, 'v');
+    expect(await run('delete --prefix d/')).toEqual([0, 'deleted 2 keys\n', '']);
+    expect((await run('list d'))[1]).toBe('d0\tv\n');
+  });
+
+  it('transaction reads stdin, and its exit code tells which branch ran', async () => {
+    const input = JSON.stringify({
+      compare: [{ key: 't', absent: true }],
+      success: [{ set: 't', value: 'é' }, { increment: 'tn', by: 2 }, { delete: 'none' }],
+      failure: [{ get: 't' }],
+    });
+    const lines = 'succeeded\nset\tt\nincrement\ttn\t2\ndelete\tnone\t0\n';
+    expect(await start(['transaction'], input).ended).toEqual([0, lines, '']);
+    const [code, out] = await start(['transaction', '--output', 'json'], input).ended;
+    expect([code, JSON.parse(out)]).toMatchObject([7, { succeeded: false, results: [{ key: 't', value: 'é' }] }]);
+  });
+
+  it.each([
+    ['{"success":[', 'not valid JSON'],
+    ['{"success":[{"set":"k","value":1}]}', 'the "value" field of a transaction must be a string'],
+    ['{"compares":[],"success":[{"delete":"k"}]}', 'compares'],
+    ['{"success":[{"set":"k","value":"v","ttl":5}]}', 'ttl'],
+    ['{"success":{"delete":"k"}}', 'success'],
+    ['{"success":["k"]}', 'raft-client: '],
+  ])('transaction rejects %s', async (input, message) => {
+    expect(await start(['transaction'], input).ended).toEqual([2, '', expect.stringContaining(message)]);
+  });
+
+  it.each([
+    ['set k v --if-absent --if-revision 1', 'cannot use both'],
+    ['delete k --prefix p', 'cannot use both'],
+    ['delete --prefix p --if-revision 1', 'cannot use both'],
+    ['delete --prefix=', 'must not be empty'],
+    ['increment k 1.5', 'invalid amount'],
+    ['lease revoke x', 'invalid lease id'],
+    ['lock name true', 'lock NAME -- COMMAND'],
+    ['lock -- echo true', 'lock NAME -- COMMAND'],
+    ['lock name --try --wait 1s -- true', 'cannot use both'],
+    ['transaction', 'cannot read from stdin at the prompt'],
+  ])('%s is a usage error', async (line, message) => {
+    expect(await run(line, true)).toEqual([2, '', expect.stringContaining(message)]);
+  });
+});
+
+describe('leases', () => {
+  it('are listed and revoked', async () => {
+    const lease = await kv.lease({ ttlMs: 60_000 });
+    await kv.set('leased', 'v', { lease });
+    expect(await json('get leased')).toMatchObject({ lease: lease.id });
+    expect((await run('lease list'))[1]).toMatch(new RegExp(`^${lease.id} +1m +1$`, 'm'));
+    expect(await json('lease list')).toEqual({
+      leases: [{ id: lease.id, ttlMs: 60_000, keys: 1, lock: null, holdsLock: false }],
+    });
+    expect(await run(`lease revoke ${lease.id}`)).toEqual([0, 'ok\n', '']);
+    expect([await kv.get('leased'), (await run(`lease revoke ${lease.id}`))[0]]).toEqual([undefined, 4]);
+  });
+});
+
+describe('keys with a TTL or a lease', () => {
+  it('are left out of an export, which says so', async () => {
+    await using lease = await kv.lease({ ttlMs: 60_000 });
+    await kv.set('e/leased', 'v', { lease });
+    await kv.set('e/permanent', 'v');
+    await kv.set('e/ttl', 'v', { ttlMs: 60_000 });
+    const [, out, err] = await run('export e/');
+    expect(out.match(/e\/\w+/g)).toEqual(['e/permanent']);
+    expect([out, err]).toEqual([expect.stringContaining('"omitted":2'), expect.stringContaining('left out 2 keys')]);
+  });
+
+  it('are exported as deleted if they gain it during the export', async () => {
+    await kv.set('g', 'permanent');
+    const client: Pick<KvClient, 'listPage' | 'changes'> = {
+      changes: (...args) => kv.changes(...args),
+      listPage: (...args) => kv.listPage(...args).finally(() => kv.set('g', 'v', { ttlMs: 60_000 })),
+    };
+    let out = '';
+    const request = { command: 'export', prefix: Buffer.from('g') } as const;
+    await exportStore(request, client, { encoding: 'utf8' }, { stdout: (text) => void (out += text) });
+    expect(JSON.parse(out.trim().split('\n').at(-1)!)).toMatchObject({ type: 'delete', key: 'g' });
+  });
+
+  it('do not become permanent when the output of watch is imported', async () => {
+    const { revision } = await kv.set('w', 'permanent');
+    await kv.set('w', '1', { ttlMs: 60_000 });
+    await kv.increment('w');
+    const [, out] = await run(`watch w --from-revision ${revision} --limit 3 --output json`);
+    expect((await start(['import'], out).ended)[0]).toBe(0);
+    expect(await kv.get('w')).toBeUndefined();
+  });
+});
+
+describe.skipIf(process.platform === 'win32')('lock', () => {
+  const locked = (name: string, script: string, ...flags: string[]): Started =>
+    start(['lock', name, ...flags, '--', 'sh', '-c', script]);
+
+  it("passes the token and stdin, returns the command's exit code, and releases the lock", async () => {
+    const script = '"$0" "$1" lease list --output json; cat; echo " $RAFT_FENCING_TOKEN"; exit 42';
+    const [code, out, err] = await start(['lock', 'a', '--', 'sh', '-c', script, process.execPath, program], 'in')
+      .ended;
+    const [, token] = /\nin (\d+)\n$/.exec(out) ?? [];
+    expect([code, err, await leasesOf('a')]).toEqual([42, '', []]);
+    expect(out).toContain(`{"id":${token},"ttlMs":10000,"keys":0,"lock":"a","holdsLock":true`);
+  });
+
+  it('exits with 127 and releases the lock if the command does not exist', async () => {
+    expect(await run('lock b -- ./missing')).toEqual([127, '', 'raft-client: command not found: ./missing\n']);
+    expect(await leasesOf('b')).toEqual([]);
+  });
+
+  it('waits for the holder, unless it is told to give up or is interrupted', async () => {
+    const { waiter } = await kv.withLock('c', async ({ token }) => {
+      expect(await run('lock c --try -- true')).toEqual([124, '', 'raft-client: lock c is held by another client\n']);
+      expect(await run('lock c --wait 300ms -- true')).toEqual([124, '', expect.stringContaining('within 300ms')]);
+      await vi.waitFor(async () => expect(await leasesOf('c')).toEqual([token]), 5000);
+      const [interrupted, waiter] = [locked('c', 'echo ran'), locked('c', 'echo ran', '--timeout', '10s')];
+      await vi.waitFor(async () => expect(await leasesOf('c')).toHaveLength(3), 30_000);
+      interrupted.child.kill('SIGINT');
+      expect(await interrupted.ended).toEqual([130, '', 'raft-client: interrupted while waiting for the lock\n']);
+      expect(await leasesOf('c')).toHaveLength(2);
+      return { waiter };
+    });
+    expect(await waiter.ended).toEqual([0, 'ran\n', '']);
+  });
+
+  it('forwards a signal to the command and its children', async () => {
+    const { child, ended, printed } = locked('d', 'trap "exit 9" HUP; (echo ready; exec sleep 100) & wait');
+    await printed('ready');
+    child.kill('SIGHUP');
+    expect([await ended, await leasesOf('d')]).toEqual([[9, 'ready\n', ''], []]);
+  });
+
+  it('stops the command and a child that ignores SIGTERM when the lock is lost', async () => {
+    const script = 'trap "echo stopping; exit 0" TERM; (trap "" TERM; echo ready; exec sleep 100) & wait';
+    const { ended, printed } = locked('e', script, '--ttl', '3s');
+    await printed('ready');
+    await kv.revokeLease((await leasesOf('e'))[0]!);
+    expect(await ended).toEqual([125, 'ready\nstopping\n', expect.stringMatching(/^raft-client: .*\n$/)]);
+  });
+
+  it('kills the command when raft-client is killed', async () => {
+    const { child, ended, printed } = locked('f', 'echo ready; sleep 100; echo survived', '--ttl', '3s');
+    await printed('ready');
+    child.kill('SIGKILL');
+    expect(await ended).toEqual([null, 'ready\n', '']);
+  });
+});
