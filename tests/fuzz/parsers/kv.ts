@@ -1,16 +1,14 @@
-import { crc32 } from 'node:zlib';
-import { RaftError, StorageError, TransferError } from '@raft/core';
+import { RaftError, TransferError } from '@raft/core';
 import type { Applied } from '@raft/core';
 import { encodeCompareAndSet, encodeDelete, encodeSet, kvService, KvStateMachine } from '@raft/kv';
 import type { KvNode, KvQuery } from '@raft/kv';
 import { DecodeError, kvV1 } from '@raft/proto';
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
-import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js';
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
-import { parseRequest } from '../../../packages/kv/test/support/wire.js';
 import { decodeResponse } from '../../../packages/kv/src/wire/response.js';
 import { concatBytes } from '../bytes.js';
-import type { Parser } from '../parser.js';
+import { difference, type Parser } from '../parser.js';
+import { kvSnapshot } from './kv-snapshot.js';
 import { bytes, list, name, number, maybe } from './values.js';
 
 const isDocumented = (error: unknown): boolean => error instanceof DecodeError;
@@ -89,55 +87,38 @@ const responses: Parser<ReturnType<typeof decodeResponse>> = {
   isDocumented,
 };
 
-interface MapSnapshot {
-  readonly records: readonly (readonly [key: string, value: string, revision: number])[];
-  readonly latest: number;
-}
-
-const snapshot: Parser<MapSnapshot> = {
-  name: 'kv snapshot',
+/** Applies each input to a store with leases and keys. No command may throw, because that would stop every replica. */
+const applied: Parser<Uint8Array> = {
+  name: 'kv applied command',
   make(rng) {
-    const keys = new Set(list(rng, 5, () => Buffer.from(keyOf(rng)).toString('latin1')));
-    const records = [...keys]
-      .toSorted()
-      .map((key) => [key, Buffer.from(bytes(rng)).toString('latin1'), number(rng)] as const);
-    return { records, latest: number(rng) };
+    const expire = { leases: [{ id: rng.whole(1, 3), renewedIndex: 1 }], keys: [{ key: someKey(rng), ttlIndex: 3 }] };
+    const tick = { previousIndex: rng.whole(0, 1), elapsedMs: number(rng) };
+    return kvV1.Command.encode(rng.pick([...version1Writes(rng), { expire }, { tick }])).finish();
   },
-  write({ records, latest }) {
-    const body = records.flatMap(([key, value, revision]) => [
-      ...[uint32(key.length), uint32(value.length), uint64(revision)],
-      ...[Buffer.from(key, 'latin1'), Buffer.from(value, 'latin1')],
-    ]);
-    const blocks = [
-      [Uint8Array.of(0), Buffer.from('raft.kv'), Uint8Array.of(2)],
-      ...(body.length === 0 ? [] : [[Uint8Array.of(1), ...body]]),
-      [Uint8Array.of(2), uint64(records.length), uint64(latest)],
-    ].map(concatBytes);
-    const whole = concatBytes(blocks.flatMap((block) => [uint32(block.length), uint32(0), block]));
-    this.seal!(whole);
-    return whole;
+  write: (value) => value,
+  read(input) {
+    const machine = new KvStateMachine();
+    machine.upgraded(1);
+    const results = machine.apply([...setup, input].map((command, at) => ({ index: at + 1, term: 1, command })));
+    const result = results.at(-1)!;
+    const changed = difference(machine.resultCodec.decode(machine.resultCodec.encode(result)), result);
+    if (changed !== undefined) throw new TypeError(`the session table would change the result at ${changed}`);
+    return input;
   },
-  async read(input) {
-    const records: [string, string, number][] = [];
-    const latest = await readSnapshot(inHalves(input), (...record) => void records.push(record));
-    return { records, latest };
-  },
-  isDocumented: (error) => error instanceof StorageError && error.code === 'RAFT_STORAGE_CORRUPT',
-  seal(input) {
-    const view = new DataView(input.buffer, input.byteOffset, input.length);
-    let checksum = 0;
-    for (let at = 0; at + 8 <= input.length;) {
-      const end = at + 8 + view.getUint32(at, true);
-      if (end > input.length) return;
-      checksum = crc32(input.subarray(at + 8, end), crc32(input.subarray(at, at + 4), checksum));
-      view.setUint32(at + 4, checksum, true);
-      at = end;
-    }
-  },
-  numbers: () => [0, 17, 26, 30],
+  isDocumented: () => false,
 };
 
-export const kvParsers: readonly Parser[] = [commands, requests, responses, snapshot];
+const setup = [
+  { grantLease: { ttlMs: 5, lock: Uint8Array.of(1) } },
+  { grantLease: { ttlMs: 5, lock: Uint8Array.of(1) } },
+  {
+    transaction: {
+      success: [{ set: { key: Uint8Array.of(1), lease: 1 } }, { set: { key: Uint8Array.of(2), ttlMs: 5 } }],
+    },
+  },
+].map((command) => kvV1.Command.encode(command).finish());
+
+export const kvParsers: readonly Parser[] = [commands, applied, requests, responses, kvSnapshot];
 
 /** Remembers each response's original bytes, because the client has no response encoder. */
 const written = new WeakMap<object, Uint8Array>();
@@ -153,7 +134,7 @@ const serve = kvService(stubNode());
 
 function typeOf(input: Uint8Array): string | undefined {
   try {
-    return parseRequest(input).type;
+    return kvV1.Request.decode(input).body;
   } catch {
     return undefined;
   }
@@ -208,12 +189,8 @@ function request(rng: Rng): kvV1.Request.$Properties {
     { compareAndSet: { key, value, expectedRevision: id } },
     { list: { prefix: value, limit: rng.whole(0, 9) } },
     { getMany: { keys: [key, key] } },
-    { transaction: { compare: [{ key, version: id }], success: [{ set: { key, value, lease: id } }, { get: key }] } },
-    { transaction: { success: [{ increment: { key, by: 1 } }], failure: [{ deletePrefix: key }] } },
-    { grantLease: { ttlMs: id, lock: key } },
-    { renewLeases: { ids: [id, 3] } },
-    { revokeLease: { id } },
     { listLeases: { after: id } },
+    ...version1Writes(rng),
     { waitForLock: { lease: id } },
     { status: {} },
     { watch: { prefix: value } },
@@ -236,6 +213,7 @@ function response(rng: Rng): kvV1.Response.$Properties {
       error: { code: rng.pick(['RAFT_NOT_LEADER', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_HISTORY_GONE']), message: name(rng) },
     },
     { get: found },
+    { grantLease: { id: number(rng), holdsLock: true } },
     { getMany: { items: [found, {}], revision: 4 } },
     { transaction: { succeeded: true, results: [{ get: found }, { set: true }, { increment: -1 }] } },
     { renewLeases: { missing: [number(rng)] } },
@@ -254,11 +232,28 @@ function keyOf(rng: Rng): Uint8Array {
   return concatBytes([Uint8Array.of(rng.whole(0, 255)), bytes(rng, 8)]);
 }
 
-const uint32 = (value: number): Uint8Array => new Uint8Array(Uint32Array.of(value).buffer);
-const uint64 = (value: number): Uint8Array => new Uint8Array(BigUint64Array.of(BigInt(value)).buffer);
+/** One of a few keys, so that commands find each other's keys and locks. */
+function someKey(rng: Rng): Uint8Array {
+  return Uint8Array.of(rng.whole(1, 3));
+}
 
-async function* inHalves(input: Uint8Array): AsyncGenerator<Uint8Array> {
-  const half = Math.floor(input.length / 2);
-  yield input.subarray(0, half);
-  yield input.subarray(half);
+/** The bodies that are valid both in a Request and in a Command. */
+function version1Writes(rng: Rng): kvV1.Command.$Properties[] {
+  const id = rng.whole(1, 3);
+  const comparison = (): kvV1.Comparison.$Properties => ({
+    key: someKey(rng),
+    ...rng.pick([{ absent: true }, { value: bytes(rng, 1) }, { revision: id }, { version: id }, { token: id }]),
+  });
+  const operation = (): kvV1.Operation.$Properties => {
+    const key = someKey(rng);
+    const set = { key, value: bytes(rng), ...rng.pick([{}, { lease: id }, { ttlMs: number(rng) }]) };
+    const increment = { key, by: number(rng) };
+    return rng.pick([{ get: key }, { set }, { delete: key }, { deletePrefix: key }, { increment }]);
+  };
+  return [
+    { transaction: { compare: list(rng, 2, comparison), success: list(rng, 4, operation), failure: [operation()] } },
+    { grantLease: { ttlMs: number(rng), lock: someKey(rng), ifFree: rng.chance(0.5) } },
+    { renewLeases: { ids: [id, number(rng)] } },
+    { revokeLease: { id } },
+  ];
 }

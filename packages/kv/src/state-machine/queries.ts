@@ -87,11 +87,14 @@ function list({ map, history }: KvStore, query: KvQuery & { type: 'list' }): KvP
 }
 
 /** Never splits the changes of one revision. */
-function changesSince({ history }: KvStore, { select, from, visit }: KvQuery & { type: 'changes' }): KvAnswer {
+function changesSince(
+  { history, isUpgraded, latestDeletion }: KvStore,
+  { select, from, visit }: KvQuery & { type: 'changes' },
+): KvAnswer {
   const { oldest, latest } = history;
   const next = Math.max(from, latest + 1);
   if (from === 0) return { type: 'changes', changes: [], next, more: false };
-  if (from < oldest) return { type: 'forgotten', oldest };
+  if (from < oldest) return { type: 'forgotten', oldest, ...(isUpgraded && { latestDeletion }) };
   if (visit !== undefined) return visitChanges(history, from, visit);
   const isSelected = selector(select);
   const changes: KvChange[] = [];

@@ -1,0 +1,97 @@
+import { kvV1 } from '@raft/proto';
+import {
+  type KvAnswer,
+  type KvQuery,
+  type KvResult,
+  KvStateMachine,
+  type KvStateMachineOptions,
+} from '../../src/index.js';
+import { chunksOf, collect } from '../support/machine.js';
+import type { Command, Operation } from './model.js';
+
+/** Recursively replaces the values that `convert` returns something for. */
+function mapDeep(value: unknown, convert: (value: unknown) => unknown): unknown {
+  const converted = convert(value);
+  if (converted !== undefined) return converted;
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => mapDeep(item, convert));
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, mapDeep(part, convert)]));
+}
+
+export function encodeCommand(command: Command): Uint8Array {
+  const message = mapDeep(command, (value) => (typeof value === 'string' ? Buffer.from(value, 'latin1') : undefined));
+  return kvV1.Command.encode(message as kvV1.Command.$Properties).finish();
+}
+
+/** Converts all bytes to strings. */
+export function readable(result: unknown): unknown {
+  return mapDeep(result, (value) => (value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined));
+}
+
+/** Drives a state machine with commands that are written with strings. */
+export class Store {
+  readonly machine: KvStateMachine;
+  index = 0;
+
+  constructor({ isUpgraded = true, ...options }: KvStateMachineOptions & { isUpgraded?: boolean } = {}) {
+    this.machine = new KvStateMachine(options);
+    if (isUpgraded) this.machine.upgraded(1);
+  }
+
+  apply(command: Command): KvResult {
+    return this.machine.apply([{ index: ++this.index, term: 1, command: encodeCommand(command) }])[0]!;
+  }
+
+  run(...success: Operation[]): KvResult {
+    return this.apply({ transaction: { success } });
+  }
+
+  /** Returns the id of the lease. */
+  grant(lock?: string, ttlMs: number = 1000): number {
+    this.apply({ grantLease: lock === undefined ? { ttlMs } : { ttlMs, lock } });
+    return this.index;
+  }
+
+  query<Type extends KvQuery['type']>(query: KvQuery & { type: Type }): KvAnswer & { type: Type } {
+    return this.machine.query(query) as KvAnswer & { type: Type };
+  }
+
+  keys(): string[] {
+    return this.query({ type: 'list', prefix: new Uint8Array(0) }).items.map(({ key }) => readable(key) as string);
+  }
+
+  /** The ids of the leases that hold a lock. */
+  holders(): number[] {
+    return this.query({ type: 'listLeases', after: 0 }).leases.flatMap(({ id, holdsLock }) => (holdsLock ? [id] : []));
+  }
+
+  changes(from: number): unknown {
+    const answer = this.machine.query({ type: 'changes', from });
+    return answer.type === 'changes' ? readable(answer.changes) : answer;
+  }
+
+  contents(): unknown {
+    const { expirations } = this.machine;
+    return readable({
+      items: this.query({ type: 'list', prefix: new Uint8Array(0) }).items,
+      leases: this.query({ type: 'listLeases', after: 0 }).leases,
+      lifetimes: [...expirations].map(({ id, ttlMs, renewedIndex, stamp }) => ({ id, ttlMs, renewedIndex, stamp })),
+      clock: expirations.clock,
+      tickIndex: expirations.tickIndex,
+    });
+  }
+
+  snapshot(): Promise<Buffer> {
+    return collect(this.machine.snapshot());
+  }
+
+  async restart(): Promise<void> {
+    await this.machine.restore(chunksOf(await this.snapshot(), 100));
+  }
+
+  /** Does what a node does after `storage recover`, except for the snapshot. */
+  recover(index: number): void {
+    this.index = index;
+    this.machine.recovered(index);
+  }
+}
