@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { KvClient } from '@raft/kv';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
@@ -14,7 +15,8 @@ import { buildEarlier, knowsCommit } from '../../scripts/earlier.mjs';
 /** Each release must be compatible with the data and the nodes of all earlier ones. */
 const releases = read('tests/process/releases.txt').match(/^\w+/gm) ?? [];
 const earliest = releases[0] ?? '';
-const tried = process.env['RAFT_RELEASES'] === 'all' ? releases : [...new Set([earliest, releases.at(-1) ?? ''])];
+const latest = releases.at(-1) ?? '';
+const tried = process.env['RAFT_RELEASES'] === 'all' ? releases : [...new Set([earliest, latest])];
 const valueBytes = 100;
 const moreWrites = 200;
 
@@ -30,7 +32,7 @@ describe.each(tried)('three servers of %s with data', (release) => {
     { transport: 'tcp', storage: 'simplefile', connector: tcpConnector },
     { transport: 'grpc', storage: 'level', connector: grpcConnector },
   ] as const)(
-    'can be upgraded and rolled back one by one under load, over $transport with $storage',
+    'can be upgraded with --command-version 0 and rolled back one by one under load, over $transport with $storage',
     { timeout: 120_000 },
     async ({ transport, storage, connector }, context) => {
       if (!knowsCommit(release)) context.skip(`this clone does not contain commit ${release}`);
@@ -50,15 +52,16 @@ describe.each(tried)('three servers of %s with data', (release) => {
         await cluster.leader();
         await ledger.moreAcknowledged(moreWrites);
         ledger.longestGap();
-        const replaceAll = async (root?: string): Promise<void> => {
+        const replaceAll = async (root?: string, flags?: string[]): Promise<void> => {
           for (const id of cluster.ids) {
             await cluster.stop(id);
-            cluster.start(id, root);
+            cluster.start(id, root, flags);
             await cluster.leader();
             await ledger.moreAcknowledged(moreWrites);
           }
         };
-        await replaceAll();
+        await replaceAll(undefined, ['--command-version', '0']);
+        await expect(client.increment('counter')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
         const uuids = async (): Promise<Set<unknown>> =>
           new Set(await Promise.all(cluster.ids.map(async (id) => (await cluster.status(id))?.clusterUuid)));
         // The cluster gets its UUID once all members are upgraded.
@@ -78,6 +81,65 @@ describe.each(tried)('three servers of %s with data', (release) => {
       }
     },
   );
+});
+
+describe(`servers and clients of ${latest}`, () => {
+  it('get the new commands after the last upgrade, and keep their data', { timeout: 120_000 }, async (context) => {
+    if (!knowsCommit(latest)) context.skip(`this clone does not contain commit ${latest}`);
+    const old = join(directory, latest);
+    const load = (name: string): Promise<unknown> =>
+      import(pathToFileURL(join(old, 'packages', name, 'dist/index.js')).href);
+    const oldKv = (await load('kv')) as { KvClient: typeof KvClient };
+    const oldTcp = (await load('transport-tcp')) as { tcpConnector: typeof tcpConnector };
+    const place = { directory: `${old}-commands`, basePort: await freeBasePort() };
+    const flags = ['--snapshot-threshold', '5', '--retained-entries', '0'];
+    const cluster = new ServerCluster({ transport: 'tcp', storage: 'simplefile', flags, ...place });
+    const options = { peers: [...cluster.addresses], timeoutMs: 20_000 };
+    const oldClient = new oldKv.KvClient({ ...options, connector: oldTcp.tcpConnector() });
+    const client = new KvClient({ ...options, connector: tcpConnector() });
+    const replace = async (id: string): Promise<void> => {
+      await cluster.stop(id);
+      cluster.start(id);
+      await cluster.converged();
+    };
+    const text = async (key: string): Promise<string | undefined> => {
+      const found = await oldClient.get(key);
+      return found && Buffer.from(found.value).toString();
+    };
+    try {
+      for (const id of cluster.ids) cluster.start(id, old);
+      await cluster.leader();
+      for (let value = 0; value < 12; value++) await oldClient.set('counter', String(value));
+      for (const id of ['1', '2']) await replace(id);
+      // An old leader would not recognize the request at all.
+      await oldClient.transferLeadership('1');
+      await expect(client.increment('counter')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+      const { revision } = await oldClient.set('counter', '41');
+
+      await replace('3');
+      expect(await client.increment('counter')).toMatchObject({ value: 42 });
+      expect(await client.get('counter')).toMatchObject({ createRevision: revision, version: 2 });
+      await client.set('brief', 'a', { ttlMs: 300 });
+      await expect.poll(() => text('brief'), { timeout: 20_000 }).toBeUndefined();
+      for (let value = 0; value < 12; value++) await oldClient.set('other', String(value));
+      await cluster.killAll();
+      cluster.startAll();
+      await cluster.converged();
+      expect([await text('counter'), await text('other')]).toEqual(['42', '11']);
+      expect(await client.get('other')).toMatchObject({ version: 12 });
+
+      await cluster.stop('3');
+      const held = await cluster.start('3', undefined, ['--command-version', '0']).ended;
+      expect(held).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot be lowered; remove the flag') });
+      await cluster.stop('3');
+      const rolledBack = await cluster.start('3', old).ended;
+      expect(rolledBack.code).not.toBe(0);
+      expect(rolledBack.stdout + rolledBack.stderr).toMatch(/version 1/);
+    } finally {
+      await Promise.all([oldClient.close(), client.close()]);
+      await cluster.killAll();
+    }
+  });
 });
 
 describe(`servers of ${earliest}`, () => {

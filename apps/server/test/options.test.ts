@@ -88,7 +88,7 @@ describe('the command line of raft-server', () => {
       ...['--election-timeout', '100-150', '--http', '127.0.0.1:0', '--max-key-bytes', '10', '--max-value-bytes', '20'],
       ...['--log-level', 'error', '--stop-on-stdin-end', '--advertise', 'host-1:7001', '--priority', '0'],
       ...['--snapshot-threshold', '0', '--snapshot-threshold-bytes', '1', '--retained-entries', '2', '--lease-reads'],
-      ...['--max-clock-drift', '5', '--session-timeout', '1000'],
+      ...['--max-clock-drift', '5', '--session-timeout', '1000', '--command-version', '0'],
     ]);
     expect(options).toMatchObject({
       id: 'a.b',
@@ -116,6 +116,7 @@ describe('the command line of raft-server', () => {
       leaseReads: true,
       maxClockDrift: 0.05,
       sessionTimeoutMs: 1000,
+      commandVersion: 0,
     });
   });
 

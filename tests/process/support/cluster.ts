@@ -43,15 +43,16 @@ export class ServerCluster {
   }
 
   /** Starts a node. `root` selects the checkout to run the server from, and defaults to this one. */
-  start(id: string, root?: string): void {
+  start(id: string, root?: string, ownFlags: readonly string[] = []): RunningProgram {
     const { transport, storage, directory, flags = [] } = this.#options;
     if (this.#running.has(id)) throw new Error(`node ${id} is already running`);
     const peers = this.ids.map((id, at) => `${id}=${this.addresses[at]}`).join(',');
     const place = ['--id', id, '--peers', peers, '--transport', transport, '--http', this.#http(id)];
     const data = storage === 'inmemory' ? [] : ['--data', join(directory, id)];
-    const args = [...place, '--storage', storage, ...data, '--stop-on-stdin-end', ...flags];
+    const args = [...place, '--storage', storage, ...data, '--stop-on-stdin-end', ...flags, ...ownFlags];
     const program = start('server', args, root === undefined ? {} : { root });
     this.#running.set(id, program);
+    return program;
   }
 
   startAll(): void {

@@ -1,4 +1,4 @@
-import { createNode, RaftError, StorageError, TransportError } from '@raft/core';
+import { CommandVersionError, createNode, RaftError, StorageError, TransportError } from '@raft/core';
 import type { Logger, NodeStatus, RaftNode } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
@@ -86,12 +86,19 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     onCall: kvService(served, kv),
     services: [kvUnaryService(served, kv)],
   });
+  const stateMachine = new KvStateMachine({
+    memory,
+    maxHistoryBytes: Math.min(maxHistoryBytes, memory.limitBytes / 16),
+  });
+  const { commandVersions } = stateMachine;
+  const latest = Math.min(options.commandVersion ?? Infinity, commandVersions.latest);
   const node = createNode({
     id,
     clusterId,
     transport,
     storage: await options.storage.make({ directory: options.directory, logger }),
-    stateMachine: new KvStateMachine({ memory, maxHistoryBytes: Math.min(maxHistoryBytes, memory.limitBytes / 16) }),
+    stateMachine,
+    commandVersions: { ...commandVersions, latest },
     ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
     heartbeatIntervalMs: options.heartbeatIntervalMs,
     electionTimeoutMs: options.electionTimeoutMs,
@@ -196,7 +203,15 @@ function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): voi
 }
 
 /** Turns errors that the user can fix into usage errors. */
-export function asUsageError(error: unknown, options: Pick<ServerOptions, 'listen'>): unknown {
+export function asUsageError(
+  error: unknown,
+  options: Pick<ServerOptions, 'listen'> & Partial<Pick<ServerOptions, 'commandVersion'>>,
+): unknown {
+  if (error instanceof CommandVersionError && options.commandVersion !== undefined) {
+    return new UsageError(
+      `--command-version ${options.commandVersion}: the cluster already uses a higher version, which cannot be lowered; remove the flag`,
+    );
+  }
   if (error instanceof TransportError) {
     return new UsageError(
       error.code === 'RAFT_ADDRESS_IN_USE'

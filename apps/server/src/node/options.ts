@@ -79,6 +79,14 @@ const raft = {
     unit: 'percent',
     default: 10,
   }),
+  commandVersion: integer(
+    'command-version',
+    'Hold the cluster at this command version, so that it can be rolled back',
+    {
+      min: 0,
+      max: 1000,
+    },
+  ),
 };
 
 const store = {
@@ -155,6 +163,8 @@ export interface ServerOptions extends AuthOptions {
   readonly leaseReads: boolean;
   /** A fraction: 0.1 for 10 percent. */
   readonly maxClockDrift: number;
+  /** The highest command version to support; undefined for the latest. */
+  readonly commandVersion: number | undefined;
   readonly sessionTimeoutMs: number;
   /** `host:port` */
   readonly http: string | undefined;

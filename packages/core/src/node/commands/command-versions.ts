@@ -23,7 +23,7 @@ export function commandVersionOf<Command>(command: Command, versions: CommandVer
   }
   if (version <= versions.latest) return version;
   throw new CommandVersionError(
-    `the command has version ${version}, but this node only supports up to version ${versions.latest}; raise commandVersions.latest (raft-server: --command-version) to enable it`,
+    `the command has version ${version}, but this node only supports up to version ${versions.latest}; upgrade it, or raise its commandVersions.latest`,
   );
 }
 
