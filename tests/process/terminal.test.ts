@@ -41,7 +41,7 @@ test('raft-client starts a prompt on a terminal, which reuses its connection and
   const next = Number(first) + 1;
   await type('set other 1 --output json\r', new RegExp(`"revision":${next}\\}`));
   await type('get "open\r', /raft-client: unterminated quote: missing closing "/);
-  await type('transfer-l', /transfer-l/);
+  await type('transfansfer-l', /transfer-l/);
   await type('\t', /transfer-leader /);
   terminal.child.stdin?.write('\u0003');
   await type('watch other\r', /watch other\s+$/);
@@ -85,7 +85,9 @@ test.for(['bash', 'zsh'] as const)('%s completes the command lines of all three 
     });
     return (stdout + stderr).trim();
   };
-  expect(complete('raft-client tr')).toBe('transfer-leader');
+  expect(complete('raft-client tr')).toBe('transaction transfer-leader');
+  expect(complete('raft-client lease r')).toBe('revoke');
+  expect(complete('raft-client lock name --tr')).toBe('--try --transport');
   expect(complete('raft-client members add')).toBe('add add-learner');
   expect(complete('raft-client set k --val')).toBe('--value-file');
   expect(complete('raft-client --peers h:1 --tl')).toBe('--tls-ca --tls-cert --tls-key');
@@ -114,7 +116,7 @@ test('zsh on a terminal completes commands, flags and files with the documented 
   onTestFinished(() => terminal.kill('SIGKILL'));
   await terminal.says(/ready> /);
   for (const [keys, completed] of [
-    ['raft-client tr\t', 'transfer-leader'],
+    ['raft-client transf\t', 'transfer-leader'],
     ['raft-client members add-\t--pee\t', 'members add-learner --peers'],
     ['raft-client import m\t', 'import map.jsonl'],
     ['raft-server st\tver\t', 'storage verify'],

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { KvClient, WatchSelection } from '../src/index.js';
 import { watch as follow } from './support/outcome.js';
 import { startCluster } from './support/restartable-cluster.js';
 
@@ -20,5 +21,44 @@ describe('a quiet watch', () => {
     await vi.waitFor(() => expect(first.code).not.toBe('pending'), 10_000);
     expect(first.error).toBeUndefined();
     expect(first.value?.value).toMatchObject({ type: 'put', revision: put.revision });
+  });
+});
+
+describe('a watch that resumes before the start of the history', () => {
+  type Write = (client: KvClient) => Promise<unknown>;
+  const nothing: Write = async () => {};
+  const set =
+    (key: string): Write =>
+    (client) =>
+      client.set(key, 'new');
+  const remove =
+    (key: string): Write =>
+    (client) =>
+      client.delete(key);
+  const prefix = { prefix: 'q/' };
+  const gone = 'RAFT_HISTORY_GONE';
+
+  it.each<[string, WatchSelection, inGap: Write, afterGap: Write, outcome: string]>([
+    ['continues if only other keys changed', prefix, nothing, nothing, 'q/new'],
+    ['continues if only a longer key changed', { key: 'q/new' }, set('q/newer'), nothing, 'q/new'],
+    ['fails if its key changed', { key: 'q/a' }, set('q/a'), nothing, gone],
+    ['fails if a key on a later page changed', prefix, set('q/z'), nothing, gone],
+    ['fails if a key was deleted', prefix, remove('q/a'), nothing, gone],
+    ['fails if a later write hides a missed one', prefix, set('q/a'), set('q/a'), gone],
+    ['fails if a later deletion hides a missed write', prefix, set('q/a'), remove('q/a'), gone],
+  ])('%s', async (_, select, inGap, afterGap, outcome) => {
+    const cluster = await startCluster(['1']);
+    const client = cluster.connect();
+    // A transaction waits until the cluster tracks deletions.
+    await client.increment('other');
+    for (const key of ['q/a', 'q/b']) await client.set(key, Buffer.alloc(600_000));
+    const from = (await client.delete('other')).revision + 1;
+    await inGap(client);
+    await cluster.restart('1', (await client.set('other', 'v')).revision);
+    await afterGap(client);
+    await client.set('q/new', 'v');
+    const first = follow(client.watch(select, { from })[Symbol.asyncIterator]().next());
+    await vi.waitFor(() => expect(first.settled).toBe(true), 10_000);
+    expect(first.value?.done === false ? Buffer.from(first.value.value.key).toString() : first.code).toBe(outcome);
   });
 });

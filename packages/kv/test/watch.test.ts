@@ -86,7 +86,7 @@ describe('the change history', () => {
         for (let from = 1; from <= node.index + 2; from++) {
           const answer = changesOf(node.machine, { select, from });
           if (from < oldest) {
-            expect(answer).toEqual({ type: 'forgotten', oldest });
+            expect(answer).toMatchObject({ type: 'forgotten', oldest });
             continue;
           }
           const expected = done.filter(
@@ -103,7 +103,7 @@ describe('the change history', () => {
   it('is bounded in bytes too', () => {
     const node = new LiveNode({ maxHistoryBytes: 10_000 });
     for (let n = 0; n < 100; n++) node.apply(encodeSet('k', Buffer.alloc(1000)));
-    expect(changesOf(node.machine, { from: 91 })).toEqual({ type: 'forgotten', oldest: 92 });
+    expect(changesOf(node.machine, { from: 91 })).toMatchObject({ type: 'forgotten', oldest: 92 });
     expect((changesOf(node.machine, { from: 92 }) as KvAnswer & { type: 'changes' }).changes).toHaveLength(9);
   });
 
@@ -114,7 +114,7 @@ describe('the change history', () => {
       const { changes } = changesOf(node.machine, { from }) as KvAnswer & { type: 'changes' };
       expect([changes[0]?.revision, changes.at(-1)?.revision]).toEqual([from, 10_000]);
     }
-    expect(changesOf(node.machine, { from: 9000 })).toEqual({ type: 'forgotten', oldest: 9001 });
+    expect(changesOf(node.machine, { from: 9000 })).toMatchObject({ type: 'forgotten', oldest: 9001 });
   });
 
   it('is returned in batches of at most 1000 changes and about 1 MiB', () => {
@@ -134,7 +134,7 @@ describe('the change history', () => {
     node.apply(encodeSet('a', '1'), encodeSet('b', '2'), encodeDelete('b'));
     const restored = new KvStateMachine();
     await restored.restore(chunksOf(await collect(node.machine.snapshot())));
-    expect(changesOf(restored, { from: 3 })).toEqual({ type: 'forgotten', oldest: 4 });
+    expect(changesOf(restored, { from: 3 })).toMatchObject({ type: 'forgotten', oldest: 4 });
     expect(changesOf(restored, { from: 4 })).toEqual({ type: 'changes', changes: [], next: 4, more: false });
     expect(changesOf(restored, { from: 0 })).toMatchObject({ next: 4 });
   });

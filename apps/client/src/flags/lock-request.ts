@@ -18,7 +18,7 @@ export type LeaseRequest = { readonly action: 'list' } | { readonly action: 'rev
 
 const hourMs = 3_600_000;
 
-/** Up to ten years. The client library checks its own minimum for leases. */
+/** Up to ten years. */
 export const ttlBounds: { readonly min: number; readonly max: number } = { min: 1, max: 87_600 * hourMs };
 
 export const lockFlags: {
@@ -29,6 +29,7 @@ export const lockFlags: {
 } = {
   ttlMs: duration('ttl', 'How long the lock outlives a crashed or disconnected holder', {
     ...ttlBounds,
+    min: 100,
     default: 10_000,
   }),
   waitMs: duration('wait', 'Give up if the lock is not acquired within this time', {
