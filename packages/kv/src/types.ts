@@ -148,7 +148,7 @@ export type KvQuery =
        * If set, the value is passed to this callback as a latin1 string instead of being returned. Not called for a
        * missing key.
        */
-      readonly visit?: ((value: string, revision: LogIndex, metadata: Omit<KvValue, 'value'>) => void) | undefined;
+      readonly visit?: ((value: string, revision: LogIndex, metadata?: Omit<KvValue, 'value'>) => void) | undefined;
     }
   | {
       readonly type: 'list';

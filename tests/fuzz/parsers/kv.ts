@@ -238,7 +238,7 @@ function someKey(rng: Rng): Uint8Array {
 }
 
 /** The bodies that are valid both in a Request and in a Command. */
-function version1Writes(rng: Rng): kvV1.Command.$Properties[] {
+function version1Writes(rng: Rng): Omit<kvV1.Command.$Properties, 'body'>[] {
   const id = rng.whole(1, 3);
   const comparison = (): kvV1.Comparison.$Properties => ({
     key: someKey(rng),

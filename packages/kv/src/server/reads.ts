@@ -45,7 +45,9 @@ export class KvReads {
   async #getLong(key: Uint8Array, bytes: number, options: CallOptions, call: Call | undefined): Promise<Body> {
     await new Promise<void>((resolve) => this.#context.answers.schedule(call, bytes, resolve));
     let found: Body | undefined;
-    const visit = (value: string, _revision: LogIndex, metadata: KeyMetadata): void => {
+    const visit = (value: string, revision: LogIndex, given?: KeyMetadata): void => {
+      // A custom state machine that wraps the store may not pass the metadata on.
+      const metadata = given ?? { revision, createRevision: revision, version: 1 };
       // Do not share the buffer with an in-process client, which receives it directly and may modify it.
       found = call?.whenRoom === undefined ? encodedValueBody(value, metadata) : this.#sharedBody(value, metadata);
     };

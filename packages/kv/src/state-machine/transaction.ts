@@ -41,7 +41,7 @@ export function applyTransaction(store: KvStore, request: kvV1.TransactionReques
   const succeeded = compare.every((comparison) => holds(store, comparison));
   const operations: Operation[] = [];
   for (const message of succeeded ? request.success : request.failure) {
-    const operation = operationOf(message as kvV1.Operation);
+    const operation = operationOf(message);
     if (operation === undefined) return invalid('invalid operation: its type is missing or unknown');
     if (operation.key === '') return invalid(`invalid ${operation.type} operation: the key or prefix is empty`);
     operations.push(operation);
@@ -61,7 +61,7 @@ function holds(store: KvStore, comparison: kvV1.Comparison): boolean {
   return (stored?.[expected!] ?? 0) === comparison[expected!];
 }
 
-function operationOf(message: kvV1.Operation): Operation | undefined {
+function operationOf(message: kvV1.Operation.$Properties): Operation | undefined {
   const type = message.body;
   if (type === 'set') {
     const { key, value, ttlMs, lease } = message.set as kvV1.Operation.Set;

@@ -112,7 +112,7 @@ it('matches a naive model on replicas that restore snapshots at different points
         const expected = model.apply(next, first.index + 1);
         for (const replica of replicas) {
           const result = replica.apply(next);
-          expect({ ...(readable(result) as object), message: undefined }, JSON.stringify(next)).toEqual(expected);
+          expect([next, { ...(readable(result) as object), message: undefined }]).toEqual([next, expected]);
           const { resultCodec } = replica.machine;
           expect(readable(resultCodec.decode(resultCodec.encode(result)))).toEqual(readable(result));
         }

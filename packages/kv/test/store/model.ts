@@ -1,5 +1,3 @@
-import type { kvV1 } from '@raft/proto';
-
 // A naive model of the store: plain data, linear scans, and a deep copy to undo a transaction. Keys and values are
 // strings here, and `Store` converts the real results to match.
 
@@ -25,7 +23,7 @@ export interface Transaction {
   readonly failure?: readonly Operation[];
 }
 
-/** A {@link kvV1.Command} with strings in place of bytes. */
+/** A Command of kv.proto with strings in place of bytes. */
 export type Command =
   | { readonly set: { readonly key: string; readonly value: string } }
   | { readonly delete: { readonly key: string } }
