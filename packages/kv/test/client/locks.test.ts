@@ -1,0 +1,261 @@
+import { describe, expect, it } from 'vitest';
+import type { LockOptions } from '../../src/index.js';
+import { watch } from '../support/outcome.js';
+import { manualJob, virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
+
+/** Calls `withLock` from a new client. */
+async function contend(cluster: VirtualCluster, options: LockOptions = {}) {
+  const connection = cluster.connect();
+  const manual = manualJob();
+  const call = watch(connection.client.withLock('l', manual.job, { ttlMs: 1000, ...options }));
+  await cluster.advance(10);
+  return { connection, manual, runs: manual.runs, call };
+}
+
+describe('withLock', () => {
+  it('hands the lock over in order and immediately, with increasing tokens across a failover', async () => {
+    const cluster = await virtualCluster();
+    const all = [];
+    for (let count = 0; count < 3; count++) all.push(await contend(cluster, { ttlMs: 4000 }));
+    for (const [at, { manual, call }] of all.entries()) {
+      expect(all.map(({ runs }) => runs.length)).toEqual([0, 1, 2].map((other) => (other <= at ? 1 : 0)));
+      if (at === 0) {
+        cluster.network.isolate(cluster.leaderId());
+        await cluster.advance(3000);
+      }
+      manual.finish();
+      await cluster.advance(20);
+      expect(call.value).toBe('finished');
+      expect(manual.runs[0]!.signal.aborted).toBe(true);
+    }
+    const [first, second, third] = all.map(({ runs }) => runs[0]!.token);
+    expect([first! < second!, second! < third!]).toEqual([true, true]);
+    expect(await cluster.leases()).toEqual([]);
+  });
+
+  it("releases the lock and passes on the job's error", async () => {
+    const cluster = await virtualCluster();
+    const { manual, call } = await contend(cluster);
+    manual.fail(new Error('broken'));
+    await cluster.advance(10);
+    expect(call.message).toBe('broken');
+    expect(await cluster.leases()).toEqual([]);
+  });
+
+  it('limits only the wait with timeoutMs, and promotes no one when a waiter leaves', async () => {
+    const cluster = await virtualCluster();
+    const holder = await contend(cluster, { timeoutMs: 100 });
+    const leaving = await contend(cluster, { timeoutMs: 200 });
+    const last = await contend(cluster);
+    await cluster.advance(7000);
+    expect([leaving.call.code, last.call.code, last.runs.length]).toEqual(['RAFT_TIMEOUT', 'pending', 0]);
+    expect(holder.runs[0]!.isHeld()).toBe(true);
+    expect(await cluster.leases()).toHaveLength(2);
+  });
+
+  it('skips a waiter whose lease has expired, which then queues again', async () => {
+    const cluster = await virtualCluster();
+    const [holder, expired, next] = [await contend(cluster), await contend(cluster), await contend(cluster)];
+    expired.connection.setConnected(false);
+    await cluster.advance(1500);
+    expired.connection.setConnected(true);
+    holder.manual.finish();
+    await cluster.advance(1000);
+    expect([expired.runs.length, next.runs.length]).toEqual([0, 1]);
+    next.manual.finish();
+    await cluster.advance(20);
+    expect(expired.runs[0]!.token).toBeGreaterThan(next.runs[0]!.token);
+  });
+
+  it('keeps the lock through a disconnect that is shorter than the TTL', async () => {
+    const cluster = await virtualCluster();
+    const [holder, waiter] = [await contend(cluster, { ttlMs: 2000 }), await contend(cluster)];
+    for (const connectedMs of [450, 700, 900]) {
+      await cluster.advance(connectedMs);
+      holder.connection.setConnected(false);
+      await cluster.advance(1100);
+      holder.connection.setConnected(true);
+    }
+    await cluster.advance(2000);
+    expect([holder.runs[0]!.isHeld(), waiter.runs.length]).toEqual([true, 0]);
+  });
+
+  it('aborts a disconnected holder before its successor starts, and fences off its writes', async () => {
+    const cluster = await virtualCluster();
+    const holder = await contend(cluster);
+    const { signal, token } = holder.runs[0]!;
+    holder.connection.setConnected(false);
+    expect(await cluster.run(cluster.connect().client.withLock('l', () => signal.aborted))).toBe(true);
+    holder.connection.setConnected(true);
+    const { client } = holder.connection;
+    const write = client.transaction({ compare: [{ lock: 'l', token }], success: [{ set: 'a', value: 'v' }] });
+    expect(await cluster.run(write)).toMatchObject({ succeeded: false });
+    expect(await cluster.run(client.get('a'))).toBeUndefined();
+    holder.manual.finish();
+    await cluster.advance(10);
+    expect(holder.call.code).toBe('RAFT_LEASE_LOST');
+  });
+
+  it('rejects if the lock was revoked since the last renewal', async () => {
+    const cluster = await virtualCluster();
+    const { manual, call } = await contend(cluster, { ttlMs: 60_000 });
+    await cluster.run(cluster.connect().client.revokeLease(manual.runs[0]!.token));
+    manual.finish();
+    await cluster.advance(10);
+    expect(call.code).toBe('RAFT_LEASE_LOST');
+  });
+
+  it('applies a retried acquire and a retried release once', async () => {
+    const cluster = await virtualCluster();
+    const connection = cluster.connect();
+    const losses = new Set(['grantLease', 'revokeLease']);
+    connection.losesResponse = ({ body }) => losses.delete(body ?? '');
+    const result = connection.client.withLock('l', () => 'ran', { timeoutMs: 2000 });
+    expect([await cluster.run(result), losses.size]).toEqual(['ran', 0]);
+    expect(await cluster.leases()).toEqual([]);
+  });
+
+  it.each([
+    ['is aborted', 'RAFT_ABORTED'],
+    ['times out', 'RAFT_TIMEOUT'],
+  ])('leaves nothing behind if it %s while its grant is in flight', async (_, code) => {
+    const cluster = await virtualCluster();
+    const connection = cluster.connect();
+    connection.losesResponse = ({ body }) => body === 'grantLease';
+    const controller = new AbortController();
+    const { job, runs } = manualJob();
+    const call = watch(connection.client.withLock('l', job, { signal: controller.signal, timeoutMs: 200 }));
+    await cluster.advance(100);
+    if (code === 'RAFT_ABORTED') controller.abort();
+    await cluster.advance(400);
+    expect(call.code).toBe(code);
+    expect(await cluster.leases()).toHaveLength(1);
+    connection.losesResponse = () => false;
+    await cluster.advance(400);
+    expect([await cluster.leases(), runs]).toEqual([[], []]);
+  });
+
+  it("holds the lock until the job ends, after the caller's signal aborts or the client is disposed of", async () => {
+    const cluster = await virtualCluster();
+    const controller = new AbortController();
+    const holder = await contend(cluster, { signal: controller.signal });
+    const [second, third] = [await contend(cluster), await contend(cluster)];
+    controller.abort();
+    await cluster.advance(1500);
+    expect([holder.runs[0]!.signal.aborted, second.runs.length]).toEqual([true, 0]);
+    holder.manual.finish();
+    await cluster.advance(20);
+    const disposal = watch(second.connection.client[Symbol.asyncDispose]());
+    await cluster.advance(100);
+    expect([second.runs[0]!.signal.aborted, third.runs.length, disposal.code]).toEqual([true, 0, 'pending']);
+    second.manual.finish();
+    await cluster.advance(20);
+    expect([second.call.code, third.runs.length, disposal.code]).toEqual(['RAFT_LEASE_LOST', 1, 'done']);
+  });
+
+  it('leaves the queue when its client is disposed of', async () => {
+    const cluster = await virtualCluster();
+    await contend(cluster);
+    const waiter = await contend(cluster);
+    await cluster.run(waiter.connection.client[Symbol.asyncDispose]());
+    expect(waiter.call.code).toBe('RAFT_ABORTED');
+    expect(await cluster.leases()).toHaveLength(1);
+  });
+});
+
+it('tryWithLock runs the job only if the lock is free', async () => {
+  const cluster = await virtualCluster();
+  const { client } = cluster.connect();
+  expect(await cluster.run(client.tryWithLock('l', () => 7))).toEqual({ acquired: true, result: 7 });
+  await contend(cluster);
+  expect(await cluster.run(client.tryWithLock('l', () => 7))).toEqual({ acquired: false });
+  expect(await cluster.leases()).toHaveLength(1);
+});
+
+describe('whileLeader', () => {
+  it('keeps leading after the job returns, and hands over when it is stopped', async () => {
+    const cluster = await virtualCluster();
+    const [first, second] = [manualJob(), manualJob()];
+    const stop = cluster.connect().client.whileLeader('e', first.job, { ttlMs: 500 });
+    await cluster.advance(10);
+    cluster.connect().client.whileLeader('e', second.job);
+    first.finish();
+    await cluster.advance(1500);
+    expect([first.runs.length, first.runs[0]!.isHeld(), second.runs.length]).toEqual([1, true, 0]);
+    await cluster.run(stop());
+    await cluster.advance(20);
+    expect([first.runs.length, first.runs[0]!.isHeld(), second.runs.length]).toEqual([1, false, 1]);
+  });
+
+  it('never starts a run before the previous one has ended', async () => {
+    const cluster = await virtualCluster();
+    const connection = cluster.connect();
+    const manual = manualJob();
+    const errors: unknown[] = [];
+    const stop = connection.client.whileLeader('e', manual.job, { ttlMs: 500, onError: (error) => errors.push(error) });
+    await cluster.advance(10);
+    connection.setConnected(false);
+    await cluster.advance(1000);
+    connection.setConnected(true);
+    await cluster.advance(1000);
+    expect(manual.runs.map(({ signal }) => signal.aborted)).toEqual([true]);
+    manual.fail(manual.runs[0]!.signal.reason as Error);
+    await cluster.advance(20);
+    expect(manual.runs.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+    const stopping = watch(stop());
+    await cluster.advance(100);
+    expect(stopping.code).toBe('pending');
+    manual.finish();
+    await cluster.advance(20);
+    expect([stopping.code, errors]).toEqual(['done', []]);
+  });
+
+  it('reports an error of the job, and restarts the job after a growing backoff', async () => {
+    const cluster = await virtualCluster();
+    const { client, warnings } = cluster.connect();
+    const signals: AbortSignal[] = [];
+    client.whileLeader('e', ({ signal }) => {
+      signals.push(signal);
+      if (signals.length < 4) throw new Error('broken');
+    });
+    await cluster.advance(690);
+    expect(warnings).toEqual(Array.from({ length: 3 }, () => 'whileLeader failed: Error: broken'));
+    await cluster.advance(30);
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true, true, true, false]);
+  });
+});
+
+describe('once', () => {
+  it('runs one of many concurrent callers, and again after rememberMs', async () => {
+    const cluster = await virtualCluster();
+    let runs = 0;
+    const call = () => cluster.connect().client.once('job', () => ++runs, { rememberMs: 1000 });
+    const results = await cluster.run(Promise.all([call(), call(), call()]));
+    expect(results.filter(({ ran }) => ran)).toEqual([{ ran: true, result: 1 }]);
+    expect(await cluster.run(call())).toEqual({ ran: false });
+    await cluster.advance(1200);
+    expect(await cluster.run(call())).toEqual({ ran: true, result: 2 });
+  });
+
+  describe.each([
+    ['retry', true],
+    ['skip', false],
+  ] as const)('with ifInterrupted: %s', (ifInterrupted, ran) => {
+    it.each(['dies', 'throws', 'is aborted', 'is revoked'])(`reports ran: ${ran} to a waiter if the first run %s`, async (how) => {
+      const cluster = await virtualCluster();
+      const [first, second] = [cluster.connect().client, cluster.connect().client];
+      const manual = manualJob();
+      const controller = new AbortController();
+      const interrupted = watch(first.once('job', manual.job, { ifInterrupted, ttlMs: 1000, signal: controller.signal }));
+      await cluster.advance(10);
+      if (how === 'dies') first.close();
+      if (how === 'throws') manual.fail(new Error('broken'));
+      if (how === 'is aborted') controller.abort();
+      if (how === 'is revoked') await cluster.run(second.revokeLease(manual.runs[0]!.token));
+      manual.finish();
+      await cluster.advance(10);
+      expect(interrupted.error).toBeInstanceOf(Error);
+      expect(await cluster.run(second.once('job', () => {}, { ifInterrupted }))).toMatchObject({ ran });
+    });
+  });
+});

@@ -1,0 +1,173 @@
+import { ChannelError, type Clock, type Connector, type JobContext, seededRandom, startNode } from '@raft/core';
+import { kvV1 } from '@raft/proto';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork, type MemoryNetwork } from '@raft/transport-memory';
+import { onTestFinished } from 'vitest';
+import { KvClient, type KvClientOptions, kvService, KvStateMachine, type LeaseInfo } from '../../src/index.js';
+import { virtualClock } from './clock.js';
+import { watch } from './outcome.js';
+
+export interface TestClient {
+  readonly client: KvClient;
+  /** The requests that the client has sent. */
+  readonly sent: kvV1.Request[];
+  readonly warnings: string[];
+  /** Responses to the requests that this selects are lost. */
+  losesResponse: (request: kvV1.Request) => boolean;
+  /** Added to the client's clock readings without firing timers, as after a blocked event loop. */
+  blockedMs: number;
+  setConnected(isConnected: boolean): void;
+}
+
+export interface VirtualCluster {
+  readonly network: MemoryNetwork;
+  /** Moves the wall clock of all nodes and clients. */
+  wallOffsetMs: number;
+  advance(ms: number): Promise<void>;
+  /** Advances time until the promise settles. */
+  run<Value>(promise: Promise<Value>): Promise<Value>;
+  connect(options?: Partial<KvClientOptions>): TestClient;
+  leaderId(): string;
+  leases(): Promise<LeaseInfo[]>;
+  /** Replaces all nodes with empty ones, which starts a new history. */
+  restartEmpty(): Promise<void>;
+}
+
+const members = { 1: '1', 2: '2', 3: '3' };
+
+/** Starts three real nodes in virtual time. Everything is stopped when the test ends. */
+export async function virtualCluster(): Promise<VirtualCluster> {
+  const time = virtualClock();
+  const clock: Clock = {
+    now: () => time.now(),
+    wallNow: () => time.now() + cluster.wallOffsetMs,
+    setTimer: (at, task) => time.setTimer(at, task),
+    defer: (task) => void time.setTimer(time.now(), task),
+  };
+  const network = memoryNetwork({ clock });
+  const clients: KvClient[] = [];
+  let starts = 0;
+
+  async function run<Value>(promise: Promise<Value>): Promise<Value> {
+    const outcome = watch(promise);
+    for (let ms = 0; ms < 60_000; ms += 5) {
+      await time.advance(ms === 0 ? 0 : 5);
+      if (outcome.settled) return promise;
+    }
+    throw new Error('the promise did not settle within a minute of virtual time');
+  }
+
+  const start = () =>
+    run(
+      Promise.all(
+        Object.keys(members).map((id) =>
+          startNode({
+            id,
+            clock,
+            random: seededRandom(++starts),
+            storage: memoryStorage(),
+            transport: network.transport({ nodeId: id, address: id }),
+            stateMachine: new KvStateMachine(),
+            service: kvService,
+            bootstrap: members,
+            heartbeatIntervalMs: 50,
+            electionTimeoutMs: { min: 200, max: 300 },
+          }),
+        ),
+      ),
+    );
+  const stop = () => run(Promise.all(nodes.map((node) => node.stop())));
+
+  function connect(options: Partial<KvClientOptions> = {}): TestClient {
+    const id = `client-${clients.length}`;
+    const connector: Connector = {
+      connect(address, connectOptions) {
+        const channel = network.connector({ id }).connect(address, connectOptions);
+        const request = channel.request.bind(channel);
+        channel.request = async (payload, requestOptions) => {
+          const decoded = kvV1.Request.decode(payload);
+          result.sent.push(decoded);
+          const response = await request(payload, requestOptions);
+          if (kvV1.Response.decode(response).error || !result.losesResponse(decoded)) return response;
+          throw new ChannelError('RAFT_CHANNEL_LOST', 'the response was lost', 'maybe');
+        };
+        return channel;
+      },
+    };
+    const result: TestClient = {
+      sent: [],
+      warnings: [],
+      losesResponse: () => false,
+      blockedMs: 0,
+      client: new KvClient({
+        peers: members,
+        connector,
+        random: seededRandom(clients.length),
+        clock: { ...clock, now: () => time.now() + result.blockedMs },
+        logger: (_level, message) => void result.warnings.push(message),
+        ...options,
+      }),
+      setConnected(isConnected) {
+        for (const node of Object.keys(members)) {
+          if (isConnected) network.heal(id, node);
+          else network.cut(id, node);
+        }
+      },
+    };
+    clients.push(result.client);
+    return result;
+  }
+
+  async function listLeases(): Promise<LeaseInfo[]> {
+    const found: LeaseInfo[] = [];
+    for await (const lease of connect().client.leases()) found.push(lease);
+    return found;
+  }
+
+  const cluster: VirtualCluster = {
+    network,
+    wallOffsetMs: 0,
+    advance: (ms) => time.advance(ms),
+    run,
+    connect,
+    leaderId: () => nodes.map((node) => node.status()).find(({ role }) => role === 'leader')!.id,
+    leases: () => run(listLeases()),
+    async restartEmpty() {
+      await stop();
+      nodes = await start();
+      await time.advance(600);
+    },
+  };
+  let nodes = await start();
+  await time.advance(600);
+  onTestFinished(async () => {
+    for (const client of clients) client.close();
+    await stop();
+  });
+  return cluster;
+}
+
+export interface ManualJob {
+  readonly job: (context: JobContext) => Promise<string>;
+  /** The context of each run so far. */
+  readonly runs: JobContext[];
+  /** Ends the latest run. */
+  finish(): void;
+  fail(error: Error): void;
+}
+
+/** A job that runs until the test ends it, even if its signal aborts. */
+export function manualJob(): ManualJob {
+  const manual: ManualJob = {
+    runs: [],
+    finish: () => {},
+    fail: () => {},
+    job: (context) =>
+      new Promise((resolve, reject) => {
+        manual.runs.push(context);
+        manual.finish = () => resolve('finished');
+        manual.fail = reject;
+      }),
+  };
+  return manual;
+}
