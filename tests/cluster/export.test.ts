@@ -159,11 +159,11 @@ describe('an import', () => {
     const keys = new Set<string>();
     return {
       keys,
-      async set(key) {
+      async set(key: string | Uint8Array) {
         keys.add(String(key));
         return { revision: 1 };
       },
-      delete: async (key) => ({ existed: keys.delete(String(key)), revision: 1 }),
+      delete: async (key: string | Uint8Array) => ({ existed: keys.delete(String(key)), revision: 1 }),
     };
   };
   const line = (n: number): string => `${JSON.stringify({ key: `k${n}`, value: String(n) })}\n`;

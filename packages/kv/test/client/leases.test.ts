@@ -118,7 +118,8 @@ function granting(options: Parameters<typeof world>[0] = {}) {
       if (state.paused === address) return;
       if (request.grantLease) answer({ grantLease: { id: ++state.lastId } });
       if (request.revokeLease) answer({ revokeLease: { existed: true } });
-      if (request.renewLeases) setup.clock.setTimer(setup.clock.now() + state.delayMs, () => answer({ renewLeases: {} }));
+      if (request.renewLeases)
+        setup.clock.setTimer(setup.clock.now() + state.delayMs, () => answer({ renewLeases: {} }));
     });
   }
   const renewals = () => setup.servers.asked.filter(({ request }) => request.renewLeases);
@@ -177,11 +178,10 @@ describe('renewals', () => {
     const cluster = await virtualCluster();
     const holder = cluster.connect();
     holder.setConnected(false);
-    const lease = watch(holder.client.lease({ ttlMs: 500 }));
+    const granting = holder.client.lease({ ttlMs: 500 });
     await cluster.advance(1000);
     holder.setConnected(true);
-    await cluster.advance(1000);
-    expect(lease.value?.isHeld()).toBe(true);
+    expect((await cluster.run(granting)).isHeld()).toBe(true);
   });
 
   it('are ordered by a queue that matches a sorted list', () => {
@@ -198,7 +198,9 @@ describe('renewals', () => {
         queue.schedule(item, Math.floor(random() * 100));
         queued.add(item);
       }
-      expect(queue.first?.dueAt ?? Infinity, `seed 1, step ${step}`).toBe(Math.min(...[...queued].map(({ dueAt }) => dueAt)));
+      expect(queue.first?.dueAt ?? Infinity, `seed 1, step ${step}`).toBe(
+        Math.min(...[...queued].map(({ dueAt }) => dueAt)),
+      );
     }
   });
 });

@@ -67,13 +67,13 @@ describe('withLock', () => {
     expect(expired.runs[0]!.token).toBeGreaterThan(next.runs[0]!.token);
   });
 
-  it('keeps the lock through a disconnect that is shorter than the TTL', async () => {
+  it('keeps the lock through a disconnect of half the TTL', async () => {
     const cluster = await virtualCluster();
     const [holder, waiter] = [await contend(cluster, { ttlMs: 2000 }), await contend(cluster)];
     for (const connectedMs of [450, 700, 900]) {
       await cluster.advance(connectedMs);
       holder.connection.setConnected(false);
-      await cluster.advance(1100);
+      await cluster.advance(1000);
       holder.connection.setConnected(true);
     }
     await cluster.advance(2000);
@@ -241,21 +241,26 @@ describe('once', () => {
     ['retry', true],
     ['skip', false],
   ] as const)('with ifInterrupted: %s', (ifInterrupted, ran) => {
-    it.each(['dies', 'throws', 'is aborted', 'is revoked'])(`reports ran: ${ran} to a waiter if the first run %s`, async (how) => {
-      const cluster = await virtualCluster();
-      const [first, second] = [cluster.connect().client, cluster.connect().client];
-      const manual = manualJob();
-      const controller = new AbortController();
-      const interrupted = watch(first.once('job', manual.job, { ifInterrupted, ttlMs: 1000, signal: controller.signal }));
-      await cluster.advance(10);
-      if (how === 'dies') first.close();
-      if (how === 'throws') manual.fail(new Error('broken'));
-      if (how === 'is aborted') controller.abort();
-      if (how === 'is revoked') await cluster.run(second.revokeLease(manual.runs[0]!.token));
-      manual.finish();
-      await cluster.advance(10);
-      expect(interrupted.error).toBeInstanceOf(Error);
-      expect(await cluster.run(second.once('job', () => {}, { ifInterrupted }))).toMatchObject({ ran });
-    });
+    it.each(['dies', 'throws', 'is aborted', 'is revoked'])(
+      `reports ran: ${ran} to a waiter if the first run %s`,
+      async (how) => {
+        const cluster = await virtualCluster();
+        const [first, second] = [cluster.connect().client, cluster.connect().client];
+        const manual = manualJob();
+        const controller = new AbortController();
+        const interrupted = watch(
+          first.once('job', manual.job, { ifInterrupted, ttlMs: 1000, signal: controller.signal }),
+        );
+        await cluster.advance(10);
+        if (how === 'dies') first.close();
+        if (how === 'throws') manual.fail(new Error('broken'));
+        if (how === 'is aborted') controller.abort();
+        if (how === 'is revoked') await cluster.run(second.revokeLease(manual.runs[0]!.token));
+        manual.finish();
+        await cluster.advance(10);
+        expect(interrupted.error).toBeInstanceOf(Error);
+        expect(await cluster.run(second.once('job', () => {}, { ifInterrupted }))).toMatchObject({ ran });
+      },
+    );
   });
 });

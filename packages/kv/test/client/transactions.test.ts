@@ -15,7 +15,10 @@ describe('writes that are sent as transactions', () => {
     const conflict = { succeeded: false, current: { revision, createRevision: revision, version: 1 } };
     expect(await run(client.set('k', 'b', { ifAbsent: true }))).toMatchObject(conflict);
     expect(await run(client.set('k', 'b', { ifRevision: revision - 1 }))).toMatchObject(conflict);
-    expect(await run(client.delete('k', { ifRevision: revision - 1 }))).toMatchObject({ succeeded: false, existed: true });
+    expect(await run(client.delete('k', { ifRevision: revision - 1 }))).toMatchObject({
+      succeeded: false,
+      existed: true,
+    });
     expect(await run(client.delete('k', { ifRevision: revision }))).toMatchObject({ succeeded: true, existed: true });
     expect(await run(client.set('k', 'b', { ifRevision: revision }))).toEqual({ succeeded: false, current: undefined });
   });
@@ -40,10 +43,22 @@ describe('writes that are sent as transactions', () => {
     const { revision } = await run(client.set('k', ''));
     const holds = async (comparison: object): Promise<boolean> =>
       (await run(client.transaction({ compare: [{ key: 'k', ...comparison } as never] }))).succeeded;
-    for (const comparison of [{ revision }, { createRevision: revision }, { version: 1 }, { value: '' }, { absent: false }]) {
+    for (const comparison of [
+      { revision },
+      { createRevision: revision },
+      { version: 1 },
+      { value: '' },
+      { absent: false },
+    ]) {
       expect(await holds(comparison), JSON.stringify(comparison)).toBe(true);
     }
-    for (const comparison of [{ revision: 0 }, { createRevision: 0 }, { version: 0 }, { value: 'x' }, { absent: true }]) {
+    for (const comparison of [
+      { revision: 0 },
+      { createRevision: 0 },
+      { version: 0 },
+      { value: 'x' },
+      { absent: true },
+    ]) {
       expect(await holds(comparison), JSON.stringify(comparison)).toBe(false);
     }
   });
@@ -77,7 +92,8 @@ const newCalls = Object.entries<Call>({
   withLock: (client, options) => client.withLock('l', job, options),
   tryWithLock: (client, options) => client.tryWithLock('l', job, options),
   once: (client, options) => client.once('l', job, options),
-  whileLeader: (client, options: object) => new Promise((_, onError) => void client.whileLeader('l', job, { ...options, onError })),
+  whileLeader: (client, options: object) =>
+    new Promise((_, onError) => void client.whileLeader('l', job, { ...options, onError })),
 });
 
 describe('older servers', () => {
@@ -104,8 +120,14 @@ describe('invalid arguments', () => {
 
   it.each<[string, (client: KvClient) => Promise<unknown>]>([
     ['unknown option "else" for a transaction', (client) => client.transaction({ else: [] } as never)],
-    ['for the set operation; use ttlMs', (client) => client.transaction({ success: [{ set: 'k', value: '', ttl: 1 } as never] })],
-    ['invalid operation: must have exactly one', (client) => client.transaction({ success: [{ get: 'k', delete: 'k' }] })],
+    [
+      'for the set operation; use ttlMs',
+      (client) => client.transaction({ success: [{ set: 'k', value: '', ttl: 1 } as never] }),
+    ],
+    [
+      'invalid operation: must have exactly one',
+      (client) => client.transaction({ success: [{ get: 'k', delete: 'k' }] }),
+    ],
     ['invalid comparison: must have exactly one', (client) => client.transaction({ compare: [{ key: 'k' } as never] })],
     ['invalid value: must be a string', (client) => client.transaction({ success: [{ set: 'k', value: 1 as never }] })],
     ['invalid prefix: must not be empty', (client) => client.deletePrefix('')],
@@ -126,7 +148,9 @@ describe('invalid arguments', () => {
 
   it('existing methods warn once about an unknown option, and still run', async () => {
     const warnings: string[] = [];
-    const { client, servers } = world({ logger: (_, message) => void warnings.push(message), timeout: 1 } as Parameters<typeof world>[0]);
+    const { client, servers } = world({ logger: (_, message) => void warnings.push(message), timeout: 1 } as Parameters<
+      typeof world
+    >[0]);
     servers.on('a', leads);
     for (let count = 0; count < 2; count++) await client.delete('k', { revision: 1, unset: undefined } as object);
     await client.get('k', { level: 'local', timeoutMs: 100 });

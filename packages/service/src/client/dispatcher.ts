@@ -340,7 +340,8 @@ export class Dispatcher<Own extends Answer> {
     if (request.type === 'openSession') this.#sessionError = error.message;
     const lateAnswer = call.expectLateAnswer();
     if (decision.where === 'elsewhere') this.servers.switchFrom(address, decision.hint);
-    const pauseMs = this.#pauseMs(call.failures++, decision.where);
+    // A request with short attempts has a tight deadline, which the usual backoff could use up.
+    const pauseMs = Math.min(this.#pauseMs(call.failures++, decision.where), (request.attemptMs ?? Infinity) / 4);
     // A close or abort interrupts only a delay that has already started, so check for them first.
     if (pauseMs === 0 || this.#isClosed || signal?.aborted === true) return undefined;
     const pause = this.#pauses.wait(Math.min(pauseMs, call.deadline - this.options.clock.now()), signal, lateAnswer);
