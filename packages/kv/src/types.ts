@@ -13,7 +13,10 @@ export interface StoredChange {
   readonly ephemeral?: true;
 }
 
-/** The value of a key. */
+/**
+ * The value of a key. The store and the client always set `createRevision` and `version`; they are optional so that
+ * application code that builds this type need not.
+ */
 export interface KvValue {
   readonly value: Uint8Array;
   /** Log index of the key's last write. */

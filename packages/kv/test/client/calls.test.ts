@@ -19,14 +19,16 @@ describe('KvClient methods', () => {
     const { client } = leader(({ key, answer }) =>
       answer(key === 'here' ? { get: { found: true, value: bytes('v'), revision: 7 } } : { get: {} }),
     );
-    expect(hexified(await client.get('here'))).toEqual(hexified({ value: bytes('v'), revision: 7 }));
+    expect(hexified(await client.get('here'))).toEqual(
+      hexified({ value: bytes('v'), revision: 7, createRevision: 7, version: 1 }),
+    );
     expect(await client.get('gone')).toBeUndefined();
     expect(hexified(await client.get(bytes('here')))).toBeDefined();
   });
 
   it('get distinguishes an empty value from a missing one', async () => {
     const { client } = leader(({ answer }) => answer({ get: { found: true, revision: 7 } }));
-    expect(hexified(await client.get('k'))).toEqual({ value: '', revision: 7 });
+    expect(hexified(await client.get('k'))).toEqual({ value: '', revision: 7, createRevision: 7, version: 1 });
   });
 
   it('set and delete return the revision', async () => {
@@ -53,7 +55,9 @@ describe('KvClient methods', () => {
     let current: kvV1.GetResponse.$Properties = { found: true, value: bytes('other'), revision: 4 };
     const { client } = leader(({ answer }) => answer({ compareAndSet: { swapped: false, current } }));
     const met = await client.compareAndSet('k', { absent: true }, 'v');
-    expect(hexified(met)).toEqual(hexified({ swapped: false, current: { value: bytes('other'), revision: 4 } }));
+    expect(hexified(met)).toEqual(
+      hexified({ swapped: false, current: { value: bytes('other'), revision: 4, createRevision: 4, version: 1 } }),
+    );
     current = {};
     expect(await client.compareAndSet('k', { value: 'x' }, 'v')).toEqual({ swapped: false, current: undefined });
   });

@@ -230,7 +230,7 @@ describe('a write with an unknown outcome', () => {
       const get = watch(client.get('k'));
       if (script === uncertain.at(-1)![1]) servers.on('a', ({ answer }) => answer({ set: { revision: 1 } }));
       await clock.advance(1000);
-      expect(get.value).toEqual({ value: Buffer.alloc(1), revision: 1 });
+      expect(get.value).toEqual({ value: Buffer.alloc(1), revision: 1, createRevision: 1, version: 1 });
       expect(servers.order).toBe('a b');
     },
   );
