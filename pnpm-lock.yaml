@@ -50,6 +50,9 @@ importers:
       '@vitest/coverage-v8':
         specifier: 4.1.12
         version: 4.1.12(vitest@4.1.12)
+      croner:
+        specifier: 11.0.0
+        version: 11.0.0
       fast-check:
         specifier: 4.10.2
         version: 4.10.2
@@ -225,6 +228,27 @@ importers:
         version: 18.2.0
 
   packages/core: {}
+
+  packages/embedded:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@raft/proto':
+        specifier: workspace:^
+        version: link:../../proto
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../service
+      '@raft/storage-file':
+        specifier: workspace:^
+        version: link:../storage-file
+      '@raft/transport-tcp':
+        specifier: workspace:^
+        version: link:../transport-tcp
 
   packages/kv:
     dependencies:
@@ -1622,6 +1646,10 @@ packages:
 
   convert-source-map@2.0.0:
     resolution: {integrity: sha512-Kvp459HrV2FEJ1CAsi1Ku+MY3kasH19TFykTz2xWmMeq6bk2NU3XXvfJ+Q61m0xktWwt+1HSYf3JZsTms3aRJg==}
+
+  croner@11.0.0:
+    resolution: {integrity: sha512-T17ADjdttrVToyzLpLq9Xb9xzcMwpQ/M3Qs9szhh0MVNTbv6NWQ9OFYa2qlzPYXFMn+uoDlnW1IpIv6cAvFtyA==}
+    engines: {node: '>=18.0'}
 
   cross-spawn@7.0.6:
     resolution: {integrity: sha512-uV2QOWP2nWzsy2aMp8aRibhi9dlzF5Hgh5SHaB9OiTGEyDTiJJyx0uy51QXdyWbtAHNua4XJzUKca3OzKUd3vA==}
@@ -3679,6 +3707,8 @@ snapshots:
   commander@10.0.1: {}
 
   convert-source-map@2.0.0: {}
+
+  croner@11.0.0: {}
 
   cross-spawn@7.0.6:
     dependencies:

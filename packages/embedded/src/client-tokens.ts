@@ -1,0 +1,56 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { InvalidArgumentError } from '@raft/core';
+import { isToken } from '@raft/proto';
+import type { ClientRole, Grant, Tokens } from '@raft/service';
+
+/** The tokens of remote clients, by role. List several for a role to rotate them. */
+export type ClientTokens = { readonly [Role in ClientRole]?: string | readonly string[] };
+
+const roles: readonly ClientRole[] = ['read', 'write', 'admin'];
+
+/** A shorter token could be brute-forced. */
+const minTokenLength = 16;
+
+/** Validates an option that holds one token or several. The error never includes a token. */
+export function parseTokens(option: string, given: unknown): readonly string[] {
+  const tokens: readonly unknown[] = Array.isArray(given) ? given : [given];
+  const isValid = (token: unknown): token is string =>
+    typeof token === 'string' && token.length >= minTokenLength && isToken(token);
+  if (tokens.length > 0 && tokens.every(isValid)) return tokens;
+  throw new InvalidArgumentError(
+    `invalid ${option}: a token must be ${minTokenLength}-1024 printable ASCII characters without spaces`,
+  );
+}
+
+/** Returns a lookup that accepts `given`, and `localToken` as an administrator. Throws {@link InvalidArgumentError}. */
+export function tokenLookup(given: ClientTokens, localToken: string): Tokens {
+  if (typeof given !== 'object' || given === null || Array.isArray(given)) {
+    throw new InvalidArgumentError('invalid clientTokens: must be an object such as { admin: token }');
+  }
+  const entries: { readonly hash: Buffer; readonly grant: Grant }[] = [
+    { hash: hashOf(localToken), grant: { name: 'local', role: 'admin' } },
+  ];
+  for (const [name, tokens] of Object.entries(given)) {
+    const role = roles.find((known) => known === name);
+    if (role === undefined) {
+      // The name is not echoed, because it is a secret if the caller wrote `{ [token]: role }`.
+      throw new InvalidArgumentError(`invalid clientTokens: the keys must be roles (${roles.join(', ')})`);
+    }
+    for (const token of parseTokens(`clientTokens.${role}`, tokens)) {
+      const hash = hashOf(token);
+      if (entries.some((entry) => entry.hash.equals(hash))) {
+        throw new InvalidArgumentError(`invalid clientTokens.${role}: a token is listed twice`);
+      }
+      entries.push({ hash, grant: { name: `clientTokens.${role}`, role } });
+    }
+  }
+  return (token) => {
+    const hash = hashOf(token);
+    return entries.find((entry) => timingSafeEqual(entry.hash, hash))?.grant;
+  };
+}
+
+/** Hashes have equal lengths, so they can be compared in constant time. */
+function hashOf(token: string): Buffer {
+  return createHash('sha256').update(token).digest();
+}

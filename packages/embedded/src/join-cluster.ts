@@ -1,0 +1,134 @@
+import { randomUUID } from 'node:crypto';
+import { NodeStoppedError, startNode, StorageError } from '@raft/core';
+import type { CallHandler, JobContext, Logger, RaftError, RaftNode } from '@raft/core';
+import { KvClient, kvService, KvStateMachine } from '@raft/kv';
+import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
+import { fileStorage } from '@raft/storage-file';
+import { tokenLookup } from './client-tokens.js';
+import { localAddress, localConnector } from './local-connector.js';
+import { resolveOptions, singleNodeClusterId } from './options.js';
+import type { JoinOptions } from './options.js';
+import { createTransport } from './transport.js';
+
+export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
+
+/** This instance's membership in a cluster. Its members can be destructured. */
+export interface Cluster {
+  /** Keys, leases, locks and `once`. It calls the node in this process, which forwards writes to the leader. */
+  readonly kv: KvClient;
+  /** The Raft node, for its status and events, membership changes and `monitor(cluster.node)`. */
+  readonly node: EmbeddedNode;
+  /** Runs `job` whenever this instance is the leader. Returns a function that stops it. See `RaftNode.whileLeader`. */
+  readonly whileLeader: (job: (context: JobContext) => unknown) => () => Promise<void>;
+  /**
+   * Stops this instance's jobs, releases its locks and leases, transfers leadership and stops the node. Afterward,
+   * nothing keeps the process alive. The instance remains a member and can restart. Safe to call twice.
+   */
+  readonly close: () => Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** How long `close` waits for aborted jobs to return. A job that ignores its signal must not block shutdown. */
+const maxJobStopMs = 5000;
+
+/** How long `close` waits for a leadership transfer. */
+const maxTransferMs = 2000;
+
+/**
+ * Starts this instance's node, with file storage, TCP and the key-value store. Resolves without waiting for the other
+ * instances: calls wait for a leader until they time out.
+ *
+ * Throws {@link InvalidArgumentError}, {@link StorageError} or {@link TransportError}, and leaves nothing running.
+ */
+export async function joinCluster(options: JoinOptions): Promise<Cluster> {
+  const resolved = resolveOptions(options);
+  const { id, clusterId, network, clusterTokens, logger } = resolved;
+  const { directory, join, clientTokens, electionTimeoutMs, onFatal = rethrow } = options;
+  // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
+  const isOpen = clusterTokens === undefined && clientTokens === undefined;
+  const localToken = randomUUID();
+  const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
+
+  let handler!: CallHandler;
+  const node: EmbeddedNode = await startNode({
+    id,
+    clusterId,
+    transport: createTransport(options, resolved, tokens),
+    storage: fileStorage({ directory, logger }),
+    stateMachine: new KvStateMachine(),
+    service: (served) => (handler = kvService(served, { tokens, logger })),
+    logger,
+    ...(join !== true && { bootstrap: network?.peers ?? { [id]: localAddress } }),
+    ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
+  }).catch((error: unknown) => {
+    throw explainIdentity(error);
+  });
+  if (network !== undefined && join === true && node.status().lastIndex === 0) {
+    const message = `waiting to be added to the cluster; run: raft-client members add ${id}=${network.address}`;
+    logger('warn', message, { event: 'waitingToJoin' });
+  }
+
+  const connector = localConnector(handler);
+  const kv = new KvClient({ peers: { [id]: localAddress }, connector, token: localToken, refreshMs: 0, logger });
+  node.on('fatal', ({ error }) => {
+    kv.close();
+    // The node catches what its listeners throw, so call the handler outside of this one.
+    setImmediate(onFatal, error);
+  });
+
+  const jobs = new Set<() => Promise<void>>();
+  let closing: Promise<void> | undefined;
+  const whileLeader: Cluster['whileLeader'] = (job) => {
+    if (closing !== undefined) throw new NodeStoppedError('cannot start a job: the cluster was closed');
+    const stopJob = node.whileLeader(job);
+    const stop = (): Promise<void> => stopJob().finally(() => jobs.delete(stop));
+    jobs.add(stop);
+    return stop;
+  };
+  const shutDown = async (): Promise<void> => {
+    try {
+      // Jobs may use the client while they clean up, and the client needs the node to release its locks.
+      await stopJobs([...jobs], logger);
+      await kv[Symbol.asyncDispose]();
+      await transferLeadership(node, logger);
+    } finally {
+      await node.stop();
+    }
+  };
+  const close = (): Promise<void> => (closing ??= shutDown());
+  return { kv, node, whileLeader, close, [Symbol.asyncDispose]: close };
+}
+
+function rethrow(error: RaftError): never {
+  throw error;
+}
+
+/** Adds the most likely cause to the storage backend's error for a directory that belongs to another node. */
+function explainIdentity(error: unknown): unknown {
+  if (!(error instanceof StorageError) || error.code !== 'RAFT_STORAGE_IDENTITY') return error;
+  const advice =
+    `A directory that was created without peers belongs to cluster ${singleNodeClusterId} and cannot be used with ` +
+    "peers, and a member's directory cannot be used without peers. The data was not changed";
+  return new StorageError(error.code, `${error.message}. ${advice}`, { cause: error });
+}
+
+async function stopJobs(stops: readonly (() => Promise<void>)[], logger: Logger): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  const timedOut = new Promise<'timeout'>((resolve) => (timer = setTimeout(resolve, maxJobStopMs, 'timeout')));
+  const stopped = Promise.all(stops.map((stop) => stop()));
+  if ((await Promise.race([stopped, timedOut]).finally(() => clearTimeout(timer))) !== 'timeout') return;
+  const message = `a job is still running ${maxJobStopMs} ms after its signal aborted; closing anyway`;
+  logger('warn', message, { event: 'jobStillRunning' });
+}
+
+/** Spares the other members an election timeout without a leader. */
+async function transferLeadership(node: EmbeddedNode, logger: Logger): Promise<void> {
+  const { role, membership } = node.status();
+  if (role !== 'leader' || membership.voters.length < 2) return;
+  try {
+    await node.transferLeadership(undefined, { timeoutMs: maxTransferMs });
+  } catch (error) {
+    // This is expected when all instances stop together. Any that remain elect a leader.
+    logger('info', 'leadership transfer failed', { event: 'transferFailed', error });
+  }
+}

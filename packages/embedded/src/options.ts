@@ -1,0 +1,140 @@
+import { InvalidArgumentError } from '@raft/core';
+import type { Address, Logger, NodeId, RaftError } from '@raft/core';
+import { rejectUnknownOptions } from '@raft/service/internal';
+import type { TcpTls } from '@raft/transport-tcp';
+import { parseTokens } from './client-tokens.js';
+import type { ClientTokens } from './client-tokens.js';
+
+export interface JoinOptions {
+  /** This instance's key in `peers`. Optional without `peers`. */
+  readonly id?: NodeId | undefined;
+  /**
+   * All members, including this one, as `'1=a:7001,2=b:7001,3=c:7001'` or as addresses by id. Must be the same on every
+   * instance. Default: a single node that opens no port.
+   */
+  readonly peers?: string | Readonly<Record<NodeId, Address>> | undefined;
+  /** Where this instance stores its log and snapshots. It is created if necessary, and must survive restarts. */
+  readonly directory: string;
+  /** Waits to be added to a running cluster, instead of forming a new one with `peers`. Default false. */
+  readonly join?: boolean | undefined;
+  /** The `host:port` to listen on. Default: this instance's address in `peers`. */
+  readonly listen?: Address | undefined;
+  /** Nodes with different cluster ids reject each other. Default `raft`, as in `raft-client`. */
+  readonly clusterId?: string | undefined;
+  /** Mutual TLS for both peers and remote clients. Default: none. */
+  readonly tls?: TcpTls | undefined;
+  /**
+   * A secret that the members use to authenticate each other. During a rotation, list several: the first is used to
+   * connect, and all are accepted. Setting it also rejects remote clients, except those in `clientTokens`.
+   */
+  readonly clusterToken?: string | readonly string[] | undefined;
+  /** The tokens that remote clients such as `raft-client` must present. `cluster.kv` needs none. */
+  readonly clientTokens?: ClientTokens | undefined;
+  /** Milliseconds without a leader before an election. `min` must exceed event-loop stalls. Default 500 to 1000. */
+  readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
+  /** Default: warnings and errors go to stderr. */
+  readonly logger?: Logger | undefined;
+  /**
+   * Called when the node has stopped after an error, such as a failed fsync. Default: the error is thrown as an
+   * uncaught exception, which ends the process.
+   */
+  readonly onFatal?: ((error: RaftError) => void) | undefined;
+}
+
+const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
+  id: true,
+  peers: true,
+  directory: true,
+  join: true,
+  listen: true,
+  clusterId: true,
+  tls: true,
+  clusterToken: true,
+  clientTokens: true,
+  electionTimeoutMs: true,
+  logger: true,
+  onFatal: true,
+};
+
+/**
+ * The cluster id of a node without peers. Storage records its cluster id and refuses to open under another. This keeps
+ * a single node's directory out of a real cluster, where that node would go on leading a cluster of its own, and every
+ * leader-only job would run twice.
+ */
+export const singleNodeClusterId = 'single-node';
+
+export interface ResolvedOptions {
+  readonly id: NodeId;
+  readonly clusterId: string;
+  /** Undefined for a single node. */
+  readonly network: { readonly peers: Readonly<Record<NodeId, Address>>; readonly address: Address } | undefined;
+  readonly clusterTokens: readonly string[] | undefined;
+  readonly logger: Logger;
+}
+
+/** Throws {@link InvalidArgumentError}. The node and the transport validate the options that are passed on to them. */
+export function resolveOptions(options: JoinOptions): ResolvedOptions {
+  checkShape(options);
+  const { id, clusterId = 'raft', clusterToken, logger = logToStderr } = options;
+  const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
+  if (options.peers === undefined) {
+    if (options.join === true) throw new InvalidArgumentError('cannot join a cluster without peers');
+    return { id: id ?? '1', clusterId: singleNodeClusterId, network: undefined, clusterTokens, logger };
+  }
+  const peers = parsePeers(options.peers);
+  const address = id !== undefined && Object.hasOwn(peers, id) ? peers[id] : undefined;
+  if (typeof id !== 'string' || address === undefined) {
+    const ids = Object.keys(peers).map((known) => JSON.stringify(known));
+    throw new InvalidArgumentError(`invalid id ${JSON.stringify(id)}: must be one of peers (${ids.join(', ')})`);
+  }
+  if (clusterId === singleNodeClusterId) {
+    throw new InvalidArgumentError(`invalid clusterId "${clusterId}": reserved for nodes without peers`);
+  }
+  if (options.clientTokens !== undefined && clusterTokens === undefined && options.tls === undefined) {
+    throw new InvalidArgumentError('clientTokens requires clusterToken or tls: otherwise anyone can connect as a peer');
+  }
+  return { id, clusterId, network: { peers, address }, clusterTokens, logger };
+}
+
+function checkShape(options: JoinOptions): void {
+  rejectUnknownOptions('joinCluster', options, Object.keys(optionNames));
+  if (typeof options.directory !== 'string' || options.directory === '') {
+    throw new InvalidArgumentError('invalid directory: must be the path where this instance stores its data');
+  }
+  const types = { join: 'boolean', logger: 'function', onFatal: 'function' } as const;
+  for (const name of ['join', 'logger', 'onFatal'] as const) {
+    if (options[name] !== undefined && typeof options[name] !== types[name]) {
+      throw new InvalidArgumentError(`invalid ${name}: must be a ${types[name]}`);
+    }
+  }
+}
+
+function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Address> {
+  const invalid = (reason: string): Error =>
+    new InvalidArgumentError(`invalid peers: ${reason}; expected a list such as "1=a:7001,2=b:7001,3=c:7001"`);
+  if (typeof given !== 'string' && (typeof given !== 'object' || given === null || Array.isArray(given))) {
+    throw invalid('not a string or an object of addresses by id');
+  }
+  const entries =
+    typeof given === 'string'
+      ? given.split(',').map((entry) => entry.split('=').map((part) => part.trim()))
+      : Object.entries(given);
+  const peers = new Map<NodeId, Address>();
+  for (const entry of entries) {
+    const [id, address] = entry;
+    if (entry.length !== 2 || !id || typeof address !== 'string' || !/:\d+$/.test(address)) {
+      throw invalid(`${JSON.stringify(entry.join('='))} is not id=host:port`);
+    }
+    if (peers.has(id)) throw invalid(`id ${id} is listed twice`);
+    if ([...peers.values()].includes(address)) throw invalid(`address ${address} is listed twice`);
+    peers.set(id, address);
+  }
+  if (peers.size === 0) throw invalid('no members are listed');
+  return Object.fromEntries(peers);
+}
+
+const logToStderr: Logger = (level, message, fields) => {
+  if (level !== 'warn' && level !== 'error') return;
+  const error = fields?.['error'];
+  console.error(`raft ${level}: ${message}`, ...(error === undefined ? [] : [error]));
+};

@@ -1,0 +1,123 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { KvClient } from '@raft/kv';
+import { monitor } from '@raft/monitor';
+import { tcpConnector } from '@raft/transport-tcp';
+import type { TcpConnectorOptions } from '@raft/transport-tcp';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { run } from '../../../tests/process/support/programs.js';
+import { makeAuthority } from '../../../tests/support/certificates.js';
+import { aborted, clusterToken, freePeers, start, startThree } from './support.js';
+
+vi.setConfig({ testTimeout: 60_000 });
+const patiently = { timeout: 30_000 };
+
+function remote(peers: Record<string, string>, token?: string, options?: TcpConnectorOptions): KvClient {
+  const client = new KvClient({ peers, token, connector: tcpConnector(options), timeoutMs: 2000 });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+it('serves writes, reads, locks and administration on followers, without a failed first attempt', async () => {
+  const { leader, followers } = await startThree({ clusterToken });
+  const [first, second] = followers;
+  await first.kv.set('warm', 'up');
+  // A follower that rejects a write looks up the leader in its status, to redirect the client.
+  const status = vi.spyOn(first.node, 'status');
+  for (let count = 1; count <= 20; count++) expect((await first.kv.increment('count')).value).toBe(count);
+  expect(status.mock.calls.length).toBeLessThan(20);
+
+  let holders = 0;
+  const tokens: number[] = [];
+  const job = async ({ token }: { token: number }): Promise<void> => {
+    expect(++holders).toBe(1);
+    tokens.push(token);
+    await second.kv.increment('count');
+    holders--;
+  };
+  await Promise.all([leader, first, second, first, second].map(({ kv }) => kv.withLock('lock', job)));
+  expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b));
+  expect((await second.kv.increment('count')).value).toBe(26);
+  expect((await first.kv.members()).voters).toHaveLength(3);
+});
+
+it('close stops the job, releases locks and leases, and hands over before an election timeout', async () => {
+  const { leader, followers } = await startThree();
+  const events: string[] = [];
+  for (const { node, whileLeader } of [leader, ...followers]) {
+    whileLeader(async ({ signal }) => {
+      events.push(node === leader.node ? 'first starts' : 'second starts');
+      await aborted(signal);
+      events.push('stops');
+    });
+  }
+  const ttlMs = 600_000;
+  await leader.kv.set('instance', 'up', { lease: await leader.kv.lease({ ttlMs }) });
+  let holding!: Promise<unknown>;
+  await new Promise<void>((held) => {
+    holding = leader.kv.withLock('lock', ({ signal }) => (held(), aborted(signal)), { ttlMs }).catch(() => 'closed');
+  });
+  await expect.poll(() => events, patiently).toEqual(['first starts']);
+  // Only a transfer can produce a new leader in time now.
+  for (const { node } of followers) node.configure({ electionTimeoutMs: { min: 100_000, max: 200_000 } });
+
+  await leader.close();
+  await holding;
+  await expect.poll(() => events, patiently).toEqual(['first starts', 'stops', 'second starts']);
+  expect(await followers[0].kv.get('instance')).toBeUndefined();
+  expect(await followers[0].kv.tryWithLock('lock', () => 'mine')).toEqual({ acquired: true, result: 'mine' });
+});
+
+it('a cluster token alone rejects remote clients', async () => {
+  const { peers } = await startThree({ clusterToken });
+  for (const token of [undefined, clusterToken]) {
+    await expect(remote(peers, token).get('ready')).rejects.toMatchObject({ code: 'RAFT_UNAUTHENTICATED' });
+  }
+});
+
+it('a peer with another cluster token is rejected', async () => {
+  const peers = await freePeers(2);
+  const logger = vi.fn();
+  const { kv } = await start({ id: '1', peers, clusterToken, logger });
+  await start({ id: '2', peers, clusterToken: `not-${clusterToken}` });
+  await expect.poll(() => logger.mock.calls.join('\n'), patiently).toContain('cluster token');
+  await expect(kv.set('key', 'value', { timeoutMs: 1500 })).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+});
+
+it('checks certificates and the roles of client tokens', async () => {
+  const authority = makeAuthority('test CA');
+  const tls = authority.issue('node', ['127.0.0.1']);
+  const clientTokens = {
+    read: 'a-token-that-may-read',
+    write: ['an-old-token-that-may-write', 'a-new-token-that-may-write'],
+  };
+  const { peers } = await startThree({ tls, clientTokens });
+  await remote(peers, clientTokens.write[1], { tls }).set('key', 'value');
+  const reader = remote(peers, clientTokens.read, { tls });
+  expect(await reader.get('key')).toBeDefined();
+  await expect(reader.delete('key')).rejects.toMatchObject({ code: 'RAFT_PERMISSION_DENIED' });
+  await expect(remote(peers, clientTokens.read).get('key')).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
+});
+
+it('joins a running cluster through raft-client, and appears in the monitor', async () => {
+  const admin = 'a-token-for-the-operator';
+  const secrets = { clusterToken, clientTokens: { admin } };
+  const { peers } = await startThree(secrets);
+  const address = (await freePeers(1))['1']!;
+  const logger = vi.fn();
+  const joined = await start({ id: '4', peers: { ...peers, 4: address }, join: true, logger, ...secrets });
+  expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining(`members add 4=${address}`), expect.anything());
+
+  const list = Object.entries(peers).map((entry) => entry.join('='));
+  const flags = ['--transport', 'tcp', '--peers', list.join()];
+  const added = await run('client', [...flags, 'members', 'add', `4=${address}`], { env: { RAFT_TOKEN: admin } });
+  expect(added).toMatchObject({ code: 0 });
+  expect(await joined.kv.get('ready')).toBeDefined();
+
+  const http = createServer(monitor(joined.node)).listen(0, '127.0.0.1');
+  onTestFinished(() => void http.close());
+  await once(http, 'listening');
+  const response = await fetch(`http://127.0.0.1:${(http.address() as AddressInfo).port}/status`);
+  expect(await response.json()).toMatchObject({ id: '4', membership: { voters: ['1', '2', '3', '4'] } });
+});
