@@ -1,75 +1,51 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { prepareExample } from '../../tests/support/examples.js';
-import type { Lock } from './locks.ts';
-
-const leaseMs = 2000;
 
 test(
-  'two clients never hold one lock with the same or an older token, while each process is killed',
+  'a lock passes on when its holder disconnects, dies or pauses, and old tokens cannot write',
   { timeout: 300_000 },
   async () => {
     const { port, start } = await prepareExample('lock-service/server.ts');
-    const nodes = new Map(['1', '2', '3'].map((id) => [id, start(id)]));
-    // A new cluster begins once all its nodes are there.
-    await Promise.any([...nodes.values()].map((node) => node.says(/^leader in term/m, 60_000)));
+    const servers = ['1', '2', '3'].map((id) => start(id));
+    await Promise.all(servers.map((server) => server.says(/is ready/, 60_000)));
+    const url = (id: number, query = ''): string => `http://127.0.0.1:${port + 100 + id}/door${query}`;
+    const patiently = { timeout: 60_000 };
+    await expect.poll(async () => (await fetch(url(1))).status, patiently).toBe(200);
 
-    /** Asks any of the servers until one says yes. */
-    async function persist(method: string, query: string): Promise<{ lock: Lock; askedAt: number } | undefined> {
-      while (!done) {
-        const askedAt = performance.now();
-        const server = `http://127.0.0.1:${port + 101 + Math.floor(Math.random() * 3)}`;
-        // A connection to a process that is killed as it opens may hang forever.
-        const answer = await fetch(`${server}/door?${query}`, { method, signal: AbortSignal.timeout(6000) })
-          .then(async (response) => ({ status: response.status, body: await response.json() }))
-          .catch(() => undefined);
-        if (answer?.status === 200) return { lock: answer.body as Lock, askedAt };
-        await sleep(5);
-      }
-      return undefined;
+    async function acquire(id: number): Promise<{ token: number; release(): void; ended(): Promise<unknown> }> {
+      const connection = new AbortController();
+      onTestFinished(() => connection.abort());
+      const response = await fetch(url(id), { method: 'POST', signal: connection.signal });
+      expect(response.status).toBe(200);
+      const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+      const token = Number((await reader.read()).value);
+      return { token, release: () => connection.abort(), ended: () => reader.read() };
     }
+    const write = async (id: number, token: number): Promise<number> =>
+      (await fetch(url(id, `?token=${token}&value=by-${token}`), { method: 'PUT' })).status;
 
-    const grants: { owner: string; token: number }[] = [];
-    let holder: { owner: string; until: number } | undefined;
-    let crash = false;
-    let done = false;
+    const first = await acquire(1);
+    const waiting = acquire(2);
+    expect(await write(3, first.token)).toBe(200);
+    expect(await Promise.race([waiting, Promise.resolve('still waiting')])).toBe('still waiting');
+    first.release();
+    const second = await waiting;
+    expect([await write(3, first.token), await write(3, second.token)]).toEqual([409, 200]);
 
-    async function client(name: string): Promise<void> {
-      for (let turn = 1; !done; turn++) {
-        const owner = `${name} ${turn}`;
-        const granted = await persist('POST', `owner=${owner}&ms=${leaseMs}`);
-        // The lease counts from the request: the servers begin it later.
-        const until = (granted?.askedAt ?? 0) + leaseMs;
-        if (granted === undefined || performance.now() >= until) continue;
-        const other = holder !== undefined && performance.now() < holder.until ? holder.owner : 'nobody';
-        expect(other, `holds the lock that ${owner} got`).toBe('nobody');
-        holder = { owner, until };
-        const { token } = granted.lock;
-        expect(token).toBeGreaterThan(grants.at(-1)?.token ?? 0);
-        grants.push({ owner, token });
-        await sleep(2);
-        // A client that crashes releases nothing: its lease has to end.
-        if (crash) crash = false;
-        else {
-          holder = undefined;
-          await persist('DELETE', `token=${token}`);
-        }
-      }
-    }
+    servers[1]!.kill('SIGSTOP');
+    const third = await acquire(3);
+    servers[1]!.kill('SIGCONT');
+    await second.ended();
+    expect([await write(2, second.token), await write(2, third.token)]).toEqual([409, 200]);
 
-    async function killEach(): Promise<void> {
-      for (const [id, node] of nodes) {
-        node.kill('SIGKILL');
-        await node.ended;
-        crash = id === '1';
-        const before = grants.length;
-        // The lock is not fair, and a request to the killed process may hang: one client can have many turns in a row.
-        const turns = (name: string) => grants.slice(before).filter(({ owner }) => owner.startsWith(name)).length;
-        await expect.poll(() => Math.min(turns('ann'), turns('bob')), { timeout: 60_000 }).toBeGreaterThanOrEqual(2);
-        if (id !== '3') await start(id).says(/is ready/, 60_000);
-      }
-    }
+    servers[2]!.kill('SIGKILL');
+    const fourth = await acquire(1);
+    expect(await write(1, third.token)).toBe(409);
+    expect(await (await fetch(url(2))).text()).toBe(`by-${third.token}`);
+    const tokens = [first, second, third, fourth].map(({ token }) => token);
+    expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b));
 
-    await Promise.all([client('ann'), client('bob'), killEach().finally(() => (done = true))]);
+    servers[0]!.kill('SIGTERM');
+    expect((await servers[0]!.ended).code).toBe(0);
   },
 );

@@ -1,53 +1,61 @@
-// One of three processes that keep locks: POST /NAME?owner=WHO&ms=LEASE acquires or extends one, DELETE /NAME?token=N releases it.
+// One of three processes that offer locks over HTTP, and a value per lock that only its holder can write.
+import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { IncomingMessage } from 'node:http';
-import { startNode } from '@raft/core';
-import { fileStorage } from '@raft/storage-file';
-import { tcpTransport } from '@raft/transport-tcp';
-import { locks } from './locks.ts';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { joinCluster } from '@raft/embedded';
 
 const id = process.argv[2] ?? '1';
 const port = Number(process.env['PORT'] ?? 7000);
+const peers = { 1: `127.0.0.1:${port + 1}`, 2: `127.0.0.1:${port + 2}`, 3: `127.0.0.1:${port + 3}` };
+const { kv, close } = await joinCluster({ id, peers, directory: `.data/${id}` });
 
-const node = await startNode({
-  id,
-  clusterId: 'locks',
-  bootstrap: { 1: `127.0.0.1:${port + 1}`, 2: `127.0.0.1:${port + 2}`, 3: `127.0.0.1:${port + 3}` },
-  transport: tcpTransport,
-  storage: fileStorage({ directory: `.data/${id}` }),
-  stateMachine: locks(),
-  logger: (_, message) => console.log(message),
-});
+/** Waits for the lock, sends its fencing token, and holds the lock for as long as the response stays open. */
+async function hold(lock: string, response: ServerResponse): Promise<void> {
+  const disconnected = new AbortController();
+  response.once('close', () => disconnected.abort());
+  // A client that vanishes without closing its connection must not keep the lock forever.
+  response.setTimeout(60_000);
+  await kv.withLock(
+    lock,
+    async ({ signal, token }) => {
+      response.write(`${token}\n`);
+      // The signal aborts when the client disconnects or the lock is lost.
+      if (!signal.aborted) await once(signal, 'abort');
+    },
+    // If this process dies, the lock passes on after `ttlMs`.
+    { ttlMs: 3000, signal: disconnected.signal },
+  );
+}
 
-async function answer({ method, url = '' }: IncomingMessage): Promise<[status: number, body: unknown]> {
-  const { pathname: name, searchParams } = new URL(`http://localhost${url}`);
-  const owner = searchParams.get('owner');
-  const leaseMs = Number(searchParams.get('ms') ?? 10_000);
+async function handle({ method, url = '' }: IncomingMessage, response: ServerResponse): Promise<void> {
+  const { pathname, searchParams } = new URL(`http://localhost${url}`);
+  const lock = pathname.slice(1);
+  const key = `values/${lock}`;
   const token = Number(searchParams.get('token'));
-  if (method === 'POST' && owner && leaseMs >= 1 && leaseMs <= 3_600_000) {
-    const lock = await node.propose(['acquire', name, owner, leaseMs, Date.now()]);
-    return [lock.owner === owner ? 200 : 409, lock];
+  const value = searchParams.get('value');
+  if (lock !== '' && method === 'POST') {
+    await hold(lock, response);
+    response.end();
+  } else if (lock !== '' && method === 'PUT' && Number.isSafeInteger(token) && token > 0 && value !== null) {
+    const { succeeded } = await kv.transaction({ compare: [{ lock, token }], success: [{ set: key, value }] });
+    response.writeHead(succeeded ? 200 : 409).end(succeeded ? 'written\n' : 'this token does not hold the lock\n');
+  } else if (lock !== '' && method === 'GET') {
+    response.end((await kv.get(key))?.value);
+  } else {
+    response.writeHead(400).end('use POST /NAME, PUT /NAME?token=N&value=TEXT or GET /NAME\n');
   }
-  if (method === 'DELETE' && token >= 1) {
-    const other = await node.propose(['release', name, token]);
-    return other === undefined ? [200, 'released'] : [409, other];
-  }
-  if (method === 'GET') return [200, await node.read(['all'])];
-  return [400, 'POST /NAME?owner=WHO&ms=1..3600000, DELETE /NAME?token=N, or GET /'];
 }
 
 const http = createServer((request, response) => {
-  // Both commands are idempotent, so the client can retry after any error.
-  void answer(request)
-    .catch((error: Error) => [503, error.message] as const)
-    .then(([status, body]) => response.writeHead(status).end(`${JSON.stringify(body)}\n`));
+  handle(request, response).catch((error: Error) => {
+    if (!response.headersSent) response.writeHead(503);
+    response.end(`${error.message}\n`);
+  });
 });
 http.listen(port + 100 + Number(id), '127.0.0.1', () => console.log(`node ${id} is ready`));
 
 function stop(): void {
-  http.close();
-  void node.stop();
+  http.close().closeAllConnections();
+  void close();
 }
 process.once('SIGINT', stop).once('SIGTERM', stop);
-// A node stops after a fatal error, such as a failed fsync.
-node.on('fatal', () => process.exit(1));
