@@ -33,6 +33,7 @@ const tables = [
   ['packages/transport-grpc/README.md', '## Options', '@raft/transport-grpc', 'keyof GrpcTransportOptions'],
   ['packages/service/README.md', '## Client options', '@raft/service', 'keyof StateMachineClientOptions<1>'],
   ['packages/service/README.md', '## Server options', '@raft/service', 'keyof ServiceOptions'],
+  ['packages/embedded/README.md', '## Options', '@raft/embedded', 'keyof JoinOptions'],
   ['packages/kv/README.md', '## The client', '@raft/kv', 'keyof KvClientOptions'],
   ['packages/kv/README.md', '## The server', '@raft/kv', 'keyof KvServiceOptions'],
   ['packages/kv/README.md', '## Watches', '@raft/kv', 'keyof WatchOptions'],
@@ -94,7 +95,7 @@ it('the runnable examples finish and print what their comments say', async () =>
   // Run them all in one process, because starting Node.js takes longer than most examples.
   const files = programs.map(({ path, file = '' }) => `./out/${path}/${file.replace(/ts$/, 'js')}`);
   await save('all.js', files.map((file) => `console.log('${file}');\nawait import('${file}');\n`).join(''));
-  const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { timeout: 50_000 });
+  const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, timeout: 50_000 });
   const promised = programs.map(({ text }, at) => [
     files[at],
     ...[...text.matchAll(/console\.log.*\/\/ (.*)/g)].map(([, line]) => line),

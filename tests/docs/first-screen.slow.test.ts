@@ -7,8 +7,8 @@ import { freeBasePort } from '../support/ports.js';
 import { lockIsTaken, lockUsualPorts } from '../support/usual-ports.js';
 import { blocksOf } from './documents.js';
 
-// Skips the library example and the test command.
-const [, start, , output, ...rest] = blocksOf('README.md');
+// Skips the run-once example, the test command and the state machine example.
+const [, start, , , output, ...rest] = blocksOf('README.md');
 const pnpm = 'npx -y pnpm@10.34.9';
 
 let cwd: string;

@@ -1,0 +1,56 @@
+import { execFile } from 'node:child_process';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { environment } from '../../scripts/publish.mjs';
+import { blocksOf } from '../docs/documents.js';
+import { read, root } from '../repo/files.js';
+import { freeBasePort } from '../support/ports.js';
+import { launch } from './support/programs.js';
+import type { RunningProgram } from './support/programs.js';
+
+const shell = async (cwd: string, command: string): Promise<string> =>
+  (await promisify(execFile)('/bin/sh', ['-c', command], { cwd, env: environment })).stdout;
+
+test("the README's run-once example works from packed tarballs in an empty folder", { timeout: 600_000 }, async () => {
+  const example = blocksOf('README.md')[0]?.text ?? '';
+  expect(example.trimEnd().split('\n').length).toBeLessThan(10);
+  const { packageManager, devDependencies } = JSON.parse(read('package.json')) as {
+    packageManager: string;
+    devDependencies: Record<string, string>;
+  };
+  const folder = await mkdtemp(join(tmpdir(), 'raft-run-once-'));
+  const started: RunningProgram[] = [];
+  onTestFinished(async () => {
+    for (const { kill } of started) kill('SIGKILL');
+    await Promise.all(started.map(({ ended }) => ended));
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  const advice = await shell(root, `npx -y ${packageManager} --silent pack:all "${folder}"`);
+  const install = /^npm install .*raft-embedded-.*/m.exec(advice)?.[0] ?? expect.unreachable(advice);
+  const cwd = join(folder, 'app');
+  await mkdir(cwd);
+  await shell(cwd, `${install} croner@${devDependencies['croner']} --prefix . --prefer-offline --no-audit --no-fund`);
+  await writeFile(join(cwd, 'report.mjs'), example);
+  const start = (env: Record<string, string>): RunningProgram => {
+    const program = launch(process.execPath, ['report.mjs'], { cwd, env });
+    started.push(program);
+    return program;
+  };
+
+  const port = await freeBasePort();
+  const ids = [1, 2, 3];
+  const PEERS = ids.map((id) => `${id}=127.0.0.1:${port + id}`).join();
+  const instances = ids.map((id) => start({ ID: `${id}`, PEERS }));
+  const single = start({});
+  const runs = (): string[] => instances.flatMap((instance) => instance.output().match(/^sending report \d+$/gm) ?? []);
+  await expect.poll(() => runs().length, { timeout: 60_000 }).toBeGreaterThanOrEqual(2);
+  instances.find((instance) => instance.output().includes('sending report'))?.kill('SIGKILL');
+  const before = runs().length;
+  await expect.poll(() => runs().length, { timeout: 60_000 }).toBeGreaterThanOrEqual(before + 2);
+  expect(runs()).toEqual([...new Set(runs())]);
+  await single.says(/^sending report \d+$/m);
+});
