@@ -24,7 +24,7 @@ beforeAll(async () => {
   const node = await startNode({
     id: '1',
     storage: memoryStorage(),
-    transport: tcpTransport({ nodeId: '1', listen: address }),
+    transport: tcpTransport({ nodeId: '1', clusterId: 'test', listen: address }),
     stateMachine: new KvStateMachine(),
     service: kvService,
     bootstrap: { 1: address },
@@ -191,7 +191,11 @@ describe('keys with a TTL or a lease', () => {
     await kv.set('g', 'permanent');
     const client: Pick<KvClient, 'listPage' | 'changes'> = {
       changes: (...args) => kv.changes(...args),
-      listPage: (...args) => kv.listPage(...args).finally(() => kv.set('g', 'v', { ttlMs: 60_000 })),
+      async listPage(...args) {
+        const page = await kv.listPage(...args);
+        await kv.set('g', 'v', { ttlMs: 60_000 });
+        return page;
+      },
     };
     let out = '';
     const request = { command: 'export', prefix: Buffer.from('g') } as const;

@@ -22,7 +22,7 @@ export async function startCluster(
   const network = memoryNetwork();
   const peers = Object.fromEntries(ids.map((id) => [id, `node-${id}`]));
   const storages = new Map(ids.map((id) => [id, memoryStorage()]));
-  const nodes = new Map<string, Pick<RaftNode, 'snapshot' | 'stop' | 'status'>>();
+  const nodes = new Map<string, Pick<RaftNode<unknown, unknown, unknown, unknown>, 'snapshot' | 'stop' | 'status'>>();
   const start = async (id: string): Promise<void> => {
     const transport = network.transport({ nodeId: id, address: peers[id]! });
     const storage = storages.get(id)!;
