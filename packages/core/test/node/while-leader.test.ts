@@ -66,8 +66,15 @@ async function nextRun(): Promise<number> {
 
 describe('a job ends before its successor starts', () => {
   test('when the leader is partitioned', async () => {
-    await withJobs(15);
+    const { node } = await withJobs(15);
+    // The read starts a heartbeat round, so the lease of 180 ms counts from now.
+    watch(node.barrier());
+    await cluster.clock.settle();
     cluster.network.isolate('1');
+    await cluster.clock.advance(179);
+    expect(runs[0]?.signal.aborted).toBe(false);
+    await cluster.clock.advance(1);
+    expect(runs[0]?.signal.aborted).toBe(true);
     await nextRun();
     expect(runs[0]?.signal.reason).toMatchObject({ code: 'RAFT_LEASE_LOST' });
   });
