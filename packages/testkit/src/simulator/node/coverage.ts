@@ -17,7 +17,6 @@ const coordinationSituations = [
   'renewalsRefused',
   'ttlsExpired',
   'keysEndedTogether',
-  // A renewal was applied between the leader's decision to expire a lease and its command.
   'expiriesOvertaken',
   'expiriesAfterFailover',
   'expiriesAfterRestart',

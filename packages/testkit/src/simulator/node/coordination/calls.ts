@@ -43,6 +43,14 @@ export function checkTransactions(calls: readonly TransactionCall[], commands: r
   }
 }
 
+/** Checks that a retried request for a lease granted only one. */
+export function checkGrants(commands: readonly TimedCommand[]): void {
+  const ttls = commands.flatMap(({ command: { grantLease } }) =>
+    grantLease && !grantLease.lock?.length ? [grantLease.ttlMs] : [],
+  );
+  must(new Set(ttls).size === ttls.length, () => `a lease is granted twice; the unique TTLs are ${ttls.join()}`);
+}
+
 /** Checks that each read returned the keys at its revision, which were also current at some moment of the call. */
 export function checkReads(calls: readonly GetManyCall[], commands: readonly TimedCommand[]): void {
   for (const { keys, calledAt, returnedAt, result } of calls) {

@@ -1,6 +1,6 @@
 import { RaftError } from '@raft/core';
 import type { JobContext } from '@raft/core';
-import { KvClient } from '@raft/kv';
+import { KvClient, LeaseLostError } from '@raft/kv';
 import { Process } from '../../shared/process.js';
 import type { Rng } from '../../shared/rng.js';
 import { messageOf, must } from '../../shared/violation.js';
@@ -19,6 +19,8 @@ export interface Observations {
   readonly holders: Holders;
   readonly transactions: TransactionCall[];
   readonly reads: GetManyCall[];
+  /** Each lease without a lock is requested with a different TTL, which identifies its grant in the log. */
+  readonly leaseTtls: Set<number>;
 }
 
 /** The longest TTL that is meant to expire, in election timeouts. */
@@ -47,6 +49,8 @@ const expectedCodes: ReadonlySet<string> = new Set([
   'RAFT_LEASE_NOT_FOUND',
 ]);
 
+const isExpected = (error: unknown): boolean => error instanceof RaftError && expectedCodes.has(error.code);
+
 /**
  * One process that uses the real {@link KvClient} for leases, locks and transactions. While it holds a lease, it may be
  * paused, disconnected or killed.
@@ -66,6 +70,9 @@ export class CoordinationClient {
   #isUpgraded = false;
   /** The id of the latest lease, which may have ended. */
   #lease: number | undefined;
+  /** The latest lock and its token, which may be stale. */
+  #guard: Comparison | undefined;
+  #isInJob = false;
   /** Conditions that were true at the latest read. */
   #conditions: Comparison[] = [];
 
@@ -94,26 +101,28 @@ export class CoordinationClient {
   run(isOver: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#onKilled = resolve;
-      this.#work(isOver).then(() => this.#kill(), reject);
+      Promise.all([
+        this.#repeat(isOver, (kind) => (kind < 0.75 ? this.#useLock() : this.#useLease())),
+        this.#repeat(isOver, (kind) => this.#useKeys(kind)),
+      ]).then(() => this.#kill(), reject);
     });
   }
 
-  async #work(isOver: () => boolean): Promise<void> {
+  async #repeat(isOver: () => boolean, act: (kind: number) => Promise<unknown>): Promise<void> {
     const { gapMs, workMs, restMs } = this.#scene.profile.load;
     for (;;) {
-      await this.#sleep(this.#rng.between(0, 2 * gapMs));
+      await this.#sleep(this.#rng.between(0, 4 * gapMs));
       const phaseMs = this.#scene.agenda.now % (workMs + restMs);
       if (phaseMs >= workMs) await this.#sleep(workMs + restMs - phaseMs);
       if (isOver()) return;
-      await this.#tolerate(this.#act(this.#rng.random()));
+      await this.#tolerate(act(this.#rng.random()));
     }
   }
 
-  #act(kind: number): Promise<unknown> {
-    if (kind < 0.35) return this.#useLock();
-    if (kind < 0.45) return this.#useLease();
-    if (kind < 0.65) return this.#read();
-    if (kind < 0.72 && this.#isUpgraded) return this.#kv.set(this.#rng.pick(valueKeys), this.#unique());
+  #useKeys(kind: number): Promise<unknown> {
+    if (kind < 0.3) return this.#read();
+    if (kind < 0.4 && this.#isUpgraded) return this.#kv.set(this.#rng.pick(valueKeys), this.#unique());
+    if (kind < 0.5 && this.#guard !== undefined) return this.#transact([this.#guard], this.#operations());
     return this.#transact(this.#rng.some(this.#conditions, 0.2), this.#operations());
   }
 
@@ -121,7 +130,10 @@ export class CoordinationClient {
 
   async #useLease(): Promise<void> {
     const askedAt = this.#scene.agenda.now;
-    const ttlMs = this.#ttlMs();
+    const { leaseTtls } = this.#observations;
+    let ttlMs = this.#ttlMs();
+    while (leaseTtls.has(ttlMs)) ttlMs++;
+    leaseTtls.add(ttlMs);
     const lease = await this.#kv.lease({ ttlMs });
     const { id } = lease;
     const release = this.#hold({ id, lock: undefined, askedAt, isHeld: () => lease.isHeld() }, ttlMs);
@@ -135,27 +147,49 @@ export class CoordinationClient {
 
   async #useLock(): Promise<void> {
     const lock = this.#rng.chance(0.85) ? 'lock' : 'other lock';
-    const askedAt = this.#scene.agenda.now;
     const ttlMs = this.#ttlMs();
-    const job = async (context: JobContext): Promise<void> => {
-      const holding = { id: context.token, lock, askedAt, isHeld: () => context.isHeld() };
-      const release = this.#hold(holding, ttlMs);
-      // The job ignores its signal, like one that was paused just after checking it.
-      this.#observations.holders.writeFenced(lock, holding);
-      await this.#sleep(this.#rng.spread(ttlMs / 50, ttlMs / 2));
-      this.#observations.holders.writeFenced(lock, holding);
-      await this.#tolerate(this.#transact([{ lock, token: context.token }], this.#operations()));
-      if (context.signal.aborted) {
-        must(!context.isHeld(), () => `${this.#name} holds ${lock} after its signal has aborted`);
-        this.#scene.coverage.counts.locksLost++;
-      }
-      release();
-    };
-    if (this.#rng.chance(0.2)) return void (await this.#kv.tryWithLock(lock, job, { ttlMs }));
+    const job = this.#job(lock, ttlMs);
+    const kind = this.#rng.random();
+    if (kind < 0.2) return void (await this.#kv.tryWithLock(lock, job, { ttlMs }));
     // Faults also strike while the client waits in the queue.
     if (this.#rng.chance(0.15)) this.#planFault(ttlMs);
     const timeoutMs = Math.ceil(this.#rng.within(this.#scene.profile.load.timeoutMs));
-    await this.#kv.withLock(lock, job, { ttlMs, timeoutMs });
+    if (kind < 0.8) return this.#kv.withLock(lock, job, { ttlMs, timeoutMs });
+    const onError = (error: unknown): void => {
+      if (!isExpected(error)) this.#scene.violated(error);
+    };
+    const stop = this.#kv.whileLeader(lock, job, { ttlMs, onError });
+    await this.#sleep(timeoutMs);
+    await stop();
+    must(!this.#isInJob, () => `the job of ${this.#name} is still running after it was stopped`);
+  }
+
+  /** The job ignores its signal, like one that is paused just after checking it. */
+  #job(lock: string, ttlMs: number): (context: JobContext) => Promise<void> {
+    const askedAt = this.#scene.agenda.now;
+    const { holders } = this.#observations;
+    const job = async (context: JobContext): Promise<void> => {
+      must(!this.#isInJob, () => `${this.#name} starts a job before its previous one has ended`);
+      this.#isInJob = true;
+      const holding = { id: context.token, lock, askedAt, isHeld: () => context.isHeld() };
+      const release = this.#hold(holding, ttlMs);
+      const guard = (this.#guard = { lock, token: context.token });
+      holders.writeFenced(lock, holding);
+      // This write is held up in the network, perhaps until the next holder has started.
+      this.#scene.agenda.after(this.#rng.between(0, ttlMs), () => holders.writeFenced(lock, holding));
+      await this.#sleep(this.#rng.spread(ttlMs / 50, ttlMs / 2));
+      holders.writeFenced(lock, holding);
+      await this.#tolerate(this.#transact([guard], this.#operations()));
+      holders.writeFenced(lock, holding);
+      if (context.signal.aborted) {
+        must(!context.isHeld(), () => `${this.#name} holds ${lock} after its signal has aborted`);
+        if (context.signal.reason instanceof LeaseLostError) this.#scene.coverage.counts.locksLost++;
+      }
+      release();
+      this.#isInJob = false;
+    };
+    // The client would hide a violation behind the loss of the lock.
+    return (context) => job(context).catch((error: unknown) => this.#scene.violated(error));
   }
 
   #hold(holding: Holding, ttlMs: number): () => void {
@@ -232,7 +266,7 @@ export class CoordinationClient {
   #planFault(ttlMs: number): void {
     const { agenda, coverage } = this.#scene;
     const kind = this.#rng.pick(['clientsPaused', 'clientsDisconnected', 'clientsKilled'] as const);
-    const lastsMs = this.#rng.spread(ttlMs / 4, 2 * ttlMs);
+    const lastsMs = this.#rng.between(ttlMs / 10, 2 * ttlMs);
     agenda.after(this.#rng.spread(ttlMs / 100, ttlMs / 4), () => {
       if (!this.#process.isRunning || this.#connector.isCut) return;
       coverage.counts[kind]++;
@@ -258,7 +292,7 @@ export class CoordinationClient {
     try {
       await call;
     } catch (error) {
-      if (!(error instanceof RaftError && expectedCodes.has(error.code))) throw error;
+      if (!isExpected(error)) throw error;
       this.#note(() => `gets an error: ${messageOf(error)}`);
     }
   }

@@ -3,8 +3,9 @@ import type { KvAnswer, KvResult } from '@raft/kv';
 import { kvV1 } from '@raft/proto';
 import type { Rng } from '../../shared/rng.js';
 import { must } from '../../shared/violation.js';
+import { mayBeDone } from '../clients/caller.js';
 import type { NodeMember, SimulatedNode } from '../cluster/member.js';
-import { checkReads, checkTransactions } from './calls.js';
+import { checkGrants, checkReads, checkTransactions } from './calls.js';
 import type { GetManyCall, TransactionCall } from './calls.js';
 import { CoordinationClient, MAX_TTL_TIMEOUTS } from './client.js';
 import type { Observations } from './client.js';
@@ -34,6 +35,7 @@ export class Coordination implements Observations {
   readonly holders: Holders;
   readonly transactions: TransactionCall[] = [];
   readonly reads: GetManyCall[] = [];
+  readonly leaseTtls: Set<number> = new Set();
   readonly #scene: CoordinationScene;
   #processes = 0;
 
@@ -49,7 +51,31 @@ export class Coordination implements Observations {
       while (!isOver())
         await new CoordinationClient(`h${++this.#processes}`, own.fork(), this.#scene, this).run(isOver);
     };
-    await Promise.all(Array.from({ length: CLIENTS }, () => supervise(rng.fork())));
+    const clients = Array.from({ length: CLIENTS }, () => supervise(rng.fork()));
+    await Promise.all([...clients, this.#proposeOutdated(rng.fork(), isOver)]);
+  }
+
+  /**
+   * Proposes what a stalled leader would: expiries and ticks that later commands have overtaken. They must have no
+   * effect. The real race is only a few milliseconds wide, so faults alone rarely produce it.
+   */
+  async #proposeOutdated(rng: Rng, isOver: () => boolean): Promise<void> {
+    const { model } = this.timeline;
+    const timeoutMs = this.#scene.profile.node.electionTimeoutMs.max;
+    while (!isOver()) {
+      await this.#scene.sleep(rng.between(0, 2 * timeoutMs));
+      const leases = [...model.leases].flatMap(([id, lease]) =>
+        lease.renewedIndex > id ? { id, renewedIndex: id } : [],
+      );
+      const keys = [...model.keys].flatMap(([key, { ttl }]) =>
+        ttl === undefined ? [] : { key: bytesOf(key), ttlIndex: ttl.renewedIndex - 1 },
+      );
+      if (leases.length + keys.length === 0) continue;
+      const isTick = model.tickIndex > 0 && rng.chance(0.5);
+      const tick = { previousIndex: 0, elapsedMs: ENDLESS_TTL_MS };
+      const command = kvV1.Command.encode(isTick ? { tick } : { expire: { leases, keys } }).finish();
+      await this.#scene.leader?.call((node) => node.propose(command, { timeoutMs })).catch(mayBeDone);
+    }
   }
 
   /** Throws {@link Violation}. */
@@ -70,6 +96,7 @@ export class Coordination implements Observations {
     while (remaining().length > 0 && agenda.now < latest) await runUntil(agenda.now + min);
     must(remaining().length === 0, () => `abandoned leases or TTLs never expire: ${canonical(remaining())}`);
     checkTransactions(this.transactions, this.timeline.commands);
+    checkGrants(this.timeline.commands);
     checkReads(this.reads, this.timeline.commands);
   }
 

@@ -8,6 +8,7 @@ import type { Profile } from '../profile.js';
 export interface CoordinationScene {
   readonly agenda: EventQueue;
   readonly coverage: Coverage;
+  readonly leader: NodeMember | undefined;
   readonly members: readonly NodeMember[];
   readonly network: Network;
   readonly profile: Profile;
