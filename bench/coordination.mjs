@@ -22,7 +22,7 @@ import { failuresOf, median, sum } from './harness/report.mjs';
  * @property {() => number} lostLeases
  * @property {(key: string, ttlMs: number) => Promise<unknown>} setWithTtl
  * @property {(prefix: string, onDelete: (key: string) => void) => Promise<void>} watchDeletes Resolves once it watches.
- * @property {() => unknown} close
+ * @property {() => void} close
  */
 
 /** @typedef {{ client: CoordinationClient, processes: ChildProcess[], stop(): Promise<void> }} Target */
@@ -35,7 +35,8 @@ const grantCallers = 256;
 export const description = `Measures locks, transactions, key expiry and live leases, with three servers and the client on this
 machine. Contenders release the lock immediately. A transaction compares one revision and sets two 256-byte values.
 Expiry delay is the time from sending a key until a watch reports its deletion, minus the TTL. CPU time and resident
-memory are averages per server over one round of renewals, and require /proc.
+memory are per server and require /proc. CPU time is averaged over a third of the lease TTL; KvClient renews a lease
+after a quarter of its TTL, and the etcd client after a third.
 
 Fails if two contenders hold the lock together, a lease is lost, or a key expires early or over ${maxLateMs} ms late.`;
 
@@ -48,7 +49,7 @@ export const flags = {
   seconds: positive(5, 'duration of the lock and transaction measurements, after a warm-up of half that'),
   keys: count(200, 'keys with a TTL, set 10 ms apart'),
   leases: counts([10_000, 100_000], 'numbers of live leases'),
-  'lease-ttl': count(30, 'TTL of the live leases in seconds; they are renewed after a third of it'),
+  'lease-ttl': count(30, 'TTL of the live leases in seconds'),
 };
 
 /**
@@ -115,9 +116,9 @@ async function startWithRaft(directory, { transport, storage }) {
         if (!watching.signal.aborted) throw error;
       });
     },
-    async close() {
+    close() {
       watching.abort();
-      await kv.close();
+      kv.close();
     },
   });
 }
@@ -127,7 +128,7 @@ const targetOf = (cluster, client) => ({
   client,
   processes: cluster.processes,
   async stop() {
-    await client.close();
+    client.close();
     await cluster.stop();
   },
 });
