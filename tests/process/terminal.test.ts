@@ -41,7 +41,7 @@ test('raft-client starts a prompt on a terminal, which reuses its connection and
   const next = Number(first) + 1;
   await type('set other 1 --output json\r', new RegExp(`"revision":${next}\\}`));
   await type('get "open\r', /raft-client: unterminated quote: missing closing "/);
-  await type('transfansfer-l', /transfer-l/);
+  await type('transfer-l', /transfer-l/);
   await type('\t', /transfer-leader /);
   terminal.child.stdin?.write('\u0003');
   await type('watch other\r', /watch other\s+$/);

@@ -1,6 +1,9 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startNode } from '@raft/core';
 import { KvClient, kvService, KvStateMachine } from '@raft/kv';
@@ -208,7 +211,10 @@ describe('keys with a TTL or a lease', () => {
     await kv.set('w', '1', { ttlMs: 60_000 });
     await kv.increment('w');
     const [, out] = await run(`watch w --from-revision ${revision} --limit 3 --output json`);
-    expect((await start(['import'], out).ended)[0]).toBe(0);
+    const directory = await mkdtemp(join(tmpdir(), 'raft-import-'));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    await writeFile(join(directory, 'changes'), out);
+    expect((await run(`import ${join(directory, 'changes')}`))[0]).toBe(0);
     expect(await kv.get('w')).toBeUndefined();
   });
 });
