@@ -11,7 +11,7 @@ import { onlyResult } from './writes.js';
 
 export interface OnceOptions extends LockOptions {
   /**
-   * What happens if a run is interrupted: its process dies, it throws, or its signal aborts before it returns.
+   * The policy for an interrupted run: its process dies, it throws, or its signal aborts before it returns.
    * - `retry` (default; at least once): the run is recorded after the job returns, so a waiting or later caller runs
    *   the job again. That also happens if the process dies between the end of the job and the record.
    * - `skip` (at most once): the run is recorded before the job starts, so nobody runs it again, even if the process

@@ -27,7 +27,7 @@ export const kvProtocol: Protocol<KeyValueResponse> = {
         return history.note(epoch, answer.revision);
       case 'transaction':
         for (const [at, result] of answer.results.entries()) {
-          // `keys` lists the keys of the success branch, followed by those of the failure branch.
+          // `keys` lists the keys of the success branch, then the keys of the failure branch.
           const scope = keys?.at(answer.succeeded ? at : at - answer.results.length);
           if (result.type === 'get') noteValue(history, epoch, result.found, scope);
           else if (result.type !== 'deletePrefix') history.note(epoch, answer.revision, scope);
