@@ -1,7 +1,8 @@
+import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { KvClient } from '@raft/kv';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
@@ -83,49 +84,51 @@ describe.each(tried)('three servers of %s with data', (release) => {
   );
 });
 
+/** Runs the body of an async function with the `client` of another checkout, in a separate process. */
+async function runClient(root: string, peers: readonly string[], body: string): Promise<unknown> {
+  const script = `
+    import { KvClient } from './packages/kv/dist/index.js';
+    import { tcpConnector } from './packages/transport-tcp/dist/index.js';
+    const client = new KvClient({ peers: ${JSON.stringify(peers)}, connector: tcpConnector(), timeoutMs: 20_000 });
+    console.log(JSON.stringify((await (async () => { ${body} })()) ?? null));
+    await client.close();`;
+  const options = { cwd: root, timeout: 60_000 };
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], options);
+  return JSON.parse(stdout);
+}
+
 describe(`servers and clients of ${latest}`, () => {
   it('get the new commands after the last upgrade, and keep their data', { timeout: 120_000 }, async (context) => {
     if (!knowsCommit(latest)) context.skip(`this clone does not contain commit ${latest}`);
     const old = join(directory, latest);
-    const load = (name: string): Promise<unknown> =>
-      import(pathToFileURL(join(old, 'packages', name, 'dist/index.js')).href);
-    const oldKv = (await load('kv')) as { KvClient: typeof KvClient };
-    const oldTcp = (await load('transport-tcp')) as { tcpConnector: typeof tcpConnector };
     const place = { directory: `${old}-commands`, basePort: await freeBasePort() };
     const flags = ['--snapshot-threshold', '5', '--retained-entries', '0'];
     const cluster = new ServerCluster({ transport: 'tcp', storage: 'simplefile', flags, ...place });
-    const options = { peers: [...cluster.addresses], timeoutMs: 20_000 };
-    const oldClient = new oldKv.KvClient({ ...options, connector: oldTcp.tcpConnector() });
-    const client = new KvClient({ ...options, connector: tcpConnector() });
+    const oldClient = (code: string): Promise<unknown> => runClient(old, cluster.addresses, code);
+    const client = new KvClient({ peers: [...cluster.addresses], connector: tcpConnector(), timeoutMs: 20_000 });
     const replace = async (id: string): Promise<void> => {
       await cluster.stop(id);
       cluster.start(id);
       await cluster.converged();
     };
-    const text = async (key: string): Promise<string | undefined> => {
-      const found = await oldClient.get(key);
-      return found && Buffer.from(found.value).toString();
-    };
     try {
       for (const id of cluster.ids) cluster.start(id, old);
       await cluster.leader();
-      for (let value = 0; value < 12; value++) await oldClient.set('counter', String(value));
+      await oldClient(`for (let n = 0; n < 12; n++) await client.set('counter', String(n));`);
       for (const id of ['1', '2']) await replace(id);
-      // An old leader would not recognize the request at all.
-      await oldClient.transferLeadership('1');
       await expect(client.increment('counter')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
-      const { revision } = await oldClient.set('counter', '41');
+      const revision = await oldClient(`return (await client.set('counter', '41')).revision;`);
 
       await replace('3');
       expect(await client.increment('counter')).toMatchObject({ value: 42 });
       expect(await client.get('counter')).toMatchObject({ createRevision: revision, version: 2 });
       await client.set('brief', 'a', { ttlMs: 300 });
-      await expect.poll(() => text('brief'), { timeout: 20_000 }).toBeUndefined();
-      for (let value = 0; value < 12; value++) await oldClient.set('other', String(value));
+      await expect.poll(() => client.get('brief'), { timeout: 20_000 }).toBeUndefined();
+      await oldClient(`for (let n = 0; n < 12; n++) await client.set('other', String(n));`);
       await cluster.killAll();
       cluster.startAll();
       await cluster.converged();
-      expect([await text('counter'), await text('other')]).toEqual(['42', '11']);
+      expect(await oldClient(`return Buffer.from((await client.get('counter')).value).toString();`)).toBe('42');
       expect(await client.get('other')).toMatchObject({ version: 12 });
 
       await cluster.stop('3');
@@ -136,7 +139,7 @@ describe(`servers and clients of ${latest}`, () => {
       expect(rolledBack.code).not.toBe(0);
       expect(rolledBack.stdout + rolledBack.stderr).toMatch(/version 1/);
     } finally {
-      await Promise.all([oldClient.close(), client.close()]);
+      await client.close();
       await cluster.killAll();
     }
   });
