@@ -155,7 +155,7 @@ export class Locks {
     const { lease, holdsLock } = granted;
     try {
       if (!holdsLock) await this.#waitForLock(lease, signal);
-      if (!lease.isHeld()) throw lease.endReason;
+      if (!lease.isHeld()) throw lease.endReason!;
       return lease;
     } catch (error) {
       const failure = lease.endReason ?? error;

@@ -42,7 +42,7 @@ export interface IncrementResult {
 }
 
 export function needsTransaction({ ttlMs, lease, ifRevision, ifAbsent = false }: AnySetOptions): boolean {
-  return ttlMs !== undefined || lease !== undefined || ifRevision !== undefined || ifAbsent !== false;
+  return ttlMs !== undefined || lease !== undefined || ifRevision !== undefined || ifAbsent;
 }
 
 export async function setInTransaction(
@@ -53,7 +53,7 @@ export async function setInTransaction(
 ): Promise<SetResult | ConditionalSetResult> {
   const { ttlMs, lease, ifRevision, ifAbsent = false } = options;
   const success = [{ set: key, value, ttlMs, lease }];
-  if (ifRevision === undefined && ifAbsent === false) {
+  if (ifRevision === undefined && !ifAbsent) {
     return { revision: (await transactions.run({ success }, options)).revision };
   }
   if (ifRevision !== undefined && ifAbsent) throw new InvalidArgumentError('cannot set both ifRevision and ifAbsent');

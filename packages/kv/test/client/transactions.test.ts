@@ -50,7 +50,7 @@ describe('writes that are sent as transactions', () => {
       { value: '' },
       { absent: false },
     ]) {
-      expect(await holds(comparison), JSON.stringify(comparison)).toBe(true);
+      expect([comparison, await holds(comparison)]).toEqual([comparison, true]);
     }
     for (const comparison of [
       { revision: 0 },
@@ -59,7 +59,7 @@ describe('writes that are sent as transactions', () => {
       { value: 'x' },
       { absent: true },
     ]) {
-      expect(await holds(comparison), JSON.stringify(comparison)).toBe(false);
+      expect([comparison, await holds(comparison)]).toEqual([comparison, false]);
     }
   });
 

@@ -1,7 +1,7 @@
-import { InvalidArgumentError, type Logger } from '@raft/core';
+import { type CallOptions, InvalidArgumentError, type Logger } from '@raft/core';
 
 /** The default for an options parameter. Methods on the hot path compare with it to skip all option handling. */
-export const noOptions: Readonly<Record<never, never>> = Object.freeze({});
+export const noOptions: CallOptions = Object.freeze({});
 
 export const callOptionNames: readonly string[] = ['timeoutMs', 'signal'];
 
