@@ -91,7 +91,7 @@ async function runClient(root: string, peers: readonly string[], body: string): 
     import { tcpConnector } from './packages/transport-tcp/dist/index.js';
     const client = new KvClient({ peers: ${JSON.stringify(peers)}, connector: tcpConnector(), timeoutMs: 20_000 });
     console.log(JSON.stringify((await (async () => { ${body} })()) ?? null));
-    await client.close();`;
+    client.close();`;
   const options = { cwd: root, timeout: 60_000 };
   const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], options);
   return JSON.parse(stdout);
@@ -139,7 +139,7 @@ describe(`servers and clients of ${latest}`, () => {
       expect(rolledBack.code).not.toBe(0);
       expect(rolledBack.stdout + rolledBack.stderr).toMatch(/version 1/);
     } finally {
-      await client.close();
+      client.close();
       await cluster.killAll();
     }
   });

@@ -1,8 +1,7 @@
 import type { Clock } from './clock.js';
 import type { Logger } from './logger.js';
-import type { RaftNode } from './node/api.js';
 import type { CommandVersions } from './node/commands/command-versions.js';
-import type { LogIndex, Term } from './types.js';
+import type { LogIndex, NodeId, Term } from './types.js';
 
 /** A committed command and its position in the log. */
 export interface Applied<Command> {
@@ -34,7 +33,17 @@ export interface StateMachineCodecs<Command = unknown, Result = unknown, Query =
 
 /** The argument of {@link StateMachine.attach}. */
 export interface AttachContext<Command = unknown, Result = unknown> {
-  readonly node: Pick<RaftNode<Command, Result, never, unknown>, 'id' | 'on' | 'propose' | 'status'>;
+  /** The parts of {@link RaftNode} that background work needs. */
+  readonly node: {
+    readonly id: NodeId;
+    propose(
+      command: Command,
+      options?: { readonly timeoutMs?: number; readonly signal?: AbortSignal },
+    ): Promise<Result>;
+    status(): { readonly role: string; readonly lastIndex: LogIndex };
+    on(event: 'role', listener: (event: { readonly role: string }) => void): () => void;
+    on(event: 'applied', listener: (event: { readonly index: LogIndex }) => void): () => void;
+  };
   /** The node's clock. Use it for all timers, so that a simulator can control them. */
   readonly clock: Clock;
   readonly logger: Logger;
