@@ -55,14 +55,11 @@ class LocalChannel implements Channel {
         reject(new ChannelError(code, message, 'maybe'));
         call.oncancel?.();
       };
-      // A response is delivered in a later event-loop iteration, as it is from a socket. Otherwise, a loop of reads that
-      // the node serves immediately would starve timers and I/O, including the node's own heartbeats.
       const call: Call = {
         payload: Buffer.concat([payload, forwardField]),
         caller: this.#caller,
-        respond: (response) => void (end() && setImmediate(resolve, response)),
-        fail: (message) =>
-          void (end() && setImmediate(reject, new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no'))),
+        respond: (response) => void (end() && resolve(response)),
+        fail: (message) => void (end() && reject(new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no'))),
         oncancel: undefined,
       };
       const timer = setTimeout(() => {

@@ -58,7 +58,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
 
 /**
  * The cluster id of a node without peers. Storage records its cluster id and refuses to open under another. This keeps
- * a single node's directory out of a real cluster, where that node would go on leading a cluster of its own, and every
+ * a single node's directory out of a real cluster, where that node would keep leading a separate cluster, and every
  * leader-only job would run twice.
  */
 export const singleNodeClusterId = 'single-node';

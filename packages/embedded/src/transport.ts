@@ -29,7 +29,7 @@ export function createTransport(
 ): Transport {
   const { id, clusterId, network, clusterTokens, logger } = resolved;
   if (network === undefined) {
-    // If the variable that holds `peers` is unset in a deployment, every instance leads a cluster of its own.
+    // If the variable that holds `peers` is unset in a deployment, every instance leads a separate cluster.
     if (process.env['NODE_ENV'] === 'production') {
       const message = 'peers is not set, so jobs and locks are not coordinated with any other instance';
       logger('warn', message, { event: 'singleNode' });
