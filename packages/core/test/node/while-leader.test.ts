@@ -222,13 +222,11 @@ describe('a leader keeps its job running', () => {
 
 describe('runs', () => {
   test('start only after all earlier entries are applied', async () => {
-    let gate: Promise<void> | undefined;
-    cluster = testCluster({ options: (id) => (id === '2' ? { stateMachine: recorder(() => gate) } : {}) });
+    cluster = testCluster({ options: (id) => (id === '2' ? { stateMachine: recorder(() => sleep(100)) } : {}) });
     const { node } = await cluster.elect();
     const next = cluster.member('2');
     const seen: number[] = [];
     next.node.whileLeader(() => seen.push(next.machine.applied.length));
-    gate = sleep(100);
     watch(node.propose('a'));
     await cluster.clock.advance(10);
     watch(node.transferLeadership('2'));

@@ -1,8 +1,19 @@
-import type { JobContext, Message, NodeId } from '@raft/core';
+import type { JobContext, Message, NodeId, RaftNode } from '@raft/core';
+import type { EventQueue } from '../../shared/event-queue.js';
 import type { Process } from '../../shared/process.js';
 import { Rng } from '../../shared/rng.js';
+import type { Trace } from '../../shared/trace.js';
 import { must } from '../../shared/violation.js';
-import type { SimulatedNode, World } from '../cluster/member.js';
+import type { Coverage } from '../coverage.js';
+import type { Profile } from '../profile.js';
+
+interface JobScene {
+  readonly agenda: EventQueue;
+  readonly coverage: Coverage;
+  readonly profile: Profile;
+  readonly trace: Trace;
+  violated(error: unknown): void;
+}
 
 interface Run {
   readonly id: NodeId;
@@ -19,14 +30,14 @@ interface Run {
  * allow leases have them. They use their own random numbers, which leaves the profile and faults of a seed unchanged.
  */
 export class LeaderJobChecks {
-  readonly #world: World;
+  readonly #world: JobScene;
   readonly #rng: Rng;
   readonly #isEnabled: boolean;
   /** The runs that have not returned, including those of processes that have since been killed. */
   readonly #runs = new Set<Run>();
   #lastToken = 0;
 
-  constructor(world: World, seed: number) {
+  constructor(world: JobScene, seed: number) {
     this.#world = world;
     this.#rng = new Rng(seed).fork().fork();
     this.#isEnabled = world.profile.features.lease && this.#rng.chance(0.5);
@@ -37,7 +48,7 @@ export class LeaderJobChecks {
     return this.#isEnabled && !this.#liveRuns.some(({ context }) => !context.signal.aborted);
   }
 
-  attach(id: NodeId, node: SimulatedNode, process: Process): void {
+  attach(id: NodeId, node: Pick<RaftNode<never, unknown, never, unknown>, 'whileLeader'>, process: Process): void {
     if (!this.#isEnabled) return;
     const { coverage, profile } = this.#world;
     node.whileLeader(async (context) => {
