@@ -1,3 +1,3 @@
 /** @internal Shared with the other packages of this project, and outside the compatibility promise. */
 export { instrumentsOf } from './observe/instruments.js';
-export type { Instruments } from './observe/instruments.js';
+export type { Instruments, MachineMetric } from './observe/instruments.js';

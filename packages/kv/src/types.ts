@@ -142,6 +142,8 @@ export type KvQuery =
   /** Lists at most 1000 leases whose id is greater than `after`. */
   | { readonly type: 'listLeases'; readonly after: LogIndex }
   | { readonly type: 'lease'; readonly id: LogIndex }
+  /** Lists the leases that got a lock or left its queue. `from` is 0, or the `next` of this node's previous answer. */
+  | { readonly type: 'lockChanges'; readonly from: number }
   | {
       readonly type: 'get';
       readonly key: Uint8Array;
@@ -181,6 +183,8 @@ export type KvAnswer =
   | ({ readonly type: 'getMany' } & GetManyResult)
   | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
   | { readonly type: 'lease'; readonly lease: LeaseInfo | undefined }
+  /** `leases` is undefined if the changes are no longer known, so any lease may be affected. */
+  | { readonly type: 'lockChanges'; readonly leases: readonly LogIndex[] | undefined; readonly next: number }
   | {
       readonly type: 'get';
       readonly found: KvValue | undefined;

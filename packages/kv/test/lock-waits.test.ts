@@ -4,6 +4,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type KvGrant, kvService, type KvServiceOptions, KvStateMachine, kvUnaryService } from '../src/index.js';
+import { LockChanges } from '../src/state-machine/lock-changes.js';
 import { ask, type Asked, settled } from './support/node.js';
 
 const poll = { timeout: 10_000, interval: 5 };
@@ -30,6 +31,7 @@ async function cluster(options: KvServiceOptions = {}) {
   await vi.waitUntil(() => nodes.every((node) => node.status().commandVersion === 1), poll);
   const leader = nodes.find((node) => node.status().role === 'leader')!;
   const follower = nodes.find((node) => node !== leader)!;
+  const reads = vi.spyOn(follower, 'read');
   const service = kvService(follower, options);
   const propose = (command: kvV1.Command.$Properties) => leader.propose(kvV1.Command.encode(command).finish());
   const wait = (lease: number, waitMs = 30_000, caller?: Caller): Asked =>
@@ -38,6 +40,8 @@ async function cluster(options: KvServiceOptions = {}) {
     network,
     follower,
     wait,
+    /** Returns the types of the queries that the follower has served since the last call. */
+    takeQueries: () => reads.mock.calls.splice(0).map(([query]) => query.type),
     async grant(lock: string): Promise<number> {
       return ((await propose({ grantLease: { ttlMs: 60_000, lock: Buffer.from(lock) } })) as { id: number }).id;
     },
@@ -72,6 +76,27 @@ it('wakes only the next lease in the queue, and fails a waiter whose lease ends'
   expect(calls.map(stateOf)).toEqual([true, true, 'RAFT_LEASE_NOT_FOUND', undefined]);
   expect(await outcome(wait(ids[0]!))).toBe('RAFT_LEASE_NOT_FOUND');
   expect(await outcome(wait(await grant('')))).toBe('RAFT_INVALID_ARGUMENT');
+});
+
+it('reads one lease per handoff, however many requests wait', async () => {
+  const { grant, revoke, wait, idle, takeQueries } = await cluster();
+  const ids = await Promise.all(Array.from({ length: 200 }, (_, at) => grant(`lock ${at % 50}`)));
+  const calls = ids.map((id) => wait(id));
+  await idle();
+  // The first handoff makes the service catch up with the grants above.
+  await revoke(ids[1]!);
+  await idle();
+  takeQueries();
+  await revoke(ids[0]!);
+  expect(await outcome(calls[50]!)).toBe(true);
+  expect(takeQueries().filter((type) => type === 'lease')).toHaveLength(1);
+});
+
+it('reports that changes were lost when a reader is too far behind', () => {
+  const changes = new LockChanges();
+  const ids = Array.from({ length: 4097 }, (_, at) => at + 1);
+  for (const id of ids) changes.add(id);
+  expect([changes.since(0).leases, changes.since(1).leases]).toEqual([undefined, ids.slice(1)]);
 });
 
 it('sees a handoff that arrives in a snapshot', async () => {

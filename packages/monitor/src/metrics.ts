@@ -28,6 +28,7 @@ function processMetrics(): Registry {
  */
 export class Metrics {
   readonly #metrics = new Registry();
+  readonly #instruments: Instruments;
   readonly #node: ObservedNode;
   readonly #gauges: readonly (readonly [Gauge, (status: NodeStatus) => number])[];
   readonly #members: Gauge<'kind'>;
@@ -37,6 +38,7 @@ export class Metrics {
   #proposed = 0;
 
   constructor(instruments: Instruments, version: string) {
+    this.#instruments = instruments;
     this.#node = instruments.host.node;
     const registers = [this.#metrics];
     const gauge = (name: string, help: string, read: (status: NodeStatus) => number) =>
@@ -146,6 +148,17 @@ export class Metrics {
       this.#lag.set({ peer: id }, status.lastIndex - matchIndex);
       this.#inflight.set({ peer: id }, inflightBytes);
     }
-    return Registry.merge([this.#metrics, processMetrics()]).metrics();
+    return Registry.merge([this.#metrics, this.#machineMetrics(), processMetrics()]).metrics();
+  }
+
+  /** Built for each scrape, because the first one may come before the state machine is attached. */
+  #machineMetrics(): Registry {
+    const registry = new Registry();
+    for (const metric of this.#instruments.machineMetrics) {
+      const options = { name: metric.name, help: metric.help, registers: [registry] };
+      if (metric.type === 'counter') new Counter(options).inc(metric.read());
+      else new Gauge(options).set(metric.read());
+    }
+    return registry;
   }
 }

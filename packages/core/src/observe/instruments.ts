@@ -20,6 +20,14 @@ export interface InstrumentsHost {
   connector(): Connector | undefined;
 }
 
+/** A Prometheus metric that a state machine provides. */
+export interface MachineMetric {
+  readonly type: 'gauge' | 'counter';
+  readonly name: string;
+  readonly help: string;
+  read(): number;
+}
+
 /**
  * Exposes measurements to `@raft/monitor` and `@raft/service` that a node's status and events do not provide. Every
  * node has instruments, so users need no setup. Nothing is measured until a tool asks for it.
@@ -28,6 +36,8 @@ export class Instruments {
   readonly host: InstrumentsHost;
   /** The node uses its storage and its transport through this observer. */
   readonly observer: Observer;
+  /** A state machine sets these when it is attached. */
+  machineMetrics: readonly MachineMetric[] = [];
   readonly #proposalListeners: ((result: Promise<unknown>) => void)[] = [];
   #writeTimes: WriteTimes | undefined;
   #sentMessages: SentMessages | undefined;

@@ -20,13 +20,18 @@ interface LockWait {
   reject(error: unknown): void;
 }
 
-/** Serves WaitForLock from this node's state, on leaders and followers alike. */
+/**
+ * Serves WaitForLock from this node's state, on leaders and followers alike. After each applied batch, it asks the store
+ * which leases are affected, so the cost of a handoff does not depend on the number of waiters or locks.
+ */
 export class LockWaits {
   readonly #node: KvNode;
   readonly #maxWaiting: number;
   readonly #byLease = new Map<LogIndex, Set<LockWait>>();
   #size = 0;
   #isListening = false;
+  /** The position of the next change to read from the store's `LockChanges`. */
+  #nextChange = 0;
 
   constructor(node: KvNode, maxWaiting: number) {
     this.#node = node;
@@ -73,7 +78,7 @@ export class LockWaits {
     if (this.#isListening) return;
     this.#isListening = true;
     const onChange = (): void => {
-      for (const id of this.#byLease.keys()) void this.#check(id);
+      if (this.#size > 0) void this.#checkChanged();
     };
     this.#node.on('applied', onChange);
     this.#node.on('snapshot', onChange);
@@ -83,6 +88,17 @@ export class LockWaits {
       if (leaderId === undefined) redirect();
     });
     this.#node.on('removed', redirect);
+  }
+
+  async #checkChanged(): Promise<void> {
+    try {
+      const answer = await this.#node.read({ type: 'lockChanges', from: this.#nextChange }, { level: 'local' });
+      const { leases = this.#byLease.keys(), next } = answer as KvAnswer & { type: 'lockChanges' };
+      this.#nextChange = next;
+      for (const id of leases) if (this.#byLease.has(id)) void this.#check(id);
+    } catch (error) {
+      this.#rejectAll(error);
+    }
   }
 
   async #check(id: LogIndex): Promise<void> {

@@ -118,12 +118,16 @@ function revokeLease(store: KvStore, { id }: kvV1.RevokeLeaseRequest, index: Log
  */
 function expire(store: KvStore, { leases, keys }: kvV1.ExpireCommand, index: LogIndex): KvResult {
   const { expirations } = store;
+  const leasesBefore = store.leases.size;
   for (const { id, renewedIndex } of leases as kvV1.ExpireCommand.Lease[]) {
     if (expirations.get(id)?.renewedIndex === renewedIndex) store.revoke(store.leases.get(id)!, index);
   }
+  store.expired.leases += leasesBefore - store.leases.size;
+  const keysBefore = store.map.size;
   for (const item of keys as kvV1.ExpireCommand.Key[]) {
     const key = toBinary(item.key);
     if (expirations.get(key)?.renewedIndex === item.ttlIndex) store.delete(store.map.get(key)!, index);
   }
+  store.expired.keys += keysBefore - store.map.size;
   return { type: 'done' };
 }

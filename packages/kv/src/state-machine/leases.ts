@@ -48,9 +48,20 @@ export class LeaseTable implements RecoveryState {
     (a, b) => a.lease - b.lease || compareIds(a.key, b.key),
   );
   #nameBytes = 0;
+  #locks = 0;
 
   get size(): number {
     return this.#byId.size;
+  }
+
+  /** The number of locks with at least one lease in their queue. */
+  get locks(): number {
+    return this.#locks;
+  }
+
+  /** The number of leases that are queued behind another. */
+  get waiters(): number {
+    return this.#queues.size - this.#locks;
   }
 
   /** Approximate memory use in bytes. The strings of attached keys belong to the map. */
@@ -78,7 +89,9 @@ export class LeaseTable implements RecoveryState {
     const lease = { id, lock, keys: 0 };
     this.#byId.set(id, lease);
     this.#nameBytes += lock.length;
-    if (lock !== '') this.#queues.set(lease, undefined);
+    if (lock === '') return;
+    if (!this.#hasQueue(lock)) this.#locks++;
+    this.#queues.set(lease, undefined);
   }
 
   /** Removes a lease whose keys have been detached. */
@@ -86,6 +99,7 @@ export class LeaseTable implements RecoveryState {
     this.#byId.delete(lease.id);
     this.#nameBytes -= lease.lock.length;
     if (lease.lock !== '') this.#queues.delete(lease);
+    if (lease.lock !== '' && !this.#hasQueue(lease.lock)) this.#locks--;
   }
 
   /** Returns the id of the lease that holds the lock, which is its fencing token. */
@@ -125,6 +139,10 @@ export class LeaseTable implements RecoveryState {
 
   get #isBlocked(): boolean {
     return this.recoveredIndex > 0 && this.#byId.get(this.recoveredIndex) !== undefined;
+  }
+
+  #hasQueue(lock: string): boolean {
+    return this.#queues.nextHigherKey({ lock, id: 0, keys: 0 })?.lock === lock;
   }
 
   /** Skips the leases from before a recovery, whose tokens may be lower than those that the lost cluster issued. */

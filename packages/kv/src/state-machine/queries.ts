@@ -24,6 +24,8 @@ export function runQuery(store: KvStore, query: KvQuery): KvAnswer {
       return changesSince(store, query);
     case 'listLeases':
       return listLeases(store, query.after);
+    case 'lockChanges':
+      return store.lockChanges.since(query.from);
     case 'lease': {
       const lease = store.leases.usable(query.id);
       return { type: 'lease', lease: lease && leaseInfo(store, lease) };

@@ -1,10 +1,12 @@
 import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, StateMachine } from '@raft/core';
+import { instrumentsOf } from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
 import type { KvAnswer, KvQuery, KvResult } from '../types.js';
 import { applyCommand, commandVersions } from './commands.js';
 import type { Expirations } from './expirations.js';
 import { defaultHistoryLimits } from './history.js';
 import type { KvMemory } from './memory.js';
+import { metricsOf } from './metrics.js';
 import { runQuery } from './queries.js';
 import { resultCodec } from './result-codec.js';
 import { type Contents, emptyContents, readSnapshot, writeSnapshot } from './snapshot.js';
@@ -73,6 +75,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
 
   /** Called by the node. Expires leases and keys with a TTL while the node is the leader. */
   attach(context: AttachContext): () => void {
+    const instruments = instrumentsOf(context.node);
+    if (instruments !== undefined) instruments.machineMetrics = metricsOf(this.#store);
     return attachExpiry(this.expirations, context);
   }
 

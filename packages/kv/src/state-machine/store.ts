@@ -2,12 +2,16 @@ import type { LogIndex } from '@raft/core';
 import { Expirations } from './expirations.js';
 import { History, type HistoryLimits } from './history.js';
 import { type Lease, LeaseTable } from './leases.js';
+import { LockChanges } from './lock-changes.js';
 import { KvMap, noLease, ownTtl, type Stored } from './map.js';
 import type { Contents, ContentsView } from './snapshot.js';
 
 /** Keeps the keys, the leases, their lifetimes and the history consistent with each other. */
 export class KvStore {
   readonly expirations: Expirations = new Expirations();
+  readonly lockChanges: LockChanges = new LockChanges();
+  /** The expirations that this replica has applied, for metrics. Not replicated state. */
+  readonly expired: { leases: number; keys: number } = { leases: 0, keys: 0 };
   map: KvMap = new KvMap();
   leases: LeaseTable = new LeaseTable();
   history: History;
@@ -83,6 +87,11 @@ export class KvStore {
     for (const key of this.leases.keysOf(lease)) this.delete(this.map.get(key)!, index);
     this.leases.delete(lease);
     this.expirations.remove(lease.id);
+    if (lease.id === this.leases.recoveredIndex) this.lockChanges.forget();
+    if (lease.lock === '') return;
+    this.lockChanges.add(lease.id);
+    const holder = this.leases.holderOf(lease.lock);
+    if (holder !== undefined && holder > lease.id) this.lockChanges.add(holder);
   }
 
   /**
@@ -123,6 +132,7 @@ export class KvStore {
     this.#latestDeletion = contents.latestDeletion;
     this.map = contents.map;
     this.leases = contents.leases;
+    this.lockChanges.forget();
     this.history = new History(contents.latest, this.#historyLimits);
     this.expirations.replaceWith(contents.expirations);
   }

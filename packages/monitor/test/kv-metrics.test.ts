@@ -1,0 +1,46 @@
+import { createNode } from '@raft/core';
+import { instrumentsOf } from '@raft/core/internal';
+import { KvStateMachine } from '@raft/kv';
+import { kvV1 } from '@raft/proto';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Metrics } from '../src/metrics.js';
+
+test('reports the leases, locks and expirations of a key-value store that has no service', async () => {
+  const transport = memoryNetwork().transport({ nodeId: '1' });
+  const stateMachine = new KvStateMachine();
+  const node = createNode({ id: '1', transport, storage: memoryStorage(), stateMachine, bootstrap: { 1: '1' } });
+  onTestFinished(() => node.stop().then(() => transport.close()));
+  // The first scrape may come before the node has started.
+  const metrics = new Metrics(instrumentsOf(node)!, '');
+  const scrape = async (): Promise<Record<string, number>> => {
+    const lines = (await metrics.render()).matchAll(/^raft_kv_(\w+) (\d+)$/gm);
+    return Object.fromEntries([...lines].map(([, name, value]) => [name!, Number(value)]));
+  };
+  await scrape();
+  await transport.start();
+  await node.start();
+  const propose = (command: kvV1.Command.$Properties) => node.propose(kvV1.Command.encode(command).finish());
+  const grant = async (lock: string, ttlMs = 60_000): Promise<number> =>
+    ((await propose({ grantLease: { ttlMs, lock: Buffer.from(lock) } })) as { id: number }).id;
+  await vi.waitUntil(() => node.status().commandVersion === 1, { timeout: 10_000 });
+
+  const holder = await grant('a');
+  for (const lock of ['a', 'a', 'a', 'b', '']) await grant(lock);
+  await propose({ revokeLease: { id: holder } });
+  await grant('c', 1);
+  const success = [1, 1, 60_000].map((ttlMs, at) => ({ set: { key: Uint8Array.of(at), ttlMs } }));
+  await propose({ transaction: { success } });
+
+  const expected = {
+    leases: 5,
+    ttl_keys: 1,
+    locks: 2,
+    lock_waiters: 2,
+    expired_leases_total: 1,
+    expired_keys_total: 2,
+  };
+  await expect.poll(scrape, { timeout: 10_000 }).toEqual(expected);
+  expect(await scrape()).toEqual(expected);
+}, 30_000);
