@@ -16,8 +16,6 @@ const cli = dirname(createRequire(import.meta.url).resolve('protobufjs-cli/packa
 
 const pbjsOptions =
   '--target static-module --wrap esm --force-number --path . ' +
-  // Use a dedicated root, because the default one is shared by every user of protobufjs in the process.
-  '--root @raft/proto ' +
   // Only encode and decode are used.
   '--no-create --no-verify --no-convert --no-delimited --no-typeurl --no-service';
 
@@ -72,6 +70,8 @@ function withNumbers(code) {
   text = text.replaceAll('reader.uint64()', '$readUint64(reader)');
   text = text.replaceAll('reader.uint64s(', '$readUint64s(reader, ');
   text = replaceAll(text, '$util.Long ? $util.Long.fromBits(0,0,true) : 0', '0');
+  // protobufjs shares its roots across the process, so two versions of this package would replace each other's types.
+  text = replaceAll(text, '$protobuf.roots["default"] || ($protobuf.roots["default"] = {})', '{}');
   text = replaceAll(text, '\nconst $root =', `${readUint64}\nconst $root =`);
   const left = /Long|reader\.\w*(?:int|fixed)64s?\(/.exec(text);
   if (left !== null)

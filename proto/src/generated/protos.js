@@ -32,7 +32,7 @@ function $readUint64s(reader, values) {
         throw $RangeError("index out of range");
 }
 
-const $root = $protobuf.roots["@raft/proto"] || ($protobuf.roots["@raft/proto"] = {});
+const $root = {};
 
 export const raft = $root.raft = (() => {
 

@@ -6,6 +6,8 @@ export interface BTree<K, V> {
   get(key: K): V | undefined;
   set(key: K, value: V): boolean;
   delete(key: K): boolean;
+  /** Returns the lowest key above `key`, or the lowest of all if `key` is undefined. */
+  nextHigherKey(key: K | undefined): K | undefined;
   /** Iterates in order from `lowestKey`. If `reusedArray` is given, it is reused for every pair. */
   entries(lowestKey?: K, reusedArray?: (K | V)[]): IterableIterator<[K, V]>;
   /** Returns a copy-on-write clone. */
