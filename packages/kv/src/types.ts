@@ -117,7 +117,7 @@ export interface KvChanges {
 }
 
 /** The result of an applied command. */
-export type KvResult =
+export type StoreResult =
   | ({ readonly type: 'set' } & SetResult)
   | ({ readonly type: 'delete' } & DeleteResult)
   | ({ readonly type: 'compareAndSet' } & CompareAndSetResult)
@@ -137,7 +137,7 @@ export type KvResult =
   /** The entry is not a valid command. Nothing was changed. */
   | { readonly type: 'malformed' };
 
-export type KvQuery =
+export type StoreQuery =
   | { readonly type: 'getMany'; readonly keys: readonly Uint8Array[] }
   /** Lists at most 1000 leases whose id is greater than `after`. */
   | { readonly type: 'listLeases'; readonly after: LogIndex }
@@ -179,7 +179,7 @@ export type KvQuery =
       readonly visit?: ((change: StoredChange) => boolean) | undefined;
     };
 
-export type KvAnswer =
+export type StoreAnswer =
   | ({ readonly type: 'getMany' } & GetManyResult)
   | { readonly type: 'listLeases'; readonly leases: readonly LeaseInfo[]; readonly more: boolean }
   | { readonly type: 'lease'; readonly lease: LeaseInfo | undefined }
@@ -201,3 +201,13 @@ export type KvAnswer =
       /** No key was deleted after this revision. Without it, a watch cannot prove that it has missed nothing. */
       readonly latestDeletion?: LogIndex;
     };
+
+// Applications that call the node directly use the plain commands and queries below. The others are reachable only
+// through KvClient, so they stay out of these public unions, which applications may switch over exhaustively.
+
+/** The result of a command from `encodeSet`, `encodeDelete` or `encodeCompareAndSet`. */
+export type KvResult = Extract<StoreResult, { type: 'set' | 'delete' | 'compareAndSet' | 'malformed' }>;
+
+export type KvQuery = Extract<StoreQuery, { type: 'get' | 'list' | 'changes' }>;
+
+export type KvAnswer = Extract<StoreAnswer, { type: 'get' | 'list' | 'changes' | 'forgotten' }>;

@@ -43,7 +43,8 @@ async function cluster(options: KvServiceOptions = {}) {
     /** Returns the types of the queries that the follower has served since the last call. */
     takeQueries: () => reads.mock.calls.splice(0).map(([query]) => query.type),
     async grant(lock: string): Promise<number> {
-      return ((await propose({ grantLease: { ttlMs: 60_000, lock: Buffer.from(lock) } })) as { id: number }).id;
+      return ((await propose({ grantLease: { ttlMs: 60_000, lock: Buffer.from(lock) } })) as unknown as { id: number })
+        .id;
     },
     async compact(): Promise<void> {
       leader.configure({ retainedEntries: 0 });
@@ -89,7 +90,7 @@ it('reads one lease per handoff, however many requests wait', async () => {
   takeQueries();
   await revoke(ids[0]!);
   expect(await outcome(calls[50]!)).toBe(true);
-  expect(takeQueries().filter((type) => type === 'lease')).toHaveLength(1);
+  expect(takeQueries().filter((type: string) => type === 'lease')).toHaveLength(1);
 });
 
 it('reports that changes were lost when a reader is too far behind', () => {

@@ -26,7 +26,7 @@ import {
   encodeError,
   encodeResult,
 } from '../src/wire/response.js';
-import type { KvAnswer, KvChange, KvResult } from '../src/types.js';
+import type { StoreAnswer, KvChange, StoreResult } from '../src/types.js';
 import { hexified, hex } from './support/machine.js';
 import { parseRequest } from './support/wire.js';
 
@@ -167,7 +167,7 @@ const operationResult = fc.oneof(
 );
 const lock = fc.option(fc.uint8Array({ minLength: 1 }), { nil: undefined });
 const lease = fc.record({ id: index, ttlMs: index, keys: index, lock, holdsLock: fc.boolean() });
-const results: fc.Arbitrary<Exclude<KvResult, { type: 'malformed' | 'rejected' | 'done' }>> = fc.oneof(
+const results: fc.Arbitrary<Exclude<StoreResult, { type: 'malformed' | 'rejected' | 'done' }>> = fc.oneof(
   fc.record({ type: typed('transaction'), succeeded: fc.boolean(), revision: index, results: few(operationResult) }),
   fc.record({ type: typed('grantLease'), id: index, holdsLock: fc.boolean() }),
   fc.record({ type: typed('renewLeases'), missing: few(index) }),
@@ -179,7 +179,7 @@ const results: fc.Arbitrary<Exclude<KvResult, { type: 'malformed' | 'rejected' |
     .option(value, { nil: undefined })
     .map((current) => ({ type: 'compareAndSet' as const, swapped: false as const, current })),
 );
-const answers: fc.Arbitrary<KvAnswer> = fc.oneof(
+const answers: fc.Arbitrary<StoreAnswer> = fc.oneof(
   fc.record({ type: typed('get'), found: maybeValue }),
   fc.record({ type: typed('list'), items: few(item), more: fc.boolean(), revision: index }),
   fc.record({ type: typed('getMany'), items: few(maybeValue), revision: index }),

@@ -2,7 +2,7 @@ import type { LogIndex } from '@raft/core';
 import { TaskThrottle } from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import type { KvPage, KvSelection } from '../types.js';
-import type { KvNode } from './node.js';
+import type { StoreNode } from './node.js';
 
 /** A larger selection is not checked, and counts as changed. */
 const maxPages = 100;
@@ -17,13 +17,13 @@ const keysPerIteration = 256;
  * that, the watch has missed nothing.
  */
 export class GapCheck {
-  readonly #node: KvNode;
+  readonly #node: StoreNode;
   readonly #pages = new TaskThrottle(pagesPerIteration);
   readonly #keys = new TaskThrottle(keysPerIteration);
   /** After a restart, many watches with the same selection arrive together. They share one check. */
   readonly #running = new Map<string, Promise<LogIndex>>();
 
-  constructor(node: KvNode) {
+  constructor(node: StoreNode) {
     this.#node = node;
   }
 

@@ -9,8 +9,8 @@ import {
 } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
 import { LeaseNotFoundError } from '../errors.js';
-import type { KvAnswer } from '../types.js';
-import type { KvNode } from './node.js';
+import type { StoreAnswer } from '../types.js';
+import type { StoreNode } from './node.js';
 
 /** Maximum wait in milliseconds. Limits how long a request can outlive its client. */
 const maxWaitMs = 60_000;
@@ -25,7 +25,7 @@ interface LockWait {
  * which leases are affected, so the cost of a handoff does not depend on the number of waiters or locks.
  */
 export class LockWaits {
-  readonly #node: KvNode;
+  readonly #node: StoreNode;
   readonly #maxWaiting: number;
   readonly #byLease = new Map<LogIndex, Set<LockWait>>();
   #size = 0;
@@ -33,7 +33,7 @@ export class LockWaits {
   /** The position of the next change to read from the store's `LockChanges`. */
   #nextChange = 0;
 
-  constructor(node: KvNode, maxWaiting: number) {
+  constructor(node: StoreNode, maxWaiting: number) {
     this.#node = node;
     this.#maxWaiting = maxWaiting;
   }
@@ -93,7 +93,7 @@ export class LockWaits {
   async #checkChanged(): Promise<void> {
     try {
       const answer = await this.#node.read({ type: 'lockChanges', from: this.#nextChange }, { level: 'local' });
-      const { leases = this.#byLease.keys(), next } = answer as KvAnswer & { type: 'lockChanges' };
+      const { leases = this.#byLease.keys(), next } = answer as StoreAnswer & { type: 'lockChanges' };
       this.#nextChange = next;
       for (const id of leases) if (this.#byLease.has(id)) void this.#check(id);
     } catch (error) {
@@ -116,8 +116,8 @@ export class LockWaits {
 }
 
 /** Throws if the lease can never hold a lock. */
-function holdsLock(id: LogIndex, answer: KvAnswer): boolean {
-  const { lease } = answer as KvAnswer & { type: 'lease' };
+function holdsLock(id: LogIndex, answer: StoreAnswer): boolean {
+  const { lease } = answer as StoreAnswer & { type: 'lease' };
   if (lease === undefined) throw new LeaseNotFoundError(`lease ${id} has expired or was revoked`);
   if (lease.lock === undefined) throw new InvalidArgumentError(`cannot wait for lease ${id}: it has no lock`);
   return lease.holdsLock;

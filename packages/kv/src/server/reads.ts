@@ -3,10 +3,10 @@ import { decodeMessage, kvV1 } from '@raft/proto';
 import { readLevelFrom, type RouteOptions, type ServiceContext, TaskThrottle, whenRoom } from '@raft/service/internal';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
 import { maxPageBytes } from '../state-machine/queries.js';
-import type { KvAnswer, KvQuery } from '../types.js';
+import type { StoreAnswer, StoreQuery } from '../types.js';
 import { checkRepeated, parseGet } from '../wire/request.js';
 import { answerBody, type Body, encodedValueBody, type KeyMetadata } from '../wire/response.js';
-import type { KvNode } from './node.js';
+import type { StoreNode } from './node.js';
 
 /** Maximum list pages read per event-loop iteration. Each takes a few milliseconds. */
 const pagesPerIteration = 4;
@@ -19,13 +19,13 @@ const longValueBytes = 4096;
 
 /** Serves gets and lists from local state, once the node confirms that the state satisfies the read level. */
 export class KvReads {
-  readonly #node: KvNode;
+  readonly #node: StoreNode;
   readonly #context: ServiceContext;
   readonly #limits: KvLimits;
   readonly #pages = new TaskThrottle(pagesPerIteration);
   #lastLong: { readonly value: string; readonly metadata: string; readonly body: Body } | undefined;
 
-  constructor(node: KvNode, context: ServiceContext, limits: KvLimits) {
+  constructor(node: StoreNode, context: ServiceContext, limits: KvLimits) {
     this.#node = node;
     this.#context = context;
     this.#limits = limits;
@@ -94,7 +94,7 @@ export class KvReads {
    * Confirms the read level first and reads the page later. Otherwise, all reads confirmed by one ReadIndex round would
    * run in a single event-loop iteration.
    */
-  async #listPage(query: KvQuery, level: ReadLevel, options: CallOptions, call: Call | undefined): Promise<Body> {
+  async #listPage(query: StoreQuery, level: ReadLevel, options: CallOptions, call: Call | undefined): Promise<Body> {
     if (level !== 'local') await this.#read({ type: 'changes', from: 0 }, level, options);
     // Wait for capacity on the connection first, because a page uses memory as soon as it is read.
     await new Promise<void>((resolve) => whenRoom(call, maxPageBytes, resolve));
@@ -102,7 +102,7 @@ export class KvReads {
     return answerBody(await this.#read(query, 'local', options));
   }
 
-  #read(query: KvQuery, level: ReadLevel, options: CallOptions): Promise<KvAnswer> {
+  #read(query: StoreQuery, level: ReadLevel, options: CallOptions): Promise<StoreAnswer> {
     return this.#context.read(level, options, (granted) => this.#node.read(query, granted));
   }
 }

@@ -10,7 +10,7 @@ import {
 } from '@raft/service/internal';
 import { HistoryGoneError, LeaseNotFoundError } from '../errors.js';
 import { checkKeyBytes, checkStartKey, checkValueBytes, type KvLimits, resolveLimits } from '../limits.js';
-import type { KvAnswer, KvResult, KvSelection } from '../types.js';
+import type { StoreAnswer, StoreResult, KvSelection } from '../types.js';
 import { BodyTag, type CommandSpans, parseCommand } from '../wire/command.js';
 import { type Body, bodyBytes, changesBody, encodeBody, encodeResult, resultBody } from '../wire/response.js';
 import {
@@ -21,7 +21,7 @@ import {
   checkTransaction,
 } from './commands.js';
 import { LockWaits } from './lock-waits.js';
-import type { KvNode } from './node.js';
+import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
 import { KvReads } from './reads.js';
 import { Watches } from './watches.js';
@@ -30,7 +30,7 @@ import { Watches } from './watches.js';
 const nextRevision = { type: 'changes', from: 0 } as const;
 
 /** The routes of a key-value server, and their context. Throws {@link InvalidArgumentError} for invalid options. */
-export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: ServiceContext; routes: Routes } {
+export function kvRoutes(node: StoreNode, options: KvServiceOptions): { context: ServiceContext; routes: Routes } {
   const { memory, maxWatches = 10_000 } = options;
   const limits = resolveLimits(options);
   const context = new ServiceContext(node, options, {
@@ -41,16 +41,16 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
   const watches = new Watches(node, maxWatches);
   const lockWaits = new LockWaits(node, maxWatches);
 
-  function write(command: Uint8Array, request: RouteOptions): Promise<KvResult> {
+  function write(command: Uint8Array, request: RouteOptions): Promise<StoreResult> {
     const { type } = checkCommand(command, limits);
     return admit(command, type === 'delete' ? 0 : command.length, request);
   }
 
   /** Proposes a command if the memory that it may add is available. */
-  function admit(command: Uint8Array, growthBytes: number, request: RouteOptions): Promise<KvResult> {
+  function admit(command: Uint8Array, growthBytes: number, request: RouteOptions): Promise<StoreResult> {
     if (growthBytes === 0 || memory === undefined) return propose(command, request);
     const release = memory.admit(growthBytes);
-    let proposing: Promise<KvResult>;
+    let proposing: Promise<StoreResult>;
     try {
       proposing = propose(command, request);
     } catch (error) {
@@ -63,7 +63,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     return proposing;
   }
 
-  function propose(command: Uint8Array, request: RouteOptions): Promise<KvResult> {
+  function propose(command: Uint8Array, request: RouteOptions): Promise<StoreResult> {
     // A command in a session is copied into its log entry anyway.
     const own = request.session === undefined ? detached(command) : command;
     return context.propose(request, (proposeOptions) => node.propose(own, proposeOptions));
@@ -80,7 +80,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
       context.role.checkHasLeader('linearizable');
       context.role.checkMember();
       const answer = await node.read(nextRevision, { timeoutMs, signal, level: 'linearizable' });
-      const { next } = answer as KvAnswer & { type: 'changes' };
+      const { next } = answer as StoreAnswer & { type: 'changes' };
       if (!context.history.has(from - 1)) throw new HistoryGoneError(from, next);
     }
     const changes = await watches.next({ select, from, waitMs }, { timeoutMs, signal, call });
@@ -99,7 +99,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
     return { waitForLock: { holdsLock } };
   }
 
-  const writeRoute = (tag: number): Route<KvResult> => ({
+  const writeRoute = (tag: number): Route<StoreResult> => ({
     tag,
     // The body with its tag is a serialized Command.
     includesTag: true,
@@ -112,7 +112,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
   });
   // The write role includes the read role, so it covers every operation in a transaction. A transaction that only reads
   // needs it too, because it is appended to the log.
-  const commandRoute = (tag: number, check: CheckCommand, isUrgent = false): Route<KvResult> => ({
+  const commandRoute = (tag: number, check: CheckCommand, isUrgent = false): Route<StoreResult> => ({
     tag,
     isUrgent,
     role: 'write',
@@ -156,7 +156,7 @@ export function kvRoutes(node: KvNode, options: KvServiceOptions): { context: Se
 }
 
 /** Throws the error of a rejected command, so that a unary method reports it as a gRPC status. */
-function encodeAccepted(result: KvResult): Uint8Array {
+function encodeAccepted(result: StoreResult): Uint8Array {
   if (result.type !== 'rejected') return encodeResult(result);
   const { code, message } = result;
   throw code === 'RAFT_LEASE_NOT_FOUND' ? new LeaseNotFoundError(message) : new InvalidArgumentError(message);

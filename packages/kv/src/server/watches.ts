@@ -2,10 +2,10 @@ import { type Call, type CallOptions, type LogIndex, NotLeaderError, onAbort, Ov
 import { ResponseThrottle, nextIteration } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
 import { changeOf } from '../state-machine/history.js';
-import type { KvAnswer, KvChanges, KvSelection } from '../types.js';
+import type { StoreAnswer, KvChanges, KvSelection } from '../types.js';
 import { ChangeScan, type PendingWatch } from './change-scan.js';
 import { GapCheck } from './gap-check.js';
-import type { KvNode } from './node.js';
+import type { StoreNode } from './node.js';
 
 export interface WatchRequest {
   readonly select: KvSelection | undefined;
@@ -57,14 +57,14 @@ interface WaitingWatch extends PendingWatch {
   readonly reject: (error: unknown) => void;
 }
 
-type ChangesAnswer = KvAnswer & { type: 'changes' };
+type ChangesAnswer = StoreAnswer & { type: 'changes' };
 
 /**
  * Serves watches from this node's recent changes, on leaders and followers alike. Watches share two scans of the
  * history: one follows new changes, and the other catches up watches that start at older revisions.
  */
 export class Watches {
-  readonly #node: KvNode;
+  readonly #node: StoreNode;
   readonly #maxWaiting: number;
   readonly #gaps: GapCheck;
   /** The watches that have seen every change and wait for new ones. */
@@ -83,7 +83,7 @@ export class Watches {
   /** Number of watches in all scans, plus those with a queued response. */
   #size = 0;
 
-  constructor(node: KvNode, maxWaiting: number) {
+  constructor(node: StoreNode, maxWaiting: number) {
     this.#node = node;
     this.#maxWaiting = maxWaiting;
     this.#gaps = new GapCheck(node);
@@ -252,7 +252,7 @@ export class Watches {
   }
 
   /** Ends the watches whose position is no longer in the history. The rest continue from its oldest revision. */
-  #endForgotten(scan: ChangeScan, { oldest, latestDeletion = oldest }: KvAnswer & { type: 'forgotten' }): void {
+  #endForgotten(scan: ChangeScan, { oldest, latestDeletion = oldest }: StoreAnswer & { type: 'forgotten' }): void {
     scan.finishMatched();
     for (const watch of scan as Iterable<WaitingWatch>) {
       const from = Math.max(watch.from, scan.next);

@@ -1,7 +1,7 @@
 import type { CommandVersions, LogIndex } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { toBinary } from '../bytes.js';
-import type { KvResult } from '../types.js';
+import type { StoreResult } from '../types.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
 import { type Stored, valueOf } from './map.js';
 import type { KvStore } from './store.js';
@@ -23,13 +23,13 @@ function isVersion1(command: Uint8Array): boolean {
 }
 
 /** Never throws for invalid input. Every replica returns the same result instead, so they stay consistent. */
-export function applyCommand(store: KvStore, bytes: Uint8Array, index: LogIndex): KvResult {
+export function applyCommand(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
   // Before the upgrade, treat every command exactly as a member that does not support version 1 does.
   return store.isUpgraded && isVersion1(bytes) ? applyVersion1(store, bytes, index) : applyWrite(store, bytes, index);
 }
 
 /** Applies a set, delete or compare-and-set, without copying more than the key and the value. */
-function applyWrite(store: KvStore, bytes: Uint8Array, index: LogIndex): KvResult {
+function applyWrite(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
   let command: CommandSpans;
   try {
     command = parseCommand(bytes);
@@ -58,7 +58,7 @@ function isExpected(current: Stored | undefined, command: CommandSpans, bytes: U
   return current.value === toBinary(bytes, expected.start, expected.end);
 }
 
-function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): KvResult {
+function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
   let command: kvV1.Command;
   try {
     command = decodeMessage(kvV1.Command, bytes, 'command');
@@ -87,7 +87,7 @@ function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): KvRe
   }
 }
 
-function grantLease(store: KvStore, { ttlMs, lock, ifFree }: kvV1.GrantLeaseRequest, index: LogIndex): KvResult {
+function grantLease(store: KvStore, { ttlMs, lock, ifFree }: kvV1.GrantLeaseRequest, index: LogIndex): StoreResult {
   if (ttlMs === 0) return invalid('invalid TTL 0: a lease must last at least 1 ms');
   const name = toBinary(lock);
   const holdsLock = name !== '' && store.leases.isFree(name);
@@ -96,7 +96,7 @@ function grantLease(store: KvStore, { ttlMs, lock, ifFree }: kvV1.GrantLeaseRequ
   return { type: 'grantLease', id: index, holdsLock };
 }
 
-function renewLeases(store: KvStore, { ids }: kvV1.RenewLeasesRequest, index: LogIndex): KvResult {
+function renewLeases(store: KvStore, { ids }: kvV1.RenewLeasesRequest, index: LogIndex): StoreResult {
   const missing: LogIndex[] = [];
   for (const id of ids) {
     const lease = store.leases.usable(id);
@@ -106,7 +106,7 @@ function renewLeases(store: KvStore, { ids }: kvV1.RenewLeasesRequest, index: Lo
   return { type: 'renewLeases', missing };
 }
 
-function revokeLease(store: KvStore, { id }: kvV1.RevokeLeaseRequest, index: LogIndex): KvResult {
+function revokeLease(store: KvStore, { id }: kvV1.RevokeLeaseRequest, index: LogIndex): StoreResult {
   const lease = store.leases.get(id);
   if (lease !== undefined) store.revoke(lease, index);
   return { type: 'revokeLease', existed: lease !== undefined, revision: index };
@@ -116,7 +116,7 @@ function revokeLease(store: KvStore, { id }: kvV1.RevokeLeaseRequest, index: Log
  * Skips whatever was renewed or written after the leader decided to expire it. That leader may have been stalled or
  * deposed in the meantime, and the holder may have been told that its renewal succeeded.
  */
-function expire(store: KvStore, { leases, keys }: kvV1.ExpireCommand, index: LogIndex): KvResult {
+function expire(store: KvStore, { leases, keys }: kvV1.ExpireCommand, index: LogIndex): StoreResult {
   const { expirations } = store;
   const leasesBefore = store.leases.size;
   for (const { id, renewedIndex } of leases as kvV1.ExpireCommand.Lease[]) {

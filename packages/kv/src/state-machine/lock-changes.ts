@@ -1,5 +1,5 @@
 import type { LogIndex } from '@raft/core';
-import type { KvAnswer } from '../types.js';
+import type { StoreAnswer } from '../types.js';
 
 const capacity = 4096;
 
@@ -22,7 +22,7 @@ export class LockChanges {
     this.#oldest = ++this.#next;
   }
 
-  since(from: number): KvAnswer & { type: 'lockChanges' } {
+  since(from: number): StoreAnswer & { type: 'lockChanges' } {
     const next = this.#next;
     if (from < this.#oldest) return { type: 'lockChanges', leases: undefined, next };
     const leases = Array.from({ length: next - from }, (_, offset) => this.#ring[(from + offset) % capacity]!);

@@ -1,6 +1,15 @@
 import { InvalidArgumentError, type LogIndex } from '@raft/core';
 import { fromBinary, toBinary } from '../bytes.js';
-import type { KvAnswer, KvChange, KvItem, KvPage, KvQuery, KvSelection, LeaseInfo, StoredChange } from '../types.js';
+import type {
+  StoreAnswer,
+  KvChange,
+  KvItem,
+  KvPage,
+  StoreQuery,
+  KvSelection,
+  LeaseInfo,
+  StoredChange,
+} from '../types.js';
 import { changeOf, type History } from './history.js';
 import type { Lease } from './leases.js';
 import { metadataOf, noLease, valueOf } from './map.js';
@@ -12,7 +21,7 @@ const maxPageItems = 1000;
 export const maxPageBytes: number = 1024 * 1024;
 
 /** Throws {@link InvalidArgumentError} if the values of a `getMany` do not fit in one response. */
-export function runQuery(store: KvStore, query: KvQuery): KvAnswer {
+export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
   switch (query.type) {
     case 'get':
       return get(store, query);
@@ -33,7 +42,7 @@ export function runQuery(store: KvStore, query: KvQuery): KvAnswer {
   }
 }
 
-function get({ map }: KvStore, query: KvQuery & { type: 'get' }): KvAnswer {
+function get({ map }: KvStore, query: StoreQuery & { type: 'get' }): StoreAnswer {
   const stored = map.find(query.key, 0, query.key.length);
   if (stored !== undefined && query.maxBytes !== undefined && stored.value.length > query.maxBytes) {
     return { type: 'get', found: undefined, leftOutBytes: stored.value.length };
@@ -43,7 +52,7 @@ function get({ map }: KvStore, query: KvQuery & { type: 'get' }): KvAnswer {
   return { type: 'get', found: undefined };
 }
 
-function getMany({ map, history }: KvStore, keys: readonly Uint8Array[]): KvAnswer {
+function getMany({ map, history }: KvStore, keys: readonly Uint8Array[]): StoreAnswer {
   const budget = new ReadBudget();
   const items = keys.map((key) => {
     const stored = map.find(key, 0, key.length);
@@ -53,7 +62,7 @@ function getMany({ map, history }: KvStore, keys: readonly Uint8Array[]): KvAnsw
   return { type: 'getMany', items, revision: history.latest };
 }
 
-function listLeases(store: KvStore, after: LogIndex): KvAnswer {
+function listLeases(store: KvStore, after: LogIndex): StoreAnswer {
   const leases: LeaseInfo[] = [];
   let bytes = 0;
   for (const lease of store.leases.from(after + 1)) {
@@ -70,7 +79,7 @@ function leaseInfo({ leases, expirations }: KvStore, { id, lock, keys }: Lease):
   return { id, ttlMs, keys, lock: fromBinary(lock), holdsLock: leases.holderOf(lock) === id };
 }
 
-function list({ map, history }: KvStore, query: KvQuery & { type: 'list' }): KvPage {
+function list({ map, history }: KvStore, query: StoreQuery & { type: 'list' }): KvPage {
   const revision = history.latest;
   const prefix = toBinary(query.prefix);
   const after = query.after === undefined ? undefined : toBinary(query.after);
@@ -91,8 +100,8 @@ function list({ map, history }: KvStore, query: KvQuery & { type: 'list' }): KvP
 /** Never splits the changes of one revision. */
 function changesSince(
   { history, isUpgraded, latestDeletion }: KvStore,
-  { select, from, visit }: KvQuery & { type: 'changes' },
-): KvAnswer {
+  { select, from, visit }: StoreQuery & { type: 'changes' },
+): StoreAnswer {
   const { oldest, latest } = history;
   const next = Math.max(from, latest + 1);
   if (from === 0) return { type: 'changes', changes: [], next, more: false };
@@ -113,7 +122,7 @@ function changesSince(
   return { type: 'changes', changes, next, more: false };
 }
 
-function visitChanges(history: History, from: LogIndex, visit: (change: StoredChange) => boolean): KvAnswer {
+function visitChanges(history: History, from: LogIndex, visit: (change: StoredChange) => boolean): StoreAnswer {
   let lastRevision: LogIndex | undefined;
   for (const change of history.from(from)) {
     const { revision } = change;

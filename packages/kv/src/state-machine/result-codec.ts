@@ -2,16 +2,16 @@ import type { Codec } from '@raft/core';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { detached, encodeResponse } from '@raft/service/internal';
 import { decodeResponse, encodeResult } from '../wire/response.js';
-import type { KvResult, KvValue } from '../types.js';
+import type { StoreResult, KvValue } from '../types.js';
 
 /** No Response starts with this byte, because 0 is not a field number. */
 const doneByte = 0;
 const errorTag = 0x0a;
 
 /** Encodes results for the session table: the Response that the client gets, and no bytes for a malformed command. */
-export const resultCodec: Codec<KvResult> = { encode, decode };
+export const resultCodec: Codec<StoreResult> = { encode, decode };
 
-function encode(result: KvResult): Uint8Array {
+function encode(result: StoreResult): Uint8Array {
   if (result.type === 'malformed') return new Uint8Array(0);
   if (result.type === 'done') return Uint8Array.of(doneByte);
   if (result.type === 'compareAndSet' && !result.swapped && result.current?.version === 1 && !result.current.lease) {
@@ -23,7 +23,7 @@ function encode(result: KvResult): Uint8Array {
   return encodeResult(result);
 }
 
-function decode(bytes: Uint8Array): KvResult {
+function decode(bytes: Uint8Array): StoreResult {
   if (bytes.length === 0) return { type: 'malformed' };
   if (bytes.length === 1 && bytes[0] === doneByte) return { type: 'done' };
   if (bytes[0] === errorTag) return decodeRejection(bytes);
@@ -46,7 +46,7 @@ function decode(bytes: Uint8Array): KvResult {
   }
 }
 
-function decodeRejection(bytes: Uint8Array): KvResult {
+function decodeRejection(bytes: Uint8Array): StoreResult {
   const { code, message } = decodeMessage(kvV1.Response, bytes, 'result').error ?? {};
   if (code !== 'RAFT_LEASE_NOT_FOUND' && code !== 'RAFT_INVALID_ARGUMENT') {
     throw new DecodeError('malformed result: unexpected type error');

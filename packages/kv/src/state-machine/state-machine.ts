@@ -27,7 +27,7 @@ export interface KvStateMachineOptions {
  * `encodeCompareAndSet`. All data lives in the JavaScript heap, so `--max-old-space-size` must exceed its total size.
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
-  readonly resultCodec: Codec<KvResult> = resultCodec;
+  readonly resultCodec: Codec<KvResult> = resultCodec as Codec<KvResult>;
   /** Transactions, leases and locks have version 1. */
   readonly commandVersions: CommandVersions<Uint8Array> = commandVersions;
   readonly #store: KvStore;
@@ -61,11 +61,11 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   apply(entries: readonly Applied<Uint8Array>[]): readonly KvResult[] {
     const results = entries.map((entry) => applyCommand(this.#store, entry.command, entry.index));
     this.#hold(this.#store);
-    return results;
+    return results as KvResult[];
   }
 
   query(query: KvQuery): KvAnswer {
-    return runQuery(this.#store, query);
+    return runQuery(this.#store, query) as KvAnswer;
   }
 
   /** From version 1 on, the store applies the new commands, tracks key metadata and writes snapshot format 3. */

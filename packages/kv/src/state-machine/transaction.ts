@@ -1,12 +1,12 @@
 import type { LogIndex } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
 import { toBinary } from '../bytes.js';
-import type { KvResult, OperationResult } from '../types.js';
+import type { StoreResult, OperationResult } from '../types.js';
 import { type Stored, valueOf } from './map.js';
 import { ReadBudget } from './read-budget.js';
 import type { KvStore } from './store.js';
 
-type Rejection = Extract<KvResult, { type: 'rejected' }>;
+type Rejection = Extract<StoreResult, { type: 'rejected' }>;
 
 /** An operation with binary strings. For `deletePrefix`, `key` is the prefix. */
 type Operation =
@@ -28,7 +28,7 @@ export function invalid(message: string): Rejection {
 }
 
 /** Applies all operations of the selected branch, or none. */
-export function applyTransaction(store: KvStore, request: kvV1.TransactionRequest, index: LogIndex): KvResult {
+export function applyTransaction(store: KvStore, request: kvV1.TransactionRequest, index: LogIndex): StoreResult {
   const compare = request.compare as kvV1.Comparison[];
   if (Math.max(compare.length, request.success.length, request.failure.length) > maxItems) {
     return invalid(

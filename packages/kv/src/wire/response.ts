@@ -22,12 +22,12 @@ import { HistoryGoneError, LeaseNotFoundError } from '../errors.js';
 import { BodyTag } from './command.js';
 import type {
   CompareAndSetResult,
-  KvAnswer,
+  StoreAnswer,
   KvChange,
   KvChanges,
   KvItem,
   KvPage,
-  KvResult,
+  StoreResult,
   KvValue,
   LeaseInfo,
   OperationResult,
@@ -40,12 +40,12 @@ export type Body = ResponseBody & {
 };
 
 /** The result of a client's command that was valid. */
-export type AppliedResult = Exclude<KvResult, { type: 'malformed' | 'rejected' | 'done' }>;
+export type AppliedResult = Exclude<StoreResult, { type: 'malformed' | 'rejected' | 'done' }>;
 
 /** A decoded response to a key-value request. */
 export type KeyValueResponse =
   | AppliedResult
-  | Extract<KvAnswer, { type: 'get' | 'list' | 'getMany' | 'listLeases' }>
+  | Extract<StoreAnswer, { type: 'get' | 'list' | 'getMany' | 'listLeases' }>
   | ({ readonly type: 'watch' } & KvChanges)
   | { readonly type: 'waitForLock'; readonly holdsLock: boolean };
 
@@ -104,7 +104,7 @@ function foundBody(found: KvValue | undefined): kvV1.GetResponse.$Properties {
 }
 
 /** Converts the result of a query that a client can send. */
-export function answerBody(answer: KvAnswer): Body {
+export function answerBody(answer: StoreAnswer): Body {
   switch (answer.type) {
     case 'get':
       return { get: foundBody(answer.found) };
@@ -140,7 +140,7 @@ function changeBody(change: KvChange): kvV1.Change.$Properties {
  * Encodes a rejected command as an error response. Throws {@link InvalidArgumentError} for a malformed command, which
  * another server version may have accepted.
  */
-export function encodeResult(result: KvResult): Uint8Array {
+export function encodeResult(result: StoreResult): Uint8Array {
   if (result.type === 'set') return encodeSetResult(result.revision);
   if (result.type === 'malformed') throw new InvalidArgumentError('malformed command; nothing was changed');
   if (result.type === 'done') throw new Error('cannot encode the result of an expire or tick command as a response');

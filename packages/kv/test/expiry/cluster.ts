@@ -5,10 +5,10 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork } from '@raft/transport-memory';
 import { KvStateMachine } from '../../src/index.js';
-import type { KvAnswer, KvQuery, KvResult } from '../../src/index.js';
+import type { StoreAnswer, StoreQuery, StoreResult } from '../../src/types.js';
 
-export type KvNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
-type Options = Partial<RaftNodeOptions<Uint8Array, KvResult, KvQuery, KvAnswer>>;
+export type KvNode = RaftNode<Uint8Array, StoreResult, StoreQuery, StoreAnswer>;
+type Options = Partial<RaftNodeOptions<Uint8Array, StoreResult, StoreQuery, StoreAnswer>>;
 type Command = Parameters<typeof kvV1.Command.encode>[0];
 
 export interface Member {
@@ -143,7 +143,7 @@ export class ExpiryCluster {
     return promise;
   }
 
-  propose(command: Command, { node }: Member = this.leader): Promise<KvResult> {
+  propose(command: Command, { node }: Member = this.leader): Promise<StoreResult> {
     return node.propose(kvV1.Command.encode(command).finish());
   }
 

@@ -1,11 +1,6 @@
 import { kvV1 } from '@raft/proto';
-import {
-  type KvAnswer,
-  type KvQuery,
-  type KvResult,
-  KvStateMachine,
-  type KvStateMachineOptions,
-} from '../../src/index.js';
+import { KvStateMachine, type KvStateMachineOptions } from '../../src/index.js';
+import type { StoreAnswer, StoreQuery, StoreResult } from '../../src/types.js';
 import { chunksOf, collect } from '../support/machine.js';
 import type { Command, Operation } from './model.js';
 
@@ -38,11 +33,11 @@ export class Store {
     if (isUpgraded) this.machine.upgraded(1);
   }
 
-  apply(command: Command): KvResult {
+  apply(command: Command): StoreResult {
     return this.machine.apply([{ index: ++this.index, term: 1, command: encodeCommand(command) }])[0]!;
   }
 
-  run(...success: Operation[]): KvResult {
+  run(...success: Operation[]): StoreResult {
     return this.apply({ transaction: { success } });
   }
 
@@ -52,8 +47,8 @@ export class Store {
     return this.index;
   }
 
-  query<Type extends KvQuery['type']>(query: KvQuery & { type: Type }): KvAnswer & { type: Type } {
-    return this.machine.query(query) as KvAnswer & { type: Type };
+  query<Type extends StoreQuery['type']>(query: StoreQuery & { type: Type }): StoreAnswer & { type: Type } {
+    return this.machine.query(query) as StoreAnswer & { type: Type };
   }
 
   keys(): string[] {

@@ -13,14 +13,14 @@ import type {
 } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import type { KvNode } from '../../src/index.js';
-import type { KvAnswer, KvQuery, KvResult } from '../../src/types.js';
+import type { KvAnswer, KvQuery, KvResult, StoreResult } from '../../src/types.js';
 
 /** A fake node that records its calls and lets the test decide their results. */
 export class FakeNode implements KvNode {
   readonly proposed: { readonly command: Uint8Array; readonly options: ProposeOptions | undefined }[] = [];
   readonly asked: unknown[][] = [];
   readonly reads: { readonly query: KvQuery; readonly options: ReadOptions | undefined }[] = [];
-  onPropose: () => Promise<KvResult> = () => new Promise(() => {});
+  onPropose: () => Promise<StoreResult> = () => new Promise(() => {});
   onRead: () => Promise<KvAnswer> = () => new Promise(() => {});
   /** Provides the result of every call other than `propose` and `read`. */
   onOther: (name: string) => Promise<unknown> = () => new Promise(() => {});
@@ -58,7 +58,7 @@ export class FakeNode implements KvNode {
 
   propose(command: Uint8Array, options?: ProposeOptions): Promise<KvResult> {
     this.proposed.push({ command, options });
-    return this.onPropose();
+    return this.onPropose() as Promise<KvResult>;
   }
 
   read(query: KvQuery, options?: ReadOptions): Promise<KvAnswer> {

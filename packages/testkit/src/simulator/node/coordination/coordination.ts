@@ -1,5 +1,5 @@
 import type { Applied, LogIndex } from '@raft/core';
-import type { KvAnswer, KvResult } from '@raft/kv';
+import type { StoreAnswer, StoreResult } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
 import type { Rng } from '../../shared/rng.js';
 import { must } from '../../shared/violation.js';
@@ -114,10 +114,10 @@ export class Coordination implements Observations {
     );
     if (ttls.length === 0) return;
     const grant = kvV1.Command.encode({ grantLease: { ttlMs: ENDLESS_TTL_MS, lock: bytesOf('lock') } }).finish();
-    const { id } = (await node.propose(grant)) as KvResult & { type: 'grantLease' };
+    const { id } = (await node.propose(grant)) as StoreResult & { type: 'grantLease' };
     must(id > used, () => `the restored cluster issues token ${id}, but the old cluster had reached ${used}`);
     const holdsLock = async (): Promise<boolean | undefined> =>
-      ((await node.read({ type: 'lease', id })) as KvAnswer & { type: 'lease' }).lease?.holdsLock;
+      ((await node.read({ type: 'lease', id })) as StoreAnswer & { type: 'lease' }).lease?.holdsLock;
     for (const latest = agenda.now + this.#maxExpiryMs; !(await holdsLock()); await pause())
       must(agenda.now < latest, () => 'the restored cluster never hands out the lock');
     const waitedMs = agenda.now - restoredAt;

@@ -1,5 +1,6 @@
 import type { LogIndex } from '@raft/core';
-import type { KvResult, KvValue, LeaseInfo, OperationResult } from '@raft/kv';
+import type { KvValue, LeaseInfo, OperationResult } from '@raft/kv';
+import type { StoreResult } from '@raft/kv/internal';
 import type { kvV1 } from '@raft/proto';
 
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
@@ -25,7 +26,7 @@ interface ModelKey extends KvValue {
 export type ModelKeys = ReadonlyMap<string, ModelKey>;
 
 type Command = kvV1.Command.$Properties;
-type Rejection = Extract<KvResult, { type: 'rejected' }>['code'];
+type Rejection = Extract<StoreResult, { type: 'rejected' }>['code'];
 
 /**
  * The specification of keys, leases, locks and transactions, written for clarity instead of speed. It shares no code
@@ -60,7 +61,7 @@ export class Model {
   }
 
   /** Returns the result that the state machine must give, except for the message of a rejection. */
-  apply(index: LogIndex, command: Command): KvResult {
+  apply(index: LogIndex, command: Command): StoreResult {
     const { set, transaction, grantLease, renewLeases, revokeLease, expire, tick } = command;
     this.expired = [];
     if (transaction) return this.#transact(index, transaction);
@@ -76,7 +77,7 @@ export class Model {
     return { type: 'done' };
   }
 
-  #grant(index: LogIndex, { ttlMs, lock: name, ifFree }: kvV1.GrantLeaseRequest.$Properties): KvResult {
+  #grant(index: LogIndex, { ttlMs, lock: name, ifFree }: kvV1.GrantLeaseRequest.$Properties): StoreResult {
     const lock = textOf(name) || undefined;
     const isFree = lock !== undefined && this.holderOf(lock) === undefined;
     if (ifFree && !isFree) return { type: 'grantLease', id: 0, holdsLock: false };
@@ -84,7 +85,7 @@ export class Model {
     return { type: 'grantLease', id: index, holdsLock: isFree };
   }
 
-  #renew(index: LogIndex, ids: readonly LogIndex[]): KvResult {
+  #renew(index: LogIndex, ids: readonly LogIndex[]): StoreResult {
     for (const [id, lease] of this.leases) if (ids.includes(id)) this.leases.set(id, { ...lease, renewedIndex: index });
     return { type: 'renewLeases', missing: ids.filter((id) => !this.leases.has(id)) };
   }
@@ -109,7 +110,7 @@ export class Model {
     }
   }
 
-  #transact(index: LogIndex, { compare, success, failure }: kvV1.TransactionRequest.$Properties): KvResult {
+  #transact(index: LogIndex, { compare, success, failure }: kvV1.TransactionRequest.$Properties): StoreResult {
     const succeeded = (compare ?? []).every((comparison) => this.#holds(comparison as kvV1.Comparison));
     const draft = new Map(this.keys);
     const results: OperationResult[] = [];

@@ -1,5 +1,5 @@
 import type { Applied, LogIndex, Term } from '@raft/core';
-import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
+import type { StoreAnswer, StoreQuery, StoreResult } from '@raft/kv/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { must } from '../../shared/violation.js';
 import type { NodeMember } from '../cluster/member.js';
@@ -14,7 +14,7 @@ export interface TimedCommand {
   readonly term: Term;
   readonly at: number;
   readonly command: kvV1.Command;
-  readonly result: KvResult;
+  readonly result: StoreResult;
   readonly keys: ModelKeys;
 }
 
@@ -122,8 +122,8 @@ export class Timeline {
   }
 
   #checkState(member: NodeMember): void {
-    const { items } = query(member, { type: 'list', prefix: bytesOf(PREFIX) }) as KvAnswer & { type: 'list' };
-    const { leases } = query(member, { type: 'listLeases', after: 0 }) as KvAnswer & { type: 'listLeases' };
+    const { items } = query(member, { type: 'list', prefix: bytesOf(PREFIX) }) as StoreAnswer & { type: 'list' };
+    const { leases } = query(member, { type: 'listLeases', after: 0 }) as StoreAnswer & { type: 'listLeases' };
     const keys = [...this.model.keys].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => ({ ...value, key }));
     const [found, expected] = [canonical([items, leases]), canonical([keys, this.model.listLeases()])];
     must(
@@ -167,4 +167,4 @@ export function isCoordination({ set, delete: remove, compareAndSet }: kvV1.Comm
 }
 
 /** The key-value store answers queries synchronously. */
-const query = (member: NodeMember, question: KvQuery): KvAnswer => member.machine.query(question) as KvAnswer;
+const query = (member: NodeMember, question: StoreQuery): StoreAnswer => member.machine.query(question) as StoreAnswer;

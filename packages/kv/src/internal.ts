@@ -1,0 +1,4 @@
+// Shared with @raft/testkit. Not covered by the compatibility promise.
+
+/** @internal */
+export type { StoreAnswer, StoreQuery, StoreResult } from './types.js';
