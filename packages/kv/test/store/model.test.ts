@@ -114,7 +114,7 @@ it('matches a naive model on replicas that restore snapshots at different points
           const result = replica.apply(next);
           expect([next, { ...(readable(result) as object), message: undefined }]).toEqual([next, expected]);
           const { resultCodec } = replica.machine;
-          expect(readable(resultCodec.decode(resultCodec.encode(result)))).toEqual(readable(result));
+          expect(readable(resultCodec.decode(resultCodec.encode(result as never)))).toEqual(readable(result));
         }
       }
       expect(replicas[at % 3]!.contents()).toEqual(model.contents());

@@ -48,7 +48,7 @@ export class Store {
   }
 
   query<Type extends StoreQuery['type']>(query: StoreQuery & { type: Type }): StoreAnswer & { type: Type } {
-    return this.machine.query(query) as StoreAnswer & { type: Type };
+    return this.machine.query(query as never) as StoreAnswer & { type: Type };
   }
 
   keys(): string[] {

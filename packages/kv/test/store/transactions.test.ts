@@ -116,6 +116,8 @@ describe('a rolling upgrade', () => {
     store.apply({ set: { key: 'a', value: 'x' } });
     store.apply({ set: { key: 'a', value: 'y' } });
     const result = store.apply({ compareAndSet: { key: 'a', expectedValue: 'x', value: '' } });
-    expect(Buffer.from(store.machine.resultCodec.encode(result)).toString('hex')).toBe('2a09120708011201791802');
+    expect(Buffer.from(store.machine.resultCodec.encode(result as never)).toString('hex')).toBe(
+      '2a09120708011201791802',
+    );
   });
 });
