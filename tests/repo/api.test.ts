@@ -21,7 +21,7 @@ describe('the public API', () => {
         'export { memoryStorage };',
         'export { memoryStorage };\nexport { gone };\ndeclare const gone: 1;',
       ),
-      change('kv.txt', 'set: (key: Bytes,', 'set: (key: Bytes | number,'),
+      change('kv.txt', 'get: (key: Bytes,', 'get: (key: Bytes | number,'),
       change('status.txt', 'readonly healthy: boolean;', 'readonly healthy: true;'),
       change('core.txt', "'RAFT_TIMEOUT'", "'RAFT_GONE'"),
       change('transport-tcp.txt', 'maxFrameBytes?: number;', 'maxFrameBytes?: number | string;'),

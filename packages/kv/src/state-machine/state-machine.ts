@@ -22,6 +22,9 @@ export interface KvStateMachineOptions {
   readonly memory?: KvMemory | undefined;
 }
 
+/** Gives tests access to the expiry records without adding them to the public class. */
+export let expirationsOf: (machine: KvStateMachine) => Expirations;
+
 /**
  * The replicated key-value store. Commands are serialized kv.proto Command messages from `encodeSet`, `encodeDelete` or
  * `encodeCompareAndSet`. All data lives in the JavaScript heap, so `--max-old-space-size` must exceed its total size.
@@ -53,9 +56,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     return this.#store.leases.size;
   }
 
-  /** @internal */
-  get expirations(): Expirations {
-    return this.#store.expirations;
+  static {
+    expirationsOf = (machine) => machine.#store.expirations;
   }
 
   apply(entries: readonly Applied<Uint8Array>[]): readonly KvResult[] {
@@ -77,7 +79,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   attach(context: AttachContext): () => void {
     const instruments = instrumentsOf(context.node);
     if (instruments !== undefined) instruments.machineMetrics = metricsOf(this.#store);
-    return attachExpiry(this.expirations, context);
+    return attachExpiry(this.#store.expirations, context);
   }
 
   /** Yields the state as of this call. Tree pages are copied on write, so nothing is copied up front. */

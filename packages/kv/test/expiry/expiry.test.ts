@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { expirationsOf } from '../../src/state-machine/state-machine.js';
 import { ExpiryCluster } from './cluster.js';
 import type { Member } from './cluster.js';
 
@@ -11,7 +12,7 @@ async function start(...args: ConstructorParameters<typeof ExpiryCluster>): Prom
   await cluster.advance(500);
 }
 
-const has = ({ machine }: Member, id: number | string): boolean => machine.expirations.get(id) !== undefined;
+const has = ({ machine }: Member, id: number | string): boolean => expirationsOf(machine).get(id) !== undefined;
 const isGone = (id: number | string) => (): boolean => cluster.members.every((member) => !has(member, id));
 const count = ({ applied }: Member, body: string): number => applied.filter((each) => each.body === body).length;
 const renew = (id: number, member?: Member): Promise<unknown> =>

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { expirationsOf } from '../../src/state-machine/state-machine.js';
 import type { KvMemory } from '../../src/index.js';
 import { chunksOf, collect } from '../support/machine.js';
 import { Store } from './store.js';
@@ -27,7 +28,7 @@ describe('a lease', () => {
     expect(store.apply({ renewLeases: { ids: [id] } })).toMatchObject({ missing: [] });
     store.apply({ revokeLease: { id } });
     expect(store.apply({ renewLeases: { ids: [id] } })).toMatchObject({ missing: [id] });
-    expect(store.machine.expirations.size).toBe(0);
+    expect(expirationsOf(store.machine).size).toBe(0);
   });
 
   it('disappears with its keys in one revision, except for keys that were set again', () => {
@@ -126,7 +127,7 @@ describe('after a restore from backup', () => {
     store.apply({ tick: { previousIndex: store.index, elapsedMs: 999 } });
     store.recover(resumeIndex);
     await store.restart();
-    expect(store.machine.expirations.get(lease)?.stamp).toBeUndefined();
+    expect(expirationsOf(store.machine).get(lease)?.stamp).toBeUndefined();
     expect(store.apply({ renewLeases: { ids: [lease] } })).toMatchObject({ missing: [lease] });
     expect(store.run({ set: { key: 'b', value: '', lease } })).toMatchObject({ code: 'RAFT_LEASE_NOT_FOUND' });
     expect(store.keys()).toEqual(['a']);
@@ -144,7 +145,7 @@ describe('after a restore from backup', () => {
     expect(store.apply({ grantLease: { ttlMs: 1, lock: 'unknown', ifFree: true } })).toMatchObject({ id: 0 });
     const next = store.grant('lock');
     expect(store.holders()).toEqual([]);
-    expect(store.machine.expirations.get(resumeIndex)).toMatchObject({ ttlMs: 60_000 });
+    expect(expirationsOf(store.machine).get(resumeIndex)).toMatchObject({ ttlMs: 60_000 });
     store.apply({ expire: { leases: [{ id: resumeIndex, renewedIndex: resumeIndex }] } });
     expect(store.holders()).toEqual([next]);
     expect(next).toBeGreaterThan(resumeIndex);
@@ -175,7 +176,7 @@ describe('a snapshot with leases', () => {
       chunks.push(chunk);
       store.apply({ revokeLease: { id: ids.pop()! } });
       store.apply({ renewLeases: { ids: ids.slice(-10) } });
-      store.apply({ tick: { previousIndex: store.machine.expirations.tickIndex, elapsedMs: 5 } });
+      store.apply({ tick: { previousIndex: expirationsOf(store.machine).tickIndex, elapsedMs: 5 } });
     }
     const whileWriting = iterations;
     await store.machine.restore(chunksOf(expected));

@@ -1,4 +1,5 @@
 import { kvV1 } from '@raft/proto';
+import { expirationsOf } from '../../src/state-machine/state-machine.js';
 import { KvStateMachine, type KvStateMachineOptions } from '../../src/index.js';
 import type { StoreAnswer, StoreQuery, StoreResult } from '../../src/types.js';
 import { chunksOf, collect } from '../support/machine.js';
@@ -66,7 +67,7 @@ export class Store {
   }
 
   contents(): unknown {
-    const { expirations } = this.machine;
+    const expirations = expirationsOf(this.machine);
     return readable({
       items: this.query({ type: 'list', prefix: new Uint8Array(0) }).items,
       leases: this.query({ type: 'listLeases', after: 0 }).leases,

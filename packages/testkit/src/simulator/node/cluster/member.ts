@@ -1,7 +1,6 @@
 import { createNode } from '@raft/core';
-import type { Address, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
+import type { Address, Applied, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
 import type { EventQueue } from '../../shared/event-queue.js';
-import type { Coordination } from '../coordination/coordination.js';
 import type { Coverage } from '../coverage.js';
 import type { Rng } from '../../shared/rng.js';
 import type { NodeDisk, DiskOperation } from './disk.js';
@@ -23,13 +22,19 @@ import { messageOf, must, Violation } from '../../shared/violation.js';
 
 export type SimulatedNode = RaftNode<Uint8Array, unknown, unknown, unknown>;
 
+/** The events that a member reports to the checks of leases, locks and transactions. */
+interface CoordinationChecks {
+  applied(member: NodeMember, entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void;
+  readonly timeline: { clockJumped(ms: number): void };
+}
+
 /** The simulation as a member sees it. */
 export interface World {
   readonly application: { createMachine(now?: () => number): Machine };
   /** Whether state machines keep their state across restarts. */
   readonly stateOnDisk: boolean;
   readonly agenda: EventQueue;
-  readonly coordination: Coordination | undefined;
+  readonly coordination: CoordinationChecks | undefined;
   readonly coverage: Coverage;
   readonly invariants: Invariants;
   readonly leaderJobs: LeaderJobChecks;
