@@ -15,14 +15,14 @@ const cron = new Cron(
   '*/2 * * * * *',
   { catch: (error) => console.error(`the run failed: ${String(error)}`) },
   async () => {
-    // All instances must derive the same name for a run, although their timers fire at slightly different times.
-    const scheduled = new Date(Math.round(Date.now() / 2000) * 2000).toISOString();
+    // All instances must derive the same name for a run. Croner can fire late but never early, so round down.
+    const scheduled = new Date(Math.floor(Date.now() / 2000) * 2000).toISOString();
     await cluster.kv.once(
       `report/${scheduled}`,
       ({ token }) => {
         console.log(`sending the report for ${scheduled} with token ${token}`);
       },
-      { timeoutMs: 60_000 },
+      { timeoutMs: 60_000, rememberMs: 600_000 },
     );
   },
 );

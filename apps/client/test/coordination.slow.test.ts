@@ -166,6 +166,13 @@ describe('writes', () => {
 });
 
 describe('leases', () => {
+  it('are revoked with a warning if they hold a lock', async () => {
+    let outcome: Outcome | undefined;
+    const job = kv.withLock('held', async ({ token }) => (outcome = await run(`lease revoke ${token}`)));
+    await expect(job).rejects.toMatchObject({ code: 'RAFT_LEASE_LOST' });
+    expect(outcome).toEqual([0, 'ok\n', expect.stringContaining('held lock held; its job may still be running')]);
+  });
+
   it('are listed and revoked', async () => {
     const lease = await kv.lease({ ttlMs: 60_000 });
     await kv.set('leased', 'v', { lease });
@@ -261,7 +268,7 @@ describe.skipIf(process.platform === 'win32')('lock', () => {
 
   it('stops the command and a child that ignores SIGTERM when the lock is lost', async () => {
     const script = 'trap "echo stopping; exit 0" TERM; (trap "" TERM; echo ready; exec sleep 100) & wait';
-    const { ended, printed } = locked('e', script, '--ttl', '3s');
+    const { ended, printed } = locked('e', script, '--ttl', '3s', '--kill-after', '1s');
     await printed('ready');
     await kv.revokeLease((await leasesOf('e'))[0]!);
     expect(await ended).toEqual([125, 'ready\nstopping\n', expect.stringMatching(/^raft-client: .*\n$/)]);

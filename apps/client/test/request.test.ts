@@ -276,3 +276,12 @@ describe('raft-client options', () => {
     expect(() => readCommon(line)).toThrow(new UsageError(message));
   });
 });
+
+it.each([
+  [[], 1000],
+  [['--ttl', '2s'], 200],
+  [['--ttl', '1m'], 1000],
+  [['--ttl', '2s', '--kill-after', '5s'], 5000],
+])('lock %j kills a command %i ms after the lock is lost', async (flags, killAfterMs) => {
+  expect(await request('lock', 'name', ...flags, '--', 'true')).toMatchObject({ killAfterMs });
+});

@@ -21,15 +21,13 @@ export interface Cluster {
   /** Runs `job` whenever this instance is the leader. Returns a function that stops it. See `RaftNode.whileLeader`. */
   readonly whileLeader: (job: (context: JobContext) => unknown) => () => Promise<void>;
   /**
-   * Stops this instance's jobs, releases its locks and leases, transfers leadership and stops the node. Afterward,
-   * nothing keeps the process alive. The instance remains a member and can restart. Safe to call twice.
+   * Aborts the `whileLeader` jobs and gives all jobs `closeGraceMs` to finish. Then releases this instance's locks and
+   * leases, transfers leadership and stops the node. Afterward, nothing keeps the process alive. The instance remains a
+   * member and can restart. Safe to call twice.
    */
   readonly close: () => Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
-
-/** How long `close` waits for aborted jobs to return. A job that ignores its signal must not block shutdown. */
-const maxJobStopMs = 5000;
 
 /** How long `close` waits for a leadership transfer. */
 const maxTransferMs = 2000;
@@ -43,7 +41,7 @@ const maxTransferMs = 2000;
 export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const resolved = resolveOptions(options);
   const { id, clusterId, network, clusterTokens, logger } = resolved;
-  const { directory, join, clientTokens, electionTimeoutMs, onFatal = rethrow } = options;
+  const { directory, join, clientTokens, electionTimeoutMs, closeGraceMs = 5000, onFatal = rethrow } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
   const localToken = randomUUID();
@@ -78,9 +76,10 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
 
   const jobs = new Set<() => Promise<void>>();
   let closing: Promise<void> | undefined;
-  const whileLeader: Cluster['whileLeader'] = (job) => {
+  const whileLeader: Cluster['whileLeader'] = (...args) => {
     if (closing !== undefined) throw new NodeStoppedError('cannot start a job: the cluster was closed');
-    const stopJob = node.whileLeader(job);
+    // Pass on all arguments, so that the node rejects any that it does not take.
+    const stopJob = node.whileLeader(...args);
     const stop = (): Promise<void> => stopJob().finally(() => jobs.delete(stop));
     jobs.add(stop);
     return stop;
@@ -88,7 +87,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const shutDown = async (): Promise<void> => {
     try {
       // Jobs may use the client while they clean up, and the client needs the node to release its locks.
-      await stopJobs([...jobs], logger);
+      await Promise.all([stopJobs([...jobs], closeGraceMs, logger), kv.drain({ graceMs: closeGraceMs })]);
       await kv[Symbol.asyncDispose]();
       await transferLeadership(node, logger);
     } finally {
@@ -112,12 +111,12 @@ function explainIdentity(error: unknown): unknown {
   return new StorageError(error.code, `${error.message}. ${advice}`, { cause: error });
 }
 
-async function stopJobs(stops: readonly (() => Promise<void>)[], logger: Logger): Promise<void> {
+async function stopJobs(stops: readonly (() => Promise<void>)[], graceMs: number, logger: Logger): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
-  const timedOut = new Promise<'timeout'>((resolve) => (timer = setTimeout(resolve, maxJobStopMs, 'timeout')));
+  const timedOut = new Promise<'timeout'>((resolve) => (timer = setTimeout(resolve, graceMs, 'timeout')));
   const stopped = Promise.all(stops.map((stop) => stop()));
   if ((await Promise.race([stopped, timedOut]).finally(() => clearTimeout(timer))) !== 'timeout') return;
-  const message = `a job is still running ${maxJobStopMs} ms after its signal aborted; closing anyway`;
+  const message = `a job is still running ${graceMs} ms after its signal aborted; closing anyway`;
   logger('warn', message, { event: 'jobStillRunning' });
 }
 

@@ -32,6 +32,8 @@ export interface JoinOptions {
   readonly clientTokens?: ClientTokens | undefined;
   /** Milliseconds without a leader before an election. `min` must exceed event-loop stalls. Default 500 to 1000. */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
+  /** Milliseconds that `close` gives running jobs to finish. Default 5000. */
+  readonly closeGraceMs?: number | undefined;
   /** Default: warnings and errors go to stderr. */
   readonly logger?: Logger | undefined;
   /**
@@ -52,6 +54,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   clusterToken: true,
   clientTokens: true,
   electionTimeoutMs: true,
+  closeGraceMs: true,
   logger: true,
   onFatal: true,
 };
@@ -96,10 +99,16 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   return { id, clusterId, network: { peers, address }, clusterTokens, logger };
 }
 
+const maxTimerMs = 2 ** 31 - 1;
+
 function checkShape(options: JoinOptions): void {
   rejectUnknownOptions('joinCluster', options, Object.keys(optionNames));
   if (typeof options.directory !== 'string' || options.directory === '') {
     throw new InvalidArgumentError('invalid directory: must be the path where this instance stores its data');
+  }
+  const { closeGraceMs = 0 } = options;
+  if (!Number.isInteger(closeGraceMs) || closeGraceMs < 0 || closeGraceMs > maxTimerMs) {
+    throw new InvalidArgumentError(`invalid closeGraceMs ${closeGraceMs}: must be an integer from 0 to ${maxTimerMs}`);
   }
   const types = { join: 'boolean', logger: 'function', onFatal: 'function' } as const;
   for (const name of ['join', 'logger', 'onFatal'] as const) {

@@ -78,6 +78,34 @@ it('close waits for a job, which can still use the store, and then rejects new w
   expect(await (await start({ directory })).kv.get('checkpoint')).toBeDefined();
 });
 
+it('close lets a once job finish and records it, while it aborts whileLeader jobs', async () => {
+  const directory = await temporaryDirectory();
+  const { kv, whileLeader, close } = await start({ directory });
+  const leading = await new Promise<AbortSignal>((started) => whileLeader(({ signal }) => started(signal)));
+  const elected = await new Promise<AbortSignal>((started) => kv.whileLeader('e', ({ signal }) => started(signal)));
+  const outcome = await kv.once('job', async () => {
+    void close();
+    await Promise.all([aborted(leading), aborted(elected)]);
+    await kv.set('key', 'value');
+  });
+  expect(outcome.ran).toBe(true);
+  await close();
+  expect(await (await start({ directory })).kv.once('job', () => {})).toEqual({ ran: false });
+});
+
+it('close aborts a job with a warning after closeGraceMs', async () => {
+  const logger = vi.fn();
+  const { kv, close } = await start({ closeGraceMs: 50, logger });
+  const job = kv.withLock('lock', ({ signal }) => (void close(), aborted(signal)));
+  await expect(job).rejects.toMatchObject({ code: 'RAFT_LEASE_LOST' });
+  expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining(' 50 ms'), { event: 'jobStillRunning' });
+});
+
+it('whileLeader rejects options', async () => {
+  const { whileLeader } = await start();
+  expect(() => Reflect.apply(whileLeader, undefined, [() => {}, { ttlMs: 100 }])).toThrow('takes no options');
+});
+
 const peers = '1=127.0.0.1:1,2=127.0.0.1:2';
 
 it.each<[object, string]>([
@@ -93,6 +121,8 @@ it.each<[object, string]>([
   [{ id: '1', peers: `${peers},1=127.0.0.1:3` }, 'id 1 is listed twice'],
   [{ id: '1', peers: `${peers},3=127.0.0.1:2` }, 'address 127.0.0.1:2 is listed twice'],
   [{ id: '1', peers, clusterId: 'single-node' }, 'reserved'],
+  [{ closeGraceMs: -1 }, 'invalid closeGraceMs'],
+  [{ closeGraceMs: 2 ** 31 }, 'invalid closeGraceMs'],
   [{ join: true }, 'without peers'],
   [{ join: 'false' }, 'invalid join'],
   [{ clusterToken: 'short' }, 'invalid clusterToken'],

@@ -42,7 +42,7 @@ export async function execute(
     case 'transaction':
       return transaction(request.file, client, options);
     case 'lease':
-      return lease(request, client, options);
+      return lease(request, client, options, context.note);
     case 'lock':
       return lock(request, client, context);
     case 'cas':

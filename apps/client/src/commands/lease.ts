@@ -8,8 +8,13 @@ import { jsonOf, shown, table } from '../output/print.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 
-export async function lease(request: LeaseRequest, client: KvClient, options: CommonOptions): Promise<Result> {
-  if (request.action === 'revoke') return revoke(request.id, client, options);
+export async function lease(
+  request: LeaseRequest,
+  client: KvClient,
+  options: CommonOptions,
+  note: (text: string) => void,
+): Promise<Result> {
+  if (request.action === 'revoke') return revoke(request.id, client, options, note);
   const { encoding } = options;
   const leases: LeaseInfo[] = [];
   for await (const one of client.leases()) leases.push(one);
@@ -17,11 +22,29 @@ export async function lease(request: LeaseRequest, client: KvClient, options: Co
   return result(options, `${lines.join('\n')}\n`, { leases: leases.map((one) => leaseJson(one, encoding)) });
 }
 
-async function revoke(id: number, client: KvClient, options: CommonOptions): Promise<Result> {
+async function revoke(
+  id: number,
+  client: KvClient,
+  options: CommonOptions,
+  note: (text: string) => void,
+): Promise<Result> {
+  const lock = await lockHeldBy(id, client);
   const { existed, revision } = await client.revokeLease(id);
+  if (existed && lock !== undefined) {
+    note(
+      `warning: lease ${id} held lock ${shown(lock, options.encoding)}; its job may still be running when the next holder starts`,
+    );
+  }
   if (existed) return result(options, 'ok\n', { done: true, revision });
   if (options.output !== 'json') throw new NotDoneError(`lease ${id} not found`, exitCodes.keyNotFound);
   return result(options, '', { found: false, id }, exitCodes.keyNotFound);
+}
+
+async function lockHeldBy(id: number, client: KvClient): Promise<Uint8Array | undefined> {
+  for await (const one of client.leases()) {
+    if (one.id >= id) return one.id === id && one.holdsLock ? one.lock : undefined;
+  }
+  return undefined;
 }
 
 function leaseRow({ id, ttlMs, keys, lock, holdsLock }: LeaseInfo, encoding: Encoding): string[] {

@@ -25,7 +25,7 @@ export const lockFlags: {
   readonly ttlMs: Flag<number>;
   readonly waitMs: Flag<number | undefined>;
   readonly isTry: Flag<boolean>;
-  readonly killAfterMs: Flag<number>;
+  readonly killAfterMs: Flag<number | undefined>;
 } = {
   ttlMs: duration('ttl', 'How long the lock outlives a crashed or disconnected holder', {
     ...ttlBounds,
@@ -41,7 +41,7 @@ export const lockFlags: {
   killAfterMs: duration('kill-after', 'Time between SIGTERM and SIGKILL if the lock is lost', {
     min: 0,
     max: hourMs,
-    default: 1000,
+    defaultDescription: 'a tenth of --ttl, at most 1s',
   }),
 };
 
@@ -58,7 +58,9 @@ export function readLock(line: CommandLine, encoding: Encoding): LockRequest {
   if (!name || !program || line.words.length !== line.rest.length + 1) {
     throw new UsageError(`lock needs a name and a command: ${startCommand('raft-client')} lock NAME -- COMMAND …`);
   }
-  const { isTry, waitMs, ...times } = line.read(lockFlags);
+  const { isTry, waitMs, ttlMs, killAfterMs } = line.read(lockFlags);
+  // A holder gives up its lock a tenth of the TTL before the cluster can pass it on. The command must be gone by then.
+  const times = { ttlMs, killAfterMs: killAfterMs ?? Math.min(Math.floor(ttlMs / 10), 1000) };
   if (isTry && waitMs !== undefined) throw new UsageError('cannot use both --try and --wait');
   return { name: toBytes(name, encoding, 'lock name'), program, args, waitMs: isTry ? 0 : waitMs, ...times };
 }

@@ -361,8 +361,11 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     };
   }
 
-  whileLeader(job: (context: JobContext) => unknown): () => Promise<void> {
+  whileLeader(job: (context: JobContext) => unknown, ...extra: unknown[]): () => Promise<void> {
     if (typeof job !== 'function') throw new InvalidArgumentError('cannot run whileLeader: job is not a function');
+    // `KvClient.whileLeader` takes options, and a `signal` that is ignored here would leave the job running.
+    if (extra.some((argument) => argument !== undefined))
+      throw new InvalidArgumentError('cannot run whileLeader: it takes no options; call the returned function to stop');
     if (!this.#options.raft.checkQuorum)
       throw new InvalidArgumentError('cannot run whileLeader with checkQuorum: false, because the leader has no lease');
     if (this.#state === 'stopped') throw this.#stoppedError(false);

@@ -370,6 +370,8 @@ describe('a job', () => {
     cluster = testCluster({ options: (id) => ({ checkQuorum: id !== '2' }) });
     const { node } = cluster.member('1');
     expect(() => node.whileLeader('job' as never)).toThrow('job is not a function');
+    const withOptions: unknown[] = [() => {}, { signal: AbortSignal.abort() }];
+    expect(() => node.whileLeader(...(withOptions as [never]))).toThrow('takes no options');
     expect(() => cluster.member('2').node.whileLeader(() => {})).toThrow('checkQuorum');
     await node.stop();
     expect(() => node.whileLeader(() => {})).toThrow('node 1 is stopped');

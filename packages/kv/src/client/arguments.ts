@@ -49,3 +49,10 @@ export function checkList<Item>(name: string, list: readonly Item[]): readonly I
   if (!Array.isArray(list)) throw new InvalidArgumentError(`invalid ${name}: must be an array`);
   return list as readonly Item[];
 }
+
+/** For a field whose absence removes a safeguard. Undefined usually comes from a failed lookup, as in `found?.revision`. */
+export function rejectUndefined(fields: object, name: string): void {
+  if (name in fields && (fields as Record<string, unknown>)[name] === undefined) {
+    throw new InvalidArgumentError(`invalid ${name}: must not be undefined; omit it to write without one`);
+  }
+}

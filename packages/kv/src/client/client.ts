@@ -29,7 +29,7 @@ import type {
 import { BodyTag, compareAndSetRequest, type Expected } from '../wire/command.js';
 import { keyValueRequest } from '../wire/request.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { Arguments, checkList } from './arguments.js';
+import { Arguments, checkList, rejectUndefined } from './arguments.js';
 import { type ElectionOptions, whileLeader } from './election.js';
 import type { Lease } from './lease.js';
 import { type LeaseOptions, Leases, type RevokeLeaseResult } from './leases.js';
@@ -139,6 +139,8 @@ export class KvClient extends ClusterClient {
   async set(key: Bytes, value: Bytes, options: AnySetOptions = noOptions): Promise<SetResult | ConditionalSetResult> {
     if (options !== noOptions) {
       this.#dispatcher.checkOptions('set', options, setOptionNames);
+      rejectUndefined(options, 'ifRevision');
+      rejectUndefined(options, 'lease');
       if (needsTransaction(options)) return setInTransaction(this.#transactions, key, value, options);
     }
     const bytes = this.#arguments.key(key);
@@ -156,6 +158,7 @@ export class KvClient extends ClusterClient {
   async delete(key: Bytes, options: CallOptions & Partial<DeleteCondition> = noOptions): Promise<DeleteResult> {
     if (options !== noOptions) {
       this.#dispatcher.checkOptions('delete', options, deleteOptionNames);
+      rejectUndefined(options, 'ifRevision');
       if (options.ifRevision !== undefined)
         return deleteIfRevision(this.#transactions, key, options.ifRevision, options);
     }
@@ -307,7 +310,10 @@ export class KvClient extends ClusterClient {
     return this.#leases.list(options);
   }
 
-  /** Ends any client's lease, which deletes its keys and releases its lock. Its holder finds out at the next renewal. */
+  /**
+   * Ends any client's lease, which deletes its keys and releases its lock. Its holder finds out only at the next renewal,
+   * so its job can still be running when the next one starts.
+   */
   async revokeLease(id: LogIndex, options: CallOptions = noOptions): Promise<RevokeLeaseResult> {
     return this.#leases.revoke(id, options);
   }
@@ -358,8 +364,18 @@ export class KvClient extends ClusterClient {
   }
 
   /**
-   * Aborts this client's jobs, revokes its leases, and releases each lock once its job has ended. It waits at most two
-   * seconds for that, then ends the session and closes the client.
+   * Begins a graceful shutdown: aborts `whileLeader` jobs, and rejects waiting and new calls for locks and leases.
+   * Resolves when all running jobs have ended, or with a logged warning after `graceMs` (default 5000). Keys remain
+   * accessible, and leases are still renewed. Later calls share the grace period of the first.
+   */
+  async drain(options: { readonly graceMs?: number | undefined } = {}): Promise<void> {
+    rejectUnknownOptions('drain', options, ['graceMs']);
+    await this.#leases.drain(options.graceMs);
+  }
+
+  /**
+   * Calls {@link drain}, aborts the jobs that remain, revokes the leases, and releases each lock once its job has ended.
+   * It waits at most two seconds for the cleanup, then ends the session and closes the client.
    */
   override async [Symbol.asyncDispose](): Promise<void> {
     await this.#leases.releaseAll();

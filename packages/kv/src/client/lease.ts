@@ -9,7 +9,10 @@ export interface Lease {
   readonly ttlMs: number;
   /** Aborts with a {@link LeaseLostError} when the lease is revoked or could not be renewed, or the client is closed. */
   readonly signal: AbortSignal;
-  /** Checks the clock, so it reports a loss even if a blocked event loop has delayed `signal`. */
+  /**
+   * Checks the monotonic clock, so it reports a loss even if a blocked event loop has delayed `signal`. That clock can
+   * stop while the machine is suspended, so only a fencing token protects against a suspend.
+   */
   isHeld(): boolean;
   /** Ends the lease and deletes its keys. If the call fails, the lease still expires after its TTL. */
   revoke(): Promise<void>;

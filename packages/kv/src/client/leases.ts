@@ -33,7 +33,7 @@ interface Granted {
 
 /** How long a canceled call waits for its cleanup, which then continues in the background. */
 const cleanupWaitMs = 250;
-/** How long disposing of the client waits for jobs to end and for leases to be revoked. */
+/** How long disposing of the client waits for leases to be revoked, including the locks of jobs that it aborts. */
 const disposeWaitMs = 2000;
 /** The number of concurrent revocations while the client is disposed of. */
 const disposeConcurrency = 256;
@@ -53,6 +53,9 @@ export class Leases {
   /** Work that may still revoke a lease. None of these promises rejects. */
   readonly #pending = new Set<Promise<unknown>>();
   readonly #revocations = new WeakMap<HeldLease, Promise<boolean>>();
+  /** One promise per job that is running under a lock. */
+  readonly #jobs = new Set<Promise<void>>();
+  #drained: Promise<void> | undefined;
   #isClosed = false;
 
   constructor(dispatcher: Dispatcher<KeyValueResponse>) {
@@ -211,15 +214,41 @@ export class Leases {
     return this.#dispatcher.pause(cleanupWaitMs, undefined, cleanup);
   }
 
+  /** Makes {@link drain} wait until the returned function is called. */
+  startJob(): () => void {
+    let resolve!: () => void;
+    const job = new Promise<void>((ended) => (resolve = ended));
+    this.#jobs.add(job);
+    return () => {
+      this.#jobs.delete(job);
+      resolve();
+    };
+  }
+
+  /** Leases are still renewed meanwhile, so that a job which completes has held its lock throughout. */
+  drain(graceMs: number = 5000): Promise<void> {
+    checkInteger('graceMs', graceMs, 0);
+    return (this.#drained ??= this.#drain(graceMs));
+  }
+
+  async #drain(graceMs: number): Promise<void> {
+    this.#closing.abort(new AbortedError('the client was closed'));
+    if (this.#jobs.size > 0) await this.#dispatcher.pause(graceMs, undefined, Promise.all(this.#jobs));
+    if (this.#jobs.size === 0 || this.#isClosed) return;
+    const message = `a job is still running after the grace period of ${graceMs} ms; unless it stops when its signal aborts, its lock is held until the TTL ends`;
+    this.#dispatcher.options.logger('warn', message, { event: 'jobStillRunning' });
+  }
+
   async releaseAll(): Promise<void> {
+    await this.drain();
     // A lock is released by the call that holds it, after its job has ended.
     const leases = this.#endAll().filter(({ isLock }) => !isLock);
     if (leases.length === 0 && this.#pending.size === 0) return;
-    const drain = async (): Promise<void> => {
+    const releaseRest = async (): Promise<void> => {
       while (leases.length > 0 && !this.#isClosed) await this.release(leases.pop()!);
     };
     const finish = async (): Promise<void> => {
-      await Promise.all(Array.from({ length: disposeConcurrency }, drain));
+      await Promise.all(Array.from({ length: disposeConcurrency }, releaseRest));
       while (this.#pending.size > 0) await Promise.all(this.#pending);
     };
     await this.#dispatcher.pause(disposeWaitMs, undefined, finish());

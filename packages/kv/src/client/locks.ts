@@ -84,13 +84,18 @@ export class Locks {
     const running = new LinkedController(lease.signal, signal);
     const isHeld = (): boolean => lease.isHeld() && !running.signal.aborted;
     let outcome: { readonly result: Result } | { readonly error: unknown };
+    const endJob = this.#leases.startJob();
     try {
+      this.closing.throwIfAborted();
       if (!isHeld()) throw lease.endReason ?? abortedError(running.signal);
       outcome = { result: await job({ signal: running.signal, token: lease.id, isHeld }) };
     } catch (error) {
       outcome = { error };
     }
-    const lost = await this.#release(lease);
+    // Start the release first, or a client that is closing would end the lease and report the lock as lost.
+    const releasing = this.#release(lease);
+    endJob();
+    const lost = await releasing;
     running.unlink();
     if (lost === undefined) {
       if ('error' in outcome) throw outcome.error;

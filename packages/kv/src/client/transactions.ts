@@ -10,7 +10,7 @@ import {
 import type { Bytes } from '../bytes.js';
 import type { KvValue, TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { type Arguments, checkBytes, checkInteger, checkList, checkName } from './arguments.js';
+import { type Arguments, checkBytes, checkInteger, checkList, checkName, rejectUndefined } from './arguments.js';
 import { HeldLease, type Lease } from './lease.js';
 import { leaseScope } from './protocol.js';
 
@@ -138,6 +138,7 @@ class RequestBuilder {
     this.keys.push(key);
     if (kind === 'increment') return { increment: { key, by: checkInteger('increment', by, Number.MIN_SAFE_INTEGER) } };
     if (kind !== 'set') return { [kind]: key };
+    rejectUndefined(fields, 'lease');
     if (ttlMs !== undefined && lease !== undefined) throw new InvalidArgumentError('cannot set both ttlMs and lease');
     return {
       set: {

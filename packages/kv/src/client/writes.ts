@@ -52,7 +52,7 @@ export async function setInTransaction(
   options: AnySetOptions,
 ): Promise<SetResult | ConditionalSetResult> {
   const { ttlMs, lease, ifRevision, ifAbsent = false } = options;
-  const success = [{ set: key, value, ttlMs, lease }];
+  const success = [{ set: key, value, ttlMs, ...(lease !== undefined && { lease }) }];
   if (ifRevision === undefined && !ifAbsent) {
     return { revision: (await transactions.run({ success }, options)).revision };
   }

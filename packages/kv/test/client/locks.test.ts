@@ -146,11 +146,29 @@ describe('withLock', () => {
     holder.manual.finish();
     await cluster.advance(20);
     const disposal = watch(second.connection.client[Symbol.asyncDispose]());
-    await cluster.advance(100);
+    await cluster.advance(4990);
+    expect([second.runs[0]!.isHeld(), second.connection.warnings]).toEqual([true, []]);
+    await cluster.advance(110);
+    expect(second.connection.warnings).toEqual([expect.stringContaining('grace period of 5000 ms')]);
     expect([second.runs[0]!.signal.aborted, third.runs.length, disposal.code]).toEqual([true, 0, 'pending']);
     second.manual.finish();
     await cluster.advance(20);
     expect([second.call.code, third.runs.length, disposal.code]).toEqual(['RAFT_LEASE_LOST', 1, 'done']);
+  });
+
+  it('succeeds if the job ends within the grace period, during which leases are kept', async () => {
+    const cluster = await virtualCluster();
+    const [holder, waiter] = [await contend(cluster), await contend(cluster)];
+    const { client, warnings } = holder.connection;
+    const lease = await cluster.run(client.lease({ ttlMs: 1000 }));
+    void client.drain({ graceMs: 8000 });
+    const disposal = watch(client[Symbol.asyncDispose]());
+    await cluster.advance(6000);
+    expect([lease.isHeld(), waiter.runs.length]).toEqual([true, 0]);
+    holder.manual.finish();
+    await cluster.advance(20);
+    expect([holder.call.value, waiter.runs.length, disposal.code, warnings]).toEqual(['finished', 1, 'done', []]);
+    expect(await cluster.leases()).toHaveLength(1);
   });
 
   it('leaves the queue when its client is disposed of', async () => {
@@ -226,6 +244,20 @@ describe('whileLeader', () => {
 });
 
 describe('once', () => {
+  it('records a job that completes while its client is disposed of', async () => {
+    const cluster = await virtualCluster();
+    const { client } = cluster.connect();
+    const manual = manualJob();
+    const first = watch(client.once('job', manual.job, { ttlMs: 1000 }));
+    await cluster.advance(10);
+    const second = watch(cluster.connect().client.once('job', () => {}));
+    void client[Symbol.asyncDispose]();
+    await cluster.advance(3000);
+    manual.finish();
+    await cluster.advance(20);
+    expect([first.value, second.value]).toEqual([{ ran: true, result: 'finished' }, { ran: false }]);
+  });
+
   it('runs one of many concurrent callers, and again after rememberMs', async () => {
     const cluster = await virtualCluster();
     let runs = 0;

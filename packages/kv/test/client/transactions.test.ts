@@ -23,6 +23,21 @@ describe('writes that are sent as transactions', () => {
     expect(await run(client.set('k', 'b', { ifRevision: revision }))).toEqual({ succeeded: false, current: undefined });
   });
 
+  it.each<[string, (client: KvClient) => Promise<unknown>]>([
+    ['ifRevision in set', (client) => client.set('k', 'v', { ifRevision: undefined } as never)],
+    ['ifRevision in delete', (client) => client.delete('k', { ifRevision: undefined } as never)],
+    ['lease in set', (client) => client.set('k', 'v', { lease: undefined } as never)],
+    [
+      'lease in a transaction',
+      (client) => client.transaction({ success: [{ set: 'k', value: 'v', lease: undefined }] }),
+    ],
+  ])('reject an undefined %s', async (_, write) => {
+    const { client, clock, servers } = world();
+    const call = watch(write(client));
+    await clock.settle();
+    expect([call.code, servers.asked]).toEqual(['RAFT_INVALID_ARGUMENT', []]);
+  });
+
   it('expire keys, count, and delete a prefix', async () => {
     const { run, connect, advance } = await virtualCluster();
     const { client } = connect();

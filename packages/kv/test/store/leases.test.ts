@@ -116,6 +116,18 @@ describe('a lock', () => {
   });
 });
 
+it('an outdated tick is ignored', () => {
+  const store = new Store();
+  const expirations = expirationsOf(store.machine);
+  store.grant();
+  store.apply({ tick: { previousIndex: 0, elapsedMs: 0 } });
+  const tick = { previousIndex: store.index, elapsedMs: 400 };
+  store.apply({ tick });
+  const tickIndex = store.index;
+  store.apply({ tick });
+  expect([expirations.clock, expirations.tickIndex]).toEqual([400, tickIndex]);
+});
+
 describe('after a restore from backup', () => {
   const resumeIndex = 2 ** 40;
 
