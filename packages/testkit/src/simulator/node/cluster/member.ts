@@ -25,6 +25,7 @@ export type SimulatedNode = RaftNode<Uint8Array, unknown, unknown, unknown>;
 /** The events that a member reports to the checks of leases, locks and transactions. */
 interface CoordinationChecks {
   applied(member: NodeMember, entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void;
+  checkRestored(node: SimulatedNode, restore: { used: number; backupIndex: number; restoredAt: number }): Promise<void>;
   readonly timeline: { clockJumped(ms: number): void };
 }
 
