@@ -8,6 +8,7 @@ export type RaftErrorCode =
   | 'RAFT_OVERLOADED'
   | 'RAFT_MEMORY_FULL'
   | 'RAFT_PROPOSAL_DROPPED'
+  | 'RAFT_PARTIAL_FAILURE'
   | 'RAFT_COMMAND_REJECTED'
   | 'RAFT_COMMAND_VERSION'
   | 'RAFT_UNKNOWN_OUTCOME'
@@ -121,6 +122,27 @@ export class ProposalDroppedError extends RaftError {
       'RAFT_PROPOSAL_DROPPED',
       `the command was not applied: another leader's entry was committed at index ${index}; propose it again`,
     );
+  }
+}
+
+/**
+ * The commands of a `proposeMany` call had different outcomes, and at least one failed. `cause` is the first failure.
+ * `maybeDone` is false only if none of the commands was applied.
+ */
+export class PartialFailureError<Result = unknown> extends RaftError {
+  /** The outcome of each command, in order, as `Promise.allSettled` would report it. */
+  readonly outcomes: PromiseSettledResult<Result>[];
+
+  constructor(outcomes: PromiseSettledResult<Result>[]) {
+    const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === 'rejected' ? [outcome.reason] : []));
+    const maybeDone =
+      errors.length < outcomes.length || errors.some((each) => each instanceof RaftError && each.maybeDone);
+    super(
+      'RAFT_PARTIAL_FAILURE',
+      `${errors.length} of ${outcomes.length} commands failed (see outcomes); the first failure: ${describeThrown(errors[0])}`,
+      { cause: errors[0], maybeDone },
+    );
+    this.outcomes = outcomes;
   }
 }
 

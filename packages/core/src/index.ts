@@ -49,6 +49,7 @@ export {
   NodeStoppedError,
   NotLeaderError,
   OverloadedError,
+  PartialFailureError,
   ProposalDroppedError,
   RaftError,
   ResultForgottenError,

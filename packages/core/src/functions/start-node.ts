@@ -42,7 +42,7 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
 /** A node whose commands and queries are function calls. Each call resolves with its function's return value. */
 export interface FunctionsNode<Commands, Queries> extends Omit<
   RaftNode<FunctionCall<Commands>, unknown, FunctionCall<Queries>, unknown>,
-  'propose' | 'read' | 'subscribe' | 'openSession'
+  'propose' | 'proposeMany' | 'read' | 'subscribe' | 'openSession'
 > {
   /**
    * Like {@link RaftNode.propose}. If the function throws, rejects with a {@link CommandRejectedError} that wraps the
@@ -52,6 +52,11 @@ export interface FunctionsNode<Commands, Queries> extends Omit<
     command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
     options?: ProposeOptions,
   ): Promise<FunctionResult<Commands, Name>>;
+  /** {@link RaftNode.proposeMany}. Each result has the type that its command's function returns. */
+  proposeMany<const Calls extends readonly FunctionCall<Commands>[]>(
+    commands: Calls,
+    options?: ProposeOptions,
+  ): Promise<{ -readonly [Position in keyof Calls]: FunctionResult<Commands, Calls[Position][0] & keyof Commands> }>;
   /** {@link RaftNode.read} */
   read<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],

@@ -212,6 +212,15 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * {@link SessionExpiredError} or {@link ResultForgottenError}.
    */
   propose(command: Command, options?: ProposeOptions): Promise<Result>;
+  /**
+   * Proposes several commands with one deadline, signal and admission decision, which costs less than a call for each.
+   * Resolves with their results. The commands are appended in order, but they are not atomic: each has its own log
+   * entry and its own outcome. With `session`, command `i` has the sequence number `sequence + i`.
+   *
+   * If every command fails with the same error, throws that error, like {@link RaftNode.propose}. Otherwise, if any
+   * command fails, throws {@link PartialFailureError} with the outcome of each.
+   */
+  proposeMany(commands: readonly Command[], options?: ProposeOptions): Promise<Result[]>;
   /** Opens a session, in which each command is applied once. Throws like {@link RaftNode.propose}. */
   openSession(options?: CallOptions): Promise<Session<Command, Result>>;
   /**

@@ -1,4 +1,11 @@
-import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError, RaftError } from '../errors.js';
+import {
+  AbortedError,
+  InvalidArgumentError,
+  NodeStoppedError,
+  OverloadedError,
+  PartialFailureError,
+  RaftError,
+} from '../errors.js';
 import type { JobContext } from '../job.js';
 import { Instruments } from '../observe/instruments.js';
 import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
@@ -292,6 +299,23 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     });
     this.#instruments.proposed(result);
     return result as Promise<Result>;
+  }
+
+  async proposeMany(commands: readonly Command[], options: ProposeOptions = {}): Promise<Result[]> {
+    const { session } = options;
+    const outcomes = await Promise.allSettled(
+      commands.map((command, i) =>
+        this.propose(
+          command,
+          session ? { ...options, session: { ...session, sequence: session.sequence + i } } : options,
+        ),
+      ),
+    );
+    const results = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
+    if (results.length === outcomes.length) return results;
+    const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === 'rejected' ? [outcome.reason] : []));
+    const isSame = results.length === 0 && errors.every((error) => String(error) === String(errors[0]));
+    throw isSame ? errors[0] : new PartialFailureError(outcomes);
   }
 
   /** `make` builds the entry or throws. It is called only if the node accepts the call. */
