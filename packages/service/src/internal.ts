@@ -14,6 +14,7 @@ export { ServiceContext } from './server/context.js';
 export type { Route, RouteOptions, Routes } from './server/route.js';
 export { ResponseThrottle, TaskThrottle, whenRoom } from './server/throttle.js';
 export { nextIteration } from './event-loop.js';
+export { batchElementBytes, decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from './wire/batch.js';
 export { withMessage } from './wire/errors.js';
 export { parseReadLevel, readLevelFrom, readLevelToProto } from './wire/read-level.js';
 export { headerBytes, protoRequest, sessionWithin, writeHeader } from './wire/request.js';

@@ -1,0 +1,132 @@
+import { InvalidArgumentError } from '@raft/core';
+import { DecodeError } from '@raft/proto';
+import {
+  allocatePooled,
+  bytesFieldBytes,
+  varintBytes,
+  varintFieldBytes,
+  WireReader,
+  writeVarint,
+  writeVarintField,
+} from '@raft/proto/wire';
+import { headerBytes, type RequestHeader, writeHeader } from './request.js';
+
+// kv.proto's BatchRequest and BatchResponse, encoded by hand because every write passes through them.
+
+/** The tag of `batch` in Request and Response. It takes two bytes. */
+export const batchTag = 0x10a;
+const elementTag = 0x0a;
+const firstRevisionTag = 0x10;
+
+/** The most commands in one batch, which is also the most that a session may have unacknowledged. */
+export const maxBatchCommands = 1024;
+
+/** The limit on the sum of {@link batchElementBytes} over one batch. A larger command is sent on its own. */
+export const maxBatchBytes: number = 4 * 1024 * 1024;
+
+/** The bytes that a command of `commandBytes` takes in a batch. A command is a Request that has only a body. */
+export function batchElementBytes(commandBytes: number): number {
+  return bytesFieldBytes(commandBytes);
+}
+
+/**
+ * Allocates a batch request and writes everything except its elements, which take the last `elementsBytes` bytes. The
+ * caller writes each one in place: {@link startBatchElement}, followed by the command.
+ */
+export function startBatch(header: RequestHeader, elementsBytes: number): Uint8Array {
+  const out = startBatchField(headerBytes(header), elementsBytes);
+  writeHeader(out, header);
+  return out;
+}
+
+/** Writes the prefix of an element, and returns the position for its `bytes` bytes of content. */
+export function startBatchElement(out: Uint8Array, at: number, bytes: number): number {
+  out[at] = elementTag;
+  return writeVarint(out, at + 1, bytes);
+}
+
+/** Encodes a batch of commands that are already serialized. */
+export function encodeBatch(header: RequestHeader, commands: readonly Uint8Array[]): Uint8Array {
+  const out = encodeElements(headerBytes(header), commands);
+  writeHeader(out, header);
+  return out;
+}
+
+/** Returns the commands of a BatchRequest as views. Throws {@link DecodeError} and {@link InvalidArgumentError}. */
+export function parseBatch(body: Uint8Array): Uint8Array[] {
+  if (body.length > maxBatchBytes) {
+    throw new InvalidArgumentError(`the batch is too large: ${body.length} bytes (the limit is ${maxBatchBytes})`);
+  }
+  const reader = new WireReader(body);
+  const { buffer, byteOffset } = body;
+  const commands: Uint8Array[] = [];
+  while (!reader.done) {
+    const tag = reader.varint();
+    if (tag !== elementTag) {
+      reader.skip(tag % 8);
+    } else if (commands.length === maxBatchCommands) {
+      throw new InvalidArgumentError(`too many commands in the batch (the limit is ${maxBatchCommands})`);
+    } else {
+      const start = reader.span();
+      commands.push(new Uint8Array(buffer, byteOffset + start, reader.position - start));
+    }
+  }
+  if (commands.length === 0) throw new InvalidArgumentError('the batch has no commands');
+  return commands;
+}
+
+/**
+ * The outcome of a batch: one serialized Response per command, or the revision of the first command if all are sets
+ * with consecutive revisions.
+ */
+export type BatchResponse = readonly Uint8Array[] | number;
+
+export function encodeBatchResponse(response: BatchResponse): Uint8Array {
+  if (typeof response !== 'number') return encodeElements(0, response);
+  const bodyBytes = varintFieldBytes(response);
+  const out = startBatchField(0, bodyBytes);
+  writeVarintField(out, out.length - bodyBytes, firstRevisionTag, response);
+  return out;
+}
+
+/**
+ * Reads the response to a batch of `count` commands, as views of `bytes`. Returns undefined for any other Response,
+ * such as an error that applies to every command. Throws {@link DecodeError}.
+ */
+export function decodeBatchResponse(bytes: Uint8Array, count: number): BatchResponse | undefined {
+  const outer = new WireReader(bytes);
+  if (outer.varint() !== batchTag) return undefined;
+  const reader = outer.message();
+  const responses: Uint8Array[] = [];
+  let firstRevision = 0;
+  while (!reader.done && responses.length <= count) {
+    const tag = reader.varint();
+    if (tag === elementTag) responses.push(reader.bytes());
+    else if (tag === firstRevisionTag) firstRevision = reader.varint();
+    else reader.skip(tag % 8);
+  }
+  if (responses.length !== (firstRevision === 0 ? count : 0)) {
+    throw new DecodeError(`malformed response: expected one outcome for each of ${count} commands`);
+  }
+  return firstRevision === 0 ? responses : firstRevision;
+}
+
+/** Allocates a message with `before` bytes for the caller to fill, followed by a `batch` field of `bodyBytes`. */
+function startBatchField(before: number, bodyBytes: number): Uint8Array {
+  const out = allocatePooled(before + varintBytes(batchTag) + varintBytes(bodyBytes) + bodyBytes);
+  writeVarint(out, writeVarint(out, before, batchTag), bodyBytes);
+  return out;
+}
+
+function encodeElements(before: number, elements: readonly Uint8Array[]): Uint8Array {
+  let bodyBytes = 0;
+  for (const element of elements) bodyBytes += batchElementBytes(element.length);
+  const out = startBatchField(before, bodyBytes);
+  let at = out.length - bodyBytes;
+  for (const element of elements) {
+    at = startBatchElement(out, at, element.length);
+    out.set(element, at);
+    at += element.length;
+  }
+  return out;
+}
