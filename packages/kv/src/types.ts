@@ -177,6 +177,8 @@ export type StoreQuery =
        * returns false, the query stops after the current revision and sets `more` in the result.
        */
       readonly visit?: ((change: StoredChange) => boolean) | undefined;
+      /** If this returns false for a key, `visit` gets an empty value instead of a copy of the real one. */
+      readonly needsValue?: ((key: string) => boolean) | undefined;
     };
 
 export type StoreAnswer =

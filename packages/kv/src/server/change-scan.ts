@@ -7,13 +7,15 @@ const maxResponseBytes = 1024 * 1024;
 
 /** Change-to-watch comparisons per event-loop iteration: about 1 ms of work. */
 const stepsPerIteration = 10_000;
+/** Copying this many bytes out of the history takes about as long as one comparison. */
+const bytesPerStep = 256;
 
 /** A watch that waits for its changes. */
 export interface PendingWatch {
   readonly select: KvSelection | undefined;
   /** The watch skips changes below this revision. */
   from: LogIndex;
-  /** The changes found so far, in order. */
+  /** The changes found so far, in order. They are copies, so they stay valid when the history reuses its memory. */
   readonly found: StoredChange[];
   /** Bytes of the keys and values in `found`. */
   bytes: number;
@@ -78,10 +80,19 @@ export class ChangeScan {
     return { byText, text };
   }
 
+  /** Whether any watch selects the key. The history copies only the values of those keys. */
+  readonly selects = (key: string): boolean => {
+    if (this.#byKey.has(key)) return true;
+    for (const [length, byText] of this.#byPrefix) {
+      if (length <= key.length && byText.has(key.slice(0, length))) return true;
+    }
+    return false;
+  };
+
   /** Processes the next change. Returns false when the budget for this event-loop iteration is used up. */
   readonly visit = (change: StoredChange): boolean => {
-    const { key } = change;
-    this.#steps += 1 + this.#byPrefix.size;
+    const { key, value = '' } = change;
+    this.#steps += 1 + this.#byPrefix.size + Math.floor((key.length + value.length) / bytesPerStep);
     this.#match(this.#byKey.get(key), change);
     for (const [length, byText] of this.#byPrefix) {
       if (length <= key.length) this.#match(byText.get(key.slice(0, length)), change);

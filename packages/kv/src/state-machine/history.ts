@@ -1,34 +1,41 @@
 import type { LogIndex } from '@raft/core';
 import { fromBinary } from '../bytes.js';
 import type { KvChange, StoredChange } from '../types.js';
-import { Unreported } from './unreported.js';
+import { ByteQueue } from './byte-queue.js';
 
 export interface HistoryLimits {
   readonly maxChanges: number;
-  /** Approximate memory limit in bytes. */
+  /** Limit on the bytes of the keys, the values and their index. */
   readonly maxBytes: number;
 }
 
 export const defaultHistoryLimits: HistoryLimits = { maxChanges: 100_000, maxBytes: 64 * 1024 * 1024 };
 
-/** Overhead per change in bytes: array elements and string headers. */
-const overheadBytes = 100;
+/** The fields of a change in the index. Its key starts at `startField`, and its value ends where the next key starts. */
+const revisionField = 0;
+const startField = 1;
+const keyLengthField = 2;
+const kindField = 3;
+const fields = 4;
 
-/** The store's most recent changes, in order. When over a limit, evicts the oldest, one whole revision at a time. */
+const deletion = 0;
+const put = 1;
+const ephemeralPut = 2;
+
+/** What a change counts toward `maxBytes` besides its key and value. The index may be half empty. */
+const overheadBytes = 2 * fields * Float64Array.BYTES_PER_ELEMENT;
+
+/**
+ * The store's most recent changes, in order. When over a limit, evicts the oldest, one whole revision at a time. Adding
+ * a change copies its bytes once and creates no object.
+ */
 export class History {
-  /** Covers all keys and values, including those still in the store. */
-  readonly unreported: Unreported = new Unreported();
   readonly #limits: HistoryLimits;
-  /**
-   * Parallel arrays with one index per change; those before {@link #first} are evicted. An object per change would live
-   * just long enough for the garbage collector to copy it twice.
-   */
-  #revisions: LogIndex[] = [];
-  #keys: string[] = [];
-  #values: (string | undefined)[] = [];
-  #ephemeral: boolean[] = [];
-  #first = 0;
-  #bytes = 0;
+  readonly #data = new ByteQueue();
+  /** A ring of `#count` changes that starts at the element `#head`. Its length is a power of two. */
+  #index = new Float64Array(fields);
+  #head = 0;
+  #count = 0;
   #droppedTo: LogIndex;
   #latest: LogIndex;
 
@@ -49,73 +56,106 @@ export class History {
     return this.#droppedTo + 1;
   }
 
-  /** Approximate memory use in bytes, including values that are still in the store. */
+  /** Allocated bytes. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#data.allocatedBytes + this.#index.byteLength;
   }
 
   /** `value` is undefined for a deletion. `isEphemeral` is true if the key now has a lease or a TTL. */
-  add(revision: LogIndex, key: string, value: string | undefined, isEphemeral: boolean): void {
-    // The revision alone exceeded the limits and was dropped, so its remaining changes are of no use to any watch.
-    if (revision === this.#droppedTo) return;
-    this.#revisions.push(revision);
-    this.#keys.push(key);
-    this.#values.push(value);
-    this.#ephemeral.push(isEphemeral);
-    this.#bytes += bytesOf(key, value);
-    this.unreported.add(key.length);
-    this.unreported.add(value?.length ?? 0);
+  add(
+    revision: LogIndex,
+    key: Uint8Array,
+    keyStart: number,
+    keyEnd: number,
+    value: Uint8Array | undefined,
+    valueStart: number,
+    valueEnd: number,
+    isEphemeral: boolean,
+  ): void {
     this.#latest = revision;
-    while (this.#revisions.length - this.#first > this.#limits.maxChanges || this.#bytes > this.#limits.maxBytes) {
-      this.#dropOldest();
+    this.#evictFor(revision, keyEnd - keyStart + (value === undefined ? 0 : valueEnd - valueStart));
+    // The revision alone exceeds the limits, and a part of it is of no use to any watch.
+    if (revision === this.#droppedTo) return;
+    if (this.#count * fields === this.#index.length) this.#growIndex();
+    const index = this.#index;
+    const at = this.#elementOf(this.#count++);
+    index[at + revisionField] = revision;
+    index[at + startField] = this.#data.end;
+    index[at + keyLengthField] = keyEnd - keyStart;
+    index[at + kindField] = value === undefined ? deletion : isEphemeral ? ephemeralPut : put;
+    this.#data.append(key, keyStart, keyEnd);
+    if (value !== undefined) this.#data.append(value, valueStart, valueEnd);
+  }
+
+  /**
+   * Yields copies of the changes from `revision` on, which must be at least {@link oldest}. If `needsValue` returns
+   * false for a key, its value is left empty. The history must not change during the iteration.
+   */
+  *from(revision: LogIndex, needsValue?: (key: string) => boolean): Generator<StoredChange, void, void> {
+    for (let nth = this.#find(revision); nth < this.#count; nth++) {
+      const start = this.#startOf(nth);
+      const keyEnd = start + this.#field(nth, keyLengthField);
+      const key = this.#data.read(start, keyEnd);
+      const kind = this.#field(nth, kindField);
+      let value: string | undefined;
+      if (kind !== deletion) value = needsValue?.(key) === false ? '' : this.#data.read(keyEnd, this.#startOf(nth + 1));
+      const change = { revision: this.#field(nth, revisionField), key, value };
+      yield kind === ephemeralPut ? { ...change, ephemeral: true } : change;
     }
   }
 
-  /** Yields the changes from `revision` on, which must be at least {@link oldest}. */
-  *from(revision: LogIndex): Generator<StoredChange, void, void> {
-    for (let at = this.#find(revision); at < this.#revisions.length; at++) {
-      const change = { revision: this.#revisions[at]!, key: this.#keys[at]!, value: this.#values[at] };
-      yield this.#ephemeral[at]! ? { ...change, ephemeral: true } : change;
+  /** Evicts until a change of `bytes` fits. If it never does, its own revision is dropped too. */
+  #evictFor(revision: LogIndex, bytes: number): void {
+    const { maxChanges, maxBytes } = this.#limits;
+    while (
+      this.#count >= maxChanges ||
+      this.#data.end - this.#startOf(0) + bytes + (this.#count + 1) * overheadBytes > maxBytes
+    ) {
+      if (this.#count === 0) {
+        this.#droppedTo = revision;
+        return;
+      }
+      this.#droppedTo = this.#field(0, revisionField);
+      do {
+        this.#head = this.#elementOf(1);
+        this.#count--;
+      } while (this.#count > 0 && this.#field(0, revisionField) === this.#droppedTo);
+      this.#data.discard(this.#startOf(0));
     }
   }
 
-  #dropOldest(): void {
-    const revision = this.#revisions[this.#first]!;
-    for (; this.#revisions[this.#first] === revision; this.#first++) {
-      const key = this.#keys[this.#first]!;
-      const value = this.#values[this.#first];
-      this.#bytes -= bytesOf(key, value);
-      this.unreported.remove(key.length);
-      this.unreported.remove(value?.length ?? 0);
-      this.#keys[this.#first] = '';
-      this.#values[this.#first] = undefined;
-    }
-    this.#droppedTo = revision;
-    // Compact the arrays only once they are half empty, so that each change is moved once on average.
-    if (this.#first > 1024 && this.#first * 2 > this.#revisions.length) {
-      this.#revisions = this.#revisions.slice(this.#first);
-      this.#keys = this.#keys.slice(this.#first);
-      this.#values = this.#values.slice(this.#first);
-      this.#ephemeral = this.#ephemeral.slice(this.#first);
-      this.#first = 0;
-    }
+  #growIndex(): void {
+    const full = this.#index;
+    this.#index = new Float64Array(2 * full.length);
+    this.#index.set(full.subarray(this.#head));
+    this.#index.set(full.subarray(0, this.#head), full.length - this.#head);
+    this.#head = 0;
+  }
+
+  /** Changes are numbered from 0 for the oldest. */
+  #elementOf(nth: number): number {
+    return (this.#head + nth * fields) & (this.#index.length - 1);
+  }
+
+  #field(nth: number, field: number): number {
+    return this.#index[this.#elementOf(nth) + field]!;
+  }
+
+  #startOf(nth: number): number {
+    return nth === this.#count ? this.#data.end : this.#field(nth, startField);
   }
 
   /** Binary search for the first change of at least this revision. */
   #find(revision: LogIndex): number {
-    let low = this.#first;
-    let high = this.#revisions.length;
+    let low = 0;
+    let high = this.#count;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.#revisions[middle]! < revision) low = middle + 1;
+      if (this.#field(middle, revisionField) < revision) low = middle + 1;
       else high = middle;
     }
     return low;
   }
-}
-
-function bytesOf(key: string, value: string | undefined): number {
-  return key.length + (value?.length ?? 0) + overheadBytes;
 }
 
 export function changeOf({ key, value, revision, ephemeral }: StoredChange): KvChange {

@@ -100,17 +100,17 @@ function list({ map, history }: KvStore, query: StoreQuery & { type: 'list' }): 
 /** Never splits the changes of one revision. */
 function changesSince(
   { history, isUpgraded, latestDeletion }: KvStore,
-  { select, from, visit }: StoreQuery & { type: 'changes' },
+  { select, from, visit, needsValue }: StoreQuery & { type: 'changes' },
 ): StoreAnswer {
   const { oldest, latest } = history;
   const next = Math.max(from, latest + 1);
   if (from === 0) return { type: 'changes', changes: [], next, more: false };
   if (from < oldest) return { type: 'forgotten', oldest, ...(isUpgraded && { latestDeletion }) };
-  if (visit !== undefined) return visitChanges(history, from, visit);
+  if (visit !== undefined) return visitChanges(history, history.from(from, needsValue), visit);
   const isSelected = selector(select);
   const changes: KvChange[] = [];
   let bytes = 0;
-  for (const change of history.from(from)) {
+  for (const change of history.from(from, isSelected)) {
     if (!isSelected(change.key)) continue;
     const isFull = changes.length >= maxPageItems || bytes > maxPageBytes;
     if (isFull && change.revision !== changes.at(-1)?.revision) {
@@ -122,9 +122,13 @@ function changesSince(
   return { type: 'changes', changes, next, more: false };
 }
 
-function visitChanges(history: History, from: LogIndex, visit: (change: StoredChange) => boolean): StoreAnswer {
+function visitChanges(
+  history: History,
+  changes: Iterable<StoredChange>,
+  visit: (change: StoredChange) => boolean,
+): StoreAnswer {
   let lastRevision: LogIndex | undefined;
-  for (const change of history.from(from)) {
+  for (const change of changes) {
     const { revision } = change;
     if (lastRevision !== undefined && revision > lastRevision) {
       return { type: 'changes', changes: [], next: revision, more: true };

@@ -123,7 +123,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   #hold({ map, leases, expirations }: Pick<Contents, 'map' | 'leases' | 'expirations'>): void {
     const { history } = this.#store;
     const bytes = map.bytes + leases.bytes + expirations.bytes + history.bytes;
-    const unreported = sumOf(map.unreported, history.unreported);
+    const { unreported } = map;
     if (this.#readers === 0) this.#memory?.hold(bytes, unreported);
     else this.#memory?.hold(bytes + map.dropped.bytes, sumOf(unreported, map.dropped.unreported));
   }

@@ -1,4 +1,5 @@
 import type { LogIndex } from '@raft/core';
+import { fromBinary } from '../bytes.js';
 import { Expirations } from './expirations.js';
 import { History, type HistoryLimits } from './history.js';
 import { type Lease, LeaseTable } from './leases.js';
@@ -46,7 +47,7 @@ export class KvStore {
   put(current: Stored | undefined, key: string, value: string, index: LogIndex, lease: LogIndex = noLease): void {
     if (current === undefined) {
       this.map.add({ key, value, revision: index, createRevision: index, version: 1, lease });
-      this.history.add(index, key, value, lease !== noLease);
+      this.#record(index, key, value, lease !== noLease);
     } else {
       if (current.lease !== noLease) this.#detach(current);
       this.#update(current, value, index, lease);
@@ -67,7 +68,7 @@ export class KvStore {
   delete(stored: Stored, index: LogIndex): void {
     if (stored.lease !== noLease) this.#detach(stored);
     this.map.delete(stored);
-    this.history.add(index, stored.key, undefined, false);
+    this.#record(index, stored.key, undefined, false);
     this.#latestDeletion = index;
   }
 
@@ -142,7 +143,12 @@ export class KvStore {
     stored.lease = lease;
     if (this.#isUpgraded) stored.version++;
     else stored.createRevision = index;
-    this.history.add(index, stored.key, value, lease !== noLease);
+    this.#record(index, stored.key, value, lease !== noLease);
+  }
+
+  #record(index: LogIndex, key: string, value: string | undefined, isEphemeral: boolean): void {
+    const bytes = value === undefined ? undefined : fromBinary(value);
+    this.history.add(index, fromBinary(key), 0, key.length, bytes, 0, bytes?.length ?? 0, isEphemeral);
   }
 
   #detach({ key, lease }: Stored): void {
