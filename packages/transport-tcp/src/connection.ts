@@ -49,6 +49,9 @@ export class Connection {
   #stall: { readonly progress: number; readonly since: number } | undefined;
   #pauseCheck: Timer | undefined;
   #report: (() => void) | undefined;
+  /** See {@link onStall}. Zero if stalls are not reported. */
+  #stallTimeoutMs = 0;
+  #isWatchingStall = false;
 
   constructor(socket: Socket, maxFrameBytes: number, events: ConnectionEvents) {
     this.#socket = socket;
@@ -93,8 +96,10 @@ export class Connection {
    * the frame, which may never happen.
    */
   write(kind: FrameKind, payload: Uint8Array = noBytes, taken?: () => void): void {
-    if (payload.length > copiedPayloadBytes) this.writeParts(kind, noBytes, payload, taken);
-    else if (this.#isWritable) this.#socket.write(withHeader(kind, payload), taken);
+    if (payload.length > copiedPayloadBytes) return this.writeParts(kind, noBytes, payload, taken);
+    if (!this.#isWritable) return;
+    this.#socket.write(withHeader(kind, payload), taken);
+    if (this.unsentBytes > 0) this.#watchStall();
   }
 
   /** Like {@link write}, but the payload is a short `head` followed by a large `rest`, which is not copied. */
@@ -104,6 +109,7 @@ export class Connection {
     this.#socket.write(withHeader(kind, head, rest));
     this.#socket.write(rest, taken);
     this.#socket.uncork();
+    if (this.unsentBytes > 0) this.#watchStall();
   }
 
   /** Sends all frames written by the callback in one system call. */
@@ -123,7 +129,8 @@ export class Connection {
     this.#isPaused = false;
     this.#frameSince = undefined;
     // Restart the stall timeout, because no more data may arrive to restart it.
-    this.#socket.setTimeout(this.#socket.timeout ?? 0);
+    this.#isWatchingStall = false;
+    this.#watchStall();
     if (!this.#isYielding) this.#socket.resume();
   }
 
@@ -150,9 +157,14 @@ export class Connection {
    * not considered stalled, and neither is a partial frame while reading is paused.
    */
   onStall(timeoutMs: number, task: () => void): void {
-    this.#socket.setTimeout(timeoutMs, () => {
+    this.#stallTimeoutMs = timeoutMs;
+    this.#socket.on('timeout', () => {
       if (this.#socket.writableLength > 0) return task();
-      if (!this.isReceiving || this.#socket.isPaused()) return;
+      if (!this.isReceiving) {
+        this.#isWatchingStall = false;
+        return void this.#socket.setTimeout(0);
+      }
+      if (this.#socket.isPaused()) return;
       // If the event loop was blocked, the rest of the frame may be waiting in the socket. Check again after I/O.
       const { bytesRead } = this.#socket;
       setImmediate(() => {
@@ -188,6 +200,13 @@ export class Connection {
     this.#reading = false;
     this.#reader.stop();
     this.#pauseCheck?.cancel();
+  }
+
+  /** Starts the socket's timeout. It is off until something can stall, because every read and write restarts it. */
+  #watchStall(): void {
+    if (this.#isWatchingStall || this.#stallTimeoutMs === 0) return;
+    this.#isWatchingStall = true;
+    this.#socket.setTimeout(this.#stallTimeoutMs);
   }
 
   #yieldToEventLoop(): void {
@@ -245,9 +264,11 @@ export class Connection {
     if (this.#bytesInIteration >= this.maxBytesPerIteration && !this.#isYielding) this.#yieldToEventLoop();
     try {
       this.#reader.push(chunk);
-      if (this.#reader.isPartial) this.#checkFrameTime();
       this.#checkWriteStall();
-      if (this.#reading && this.#reader.isPartial) this.#report?.();
+      if (!this.#reading || !this.#reader.isPartial) return;
+      this.#checkFrameTime();
+      this.#watchStall();
+      this.#report?.();
     } catch (error) {
       if (!(error instanceof FrameError || error instanceof DecodeError)) throw error;
       this.destroy({ reason: error.message, fault: true });
