@@ -4,7 +4,9 @@ import type { ClientContext, Inbound, InboundConnections, TlsIdentity } from '@r
 import { DecodeError } from '@raft/proto';
 import type { Hello, HelloReply } from '@raft/proto';
 import type { AcceptedConnection } from './accepted-connection.js';
+import { readMessages } from './direct-messages.js';
 import { helloFrom, replyMetadata } from './handshake.js';
+import { serverInternals } from './internals.js';
 import type { ResolvedLimits } from './limits.js';
 import type { Listener } from './listener.js';
 import { GrpcServedClient } from './served-client.js';
@@ -96,7 +98,7 @@ export class GrpcInbound implements Inbound {
     this.#context.listener.admitPeer(this.remote);
     // A peer's connection is always checked, because its silence must be noticed.
     this.#unobserve = this.#connection?.observe(() => true);
-    stream.on('data', (bytes: Uint8Array) => {
+    readMessages(stream, serverInternals(stream), (bytes) => {
       try {
         if (!this.#isClosed) this.#context.inbound.receive(peer, bytes);
       } catch (error) {

@@ -1,6 +1,6 @@
-// Access to private grpc-js fields that are needed to enforce connection limits. The grpc-js version is pinned, and the
-// limit tests fail if these fields change.
-import type { Http2Server, ServerHttp2Stream } from 'node:http2';
+// Access to private grpc-js fields that are needed to enforce connection limits and to exchange messages directly. The
+// grpc-js version is pinned, and the tests fail if these fields change.
+import type { Http2Server, Http2Stream, ServerHttp2Stream } from 'node:http2';
 import type { Readable } from 'node:stream';
 import type { Metadata, Server, ServerInterceptingCallInterface } from '@grpc/grpc-js';
 
@@ -33,6 +33,74 @@ export interface BaseCall {
 
 export function baseCallOf(call: ServerInterceptingCallInterface): BaseCall {
   return call as unknown as BaseCall;
+}
+
+/** What lies below the object stream of a call. */
+export interface CallInternals {
+  readonly stream: Http2Stream;
+  readonly maxReceiveBytes: number;
+  readonly maxSendBytes: number;
+  /** Whether grpc-js holds no part of a message, and would pass on the next one. */
+  awaitsMessage(): boolean;
+}
+
+interface Decoder {
+  readonly maxReadMessageLength: number;
+  readonly readState: number;
+}
+
+/** The `readState` of a decoder that has no incomplete message. */
+const betweenMessages = 0;
+
+interface ServerCall {
+  readonly stream: Http2Stream;
+  readonly decoder: Decoder;
+  readonly maxSendMessageSize: number;
+  readonly readQueue: readonly unknown[];
+  readonly isReadPending: boolean;
+  checkCancelled(): boolean;
+}
+
+export function serverInternals(call: Readable): CallInternals {
+  const base = Reflect.get(call, 'call') as ServerCall;
+  const { stream, decoder } = base;
+  return {
+    stream,
+    maxReceiveBytes: decoder.maxReadMessageLength,
+    maxSendBytes: base.maxSendMessageSize,
+    awaitsMessage: () =>
+      decoder.readState === betweenMessages &&
+      base.isReadPending &&
+      base.readQueue.length === 0 &&
+      !base.checkCancelled(),
+  };
+}
+
+interface SubchannelCall {
+  readonly http2Stream: Http2Stream;
+  readonly decoder: Decoder;
+  /** Set when the object stream asks for a message, and cleared when one starts on its way there. */
+  readonly canPush: boolean;
+  readonly statusOutput: boolean;
+}
+
+/** The layers between a client's object stream and its {@link SubchannelCall}. */
+interface ClientLayers {
+  readonly call: {
+    readonly child: { readonly underlyingCalls: readonly [{ readonly call: { readonly child: SubchannelCall } }] };
+  };
+}
+
+/** Available once the response headers have arrived. */
+export function clientInternals(call: Readable, maxSendBytes: number): CallInternals {
+  const base = (Reflect.get(call, 'call') as ClientLayers).call.child.underlyingCalls[0].call.child;
+  const { http2Stream: stream, decoder } = base;
+  return {
+    stream,
+    maxReceiveBytes: decoder.maxReadMessageLength,
+    maxSendBytes,
+    awaitsMessage: () => decoder.readState === betweenMessages && base.canPush && !base.statusOutput,
+  };
 }
 
 export type MethodKind = 'unary' | 'clientStream' | 'serverStream' | 'bidi';

@@ -9,8 +9,11 @@ import { DecodeError, decodeReplies } from '@raft/proto';
 import type { EncodedReply } from '@raft/proto';
 import { acceptedBytes, isWriteBlocked, minActiveBytes, neverMs } from './activity.js';
 import { asBuffer } from './bytes.js';
+import { readMessages, writeMessage } from './direct-messages.js';
 import { windowBytes } from './flow-control.js';
 import { helloMetadata, replyFrom } from './handshake.js';
+import { clientInternals } from './internals.js';
+import type { CallInternals } from './internals.js';
 import { peerPath } from './method.js';
 import { OwnedCredentials } from './tls.js';
 
@@ -33,6 +36,8 @@ export class GrpcOutbound extends Outbound {
   readonly #probe: Socket;
   #client: Client | undefined;
   #stream: ClientDuplexStream<Uint8Array, Uint8Array> | undefined;
+  /** Set once the response headers have arrived. */
+  #internals: CallInternals | undefined;
   /** `receivedBytes` at the end of the last message, and at the last ping. */
   #bytesAtMessage = 0;
   #bytesAtPing = 0;
@@ -69,7 +74,7 @@ export class GrpcOutbound extends Outbound {
   }
 
   writer(next: NextMessage): PeerWriter {
-    return new SerialWriter((message, sent) => this.#stream?.write(message, sent), next);
+    return new SerialWriter((message, sent) => writeMessage(this.#stream!, this.#internals!, message, sent), next);
   }
 
   /**
@@ -108,18 +113,21 @@ export class GrpcOutbound extends Outbound {
     this.#client = new Client(target, this.#credentials, channelOptions(this.options, this.timeoutMs));
     const stream = this.#client.makeBidiStreamRequest<Uint8Array, Uint8Array>(path, asBuffer, (b) => b, metadata);
     this.#stream = stream;
-    stream.on('metadata', (headers) => this.#guard(() => this.#onHeaders(headers)));
-    stream.on('data', (bytes: Uint8Array) => this.#guard(() => this.#onMessage(bytes)));
+    stream.on('metadata', (headers) => this.#guard(() => this.#onHeaders(stream, headers)));
+    // The status follows the messages, so they must be consumed even if the headers never arrive.
+    stream.resume();
     // The status event reports the error as well.
     stream.on('error', () => {});
     stream.on('status', (status) => this.#guard(() => this.#onStatus(status)));
   }
 
-  #onHeaders(metadata: Metadata): void {
+  #onHeaders(stream: ClientDuplexStream<Uint8Array, Uint8Array>, metadata: Metadata): void {
     const reply = replyFrom(metadata);
     if (this.state !== 'handshake') return;
-    if (reply === undefined) this.refuse('it is not a Raft node');
-    else this.onReply(reply);
+    if (reply === undefined) return this.refuse('it is not a Raft node');
+    this.#internals = clientInternals(stream, this.options.limits.maxEnvelopeBytes);
+    readMessages(stream, this.#internals, (bytes) => this.#guard(() => this.#onMessage(bytes)));
+    this.onReply(reply);
   }
 
   /** A peer stream carries no responses. Messages on it are ignored for forward compatibility. */

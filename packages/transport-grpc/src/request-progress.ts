@@ -1,5 +1,5 @@
 /** A gRPC message starts with a one-byte compression flag and a four-byte length. */
-const prefixBytes = 5;
+export const prefixBytes = 5;
 
 /**
  * Tracks message boundaries to detect a stream that stalls mid-message. grpc-js does not expose this, and keeps the

@@ -3,7 +3,8 @@ import { maxBytesPerIteration, SerialWriter, ServedClient } from '@raft/net/inte
 import type { ClientContext } from '@raft/net/internal';
 import { DecodeError, encodeReplies } from '@raft/proto';
 import type { AcceptedConnection } from './accepted-connection.js';
-import { readOneAhead } from './internals.js';
+import { readMessages, writeMessage } from './direct-messages.js';
+import { readOneAhead, serverInternals } from './internals.js';
 import { endStream, plainStatus } from './status.js';
 import type { ServerStream } from './status.js';
 
@@ -33,14 +34,15 @@ export class GrpcServedClient extends ServedClient {
   constructor(context: ClientContext, link: ClientStream) {
     super(context);
     const { stream, connection } = link;
+    const internals = serverInternals(stream);
     this.#link = link;
     this.#writer = new SerialWriter(
-      (message, sent) => stream.write(message, sent),
+      (message, sent) => writeMessage(stream, internals, message, sent),
       () => this.#nextBatch(),
     );
     this.#unobserve = connection?.observe((isSending, now) => this.#checkReading(isSending, now));
     readOneAhead(stream);
-    stream.on('data', (bytes: Uint8Array) => this.#onData(bytes));
+    readMessages(stream, internals, (bytes) => this.#onData(bytes));
     stream.on('end', () => {
       this.#isHalfClosed = true;
       this.#endIfComplete();
@@ -113,7 +115,7 @@ export class GrpcServedClient extends ServedClient {
   #nextBatch(): Uint8Array | undefined {
     const replies = this.takeReplies();
     // By the next tick, the responses that were taken count as unsent.
-    process.nextTick(() => this.calls.grantRoom());
+    if (this.calls.needsRoom) process.nextTick(() => this.calls.grantRoom());
     this.applyBackpressure();
     return replies && encodeReplies(replies);
   }

@@ -65,6 +65,11 @@ export class ServedCalls {
     return this.#bytes;
   }
 
+  /** Whether a call is waiting for {@link grantRoom}. */
+  get needsRoom(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /** Throws {@link DecodeError} if a call with this id is in flight. */
   begin(id: number, request: Uint8Array): void {
     if (this.#calls.has(id)) throw new DecodeError(`call ${id} is already in flight`);

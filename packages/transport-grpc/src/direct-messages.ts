@@ -1,0 +1,46 @@
+// grpc-js passes every message through an object stream, several promises and two copies, which for a small message
+// costs more than HTTP/2 and the system calls together. The long-lived streams of peers and pipelining clients
+// therefore read and write plain messages on the HTTP/2 stream itself. grpc-js still handles the headers, the status,
+// and every message that is compressed, too large, split across chunks, or has to wait.
+import type { Readable, Writable } from 'node:stream';
+import type { CallInternals } from './internals.js';
+import { prefixBytes } from './request-progress.js';
+
+/** Passes the messages of `call` to `receive`, in order. Pausing `call` stops them. */
+export function readMessages(call: Readable, internals: CallInternals, receive: (message: Uint8Array) => void): void {
+  const { stream } = internals;
+  const [decode] = stream.listeners('data') as [(chunk: Buffer) => void];
+  call.on('data', receive);
+  stream.on('data', (chunk: Buffer) => {
+    let at = 0;
+    while (chunk.length - at >= prefixBytes && chunk[at] === 0) {
+      const length = chunk.readUInt32BE(at + 1);
+      const end = at + prefixBytes + length;
+      if (end > chunk.length || length > internals.maxReceiveBytes) break;
+      // A message must not overtake one that grpc-js still holds.
+      if (call.readableFlowing !== true || call.readableLength > 0 || !internals.awaitsMessage()) break;
+      receive(new Uint8Array(chunk.buffer, chunk.byteOffset + at + prefixBytes, length));
+      at = end;
+    }
+    if (at < chunk.length) decode(at === 0 ? chunk : chunk.subarray(at));
+  });
+  stream.off('data', decode);
+}
+
+/**
+ * Writes a message after the headers have been sent. Call again only after `sent`, which is never called if the stream
+ * fails.
+ */
+export function writeMessage(call: Writable, internals: CallInternals, message: Uint8Array, sent: () => void): void {
+  const { stream, maxSendBytes } = internals;
+  // grpc-js ends the call with the appropriate status.
+  if (message.length > maxSendBytes || !stream.writable) return void call.write(message, sent);
+  const framed = Buffer.allocUnsafe(prefixBytes + message.length);
+  framed[0] = 0;
+  framed.writeUInt32BE(message.length, 1);
+  framed.set(message, prefixBytes);
+  stream.write(framed, (error) => {
+    // Node.js can run this callback from inside its HTTP/2 session, where it is not safe to end the stream.
+    if (!error) process.nextTick(sent);
+  });
+}
