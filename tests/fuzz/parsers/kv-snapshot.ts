@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { StorageError } from '@raft/core';
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
-import { ownTtl } from '../../../packages/kv/src/state-machine/map.js';
+import { ownTtl, type Stored } from '../../../packages/kv/src/state-machine/arena/record.js';
 import { readSnapshot } from '../../../packages/kv/src/state-machine/snapshot.js';
 import { concatBytes } from '../bytes.js';
 import type { Parser } from '../parser.js';
@@ -76,12 +76,15 @@ export const kvSnapshot: Parser<Snapshot> = {
       return [ttlMs, renewedIndex, stamp];
     };
     const { clock, tickIndex } = expirations;
+    const records: Stored[] = [];
+    const cursor = map.seek(new Uint8Array(0));
+    for (let stored = cursor.next(); stored !== undefined; stored = cursor.next()) records.push(stored);
     return {
       globals: isUpgraded
         ? [clock, tickIndex, leases.recoveredIndex, leases.longestLockTtlMs, latestDeletion]
         : undefined,
       leases: [...leases.from(0)].map(({ id, lock }) => ({ id, lifetime: lifetimeOf(id), lock })),
-      items: [...map.entries('')].map(([key, { value, revision, createRevision, version, lease }]) => ({
+      items: records.map(({ key, value, revision, createRevision, version, lease }) => ({
         key,
         value,
         revision,

@@ -3,7 +3,9 @@ import { decodeMessage, kvV1 } from '@raft/proto';
 import { toBinary } from '../bytes.js';
 import type { StoreResult } from '../types.js';
 import { type CommandSpans, parseCommand } from '../wire/command.js';
-import { type Stored, valueOf } from './map.js';
+import type { Stored } from './arena/record.js';
+import { valueOf } from './map.js';
+import { parsePlainSet } from './plain-set.js';
 import type { KvStore } from './store.js';
 import { applyTransaction, invalid } from './transaction.js';
 
@@ -30,13 +32,19 @@ export function applyCommand(store: KvStore, bytes: Uint8Array, index: LogIndex)
 
 /** Applies a set, delete or compare-and-set, without copying more than the key and the value. */
 function applyWrite(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {
+  const set = parsePlainSet(bytes);
+  if (set !== undefined) {
+    store.put(store.map.find(bytes, set.keyStart, set.keyEnd), set, index);
+    return { type: 'set', revision: index };
+  }
   let command: CommandSpans;
   try {
     command = parseCommand(bytes);
   } catch {
     return { type: 'malformed' };
   }
-  const current = store.map.find(bytes, command.keyStart, command.keyEnd);
+  const { keyStart, keyEnd, valueStart, valueEnd } = command;
+  const current = store.map.find(bytes, keyStart, keyEnd);
   if (command.type === 'delete') {
     if (current !== undefined) store.delete(current, index);
     return { type: 'delete', existed: current !== undefined, revision: index };
@@ -44,8 +52,7 @@ function applyWrite(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreRe
   if (command.type === 'compareAndSet' && !isExpected(current, command, bytes)) {
     return { type: 'compareAndSet', swapped: false, current: current && valueOf(current) };
   }
-  const key = current?.key ?? toBinary(bytes, command.keyStart, command.keyEnd);
-  store.put(current, key, toBinary(bytes, command.valueStart, command.valueEnd), index);
+  store.put(current, { bytes, keyStart, keyEnd, valueStart, valueEnd }, index);
   if (command.type === 'set') return { type: 'set', revision: index };
   return { type: 'compareAndSet', swapped: true, revision: index };
 }
@@ -55,7 +62,7 @@ function isExpected(current: Stored | undefined, command: CommandSpans, bytes: U
   if (expected.type === 'absent') return current === undefined;
   if (current === undefined) return false;
   if (expected.type === 'revision') return current.revision === expected.revision;
-  return current.value === toBinary(bytes, expected.start, expected.end);
+  return current.hasValue(bytes, expected.start, expected.end);
 }
 
 function applyVersion1(store: KvStore, bytes: Uint8Array, index: LogIndex): StoreResult {

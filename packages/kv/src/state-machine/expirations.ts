@@ -52,8 +52,8 @@ export interface ExpirationsView {
   readonly tickIndex: LogIndex;
 }
 
-/** Heap bytes per record: the object, a tree slot, and the local deadline that the expirer keeps for it. */
-const recordBytes = 240;
+/** Heap bytes per record: the object, a tree slot, the key's string header, and the local deadline that the expirer keeps for it. */
+const recordBytes = 264;
 
 /** The replicated state that expiry depends on. It holds no local time, so it is the same on every replica. */
 export class Expirations {
@@ -63,6 +63,8 @@ export class Expirations {
   #interval: TickInterval = { stamp: undefined };
   #clock: number;
   #tickIndex: LogIndex;
+  /** The total length of the keys that have a TTL. */
+  #keyBytes = 0;
 
   constructor(clock: number = 0, tickIndex: LogIndex = 0) {
     this.#clock = clock;
@@ -85,7 +87,7 @@ export class Expirations {
 
   /** Approximate memory use in bytes. */
   get bytes(): number {
-    return this.#records.size * recordBytes;
+    return this.#records.size * recordBytes + this.#keyBytes;
   }
 
   get(id: ExpirationId): Expiration | undefined {
@@ -100,7 +102,8 @@ export class Expirations {
   /** Starts or restarts a lifetime. Only a record from a snapshot has a `stamp`. */
   renew(id: ExpirationId, ttlMs: number, index: LogIndex, stamp?: number): void {
     const record = new Expiration(id, ttlMs, index, stamp === undefined ? this.#interval : { stamp });
-    this.#records.set(id, record);
+    const isNew = this.#records.set(id, record);
+    if (isNew && typeof id === 'string') this.#keyBytes += id.length;
     this.listener?.renewed(record);
   }
 
@@ -108,6 +111,7 @@ export class Expirations {
     const record = this.#records.get(id);
     if (record === undefined) return;
     this.#records.delete(id);
+    if (typeof id === 'string') this.#keyBytes -= id.length;
     this.listener?.removed(record);
   }
 
@@ -129,6 +133,7 @@ export class Expirations {
   /** Takes over the contents of `other`, which must not be used afterward. */
   replaceWith(other: Expirations): void {
     this.#records = other.#records;
+    this.#keyBytes = other.#keyBytes;
     this.#interval = other.#interval;
     this.#clock = other.#clock;
     this.#tickIndex = other.#tickIndex;

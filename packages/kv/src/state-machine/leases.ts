@@ -31,7 +31,7 @@ export interface LeasesView extends Readonly<RecoveryState> {
 /** Heap bytes of each object and its tree slots. */
 const leaseBytes = 80;
 const queuedBytes = 48;
-const attachmentBytes = 72;
+const attachmentBytes = 96;
 
 /**
  * The leases, their keys and the lock queues. Their lifetimes are in `Expirations`. Everything is stored in B-trees,
@@ -47,6 +47,7 @@ export class LeaseTable implements RecoveryState {
     undefined,
     (a, b) => a.lease - b.lease || compareIds(a.key, b.key),
   );
+  /** The total length of lock names and attached keys. */
   #nameBytes = 0;
   #locks = 0;
 
@@ -64,7 +65,7 @@ export class LeaseTable implements RecoveryState {
     return this.#queues.size - this.#locks;
   }
 
-  /** Approximate memory use in bytes. The strings of attached keys belong to the map. */
+  /** Approximate memory use in bytes. */
   get bytes(): number {
     const indexBytes = this.#queues.size * queuedBytes + this.#attachments.size * attachmentBytes;
     return this.#byId.size * leaseBytes + indexBytes + this.#nameBytes;
@@ -115,11 +116,13 @@ export class LeaseTable implements RecoveryState {
   attach(id: LogIndex, key: string): void {
     this.#attachments.set({ lease: id, key }, undefined);
     this.#byId.get(id)!.keys++;
+    this.#nameBytes += key.length;
   }
 
   detach(id: LogIndex, key: string): void {
     this.#attachments.delete({ lease: id, key });
     this.#byId.get(id)!.keys--;
+    this.#nameBytes -= key.length;
   }
 
   /** Returns the attached keys in byte order. */

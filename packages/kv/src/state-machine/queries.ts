@@ -10,9 +10,11 @@ import type {
   LeaseInfo,
   StoredChange,
 } from '../types.js';
+import { noLease } from './arena/record.js';
+import { cloneSpan, compareSpans } from './arena/spans.js';
 import { changeOf, type History } from './history.js';
 import type { Lease } from './leases.js';
-import { metadataOf, noLease, valueOf } from './map.js';
+import { metadataOf, valueOf } from './map.js';
 import { ReadBudget } from './read-budget.js';
 import type { KvStore } from './store.js';
 
@@ -44,8 +46,8 @@ export function runQuery(store: KvStore, query: StoreQuery): StoreAnswer {
 
 function get({ map }: KvStore, query: StoreQuery & { type: 'get' }): StoreAnswer {
   const stored = map.find(query.key, 0, query.key.length);
-  if (stored !== undefined && query.maxBytes !== undefined && stored.value.length > query.maxBytes) {
-    return { type: 'get', found: undefined, leftOutBytes: stored.value.length };
+  if (stored !== undefined && query.maxBytes !== undefined && stored.valueBytes > query.maxBytes) {
+    return { type: 'get', found: undefined, leftOutBytes: stored.valueBytes };
   }
   if (query.visit === undefined) return { type: 'get', found: stored && valueOf(stored) };
   if (stored !== undefined) query.visit(stored.value, stored.revision, metadataOf(stored));
@@ -56,7 +58,7 @@ function getMany({ map, history }: KvStore, keys: readonly Uint8Array[]): StoreA
   const budget = new ReadBudget();
   const items = keys.map((key) => {
     const stored = map.find(key, 0, key.length);
-    if (!budget.take(stored?.value)) throw new InvalidArgumentError(ReadBudget.exceeded);
+    if (!budget.take(stored?.valueBytes ?? 0)) throw new InvalidArgumentError(ReadBudget.exceeded);
     return stored && valueOf(stored);
   });
   return { type: 'getMany', items, revision: history.latest };
@@ -81,17 +83,17 @@ function leaseInfo({ leases, expirations }: KvStore, { id, lock, keys }: Lease):
 
 function list({ map, history }: KvStore, query: StoreQuery & { type: 'list' }): KvPage {
   const revision = history.latest;
-  const prefix = toBinary(query.prefix);
-  const after = query.after === undefined ? undefined : toBinary(query.after);
+  const { prefix, after } = query;
   const limit = Math.min(query.limit ?? maxPageItems, maxPageItems);
   const items: KvItem[] = [];
   let bytes = 0;
-  for (const [key, stored] of map.entries(after !== undefined && after > prefix ? after : prefix)) {
-    if (key === after) continue;
-    if (!key.startsWith(prefix)) break;
-    bytes += key.length + stored.value.length;
+  const startsAfter = after !== undefined && compareSpans(after, 0, after.length, prefix, 0, prefix.length) > 0;
+  const cursor = map.seek(startsAfter ? after : prefix);
+  for (let stored = cursor.next(); stored?.hasPrefix(prefix) === true; stored = cursor.next()) {
+    if (items.length === 0 && after !== undefined && stored.compareKey(after, 0, after.length) === 0) continue;
+    bytes += stored.valueEnd - stored.keyStart;
     if (items.length >= limit || (items.length > 0 && bytes > maxPageBytes)) return { items, more: true, revision };
-    const item = { key: fromBinary(key), ...valueOf(stored) };
+    const item = { key: cloneSpan(stored.bytes, stored.keyStart, stored.keyEnd), ...valueOf(stored) };
     items.push(stored.lease === noLease ? item : { ...item, ephemeral: true });
   }
   return { items, more: false, revision };

@@ -11,10 +11,10 @@ export class ReadBudget {
   #bytes = 0;
 
   /** Returns false if the value does not fit. A single value always fits, because `maxValueBytes` may be larger. */
-  take(value: string | undefined): boolean {
-    if (value === undefined || value === '') return true;
+  take(valueBytes: number): boolean {
+    if (valueBytes === 0) return true;
     const isFirst = this.#bytes === 0;
-    this.#bytes += value.length;
+    this.#bytes += valueBytes;
     return isFirst || this.#bytes <= maxBytes;
   }
 }

@@ -1,5 +1,6 @@
 import { crc32, StorageError } from '@raft/core';
 import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
+import { copySpan } from './arena/spans.js';
 
 // A snapshot is a sequence of blocks, independent of how it is split into chunks. Integers are little-endian.
 //
@@ -59,27 +60,32 @@ export class BlockWriter {
     writeBinary(this.#block, text, this.#at);
     this.#at += text.length;
   }
+
+  span(bytes: Uint8Array, start: number, end: number): void {
+    copySpan(bytes, start, end, this.#block, this.#at);
+    this.#at += end - start;
+  }
 }
 
 /** Reads the fields of a block's body. Throws {@link StorageError} at the end of the body. */
 export class BodyReader {
-  readonly #body: Uint8Array;
+  readonly bytes: Uint8Array;
   #at = 0;
 
   constructor(body: Uint8Array) {
-    this.#body = body;
+    this.bytes = body;
   }
 
   get done(): boolean {
-    return this.#at === this.#body.length;
+    return this.#at === this.bytes.length;
   }
 
   uint8(): number {
-    return this.#body[this.#take(1)]!;
+    return this.bytes[this.take(1)]!;
   }
 
   uint32(): number {
-    return readUint32(this.#body, this.#take(4));
+    return readUint32(this.bytes, this.take(4));
   }
 
   uint64(): number {
@@ -89,11 +95,12 @@ export class BodyReader {
   }
 
   binary(length: number): string {
-    return toBinary(this.#body, this.#take(length), this.#at);
+    return toBinary(this.bytes, this.take(length), this.#at);
   }
 
-  #take(bytes: number): number {
-    if (this.#at + bytes > this.#body.length) throw corrupt('truncated record');
+  /** Skips a field and returns its position in {@link bytes}. */
+  take(bytes: number): number {
+    if (this.#at + bytes > this.bytes.length) throw corrupt('truncated record');
     this.#at += bytes;
     return this.#at - bytes;
   }

@@ -1,8 +1,11 @@
 import type { LogIndex } from '@raft/core';
 import { nextIteration } from '@raft/service/internal';
+import { toBinary } from '../bytes.js';
+import { noLease, ownTtl, type Stored } from './arena/record.js';
+import type { MapView } from './arena/view.js';
 import { type Expiration, type ExpirationId, Expirations, type ExpirationsView } from './expirations.js';
 import { type LeasesView, LeaseTable } from './leases.js';
-import { KvMap, noLease, ownTtl, type Stored, type Tree } from './map.js';
+import { KvMap } from './map.js';
 import { BlockReader, BlockWriter, BodyReader, corrupt } from './snapshot-blocks.js';
 
 // The kinds of blocks (see snapshot-blocks.ts), in the order in which they appear. Integers are uint64 unless noted.
@@ -34,7 +37,7 @@ interface Summary {
 
 /** The state that a snapshot is written from. */
 export interface ContentsView extends Readonly<Summary> {
-  readonly keys: Tree;
+  readonly keys: MapView;
   readonly leases: LeasesView;
   readonly expirations: ExpirationsView;
 }
@@ -54,12 +57,13 @@ export function emptyContents(): Contents {
 /** Yields the blocks of a view, returning to the event loop after each. */
 export async function* writeSnapshot(view: ContentsView): AsyncGenerator<Uint8Array> {
   for (const block of blocksOf(view)) {
-    yield block;
-    if (block.length > 1024) await nextIteration();
+    if (block !== undefined) yield block;
+    if (block === undefined || block.length > 1024) await nextIteration();
   }
 }
 
-function* blocksOf(view: ContentsView): Generator<Uint8Array> {
+/** Yields undefined after a stretch of work that has not filled a block. */
+function* blocksOf(view: ContentsView): Generator<Uint8Array | undefined> {
   const { isUpgraded, keys, leases, expirations } = view;
   const out = new BlockWriter();
   out.begin(Kind.header, magic.length + 1);
@@ -73,7 +77,7 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array> {
     for (const value of globals) out.uint64(value);
   }
 
-  // The iterators reuse one array for all pairs.
+  // The iterator reuses one array for all pairs.
   for (const [id, { lock }] of leases.byId.entries(undefined, [])) {
     const full = out.begin(Kind.leases, 12 + lifetimeBytes + lock.length);
     if (full !== undefined) yield full;
@@ -83,16 +87,20 @@ function* blocksOf(view: ContentsView): Generator<Uint8Array> {
     out.binary(lock);
   }
 
-  for (const [key, stored] of keys.entries(undefined, [])) {
-    const { value } = stored;
-    const full = out.begin(Kind.records, 16 + (isUpgraded ? metadataBytes(stored) : 0) + key.length + value.length);
-    if (full !== undefined) yield full;
-    out.uint32(key.length);
-    out.uint32(value.length);
-    out.uint64(stored.revision);
-    if (isUpgraded) writeMetadata(out, expirations, stored);
-    out.binary(key);
-    out.binary(value);
+  while (!keys.isDone) {
+    let full: Uint8Array | undefined;
+    keys.read((stored) => {
+      const { bytes, keyStart, keyEnd, valueEnd } = stored;
+      full = out.begin(Kind.records, 16 + (isUpgraded ? metadataBytes(stored) : 0) + valueEnd - keyStart);
+      out.uint32(keyEnd - keyStart);
+      out.uint32(valueEnd - keyEnd);
+      out.uint64(stored.revision);
+      if (isUpgraded) writeMetadata(out, expirations, stored);
+      // A record's value follows its key.
+      out.span(bytes, keyStart, valueEnd);
+      return full === undefined;
+    });
+    if (full !== undefined || !keys.isDone) yield full;
   }
 
   yield out.begin(Kind.end, 16)!;
@@ -154,7 +162,6 @@ class ContentsReader {
   readonly contents: Contents = emptyContents();
   #previousKind: number | undefined;
   #lastLease: LogIndex = 0;
-  #lastKey = '';
 
   get isComplete(): boolean {
     return this.#previousKind === Kind.end;
@@ -209,16 +216,17 @@ class ContentsReader {
     const version = flags & Flag.rewritten ? body.uint64() : 1;
     const lease = flags & Flag.lease ? body.uint64() : flags & Flag.ttl ? ownTtl : noLease;
     const lifetime = flags & Flag.ttl ? readLifetime(body) : undefined;
-    const key = body.binary(keyBytes);
-    const value = body.binary(valueBytes);
-    if (key <= this.#lastKey) throw corrupt('keys are out of order');
-    this.#lastKey = key;
+    const { bytes } = body;
+    const keyStart = body.take(keyBytes + valueBytes);
+    const keyEnd = keyStart + keyBytes;
+    if (keyBytes === 0 || !map.isAfterAll(bytes, keyStart, keyEnd)) throw corrupt('keys are out of order');
     if (flags & Flag.lease) {
       if (leases.get(lease) === undefined) throw corrupt(`a key is attached to the unknown lease ${lease}`);
-      leases.attach(lease, key);
+      leases.attach(lease, toBinary(bytes, keyStart, keyEnd));
     }
-    if (lifetime !== undefined) this.#addLifetime(key, lifetime);
-    map.add({ key, value, revision, createRevision, version, lease });
+    if (lifetime !== undefined) this.#addLifetime(toBinary(bytes, keyStart, keyEnd), lifetime);
+    const pair = { bytes, keyStart, keyEnd, valueStart: keyEnd, valueEnd: keyEnd + valueBytes };
+    map.add(pair, { revision, createRevision, version, lease });
   }
 
   #addLifetime(id: ExpirationId, { ttlMs, renewedIndex, stamp }: Lifetime): void {

@@ -2,6 +2,7 @@ import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, StateMac
 import { instrumentsOf } from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
 import type { KvAnswer, KvQuery, KvResult } from '../types.js';
+import type { MapView } from './arena/view.js';
 import { applyCommand, commandVersions } from './commands.js';
 import type { Expirations } from './expirations.js';
 import { defaultHistoryLimits } from './history.js';
@@ -9,9 +10,8 @@ import type { KvMemory } from './memory.js';
 import { metricsOf } from './metrics.js';
 import { runQuery } from './queries.js';
 import { resultCodec } from './result-codec.js';
-import { type Contents, emptyContents, readSnapshot, writeSnapshot } from './snapshot.js';
+import { type Contents, type ContentsView, emptyContents, readSnapshot, writeSnapshot } from './snapshot.js';
 import { KvStore } from './store.js';
-import { sumOf } from './unreported.js';
 
 export interface KvStateMachineOptions {
   /** Maximum number of changes kept for watches. Default 100,000. */
@@ -22,12 +22,15 @@ export interface KvStateMachineOptions {
   readonly memory?: KvMemory | undefined;
 }
 
+/** A generator that is never started, or is dropped midway, does not run its `finally` block. */
+const abandonedViews = new FinalizationRegistry<MapView>((view) => view.close());
+
 /** Gives tests access to the expiry records without adding them to the public class. */
 export let expirationsOf: (machine: KvStateMachine) => Expirations;
 
 /**
  * The replicated key-value store. Commands are serialized kv.proto Command messages from `encodeSet`, `encodeDelete` or
- * `encodeCompareAndSet`. All data lives in the JavaScript heap, so `--max-old-space-size` must exceed its total size.
+ * `encodeCompareAndSet`. Keys and values are held in memory, in typed arrays outside the JavaScript heap.
  */
 export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuery, KvAnswer> {
   readonly resultCodec: Codec<KvResult> = resultCodec as Codec<KvResult>;
@@ -35,8 +38,6 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   readonly commandVersions: CommandVersions<Uint8Array> = commandVersions;
   readonly #store: KvStore;
   readonly #memory: KvMemory | undefined;
-  /** Number of snapshots being read. */
-  #readers = 0;
 
   constructor(options: KvStateMachineOptions = {}) {
     this.#store = new KvStore({
@@ -82,9 +83,12 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     return attachExpiry(this.#store.expirations, context);
   }
 
-  /** Yields the state as of this call. Tree pages are copied on write, so nothing is copied up front. */
+  /** Yields the state as of this call. Only records that change before they are read are copied. */
   snapshot(): AsyncIterable<Uint8Array> {
-    return this.#read(writeSnapshot(this.#store.view()));
+    const view = this.#store.view();
+    const chunks = this.#read(view);
+    abandonedViews.register(chunks, view.keys, view);
+    return chunks;
   }
 
   /**
@@ -105,12 +109,12 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     this.#store.recovered(index);
   }
 
-  async *#read(snapshot: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    this.#readers++;
+  async *#read(view: ContentsView): AsyncGenerator<Uint8Array> {
     try {
-      yield* snapshot;
+      yield* writeSnapshot(view);
     } finally {
-      this.#readers--;
+      view.keys.close();
+      abandonedViews.unregister(view);
       try {
         // Report the freed memory now. While writes are rejected, there may be no next command to do it.
         this.#hold(this.#store);
@@ -121,10 +125,6 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   }
 
   #hold({ map, leases, expirations }: Pick<Contents, 'map' | 'leases' | 'expirations'>): void {
-    const { history } = this.#store;
-    const bytes = map.bytes + leases.bytes + expirations.bytes + history.bytes;
-    const { unreported } = map;
-    if (this.#readers === 0) this.#memory?.hold(bytes, unreported);
-    else this.#memory?.hold(bytes + map.dropped.bytes, sumOf(unreported, map.dropped.unreported));
+    this.#memory?.hold(map.allocatedBytes + leases.bytes + expirations.bytes + this.#store.history.bytes);
   }
 }

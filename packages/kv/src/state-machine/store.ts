@@ -1,10 +1,11 @@
 import type { LogIndex } from '@raft/core';
-import { fromBinary } from '../bytes.js';
+import { toBinary } from '../bytes.js';
+import { noLease, ownTtl, type Pair, type Stored } from './arena/record.js';
 import { Expirations } from './expirations.js';
 import { History, type HistoryLimits } from './history.js';
 import { type Lease, LeaseTable } from './leases.js';
 import { LockChanges } from './lock-changes.js';
-import { KvMap, noLease, ownTtl, type Stored } from './map.js';
+import { KvMap } from './map.js';
 import type { Contents, ContentsView } from './snapshot.js';
 
 /** Keeps the keys, the leases, their lifetimes and the history consistent with each other. */
@@ -44,31 +45,26 @@ export class KvStore {
   }
 
   /** Writes a key and detaches it from its previous lease or TTL. `current` is the key's item, if it exists. */
-  put(current: Stored | undefined, key: string, value: string, index: LogIndex, lease: LogIndex = noLease): void {
-    if (current === undefined) {
-      this.map.add({ key, value, revision: index, createRevision: index, version: 1, lease });
-      this.#record(index, key, value, lease !== noLease);
-    } else {
-      if (current.lease !== noLease) this.#detach(current);
-      this.#update(current, value, index, lease);
-    }
-    if (lease > 0) this.leases.attach(lease, key);
+  put(current: Stored | undefined, pair: Pair, index: LogIndex, lease: LogIndex = noLease): void {
+    if (current !== undefined && current.lease !== noLease) this.#detach(current);
+    this.#write(current, pair, index, lease);
+    if (lease > 0) this.leases.attach(lease, keyOf(pair));
   }
 
-  putWithTtl(current: Stored | undefined, key: string, value: string, index: LogIndex, ttlMs: number): void {
-    this.put(current, key, value, index, ownTtl);
-    this.expirations.renew(key, ttlMs, index);
+  putWithTtl(current: Stored | undefined, pair: Pair, index: LogIndex, ttlMs: number): void {
+    this.put(current, pair, index, ownTtl);
+    this.expirations.renew(keyOf(pair), ttlMs, index);
   }
 
   /** Changes a value. The key keeps its lease, or the rest of its TTL. */
-  replaceValue(current: Stored, value: string, index: LogIndex): void {
-    this.#update(current, value, index, current.lease);
+  replaceValue(current: Stored, pair: Pair, index: LogIndex): void {
+    this.#write(current, pair, index, current.lease);
   }
 
   delete(stored: Stored, index: LogIndex): void {
     if (stored.lease !== noLease) this.#detach(stored);
+    this.history.add(index, stored.bytes, stored.keyStart, stored.keyEnd, undefined, 0, 0, false);
     this.map.delete(stored);
-    this.#record(index, stored.key, undefined, false);
     this.#latestDeletion = index;
   }
 
@@ -114,14 +110,14 @@ export class KvStore {
     if (this.leases.longestLockTtlMs > 0) this.grant(index, this.leases.longestLockTtlMs, '');
   }
 
-  /** Returns the current state in constant time. Later commands do not change the view. */
+  /** Returns the current state in constant time. Later commands do not change the view. Close its `keys` when done. */
   view(): ContentsView {
     const { latest } = this.history;
     return {
       isUpgraded: this.#isUpgraded,
       latest,
       latestDeletion: this.latestDeletion,
-      keys: this.map.view(latest),
+      keys: this.map.view(),
       leases: this.leases.view(),
       expirations: this.expirations.view(),
     };
@@ -138,21 +134,22 @@ export class KvStore {
     this.expirations.replaceWith(contents.expirations);
   }
 
-  #update(current: Stored, value: string, index: LogIndex, lease: LogIndex): void {
-    const stored = this.map.update(current, value, index);
-    stored.lease = lease;
-    if (this.#isUpgraded) stored.version++;
-    else stored.createRevision = index;
-    this.#record(index, stored.key, value, lease !== noLease);
-  }
-
-  #record(index: LogIndex, key: string, value: string | undefined, isEphemeral: boolean): void {
-    const bytes = value === undefined ? undefined : fromBinary(value);
-    this.history.add(index, fromBinary(key), 0, key.length, bytes, 0, bytes?.length ?? 0, isEphemeral);
+  #write(current: Stored | undefined, pair: Pair, revision: LogIndex, lease: LogIndex): void {
+    const isRewrite = current !== undefined && this.#isUpgraded;
+    const createRevision = isRewrite ? current.createRevision : revision;
+    const metadata = { revision, createRevision, version: isRewrite ? current.version + 1 : 1, lease };
+    if (current === undefined) this.map.add(pair, metadata);
+    else this.map.replace(current, pair, metadata);
+    const { bytes, keyStart, keyEnd, valueStart, valueEnd } = pair;
+    this.history.add(revision, bytes, keyStart, keyEnd, bytes, valueStart, valueEnd, lease !== noLease);
   }
 
   #detach({ key, lease }: Stored): void {
     if (lease === ownTtl) this.expirations.remove(key);
     else this.leases.detach(lease, key);
   }
+}
+
+function keyOf({ bytes, keyStart, keyEnd }: Pair): string {
+  return toBinary(bytes, keyStart, keyEnd);
 }

@@ -1,8 +1,8 @@
 import type { LogIndex } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
-import { toBinary } from '../bytes.js';
+import { fromBinary, toBinary } from '../bytes.js';
 import type { StoreResult, OperationResult } from '../types.js';
-import { type Stored, valueOf } from './map.js';
+import { pairOf, valueOf } from './map.js';
 import { ReadBudget } from './read-budget.js';
 import type { KvStore } from './store.js';
 
@@ -57,7 +57,7 @@ function holds(store: KvStore, comparison: kvV1.Comparison): boolean {
   if (expected === 'token') return store.leases.holderOf(toBinary(key)) === comparison.token;
   const stored = store.map.find(key, 0, key.length);
   if (expected === 'absent') return (stored === undefined) === comparison.absent;
-  if (expected === 'value') return stored?.value === toBinary(comparison.value!);
+  if (expected === 'value') return stored?.hasValue(comparison.value!, 0, comparison.value!.length) === true;
   return (stored?.[expected!] ?? 0) === comparison[expected!];
 }
 
@@ -91,7 +91,7 @@ function dryRun(store: KvStore, operations: readonly Operation[]): Rejection | u
     const { key } = operation;
     switch (operation.type) {
       case 'get':
-        if (!budget.take(read(key))) return invalid(ReadBudget.exceeded);
+        if (!budget.take(read(key)?.length ?? 0)) return invalid(ReadBudget.exceeded);
         break;
       case 'set': {
         const { lease, ttlMs } = operation;
@@ -135,21 +135,21 @@ function incrementProblem(value: string, by: number): string | undefined {
 
 function run(store: KvStore, operation: Operation, index: LogIndex): OperationResult {
   if (operation.type === 'deletePrefix') {
-    return { type: 'deletePrefix', deleted: deletePrefix(store, operation.key, index) };
+    return { type: 'deletePrefix', deleted: deletePrefix(store, fromBinary(operation.key), index) };
   }
-  const current = store.map.get(operation.key);
-  // Reuse the map's string, so that the history and the lease table do not keep a second copy of the key.
-  const key = current?.key ?? operation.key;
+  const { key } = operation;
+  const current = store.map.get(key);
   switch (operation.type) {
     case 'set':
-      if (operation.ttlMs === 0) store.put(current, key, operation.value, index, operation.lease);
-      else store.putWithTtl(current, key, operation.value, index, operation.ttlMs);
+      if (operation.ttlMs === 0) store.put(current, pairOf(key, operation.value), index, operation.lease);
+      else store.putWithTtl(current, pairOf(key, operation.value), index, operation.ttlMs);
       return { type: 'set' };
     case 'increment': {
       // Adding 0 turns -0 into 0.
       const value = Number(current?.value ?? 0) + operation.by + 0;
-      if (current === undefined) store.put(current, key, String(value), index);
-      else store.replaceValue(current, String(value), index);
+      const pair = pairOf(key, String(value));
+      if (current === undefined) store.put(current, pair, index);
+      else store.replaceValue(current, pair, index);
       return { type: 'increment', value };
     }
     case 'delete':
@@ -160,13 +160,11 @@ function run(store: KvStore, operation: Operation, index: LogIndex): OperationRe
   }
 }
 
-function deletePrefix(store: KvStore, prefix: string, index: LogIndex): number {
-  // Collect the items first, because a deletion invalidates the iterator.
-  const items: Stored[] = [];
-  for (const [key, stored] of store.map.entries(prefix)) {
-    if (!key.startsWith(prefix)) break;
-    items.push(stored);
+function deletePrefix(store: KvStore, prefix: Uint8Array, index: LogIndex): number {
+  for (let deleted = 0; ; deleted++) {
+    // Seek again each time, because a deletion invalidates the cursor.
+    const stored = store.map.seek(prefix).next();
+    if (stored?.hasPrefix(prefix) !== true) return deleted;
+    store.delete(stored, index);
   }
-  for (const stored of items) store.delete(stored, index);
-  return items.length;
 }

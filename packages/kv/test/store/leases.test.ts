@@ -54,6 +54,8 @@ describe('a lease', () => {
     let held = 0;
     const memory = { hold: (bytes: number) => void (held = bytes) } as KvMemory;
     const store = new Store({ memory, maxHistoryChanges: 0 });
+    store.apply({ delete: { key: 'a' } });
+    const empty = held;
     const lease = store.grant('x'.repeat(1000));
     expect(held).toBeGreaterThan(1200);
     store.run({ set: { key: 'a', value: '', lease } }, { set: { key: 'b', value: '', ttlMs: 1 } });
@@ -62,7 +64,7 @@ describe('a lease', () => {
     expect(held).toBe(before);
     store.apply({ revokeLease: { id: lease } });
     store.apply({ delete: { key: 'b' } });
-    expect(held).toBe(0);
+    expect(held).toBe(empty);
   });
 });
 

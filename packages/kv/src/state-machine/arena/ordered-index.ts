@@ -1,0 +1,159 @@
+import type { Arena } from './arena.js';
+import type { Handle, Pair, Stored } from './record.js';
+
+const leafCapacity = 512;
+/** Neighbors are merged once they fit in this many slots. The margin keeps them from splitting again immediately. */
+const mergedCapacity = (3 / 4) * leafCapacity;
+
+interface Leaf {
+  handles: Int32Array;
+  /** At least 1. */
+  count: number;
+}
+
+/** A position in an {@link OrderedIndex}. It is valid until a key is added or removed. */
+export class Cursor {
+  readonly #arena: Arena;
+  readonly #leaves: readonly Leaf[];
+  leaf: number;
+  slot: number;
+
+  constructor(arena: Arena, leaves: readonly Leaf[], leaf: number, slot: number) {
+    this.#arena = arena;
+    this.#leaves = leaves;
+    this.leaf = leaf;
+    this.slot = slot;
+  }
+
+  /** Returns the record at this position and moves past it. Returns undefined at the end. */
+  next(): Stored | undefined {
+    if (this.slot === this.#leaves[this.leaf]?.count) {
+      this.leaf++;
+      this.slot = 0;
+    }
+    const leaf = this.#leaves[this.leaf];
+    return leaf && this.#arena.get(leaf.handles[this.slot++]!);
+  }
+}
+
+/**
+ * Keeps handles in the byte order of their keys, in a sorted array of sorted leaves. Keys are read from the arena, so a
+ * key costs 4 bytes in a full leaf and 8 in one that has just been split.
+ *
+ * Two levels are enough: with 50 million keys, a split shifts about a megabyte, once in hundreds of insertions.
+ */
+export class OrderedIndex {
+  readonly #arena: Arena;
+  readonly #leaves: Leaf[] = [];
+  #allocatedBytes = 0;
+
+  constructor(arena: Arena) {
+    this.#arena = arena;
+  }
+
+  get allocatedBytes(): number {
+    return this.#allocatedBytes;
+  }
+
+  first(): Stored | undefined {
+    const leaf = this.#leaves[0];
+    return leaf && this.#arena.get(leaf.handles[0]!);
+  }
+
+  /** Whether the span sorts after every key. */
+  isAfterAll(bytes: Uint8Array, start: number, end: number): boolean {
+    const leaf = this.#leaves.at(-1);
+    return leaf === undefined || this.#compare(leaf, leaf.count - 1, bytes, start, end) < 0;
+  }
+
+  /** Returns the position of the first key that is not below the span. It may be just past the end of a leaf. */
+  seek(bytes: Uint8Array, start: number, end: number): Cursor {
+    const leaves = this.#leaves;
+    // Find the last leaf whose first key is not above the span, or else the first leaf.
+    let index = 0;
+    for (let high = leaves.length - 1; index < high;) {
+      const middle = (index + high + 1) >>> 1;
+      if (this.#compare(leaves[middle]!, 0, bytes, start, end) <= 0) index = middle;
+      else high = middle - 1;
+    }
+    const leaf = leaves[index];
+    let slot = 0;
+    for (let high = leaf?.count ?? 0; slot < high;) {
+      const middle = (slot + high) >>> 1;
+      if (this.#compare(leaf!, middle, bytes, start, end) < 0) slot = middle + 1;
+      else high = middle;
+    }
+    return new Cursor(this.#arena, leaves, index, slot);
+  }
+
+  /** Adds a key that the index does not have. */
+  add(handle: Handle, { bytes, keyStart, keyEnd }: Pair): void {
+    const leaves = this.#leaves;
+    if (this.isAfterAll(bytes, keyStart, keyEnd)) {
+      // Sorted input, such as a snapshot, needs no search and fills every leaf.
+      if (leaves.length === 0) this.#addLeaf(0, 8);
+      else if (leaves.at(-1)!.count === leafCapacity) this.#addLeaf(leaves.length, leafCapacity);
+      const last = leaves.at(-1)!;
+      this.#insert(last, last.count, handle);
+      return;
+    }
+    const { leaf: index, slot } = this.seek(bytes, keyStart, keyEnd);
+    const leaf = leaves[index]!;
+    if (leaf.count === leafCapacity) moveTail(leaf, leafCapacity / 2, this.#addLeaf(index + 1, leafCapacity));
+    if (slot <= leaf.count) this.#insert(leaf, slot, handle);
+    else this.#insert(leaves[index + 1]!, slot - leaf.count, handle);
+  }
+
+  /** Removes a key that the index has. Its record must still be in the arena. */
+  remove({ bytes, keyStart, keyEnd }: Pair): void {
+    const { leaf: index, slot } = this.seek(bytes, keyStart, keyEnd);
+    const leaf = this.#leaves[index]!;
+    leaf.handles.copyWithin(slot, slot + 1, leaf.count--);
+    if (leaf.count === 0) this.#removeLeaf(index);
+    else this.#mergeWithNext(index);
+    if (index > 0) this.#mergeWithNext(index - 1);
+  }
+
+  #compare(leaf: Leaf, slot: number, bytes: Uint8Array, start: number, end: number): number {
+    return this.#arena.get(leaf.handles[slot]!).compareKey(bytes, start, end);
+  }
+
+  #insert(leaf: Leaf, slot: number, handle: Handle): void {
+    // Only the first leaf starts small. It has its full capacity by the time there is a second one.
+    if (leaf.count === leaf.handles.length) {
+      const handles = new Int32Array(2 * leaf.count);
+      handles.set(leaf.handles);
+      this.#allocatedBytes += handles.byteLength - leaf.handles.byteLength;
+      leaf.handles = handles;
+    }
+    if (slot < leaf.count) leaf.handles.copyWithin(slot + 1, slot, leaf.count);
+    leaf.handles[slot] = handle;
+    leaf.count++;
+  }
+
+  #mergeWithNext(index: number): void {
+    const leaf = this.#leaves[index]!;
+    const next = this.#leaves[index + 1];
+    if (next === undefined || leaf.count + next.count > mergedCapacity) return;
+    moveTail(next, 0, leaf);
+    this.#removeLeaf(index + 1);
+  }
+
+  #addLeaf(index: number, capacity: number): Leaf {
+    const leaf = { handles: new Int32Array(capacity), count: 0 };
+    this.#leaves.splice(index, 0, leaf);
+    this.#allocatedBytes += leaf.handles.byteLength;
+    return leaf;
+  }
+
+  #removeLeaf(index: number): void {
+    this.#allocatedBytes -= this.#leaves.splice(index, 1)[0]!.handles.byteLength;
+  }
+}
+
+/** Appends the handles of `source` from `slot` on to `target`. */
+function moveTail(source: Leaf, slot: number, target: Leaf): void {
+  target.handles.set(source.handles.subarray(slot, source.count), target.count);
+  target.count += source.count - slot;
+  source.count = slot;
+}

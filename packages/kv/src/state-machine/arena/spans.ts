@@ -1,0 +1,36 @@
+// A span is `bytes[start, end)`. Passing the three separately avoids a typed-array view, which costs more than copying
+// or comparing a typical key.
+
+const { Buffer } = globalThis as Partial<Pick<typeof globalThis, 'Buffer'>>;
+
+/** Up to this length, a loop is faster than creating a view for `set`. */
+const maxLoopBytes = 48;
+
+/** Compares two spans in byte order. */
+export function compareSpans(
+  a: Uint8Array,
+  aStart: number,
+  aEnd: number,
+  b: Uint8Array,
+  bStart: number,
+  bEnd: number,
+): number {
+  const common = Math.min(aEnd - aStart, bEnd - bStart);
+  for (let i = 0; i < common; i++) {
+    const difference = a[aStart + i]! - b[bStart + i]!;
+    if (difference !== 0) return difference;
+  }
+  return aEnd - aStart - (bEnd - bStart);
+}
+
+export function copySpan(bytes: Uint8Array, start: number, end: number, out: Uint8Array, at: number): void {
+  if (end - start > maxLoopBytes) out.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start), at);
+  else for (let i = start; i < end; i++) out[at++] = bytes[i]!;
+}
+
+/** Returns a copy, which is a Buffer in Node. */
+export function cloneSpan(bytes: Uint8Array, start: number, end: number): Uint8Array {
+  const out = Buffer === undefined ? new Uint8Array(end - start) : Buffer.allocUnsafe(end - start);
+  copySpan(bytes, start, end, out, 0);
+  return out;
+}

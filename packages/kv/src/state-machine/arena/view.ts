@@ -1,0 +1,91 @@
+import type { LogIndex } from '@raft/core';
+import { Arena } from './arena.js';
+import { type Cursor, OrderedIndex } from './ordered-index.js';
+import type { Stored } from './record.js';
+
+/** Bounds the work of one `read`, even if it only skips keys that were added after the view was taken. */
+const maxStepsPerRead = 4096;
+
+/** What a view needs from its map. */
+interface ViewSource {
+  seek(lowestKey: Uint8Array): Cursor;
+  closed(view: MapView): void;
+}
+
+/**
+ * Reads the map as it was at one revision, once and in key order, while the map keeps changing.
+ *
+ * The view walks the live map and skips records that are newer than it. Before the map overwrites or deletes a record
+ * that the view has yet to read, the view saves a copy, which it later merges into the walk and then frees. So a view
+ * holds only the old records ahead of it, and compaction does not need to know about views.
+ */
+export class MapView {
+  /** The number of keys in the view. */
+  readonly size: number;
+  readonly #revision: LogIndex;
+  readonly #source: ViewSource;
+  readonly #saved = new Arena();
+  readonly #savedOrder = new OrderedIndex(this.#saved);
+  /** Every key below this one has been read. */
+  #position: Uint8Array = new Uint8Array(0);
+  #remaining: number;
+
+  constructor(source: ViewSource, size: number, revision: LogIndex) {
+    this.size = size;
+    this.#remaining = size;
+    this.#revision = revision;
+    this.#source = source;
+  }
+
+  get isDone(): boolean {
+    return this.#remaining === 0;
+  }
+
+  get allocatedBytes(): number {
+    return this.#saved.allocatedBytes + this.#savedOrder.allocatedBytes;
+  }
+
+  /** Called by the map before it overwrites or deletes a record. */
+  preserve(stored: Stored): void {
+    if (stored.revision > this.#revision || stored.compareKey(this.#position, 0, this.#position.length) < 0) return;
+    this.#savedOrder.add(this.#saved.add(stored, stored), stored);
+  }
+
+  /**
+   * Passes the next records to `visit`, which must not change the map. Stops when `visit` returns false, or earlier to
+   * bound the time taken. Call it until {@link isDone}.
+   */
+  read(visit: (stored: Stored) => boolean): void {
+    const cursor = this.#source.seek(this.#position);
+    let live = cursor.next();
+    let wantsMore = true;
+    for (let step = 0; !this.isDone; step++) {
+      const saved = this.#savedOrder.first();
+      const isSaved =
+        saved !== undefined && (live === undefined || saved.compareKey(live.bytes, live.keyStart, live.keyEnd) < 0);
+      const stored = isSaved ? saved : live;
+      if (stored === undefined) throw new Error(`the view of the key-value store lost ${this.#remaining} keys`);
+      if (!wantsMore || step === maxStepsPerRead) {
+        this.#position = stored.bytes.slice(stored.keyStart, stored.keyEnd);
+        return;
+      }
+      if (stored.revision <= this.#revision) {
+        this.#remaining--;
+        wantsMore = visit(stored);
+      }
+      if (isSaved) {
+        this.#savedOrder.remove(stored);
+        this.#saved.remove(stored);
+      } else {
+        live = cursor.next();
+      }
+    }
+    this.close();
+  }
+
+  /** Stops saving records. A view that is not read to the end must be closed. */
+  close(): void {
+    this.#remaining = 0;
+    this.#source.closed(this);
+  }
+}
