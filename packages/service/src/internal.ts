@@ -10,6 +10,8 @@ export { detached } from './detached.js';
 export { HistoryChangedError } from './errors.js';
 export { callHandler } from './server/call-handler.js';
 export { clusterRoutes } from './server/cluster-routes.js';
+export { commandRoutes } from './server/commands.js';
+export type { CommandType } from './server/commands.js';
 export { ServiceContext } from './server/context.js';
 export type { Route, RouteOptions, Routes } from './server/route.js';
 export { ResponseThrottle, TaskThrottle, whenRoom } from './server/throttle.js';

@@ -6,6 +6,11 @@ import { DecodeError, kvV1 } from '@raft/proto';
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { parseCommand } from '../../../packages/kv/src/wire/command.js';
 import { decodeResponse } from '../../../packages/kv/src/wire/response.js';
+import {
+  decodeBatchResponse,
+  encodeBatchResponse,
+  type BatchResponse,
+} from '../../../packages/service/src/wire/batch.js';
 import { concatBytes } from '../bytes.js';
 import { difference, type Parser } from '../parser.js';
 import { kvSnapshot } from './kv-snapshot.js';
@@ -73,9 +78,30 @@ const requests: Parser<Uint8Array> = {
       if (['watch', 'waitForLock'].includes(typeOf(input) ?? ''))
         queueMicrotask(() => (call.oncancel?.(), resolve(cancelled)));
     });
-    if (encodedResponse !== cancelled) decodeResponse(encodedResponse);
+    if (encodedResponse !== cancelled) checkResponse(encodedResponse, input);
     return input;
   },
+  isDocumented,
+};
+
+/** Throws a TypeError, which the fuzzer reports, unless the client can decode the outcome of every request. */
+function checkResponse(encoded: Uint8Array, input: Uint8Array): void {
+  try {
+    const { batch } = kvV1.Response.decode(encoded);
+    if (!batch) return void decodeResponse(encoded);
+    // The generated decoder merges repeated bodies, while the service takes the last one, so count the outcomes.
+    const outcomes = decodeBatchResponse(encoded, batch.responses!.length)!;
+    if (typeof outcomes !== 'number') for (const outcome of outcomes) decodeResponse(outcome);
+  } catch (cause) {
+    throw new TypeError(`cannot decode the response to a ${typeOf(input)} request`, { cause });
+  }
+}
+
+const batchResponses: Parser<BatchResponse | undefined> = {
+  name: 'kv batch responses',
+  make: (rng) => (rng.chance(0.3) ? rng.whole(1, 2 ** 30) : [bytes(rng), bytes(rng), bytes(rng)]),
+  write: (value) => (value === undefined ? undefined : encodeBatchResponse(value)),
+  read: (input) => decodeBatchResponse(input, 3),
   isDocumented,
 };
 
@@ -118,7 +144,7 @@ const setup = [
   },
 ].map((command) => kvV1.Command.encode(command).finish());
 
-export const kvParsers: readonly Parser[] = [commands, applied, requests, responses, kvSnapshot];
+export const kvParsers: readonly Parser[] = [commands, applied, requests, responses, batchResponses, kvSnapshot];
 
 /** Remembers each response's original bytes, because the client has no response encoder. */
 const written = new WeakMap<object, Uint8Array>();
@@ -158,6 +184,8 @@ function stubNode(): KvNode {
   const node = {
     propose: async (command: Uint8Array) =>
       machine.apply([{ index: ++index, term: 1, command } satisfies Applied<Uint8Array>])[0],
+    proposeMany: async (batch: readonly Uint8Array[]) =>
+      machine.apply(batch.map((command) => ({ index: ++index, term: 1, command }))),
     read: async (query: KvQuery) => machine.query(query),
     status: () => status,
     on: () => () => {},
@@ -177,12 +205,12 @@ function stubNode(): KvNode {
   return node as unknown as KvNode;
 }
 
-function request(rng: Rng): kvV1.Request.$Properties {
+function requestBody(rng: Rng): kvV1.Request.$Properties {
   const key = keyOf(rng);
   const value = bytes(rng);
   const id = number(rng) + 1;
   const change = { add: [name(rng)], remove: [name(rng)], learners: [], addresses: { 4: 'host:7' } };
-  const body = rng.pick<kvV1.Request.$Properties>([
+  return rng.pick<kvV1.Request.$Properties>([
     { get: { key, level: { atLeast: 3 } } },
     { set: { key, value } },
     { delete: { key } },
@@ -203,6 +231,13 @@ function request(rng: Rng): kvV1.Request.$Properties {
     { snapshot: {} },
     { configure: { changes: { heartbeatIntervalMs: 7, electionTimeoutMs: { min: 1, max: 2 } } } },
   ]);
+}
+
+function request(rng: Rng): kvV1.Request.$Properties {
+  const id = number(rng) + 1;
+  const element = (): Uint8Array =>
+    rng.chance(0.5) ? encodeSet(keyOf(rng), bytes(rng)) : kvV1.Request.encode(requestBody(rng)).finish();
+  const body = rng.chance(0.25) ? { batch: { requests: list(rng, 5, element) } } : requestBody(rng);
   return { timeoutMs: rng.whole(0, 10_000), ...body, session: maybe(rng, () => ({ id, sequence: 1 })) ?? null };
 }
 

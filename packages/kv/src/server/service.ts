@@ -10,6 +10,6 @@ import { kvRoutes } from './routes.js';
  * its result as `onCall` to a transport. Throws {@link InvalidArgumentError} for invalid options.
  */
 export function kvService(node: KvNode, options: KvServiceOptions = {}): CallHandler {
-  const { context, routes } = kvRoutes(node, options);
-  return callHandler(context, routes, encodeError);
+  const { context, routes, batch } = kvRoutes(node, options);
+  return callHandler(context, { ...routes, batch }, encodeError);
 }

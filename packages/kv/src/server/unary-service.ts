@@ -48,8 +48,7 @@ export function kvUnaryService(node: KvNode, options: KvServiceOptions = {}): Un
 
 function perform(context: ServiceContext, route: Route, payload: Uint8Array, options: RouteOptions): unknown {
   if (route.kind !== 'command') return route.perform(payload, options);
-  const body = route.includesTag === true ? wrapCommand(route.tag, payload) : payload;
-  const proposing = route.perform(body, { ...options, session: sessionWithin(payload) });
+  const proposing = route.perform(wrapCommand(route.tag, payload), { ...options, session: sessionWithin(payload) });
   return Promise.resolve(proposing).catch((error: unknown) => {
     throw context.changeError(error);
   });

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
-import { allocatePooled, bytesFieldBytes, WireReader, writeVarint } from '@raft/proto/wire';
+import { allocatePooled, bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/wire';
 import { type Bytes, toBytes } from '../bytes.js';
 
 /** The condition of a compare-and-set. A string is taken as UTF-8. */
@@ -91,10 +91,10 @@ function writeBytesField(out: Uint8Array, at: number, tag: number, bytes: Uint8A
   return start + bytes.length;
 }
 
-/** Wraps a serialized SetRequest, DeleteRequest or CompareAndSetRequest in a Command. */
+/** Wraps the serialized body of a request, such as a SetRequest, in a Command. */
 export function wrapCommand(tag: number, body: Uint8Array): Uint8Array {
-  const out = new Uint8Array(bytesFieldBytes(body.length));
-  writeBytesField(out, 0, tag, body);
+  const out = new Uint8Array(varintBytes(tag) + varintBytes(body.length) + body.length);
+  out.set(body, writeVarint(out, writeVarint(out, 0, tag), body.length));
   return out;
 }
 

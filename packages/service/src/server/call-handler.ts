@@ -2,12 +2,15 @@ import { type Call, type CallHandler, InvalidArgumentError, OverloadedError, Raf
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
 import { type ParsedRequest, parseRequest } from '../wire/request.js';
 import { encodeError } from '../wire/response.js';
-import { queueCalls } from './call-queue.js';
+import { queueCalls, type QueuedCall } from './call-queue.js';
 import type { ServiceContext } from './context.js';
-import type { Route, Routes } from './route.js';
+import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
 
-/** Responses up to this size are encoded immediately. Larger ones are subject to connection backpressure. */
-const shortResponseBytes = 1024;
+interface ReceivedCall extends QueuedCall {
+  readonly call: Call;
+  /** Undefined if the request is malformed or has no route. */
+  readonly request: ParsedRequest<Route> | undefined;
+}
 
 /**
  * Serves kv.proto's Request and Response with the given routes. A {@link RaftError} is sent as a response. Only a
@@ -21,15 +24,29 @@ export function callHandler(
   const routesByTag = new Map(Object.values(routes).map((route) => [route.tag, route]));
   // This response is sent very often under overload, so it is encoded once.
   const overloaded = encodeError(new OverloadedError('too many requests are queued on the server: try again later'));
-  const reject = (call: Call): void => call.respond(overloaded);
+  const reject = ({ call }: ReceivedCall): void => call.respond(overloaded);
+  const enqueue = queueCalls(start, reject);
 
-  function start(call: Call, waitedMs: number): void {
+  function receive(call: Call): void {
+    let request: ParsedRequest<Route> | undefined;
+    let requests = 1;
     try {
-      const request = parseRequest(call.payload, routesByTag);
+      request = parseRequest(call.payload, routesByTag);
+      requests = request?.type.countOf?.(request.body) ?? 1;
+    } catch {
+      // The error recurs when the call starts, and is reported then, so that malformed requests are throttled too.
+    }
+    enqueue({ call, request, requests, bytes: call.payload.length, isUrgent: request?.type.isUrgent === true });
+  }
+
+  function start(received: ReceivedCall, waitedMs: number): void {
+    const { call } = received;
+    try {
+      const request = received.request ?? parseRequest(call.payload, routesByTag);
       if (request === undefined) throw unsupported(call.payload, routes);
       const timeoutMs = context.timeout(request.timeoutMs);
       // The request expired in the queue, so its client no longer waits for the result.
-      if (waitedMs >= timeoutMs) reject(call);
+      if (waitedMs >= timeoutMs) reject(received);
       else serve(call, request, timeoutMs, waitedMs);
     } catch (error) {
       respondError(call, error);
@@ -84,16 +101,7 @@ export function callHandler(
     }
   }
 
-  function isUrgent({ payload }: Call): boolean {
-    try {
-      return parseRequest(payload, routesByTag)?.type.isUrgent === true;
-    } catch {
-      // `start` reports the error when the call leaves the queue.
-      return false;
-    }
-  }
-
-  return queueCalls(start, reject, Object.values(routes).some((route) => route.isUrgent) ? isUrgent : undefined);
+  return receive;
 }
 
 /**
@@ -103,9 +111,5 @@ export function callHandler(
 function unsupported(payload: Uint8Array, routes: Routes): Error {
   const { body: name } = decodeMessage(kvV1.Request, payload, 'request');
   if (name === undefined) return new DecodeError('malformed request: unknown request type');
-  const reason =
-    'propose' in routes
-      ? 'it runs a custom state machine, not the key-value store; use connect() from @raft/service'
-      : 'it runs the key-value store; use KvClient from @raft/kv';
-  return new InvalidArgumentError(`this server does not support ${name} requests: ${reason}`);
+  return new InvalidArgumentError(`this server does not support ${name} requests: it ${describeService(routes)}`);
 }

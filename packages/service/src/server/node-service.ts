@@ -1,15 +1,17 @@
-import { type CallHandler, InvalidArgumentError, type LogIndex, RaftError, type RaftNode } from '@raft/core';
+import { type CallHandler, InvalidArgumentError, RaftError, type RaftNode } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { resultLost } from '../errors.js';
+import { errorToProto } from '../wire/errors.js';
 import { readLevelFrom } from '../wire/read-level.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import { invalid, type ValueFormat, valueFormats } from '../wire/values.js';
 import { callHandler } from './call-handler.js';
 import { clusterRoutes } from './cluster-routes.js';
+import { commandRoutes, type CommandType } from './commands.js';
 import { ServiceContext } from './context.js';
 import type { ClusterNode } from './node.js';
 import type { ServiceOptions } from './options.js';
-import type { Route, RouteOptions } from './route.js';
+import type { RouteOptions } from './route.js';
 
 /**
  * Maximum nesting depth of a client command. Encoders are recursive and overflow the stack at a depth of a few
@@ -20,7 +22,8 @@ const maxDepth = 500;
 
 /** The part of a node that {@link nodeService} uses. Every node has it, whatever its state machine. */
 export type ServedNode = ClusterNode &
-  Pick<RaftNode<never, unknown, never, unknown>, 'propose' | 'read' | 'barrier' | 'codecs'>;
+  Pick<RaftNode<never, unknown, never, unknown>, 'propose' | 'read' | 'barrier' | 'codecs'> &
+  Partial<Pick<RaftNode<never, unknown, never, unknown>, 'proposeMany'>>;
 
 /**
  * Serves a node's state machine, sessions and administration to remote clients. Pass it as `service` to `startNode`, or
@@ -30,13 +33,25 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
   const context = new ServiceContext(node, options, { barrier: (readOptions) => node.barrier(readOptions) });
   const formats = valueFormats(node.codecs);
 
-  function propose(body: Uint8Array, request: RouteOptions): Promise<ResponseBody> {
-    const command = validCommand(decodeMessage(kvV1.ProposeRequest, body, 'propose request').command, formats.command);
-    let index: LogIndex = 0;
-    const onAppended = (at: LogIndex): void => void (index = at);
-    return context
-      .propose(request, (proposeOptions) => node.propose(command as never, { ...proposeOptions, onAppended }))
-      .then((result) => ({ propose: { result: encodeResult(result, formats.result), index } }));
+  const propose: CommandType<never> = {
+    tag: 0xaa,
+    check(request, bodyStart, batch) {
+      const { command } = decodeMessage(kvV1.ProposeRequest, request.subarray(bodyStart), 'propose request');
+      batch.add(validCommand(command, formats.command) as never, 0);
+    },
+  };
+
+  function repliesOf(results: unknown[]): ResponseBody[] {
+    // This node has applied the commands, so every state with this index includes them.
+    const index = node.status().appliedIndex;
+    return results.map((result) => {
+      try {
+        return { propose: { result: formats.result.encode(result), index } };
+      } catch (error) {
+        // The command is already applied, so the error must not imply that nothing changed.
+        return { error: errorToProto(resultLost(error as RaftError)) };
+      }
+    });
   }
 
   function read(body: Uint8Array, request: RouteOptions): Promise<ResponseBody> {
@@ -55,13 +70,15 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
       );
   }
 
-  const encoding: Pick<Route<ResponseBody>, 'encode' | 'bytesOf'> = {
+  const encoding = {
     encode: encodeResponse,
-    bytesOf: (body) => (body.propose?.result ?? body.read?.answer)?.length ?? 0,
+    bytesOf: (body: ResponseBody): number => (body.propose?.result ?? body.read?.answer)?.length ?? 0,
   };
+  const { routes, batch } = commandRoutes(context, { ...encoding, node, types: { propose }, repliesOf });
   return callHandler(context, {
     ...clusterRoutes(context),
-    propose: { ...encoding, tag: 0xaa, role: 'write', kind: 'command', perform: propose },
+    ...routes,
+    batch,
     read: { ...encoding, tag: 0xb2, role: 'read', kind: 'read', perform: read },
   });
 }
@@ -88,13 +105,4 @@ function checkDepth(value: unknown, depth: number, seen: Set<object>): void {
   seen.add(value);
   const children: Iterable<unknown> = value instanceof Map || value instanceof Set ? value : Object.values(value);
   for (const child of children) checkDepth(child, depth + 1, seen);
-}
-
-/** Encodes a command's result. The command is already applied, so an error must not imply that nothing changed. */
-function encodeResult(result: unknown, format: ValueFormat): Uint8Array | null {
-  try {
-    return format.encode(result);
-  } catch (error) {
-    throw resultLost(error as RaftError);
-  }
 }

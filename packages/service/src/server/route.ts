@@ -1,6 +1,9 @@
 import type { Call, Caller, CallOptions, SessionPosition } from '@raft/core';
 import type { Permission } from './access.js';
 
+/** Responses up to this size are encoded immediately. Larger ones are subject to connection backpressure. */
+export const shortResponseBytes = 1024;
+
 /** Request metadata that is passed to a route along with the body. */
 export interface RouteOptions extends CallOptions {
   readonly session?: SessionPosition | undefined;
@@ -29,6 +32,8 @@ export interface Route<Reply = unknown> extends Permission {
   readonly kind: 'read' | 'change' | 'command';
   /** The request goes ahead of queued calls. Only for small requests with a deadline. */
   readonly isUrgent?: boolean;
+  /** The number of requests that the body counts as in the call queue. Default 1. Throws {@link DecodeError}. */
+  countOf?(body: Uint8Array): number;
   /** Throws, or rejects with a {@link DecodeError}, only before it has changed anything. */
   perform(body: Uint8Array, options: RouteOptions): Reply | Promise<Reply>;
   /** Returns the serialized Response. */
@@ -41,3 +46,10 @@ export interface Route<Reply = unknown> extends Permission {
 
 /** Routes by the name of their field in kv.proto's Request. */
 export type Routes = Readonly<Record<string, Route>>;
+
+/** Tells a client that sent the wrong type of request which service has these routes. */
+export function describeService(routes: object): string {
+  return 'propose' in routes
+    ? 'runs a custom state machine, not the key-value store; use connect() from @raft/service'
+    : 'runs the key-value store; use KvClient from @raft/kv';
+}

@@ -52,6 +52,18 @@ export function encodeBatch(header: RequestHeader, commands: readonly Uint8Array
   return out;
 }
 
+/** Counts the commands of a BatchRequest, from 1 to {@link maxBatchCommands}. Throws {@link DecodeError}. */
+export function countBatch(body: Uint8Array): number {
+  const reader = new WireReader(body);
+  let count = 0;
+  while (!reader.done && count < maxBatchCommands) {
+    const tag = reader.varint();
+    if (tag === elementTag) count++;
+    reader.skip(tag % 8);
+  }
+  return Math.max(1, count);
+}
+
 /** Returns the commands of a BatchRequest as views. Throws {@link DecodeError} and {@link InvalidArgumentError}. */
 export function parseBatch(body: Uint8Array): Uint8Array[] {
   if (body.length > maxBatchBytes) {

@@ -1,0 +1,90 @@
+import { InvalidArgumentError } from '@raft/core';
+import { DecodeError } from '@raft/proto';
+import { commandRoutes, type CommandType, detached, type ServiceContext } from '@raft/service/internal';
+import { LeaseNotFoundError } from '../errors.js';
+import { checkKeyBytes, checkValueBytes, type KvLimits } from '../limits.js';
+import type { StoreResult } from '../types.js';
+import { BodyTag, type CommandSpans, parseCommand } from '../wire/command.js';
+import { bodyBytes, encodeResult, resultBody } from '../wire/response.js';
+import {
+  type CheckCommand,
+  checkGrantLease,
+  checkRenewLeases,
+  checkRevokeLease,
+  checkTransaction,
+} from './commands.js';
+import type { StoreNode } from './node.js';
+import type { KvServiceOptions } from './options.js';
+
+/**
+ * The routes of the requests that are appended to the log. All of them require the write role, even a transaction that
+ * only reads. That role includes the read role, so it covers every operation in a transaction.
+ */
+export function writeRoutes(
+  node: StoreNode,
+  context: ServiceContext,
+  limits: KvLimits,
+  memory: KvServiceOptions['memory'],
+): ReturnType<typeof commandRoutes> {
+  // The body with its tag is a serialized Command, which goes into the log as it is.
+  const verbatim = (tag: number): CommandType<Uint8Array> => ({
+    tag,
+    check(request, _, batch) {
+      checkWrite(request, limits);
+      batch.add(request, tag === BodyTag.delete ? 0 : request.length);
+    },
+  });
+  const reencoded = (tag: number, check: CheckCommand): CommandType<Uint8Array> => ({
+    tag,
+    check(request, bodyStart, batch) {
+      const { bytes, growthBytes } = check(request.subarray(bodyStart), limits);
+      batch.add(bytes, growthBytes);
+    },
+  });
+  return commandRoutes<Uint8Array, StoreResult, StoreResult>(context, {
+    node,
+    memory,
+    types: {
+      set: verbatim(BodyTag.set),
+      delete: verbatim(BodyTag.delete),
+      compareAndSet: verbatim(BodyTag.compareAndSet),
+      transaction: reencoded(BodyTag.transaction, checkTransaction),
+      grantLease: reencoded(BodyTag.grantLease, checkGrantLease),
+      // Otherwise a burst of writes would cost every client its leases and locks.
+      renewLeases: { ...reencoded(BodyTag.renewLeases, checkRenewLeases), isUrgent: true },
+      revokeLease: reencoded(BodyTag.revokeLease, checkRevokeLease),
+    },
+    detach: detached,
+    repliesOf: (results) => results,
+    encode: encodeAccepted,
+    bytesOf: resultBytes,
+    setRevisionOf: (result) => (result.type === 'set' ? result.revision : 0),
+  });
+}
+
+/** Only these two responses may contain stored values. */
+function resultBytes(result: StoreResult): number {
+  if (result.type === 'compareAndSet') return result.swapped ? 0 : (result.current?.value.length ?? 0);
+  return result.type === 'transaction' ? bodyBytes(resultBody(result)) : 0;
+}
+
+/** Throws the error of a rejected command, so that a unary method reports it as a gRPC status. */
+function encodeAccepted(result: StoreResult): Uint8Array {
+  if (result.type !== 'rejected') return encodeResult(result);
+  const { code, message } = result;
+  throw code === 'RAFT_LEASE_NOT_FOUND' ? new LeaseNotFoundError(message) : new InvalidArgumentError(message);
+}
+
+/** Throws {@link InvalidArgumentError} for a set, delete or compare-and-set that must not be appended to the log. */
+function checkWrite(bytes: Uint8Array, limits: KvLimits): void {
+  let command: CommandSpans;
+  try {
+    command = parseCommand(bytes);
+  } catch (error) {
+    throw error instanceof DecodeError ? new InvalidArgumentError(error.message) : error;
+  }
+  checkKeyBytes(command.keyEnd - command.keyStart, limits);
+  checkValueBytes(command.valueEnd - command.valueStart, limits);
+  const { expected } = command;
+  if (expected?.type === 'value') checkValueBytes(expected.end - expected.start, limits);
+}

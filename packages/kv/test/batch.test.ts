@@ -1,0 +1,264 @@
+import {
+  type Caller,
+  type CallHandler,
+  NotLeaderError,
+  OverloadedError,
+  PartialFailureError,
+  type ProposeOptions,
+  type RaftNode,
+  startNode,
+  UnknownOutcomeError,
+} from '@raft/core';
+import { kvV1 } from '@raft/proto';
+import { decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from '@raft/service/internal';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import {
+  encodeCompareAndSet,
+  encodeDelete,
+  encodeSet,
+  type KvMemory,
+  kvService,
+  KvStateMachine,
+} from '../src/index.js';
+import type { KvAnswer, KvQuery, KvResult } from '../src/types.js';
+import { ask, type Asked, FakeNode, requestOf, settled } from './support/node.js';
+
+/** Records each `proposeMany` call. By default, every command is a set that gets the next revision. */
+class BatchNode extends FakeNode {
+  readonly calls: { readonly commands: readonly Uint8Array[]; readonly options: ProposeOptions | undefined }[] = [];
+  #revision = 0;
+  onProposeMany = async (commands: readonly Uint8Array[]): Promise<KvResult[]> =>
+    commands.map(() => ({ type: 'set', revision: ++this.#revision }));
+
+  proposeMany(commands: readonly Uint8Array[], options?: ProposeOptions): Promise<KvResult[]> {
+    this.calls.push({ commands, options });
+    return this.onProposeMany(commands);
+  }
+
+  /** The first sequence number and the number of commands of each call. */
+  get runs(): unknown[] {
+    return this.calls.map(({ commands, options }) => [options?.session?.sequence, commands.length]);
+  }
+}
+
+const set = encodeSet('k', 'v');
+const invalid = encodeSet('', 'v');
+const sets = (count: number): Uint8Array[] => Array.from({ length: count }, () => set);
+const encode = (request: kvV1.Request.$Properties): Uint8Array => kvV1.Request.encode(request).finish();
+const session = { id: 4, sequence: 10, firstUnacknowledged: 7 };
+const batchOf = (commands: Uint8Array[]): Uint8Array => encodeBatch({ timeoutMs: 60_000, session }, commands);
+
+function responsesOf({ response }: Asked): kvV1.Response[] {
+  return (response?.batch?.responses ?? []).map((bytes) => kvV1.Response.decode(bytes));
+}
+
+/** For each command, its error code, its revision if it is a set, or else its type. */
+function outcomesOf(call: Asked): unknown[] {
+  return responsesOf(call).map(({ error, set: written, body }) => error?.code ?? written?.revision ?? body);
+}
+
+async function served(service: CallHandler, payload: Uint8Array): Promise<Asked> {
+  const call = ask(service, payload);
+  await vi.waitFor(() => expect(call.ends).toBe(1), { interval: 1, timeout: 10_000 });
+  return call;
+}
+
+/** Records each reservation, and admits up to `limitBytes` at a time. */
+function limitedMemory(limitBytes: number): KvMemory & { pendingBytes: number; asked: number[] } {
+  const memory = {
+    pendingBytes: 0,
+    asked: [] as number[],
+    admit(bytes: number): () => void {
+      memory.asked.push(bytes);
+      if (memory.pendingBytes + bytes > limitBytes) throw new OverloadedError('memory is full', 'RAFT_MEMORY_FULL');
+      memory.pendingBytes += bytes;
+      return () => void (memory.pendingBytes -= bytes);
+    },
+  };
+  return memory as KvMemory & typeof memory;
+}
+
+describe('a batch', () => {
+  it('takes one reservation and one call into the node, and consecutive sets get a compact response', async () => {
+    const node = new BatchNode();
+    const memory = limitedMemory(1000);
+    const call = await served(kvService(node, { memory }), batchOf(sets(3)));
+    expect(node.calls).toMatchObject([{ commands: sets(3), options: { session, timeoutMs: 60_000 } }]);
+    expect([memory.asked, memory.pendingBytes]).toEqual([[3 * set.length], 0]);
+    expect(call.response?.batch).toMatchObject({ firstRevision: 1, responses: [] });
+  });
+
+  it('is encoded as the generated code decodes it, and its response must have one outcome per command', () => {
+    const { batch, ...header } = kvV1.Request.decode(batchOf([set, invalid]));
+    expect(header).toMatchObject({ timeoutMs: 60_000, session });
+    expect(batch?.requests?.map((bytes) => [...bytes])).toEqual([[...set], [...invalid]]);
+    const decode = (response: kvV1.Response.$Properties): unknown =>
+      decodeBatchResponse(kvV1.Response.encode(response).finish(), 2);
+    expect(decode({ batch: { firstRevision: 2 ** 40 } })).toBe(2 ** 40);
+    expect(decode({ batch: { responses: [set, invalid] } })).toEqual([set, invalid]);
+    expect(decode({ error: { code: 'RAFT_OVERLOADED' } })).toBeUndefined();
+    for (const count of [0, 1, 3]) expect(() => decode({ batch: { responses: sets(count) } })).toThrow('one outcome');
+  });
+
+  it('shares its path with a single command', async () => {
+    const node = new BatchNode();
+    const call = await served(kvService(node), requestOf(set));
+    expect([node.runs, node.proposed, call.response?.set?.revision]).toEqual([[[undefined, 1]], [], 1]);
+  });
+
+  it.each<[string, Uint8Array]>([
+    ['an empty key', invalid],
+    ['an oversized value', encodeSet('k', new Uint8Array(1024 * 1024 + 1))],
+    ['no content', new Uint8Array(0)],
+    ['a truncated command', set.subarray(0, -1)],
+    ['a malformed transaction', Uint8Array.of(0xca, 0x01, 0x01, 0x0a)],
+    ['two commands', Buffer.concat([set, encodeDelete('k')])],
+    ['its own session', encode({ set: { key: set }, session })],
+    ['a nested batch', encode({ batch: { requests: [set] } })],
+    ['a read', encode({ get: { key: set } })],
+    ['an admin request', encode({ transferLeadership: {} })],
+    ["the leader's own command", kvV1.Command.encode({ tick: { elapsedMs: 1e9 } }).finish()],
+    ['a command for a custom state machine', encode({ propose: { command: set } })],
+  ])('fails only the element with %s, and the others keep their sequence numbers', async (_, element) => {
+    const node = new BatchNode();
+    const call = await served(kvService(node), batchOf([set, set, element, set]));
+    expect(outcomesOf(call)).toEqual([1, 2, 'RAFT_INVALID_ARGUMENT', 3]);
+    expect(node.runs).toEqual([
+      [10, 2],
+      [13, 1],
+    ]);
+    expect([node.reads, node.asked]).toEqual([[], []]);
+  });
+
+  it('admits the commands that fit when memory is nearly full, and releases their memory', async () => {
+    const node = new BatchNode();
+    const memory = limitedMemory(2 * set.length);
+    const commands = [set, encodeSet('k', 'a longer value'), set, set, encodeDelete('k')];
+    const call = await served(kvService(node, { memory }), batchOf(commands));
+    expect(outcomesOf(call)).toEqual([1, 'RAFT_MEMORY_FULL', 2, 'RAFT_MEMORY_FULL', 3]);
+    expect(node.calls.map(({ options }) => options?.session?.sequence)).toEqual([10, 12, 14]);
+    expect(memory.pendingBytes).toBe(0);
+  });
+
+  it('is proposed one command at a time to a node without proposeMany', async () => {
+    const node = new FakeNode();
+    node.onPropose = async () => ({ type: 'set', revision: 2 * node.proposed.length });
+    expect(outcomesOf(await served(kvService(node), batchOf(sets(3))))).toEqual([2, 4, 6]);
+    expect(node.proposed.map(({ options }) => options?.session?.sequence)).toEqual([10, 11, 12]);
+  });
+
+  it.each<[string, Uint8Array[]]>([
+    ['no commands', []],
+    ['too many commands', sets(maxBatchCommands + 1)],
+    ['too large', [set, new Uint8Array(maxBatchBytes)]],
+  ])('is rejected as a whole with the error "%s"', (message, commands) => {
+    const node = new BatchNode();
+    const { response } = ask(kvService(node), batchOf(commands));
+    expect(response?.error).toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', message: expect.stringContaining(message) });
+    expect(node.calls).toEqual([]);
+  });
+
+  it('requires the write role', () => {
+    const node = new BatchNode();
+    const service = kvService(node, { tokens: () => ({ name: 'reader', role: 'read' }) });
+    const caller = { token: 'secret', logRejection() {} } as unknown as Caller;
+    expect(ask(service, batchOf(sets(2)), caller).response?.error?.code).toBe('RAFT_PERMISSION_DENIED');
+    expect(node.calls).toEqual([]);
+  });
+
+  it('counts as its commands toward the budget of an iteration and the limit of the queue', async () => {
+    const node = new BatchNode();
+    const service = kvService(node);
+    const payload = batchOf(sets(512));
+    const calls = Array.from({ length: 35 }, () => ask(service, payload));
+    expect(node.calls.length).toBe(2);
+    expect(calls.findIndex(({ response }) => response?.error?.code === 'RAFT_OVERLOADED')).toBe(2 + 32);
+    await settled();
+    expect(node.calls.length).toBe(3);
+    await settled();
+    expect(node.calls.length).toBe(5);
+    await vi.waitFor(() => expect(node.calls.length).toBe(34));
+  });
+});
+
+describe('the errors of a batch', () => {
+  it('are one error if the node fails every command with it', async () => {
+    const node = new BatchNode();
+    node.onProposeMany = () => Promise.reject(new NotLeaderError('2', 'localhost:2'));
+    const memory = limitedMemory(1000);
+    const { response } = await served(kvService(node, { memory }), batchOf(sets(2)));
+    expect([response?.error?.leaderId, memory.pendingBytes]).toEqual(['2', 0]);
+  });
+
+  it('are separate if the outcomes differ', async () => {
+    const node = new BatchNode();
+    const failure = new PartialFailureError<KvResult>([
+      { status: 'fulfilled', value: { type: 'set', revision: 5 } },
+      { status: 'rejected', reason: new UnknownOutcomeError('the deadline passed') },
+      { status: 'rejected', reason: new OverloadedError('too many bytes') },
+      { status: 'fulfilled', value: { type: 'malformed' } },
+    ]);
+    node.onProposeMany = () => Promise.reject(failure);
+    const expected = [5, 'RAFT_UNKNOWN_OUTCOME', 'RAFT_OVERLOADED', 'RAFT_INVALID_ARGUMENT'];
+    const call = await served(kvService(node), batchOf(sets(4)));
+    expect(outcomesOf(call)).toEqual(expected);
+    expect(responsesOf(call).map(({ error }) => error?.maybeDone)).toEqual([undefined, true, false, false]);
+    const shifted = await served(kvService(node), batchOf([invalid, ...sets(4)]));
+    expect(outcomesOf(shifted)).toEqual(['RAFT_INVALID_ARGUMENT', ...expected]);
+  });
+
+  it('do not deny an earlier run when a later one is rejected', async () => {
+    const node = new BatchNode();
+    node.onProposeMany = () => {
+      if (node.calls.length > 1) throw new OverloadedError('too many bytes');
+      return Promise.resolve([{ type: 'set', revision: 1 }]);
+    };
+    const call = await served(kvService(node), batchOf([set, invalid, set]));
+    expect(outcomesOf(call)).toEqual([1, 'RAFT_INVALID_ARGUMENT', 'RAFT_OVERLOADED']);
+  });
+});
+
+it('sends large results only when the connection has capacity, and bounds their total size', async () => {
+  const node = new BatchNode();
+  const current = { value: new Uint8Array(1024 * 1024), revision: 1 };
+  const large = { type: 'compareAndSet', swapped: false, current } as const;
+  node.onProposeMany = async () => [large, large, large, large, large, { type: 'set', revision: 9 }];
+  const waiting: (() => void)[] = [];
+  const service = kvService(node);
+  const call = ask(
+    (asked) => service(Object.assign(asked, { whenRoom: (_: number, ready: () => void) => waiting.push(ready) })),
+    batchOf(sets(6)),
+  );
+  await settled();
+  expect([call.ends, waiting.length]).toEqual([0, 1]);
+  waiting[0]!();
+  expect(outcomesOf(call)).toEqual([...Array.from({ length: 4 }, () => 'compareAndSet'), 'RAFT_OVERLOADED', 9]);
+  expect(responsesOf(call)[4]?.error?.maybeDone).toBe(true);
+});
+
+it('applies each command once when a partly applied batch is retried', async () => {
+  const node: RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer> = await startNode({
+    id: '1',
+    bootstrap: { 1: '1' },
+    storage: memoryStorage(),
+    transport: memoryNetwork().transport,
+    stateMachine: new KvStateMachine(),
+    maxEntryBytes: 1024,
+  });
+  onTestFinished(() => node.stop());
+  const header = { timeoutMs: 5000, session: { id: await node.registerSession(), sequence: 1 } };
+  const create = encodeCompareAndSet('new', { absent: true }, 'v');
+  const tooLarge = encodeSet('k', new Uint8Array(2000));
+
+  const full = kvService(node, { memory: limitedMemory(set.length) });
+  const partly = outcomesOf(await served(full, encodeBatch(header, [create, set, create, tooLarge])));
+  expect(partly).toEqual(['RAFT_MEMORY_FULL', expect.any(Number), 'RAFT_MEMORY_FULL', 'RAFT_MEMORY_FULL']);
+
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const call = await served(kvService(node), encodeBatch(header, [create, set, create, tooLarge]));
+    expect(outcomesOf(call)).toEqual(['compareAndSet', partly[1], 'compareAndSet', 'RAFT_INVALID_ARGUMENT']);
+    expect([0, 2].map((at) => responsesOf(call)[at]?.compareAndSet?.swapped)).toEqual([true, false]);
+  }
+});

@@ -1,0 +1,157 @@
+import { InvalidArgumentError, RaftError } from '@raft/core';
+import { DecodeError } from '@raft/proto';
+import { WireReader } from '@raft/proto/wire';
+import { batchTag, countBatch, encodeBatchResponse, maxBatchBytes, parseBatch } from '../wire/batch.js';
+import { encodeError } from '../wire/response.js';
+import { CommandBatch, type CommandTarget } from './command-batch.js';
+import type { ServiceContext } from './context.js';
+import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
+
+/** One type of request that is appended to the log. */
+export interface CommandType<Command> extends Pick<Route, 'tag' | 'isUrgent'> {
+  /**
+   * Validates a request and adds its command to `batch`. `request` is the body with its tag and length, and the body
+   * begins at `bodyStart`. Throws {@link RaftError} and {@link DecodeError}.
+   */
+  check(request: Uint8Array, bodyStart: number, batch: { add(command: Command, growthBytes: number): void }): void;
+}
+
+/** The commands of one state machine, and the encoding of their replies. */
+export interface Commands<Command, Result, Reply> extends CommandTarget<Command, Result, Reply> {
+  /** By the name of their field in kv.proto's Request. */
+  readonly types: Readonly<Record<string, CommandType<Command>>>;
+  /** Returns the serialized Response. Throws {@link RaftError} if the state machine rejected the command. */
+  encode(reply: Reply): Uint8Array;
+  /** The approximate size of the response, or 0 if it is always small. */
+  bytesOf(reply: Reply): number;
+  /** The revision of a successful set, or 0 for any other reply. */
+  setRevisionOf?(reply: Reply): number;
+}
+
+/** The approximate size of an error response. */
+const errorBytes = 256;
+
+/**
+ * Returns a route for each type of command, and the route for a batch of them. A single command is served as a batch of
+ * one, and differs only in the form of its response.
+ */
+export function commandRoutes<Command, Result, Reply>(
+  context: ServiceContext,
+  commands: Commands<Command, Result, Reply>,
+): { readonly routes: Routes; readonly batch: Route } {
+  type Batch = CommandBatch<Command, Result, Reply>;
+  const typesByTag = new Map(Object.values(commands.types).map((type) => [type.tag, type]));
+
+  function check(requests: readonly Uint8Array[]): Batch {
+    const batch: Batch = new CommandBatch(context, commands);
+    for (const request of requests) {
+      try {
+        const reader = new WireReader(request);
+        const type = reader.done ? undefined : typesByTag.get(reader.varint());
+        const bodyStart = type === undefined ? 0 : reader.span();
+        if (type === undefined || !reader.done) throw notACommand(commands.types);
+        type.check(request, bodyStart, batch);
+      } catch (error) {
+        if (!(error instanceof RaftError || error instanceof DecodeError)) throw error;
+        batch.addInvalid(error);
+      }
+    }
+    return batch;
+  }
+
+  const singleRoute = ({ tag, isUrgent = false }: CommandType<Command>): Route<Batch> => ({
+    tag,
+    isUrgent,
+    includesTag: true,
+    role: 'write',
+    kind: 'command',
+    perform(request, options) {
+      const batch = check([request]);
+      const proposing = batch.propose(isUrgent ? { ...options, shed: false } : options);
+      if (proposing === undefined) throw batch.errorAt(0)!;
+      return proposing;
+    },
+    encode(batch) {
+      const error = batch.errorAt(0);
+      if (error !== undefined) throw error;
+      return commands.encode(batch.replies[0]!);
+    },
+    bytesOf: (batch) => responseBytes(batch, commands),
+  });
+
+  const batchRoute: Route<Batch> = {
+    tag: batchTag,
+    role: 'write',
+    kind: 'command',
+    countOf: countBatch,
+    perform(body, options) {
+      const batch = check(parseBatch(body));
+      return batch.propose(options) ?? Promise.resolve(batch);
+    },
+    encode: (batch) => encodeBatchResponse(firstRevisionOf(batch, commands) ?? encodeEach(batch, commands, context)),
+    bytesOf: (batch) => Math.min(responseBytes(batch, commands), maxBatchBytes),
+  };
+
+  const routes = Object.fromEntries(Object.entries(commands.types).map(([name, type]) => [name, singleRoute(type)]));
+  return { routes, batch: batchRoute };
+}
+
+function notACommand(types: object): RaftError {
+  const rule = `each request in a batch must have one command (${Object.keys(types).join(', ')}) and no other field`;
+  return new InvalidArgumentError(`${rule}; this server ${describeService(types)}`);
+}
+
+type Outcomes<Reply> = Pick<CommandBatch<unknown, unknown, Reply>, 'size' | 'replies' | 'errorAt'>;
+type Encoding<Reply> = Pick<Commands<unknown, unknown, Reply>, 'encode' | 'bytesOf' | 'setRevisionOf'>;
+
+function responseBytes<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>): number {
+  let bytes = 0;
+  for (let at = 0; at < batch.size; at++) {
+    bytes += batch.errorAt(at) === undefined ? encoding.bytesOf(batch.replies[at]!) : errorBytes;
+  }
+  return bytes;
+}
+
+/** Returns the first revision if every command is a successful set and the revisions are consecutive. */
+function firstRevisionOf<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>): number | undefined {
+  let first = 0;
+  for (let at = 0; at < batch.size; at++) {
+    const revision = batch.errorAt(at) === undefined ? (encoding.setRevisionOf?.(batch.replies[at]!) ?? 0) : 0;
+    if (at === 0) first = revision;
+    // A retry gets the original revisions of the commands that were already applied, so there may be gaps.
+    if (revision === 0 || revision !== first + at) return undefined;
+  }
+  return first;
+}
+
+/** Never throws, because an error response would apply to the commands that succeeded too. */
+function encodeEach<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>, context: ServiceContext): Uint8Array[] {
+  const responses: Uint8Array[] = [];
+  let largeBytes = 0;
+  for (let at = 0; at < batch.size; at++) {
+    const error = batch.errorAt(at);
+    if (error !== undefined) {
+      responses.push(encodeError(error instanceof RaftError ? error : new InvalidArgumentError(error.message)));
+      continue;
+    }
+    try {
+      const reply = batch.replies[at]!;
+      const bytes = encoding.bytesOf(reply);
+      if (bytes > shortResponseBytes) {
+        // Small commands can have large results, which together would exceed the transport's message limit. The first
+        // one is always sent, so every retry makes progress.
+        if (largeBytes > 0 && largeBytes + bytes > maxBatchBytes) throw resultOmitted();
+        largeBytes += bytes;
+      }
+      responses.push(encoding.encode(reply));
+    } catch (thrown) {
+      responses.push(encodeError(context.changeError(thrown)));
+    }
+  }
+  return responses;
+}
+
+function resultOmitted(): RaftError {
+  const message = `the command was applied, but the results of its batch exceed ${maxBatchBytes} bytes; retry it in its session to get the result`;
+  return new RaftError('RAFT_OVERLOADED', message, { maybeDone: true });
+}

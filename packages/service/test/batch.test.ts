@@ -1,0 +1,31 @@
+import { kvV1 } from '@raft/proto';
+import { expect, it, onTestFinished } from 'vitest';
+import { encodeBatch } from '../src/wire/batch.js';
+import { bank, startCluster } from './support.js';
+
+it('serves a batch for a custom state machine through a follower, with an outcome for each command', async () => {
+  const { nodes, reach, leader } = await startCluster(bank);
+  const { id, codecs } = await leader();
+  const follower = nodes.find((node) => node.id !== id)!;
+  const channel = reach.connector.connect(follower.id);
+  onTestFinished(() => channel.close());
+  const propose = (command: Uint8Array): Uint8Array => kvV1.Request.encode({ propose: { command } }).finish();
+  const deposit = propose(codecs.codec!.encode(['deposit', 'ada', 2]));
+  const overdraw = propose(codecs.codec!.encode(['withdraw', 'ada', 100]));
+  const set = kvV1.Request.encode({ set: { key: deposit } }).finish();
+  const commands = [deposit, overdraw, deposit, propose(Uint8Array.of(0xff)), set, deposit];
+  const session = { id: await follower.registerSession(), sequence: 1 };
+  const send = async (forward: boolean): Promise<kvV1.Response> =>
+    kvV1.Response.decode(await channel.request(encodeBatch({ timeoutMs: 5000, session, forward }, commands)));
+
+  expect((await send(false)).error).toMatchObject({ code: 'RAFT_NOT_LEADER', leaderId: id });
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const responses = (await send(true)).batch!.responses!.map((bytes) => kvV1.Response.decode(bytes));
+    const outcomes = responses.map(
+      ({ error, propose: done }) => error?.code ?? codecs.resultCodec!.decode(done!.result!),
+    );
+    expect(outcomes).toEqual([2, 'RAFT_COMMAND_REJECTED', 4, 'RAFT_INVALID_ARGUMENT', 'RAFT_INVALID_ARGUMENT', 6]);
+    expect(responses[4]!.error!.message).toContain('use connect()');
+    expect(responses[5]!.propose!.index).toBeGreaterThanOrEqual(session.id + 4);
+  }
+});
