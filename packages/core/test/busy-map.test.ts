@@ -23,3 +23,18 @@ test('BusyMap has the same contents and order as a Map after many insertions and
     { numRuns: 10 },
   );
 });
+
+test('BusyMap behaves like a Map when it is often empty', () => {
+  const step = fc.tuple(fc.constantFrom('set', 'delete', 'clear'), fc.constantFrom(1, 2, 3, NaN));
+  fc.assert(
+    fc.property(fc.array(step), (steps) => {
+      const busy = new BusyMap<number, number>();
+      const model = new Map<number, number>();
+      for (const [value, [action, key]] of steps.entries()) {
+        for (const map of [busy, model]) map[action](key, value);
+        expect([busy.size, busy.has(key), busy.get(key)]).toEqual([model.size, model.has(key), model.get(key)]);
+        expect([[...busy.entries()], [...busy.values()]]).toEqual([[...model], [...model.values()]]);
+      }
+    }),
+  );
+});
