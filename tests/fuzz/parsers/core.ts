@@ -7,8 +7,8 @@ import {
   encodeSessionEntry,
 } from '../../../packages/core/src/node/sessions/entries.js';
 import type { SessionCommand, SessionEntry } from '../../../packages/core/src/node/sessions/entries.js';
-import { doneOf, SessionTable } from '../../../packages/core/src/node/sessions/table.js';
-import type { SessionState } from '../../../packages/core/src/node/sessions/table.js';
+import { SessionTable } from '../../../packages/core/src/node/sessions/table.js';
+import { SessionState } from '../../../packages/core/src/node/sessions/session-state.js';
 import { encodeSessions, SessionsReader } from '../../../packages/core/src/node/sessions/table-snapshot.js';
 import { crc32 } from '../../../packages/core/src/node/snapshots/crc32.js';
 import { FrameCheck } from '../../../packages/core/src/node/snapshots/frame-check.js';
@@ -55,7 +55,12 @@ const sessionCommand: Parser<SessionCommand> = {
 
 /** The content of a session table. */
 interface Sessions {
-  readonly sessions: readonly SessionState[];
+  readonly sessions: readonly {
+    id: number;
+    lastUsedIndex: number;
+    firstUnacknowledged: number;
+    done: readonly (readonly [number, number])[];
+  }[];
   readonly results: readonly (readonly [number, Uint8Array])[];
 }
 
@@ -66,19 +71,23 @@ const sessionTable: Parser<Sessions> = {
     const next = (): number => (index += rng.whole(1, 1000));
     const sessions = list(rng, 4, () => {
       const id = next();
-      const done = new Map(list(rng, 3, (i) => [i + 1, next()]));
-      return { id, lastUsedIndex: next(), firstUnacknowledged: 0, done, acknowledged: 0 };
+      const done = list(rng, 3, (i) => [i + 1, next()] as const);
+      return { id, lastUsedIndex: next(), firstUnacknowledged: 0, done };
     });
     return {
       sessions,
-      results: sessions.flatMap(({ done }) => [...done.values()].map((at) => [at, bytes(rng)] as const)),
+      results: sessions.flatMap(({ done }) => done.map(([, at]) => [at, bytes(rng)] as const)),
     };
   },
   write({ sessions, results }) {
     // A table without sessions encodes to zero bytes, so it cannot carry results.
     if (sessions.length === 0 && results.length > 0) return undefined;
     const table = new SessionTable();
-    for (const session of sessions) table.add(session);
+    for (const { id, lastUsedIndex, firstUnacknowledged, done } of sessions) {
+      const session = new SessionState(id, lastUsedIndex, firstUnacknowledged);
+      for (const [sequence, index] of done) session.add(sequence, index);
+      table.add(session);
+    }
     for (const [index, result] of results) table.results.keep(index, result);
     return concatBytes([...{ [Symbol.iterator]: () => encodeSessions(table) }]);
   },
@@ -88,8 +97,10 @@ const sessionTable: Parser<Sessions> = {
     if (input.length > 0) reader.take(input);
     reader.finish();
     const { sessions, results } = table.view();
-    // `done` may still contain acknowledged commands. Exclude them from the comparison.
-    const counted = [...sessions].map(([, session]) => ({ ...session, done: new Map(doneOf(session)) }));
+    const counted = [...sessions].map((session) => {
+      const { id, lastUsedIndex, firstUnacknowledged } = session;
+      return { id, lastUsedIndex, firstUnacknowledged, done: session.commands() };
+    });
     return { sessions: counted, results: [...results] };
   },
   isDocumented: isPlainError,

@@ -173,9 +173,8 @@ export class Applier<Command, Result> {
       if (type === EntryType.command) {
         commands.push({ index, term, command: this.#decode(data) });
       } else if (type === EntryType.session || type === EntryType.sessionCommand) {
-        const step = this.#sessions.begin(entry);
-        steps.push(step);
-        if (step.kind === 'run') commands.push({ index, term, command: this.#decode(step.command) });
+        const command = this.#sessions.begin(entry, steps);
+        if (command !== undefined) commands.push({ index, term, command: this.#decode(command) });
       }
     }
     this.#suspect(commands[0]?.index ?? 0, commands.at(-1)?.index ?? 0);

@@ -91,7 +91,7 @@ export class SessionExpiry {
     const unused: IdleSession[] = [];
     const inflight = new Map<LogIndex, LogIndex>();
     let results = 0;
-    for (const [lastUsedIndex, { id, done }] of this.#table.sessions()) {
+    for (const { id, lastUsedIndex, size } of this.#table.sessions()) {
       if (lastUsedIndex > index) break;
       if (unused.length === MAX_EXPIRED || results > MAX_RESULTS) {
         this.#nextAt = now + this.#timeoutMs / SAMPLES / SAMPLES;
@@ -102,7 +102,7 @@ export class SessionExpiry {
         continue;
       }
       unused.push({ id, lastUsedIndex });
-      results += done.size;
+      results += size;
     }
     this.#proposed = inflight;
     return unused;

@@ -3,7 +3,8 @@ import type { RaftError } from '../../errors.js';
 import type { Codec } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
-import type { SessionTable, Step } from './table.js';
+import type { ResultCache } from './results.js';
+import type { SessionTable, Step, Verdict } from './table.js';
 
 /**
  * The outcome of an entry: the state machine's result, the id of a new session, nothing, or the reason why it was not
@@ -32,51 +33,59 @@ export function outcomesOf<Result>(
   results: readonly Result[],
   notKept: () => void,
 ): Outcome<Result>[] {
+  const cache = table.results;
   const outcomes: Outcome<Result>[] = [];
   let nextStep = 0;
   let nextResult = 0;
-  for (const { type } of entries) {
+  for (const { type, index } of entries) {
     if (type === EntryType.command) outcomes.push(results[nextResult++]);
     if (type !== EntryType.session && type !== EntryType.sessionCommand) continue;
-    const step = steps[nextStep++] as Step;
-    const result = step.kind === 'run' ? (results[nextResult++] as Result) : undefined;
-    const encoded = step.kind === 'run' ? encode(codec, result as Result) : undefined;
-    if (step.kind === 'run' && encoded === undefined) notKept();
-    const kept = table.finish(step, encoded);
-    outcomes.push(outcomeOf(step, result, kept, codec));
+    let step = steps[nextStep++] as Step;
+    for (; typeof step === 'number'; step = steps[nextStep++] as Step) cache.forget(step);
+    if (step.kind !== 'run') {
+      outcomes.push(outcomeOf(step, cache, codec));
+      continue;
+    }
+    const result = results[nextResult++] as Result;
+    // Encode now, because the size decides what is evicted, and the caller may modify the result later.
+    const encoded = encode(codec, result);
+    if (encoded === undefined) notKept();
+    else cache.keep(index, encoded);
+    outcomes.push(result);
   }
+  table.endBatch();
   return outcomes;
 }
 
 function outcomeOf<Result>(
-  step: Step,
-  result: Result | undefined,
-  kept: Uint8Array | undefined,
+  verdict: Exclude<Verdict, { kind: 'run' }>,
+  cache: ResultCache,
   codec: Codec<Result> | undefined,
 ): Outcome<Result> {
-  switch (step.kind) {
-    case 'run':
-      return result;
+  switch (verdict.kind) {
     case 'done':
-      return step.value;
+      return verdict.value;
     case 'reject':
-      return new Rejection(step.error);
-    case 'repeat':
-      if (kept === undefined) return new Rejection(new ResultForgottenError(step.id, step.sequence, 'not kept'));
+      return new Rejection(verdict.error);
+    case 'repeat': {
+      const kept = cache.get(verdict.first);
+      if (kept === undefined) return new Rejection(new ResultForgottenError(verdict.id, verdict.sequence, 'not kept'));
       return decode(codec, kept);
+    }
   }
 }
 
 const encodings = { none: 0, bytes: 1 } as const;
+const encodedNone = Uint8Array.of(encodings.none);
 
-/**
- * Encodes a result for caching, or returns undefined if it cannot be encoded. Always copies, because the caller
- * receives the original and may modify it.
- */
+/** Encodes a result for caching, or returns undefined if it cannot be encoded. */
 function encode<Result>(codec: Codec<Result> | undefined, result: Result): Uint8Array | undefined {
-  // Avoid `slice`, which does not copy a Buffer.
-  if (codec !== undefined) return new Uint8Array(codec.encode(result));
-  if (result === undefined) return Uint8Array.of(encodings.none);
+  if (codec !== undefined) {
+    const encoded = codec.encode(result);
+    // A codec written in JavaScript may return an ArrayBuffer.
+    return encoded instanceof Uint8Array ? encoded : new Uint8Array(encoded);
+  }
+  if (result === undefined) return encodedNone;
   if (!(result instanceof Uint8Array)) return undefined;
   const kept = new Uint8Array(1 + result.length);
   kept[0] = encodings.bytes;
@@ -85,6 +94,6 @@ function encode<Result>(codec: Codec<Result> | undefined, result: Result): Uint8
 }
 
 function decode<Result>(codec: Codec<Result> | undefined, kept: Uint8Array): Result | undefined {
-  if (codec !== undefined) return codec.decode(kept.slice());
+  if (codec !== undefined) return codec.decode(kept);
   return kept[0] === encodings.none ? undefined : (kept.slice(1) as Result);
 }

@@ -1,7 +1,8 @@
 import type { LogIndex } from '../../types.js';
 import { VarintReader, VarintWriter } from './varints.js';
-import { doneOf } from './table.js';
-import type { SessionState, SessionTable, TableView } from './table.js';
+import { SessionState } from './session-state.js';
+import { MAX_UNACKNOWLEDGED } from './table.js';
+import type { SessionTable, TableView } from './table.js';
 
 // In a snapshot, the session table is a sequence of blocks in which all numbers are varints.
 //
@@ -24,7 +25,7 @@ export function encodeSessions(table: SessionTable): Iterator<Uint8Array, undefi
 function* blocksOf({ sessions, results }: TableView): Generator<Uint8Array, undefined> {
   const newBlock = (): VarintWriter => new VarintWriter(BLOCK_BYTES + 1024);
   let block = newBlock().number(VERSION);
-  for (const [, session] of sessions) {
+  for (const session of sessions) {
     writeSession(block, session);
     if (block.length < BLOCK_BYTES) continue;
     yield block.finish();
@@ -45,7 +46,7 @@ function* blocksOf({ sessions, results }: TableView): Generator<Uint8Array, unde
 }
 
 function writeSession(block: VarintWriter, session: SessionState): void {
-  const done = doneOf(session);
+  const done = session.commands();
   const { id, lastUsedIndex, firstUnacknowledged } = session;
   block.number(Kind.session).number(id).number(lastUsedIndex).number(firstUnacknowledged).number(done.length);
   for (const [sequence, index] of done) block.number(sequence).number(index);
@@ -110,8 +111,11 @@ function checkVersion(version: number): void {
 }
 
 function readSession(reader: VarintReader): SessionState {
-  const [id, lastUsedIndex, firstUnacknowledged] = [reader.number(), reader.number(), reader.number()];
-  const done = new Map<number, LogIndex>();
-  for (let left = reader.number(); left > 0; left--) done.set(reader.number(), reader.number());
-  return { id, lastUsedIndex, firstUnacknowledged, done, acknowledged: 0 };
+  const session = new SessionState(reader.number(), reader.number(), reader.number());
+  const count = reader.number();
+  if (count > MAX_UNACKNOWLEDGED) {
+    throw new Error(`session ${session.id} has ${count} unacknowledged commands; the limit is ${MAX_UNACKNOWLEDGED}`);
+  }
+  for (let left = count; left > 0; left--) session.add(reader.number(), reader.number());
+  return session;
 }

@@ -48,7 +48,7 @@ export async function replaySessions(
 ): Promise<void> {
   for await (const entry of entriesBetween(storage, from, to)) {
     if (entry.type !== EntryType.session && entry.type !== EntryType.sessionCommand) continue;
-    sessions.finish(sessions.begin(entry), undefined);
+    sessions.replay(entry);
   }
 }
 

@@ -163,6 +163,8 @@ test('an invalid session table is rejected and changes nothing', () => {
     [[bytesOf('nonsense')], 'unsupported session table version 110'],
     [[Uint8Array.of(...good, 9)], 'unknown item kind 9'],
     [[good, good.subarray(1)], 'cannot add index 2: indexes must be added in increasing order'],
+    [[Uint8Array.of(2, 1, 1, 1, 1, 0, 1, 1, 2, 1, 0)], 'cannot add session 1: it already exists'],
+    [[Uint8Array.of(2, 1, 1, 1, 1, 0x81, 8)], 'has 1025 unacknowledged commands'],
     [[Uint8Array.of(2, 2, 7, 255, 255, 255, 127)], 'exceeds the limit'],
   ];
   for (const [blocks, why] of refused) {
@@ -179,9 +181,8 @@ test('rejects a snapshot in the middle of a batch, because it would be inconsist
   const { table, snapshot } = replica();
   const [first] = new Log().register().entries;
   if (first === undefined) throw new Error('expected the log to have an entry');
-  table.finish(table.begin(first), undefined);
-  const step = table.begin({ ...first, index: 2 });
+  table.begin(first, []);
   expect(() => snapshot()).toThrow('during a batch');
-  table.finish(step, undefined);
+  table.endBatch();
   expect([...snapshot()].length).toBe(1);
 });

@@ -108,9 +108,9 @@ test('the least recently used sessions are evicted when the limit in the entry i
   const { apply, table } = replica();
   const log = new Log().register(3).register(3).register(3).command(1, 1, 'a').register(3);
   expect(apply(log.entries)).toEqual(['1', '2', '3', 'a@4', '5']);
-  expect([...table.sessions()].map(([, { id }]) => id)).toEqual([3, 1, 5]);
+  expect([...table.sessions()].map(({ id }) => id)).toEqual([3, 1, 5]);
   apply(new Log(6).register(1).entries);
-  expect([[...table.sessions()].map(([, { id }]) => id), table.results.size]).toEqual([[6], 0]);
+  expect([[...table.sessions()].map(({ id }) => id), table.results.size]).toEqual([[6], 0]);
 });
 
 test('a lowered limit takes effect gradually, because each registration evicts a bounded number of sessions', () => {
@@ -123,7 +123,7 @@ test('a lowered limit takes effect gradually, because each registration evicts a
     return table.size;
   });
   expect(sizes).toEqual([200, 201 - MAX_EVICTED, 202 - 2 * MAX_EVICTED, 203 - 3 * MAX_EVICTED, 10]);
-  expect([...table.sessions()][0]?.[0]).toBe(195);
+  expect([...table.sessions()][0]?.lastUsedIndex).toBe(195);
 });
 
 test('results are limited by bytes: the oldest are dropped, and duplicates of their commands are still not applied', () => {
