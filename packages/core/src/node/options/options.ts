@@ -141,12 +141,14 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /**
    * Number of applied entries that triggers a snapshot; 0 disables this trigger. To stagger snapshots across members,
    * some take the first one early, as well as the one after a requested or received snapshot.
-   * @defaultValue 100,000: bounds log replay on restart.
+   * @defaultValue 100,000: bounds log replay on restart. Unless you set it, the threshold grows to one entry per 128
+   * bytes of the previous snapshot, and does not trigger within 10 seconds of that snapshot.
    */
   readonly snapshotThresholdEntries?: number;
   /**
    * Bytes of applied entries that trigger a snapshot; 0 disables this trigger.
-   * @defaultValue 64 MiB: bounds the log's disk usage and the data read on restart.
+   * @defaultValue 64 MiB: bounds the log's disk usage and the data read on restart. Unless you set it, the threshold
+   * grows to the size of the previous snapshot.
    */
   readonly snapshotThresholdBytes?: number;
   /**

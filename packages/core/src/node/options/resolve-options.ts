@@ -102,6 +102,8 @@ export function resolveOptions(
     snapshots: {
       thresholdEntries: threshold('snapshotThresholdEntries', options.snapshotThresholdEntries ?? 100_000),
       thresholdBytes: threshold('snapshotThresholdBytes', options.snapshotThresholdBytes ?? 64 * MiB),
+      adaptsEntries: options.snapshotThresholdEntries === undefined,
+      adaptsBytes: options.snapshotThresholdBytes === undefined,
       chunkBytes: count('snapshotChunkBytes', options.snapshotChunkBytes ?? 256 * KiB),
       maxStreams: count('maxSnapshotStreams', options.maxSnapshotStreams ?? 2),
       bytesPerSecond:

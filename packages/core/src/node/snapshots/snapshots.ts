@@ -21,9 +21,10 @@ import type { Restorable } from './restore.js';
 import { SnapshotSender } from './sender.js';
 import type { SenderOptions } from './sender.js';
 import { SnapshotTaker } from './taker.js';
-import type { BegunSnapshot, TakerOptions } from './taker.js';
+import type { BegunSnapshot } from './taker.js';
+import type { ThresholdOptions } from './thresholds.js';
 
-export interface SnapshotOptions extends TakerOptions, SenderOptions {
+export interface SnapshotOptions extends ThresholdOptions, SenderOptions {
   /** Milliseconds without a chunk after which a partly received snapshot is removed. */
   readonly idleMs: number;
 }

@@ -6,6 +6,8 @@ import { describeThrown } from '../../thrown.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import type { SnapshotInfo } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
+import { thresholdsOf } from './thresholds.js';
+import type { PreviousSnapshot, ThresholdOptions } from './thresholds.js';
 import { TimeSlice } from './time-slice.js';
 
 /** Bytes to write before yielding to the event loop. */
@@ -14,12 +16,6 @@ const SLICE_BYTES = 64 * 1024;
 const RETRY_MS = 1000;
 /** After this many retries, the node waits until a threshold is reached again. */
 const MAX_RETRIES = 6;
-
-export interface TakerOptions {
-  /** Number and total bytes of applied entries that trigger a snapshot. Infinity disables a threshold. */
-  readonly thresholdEntries: number;
-  readonly thresholdBytes: number;
-}
 
 /** A snapshot in progress. Its bytes reflect the state at `meta.index`, no matter when they are read. */
 export interface BegunSnapshot {
@@ -59,10 +55,11 @@ type Outcome = SnapshotMeta | Failure | 'interrupted' | 'nothing';
  */
 export class SnapshotTaker {
   readonly #host: TakerHost;
-  readonly #options: TakerOptions;
+  readonly #options: ThresholdOptions;
   #callers: PendingCall<SnapshotInfo>[] = [];
   #work: Promise<void> | undefined;
   #latest: SnapshotMeta | undefined;
+  #previous: PreviousSnapshot | undefined;
   #error: string | undefined;
   /** Cancels the current wait for the state machine. */
   #interrupt: () => void = () => {};
@@ -76,7 +73,7 @@ export class SnapshotTaker {
   #failures = 0;
   #retry: Timer | undefined;
 
-  constructor(host: TakerHost, options: TakerOptions, latest: SnapshotMeta | undefined) {
+  constructor(host: TakerHost, options: ThresholdOptions, latest: SnapshotMeta | undefined) {
     this.#host = host;
     this.#options = options;
     this.#latest = latest;
@@ -131,9 +128,9 @@ export class SnapshotTaker {
   }
 
   get #isDue(): boolean {
-    const { thresholdEntries, thresholdBytes } = this.#options;
+    const { entries, bytes } = thresholdsOf(this.#options, this.#previous, this.#host.clock.now());
     const share = this.#countedFrom === undefined ? 1 : this.#host.staggerFraction(this.#countedFrom);
-    return this.#entries >= thresholdEntries * share || this.#bytes >= thresholdBytes * share;
+    return this.#entries >= entries * share || this.#bytes >= bytes * share;
   }
 
   #begin(): void {
@@ -228,6 +225,7 @@ export class SnapshotTaker {
   async #write({ meta, bytes }: BegunSnapshot): Promise<Outcome> {
     let step: 'storage' | 'machine' = 'storage';
     let writer: SnapshotWriter | undefined;
+    let written = 0;
     try {
       writer = await this.#host.createSnapshot(meta);
       for (const slice = new TimeSlice(this.#host.clock, SLICE_BYTES); ;) {
@@ -239,10 +237,12 @@ export class SnapshotTaker {
           return 'interrupted';
         }
         if (next.done === true) break;
+        written += next.value.length;
         await writer.write(next.value);
         await slice.worked(next.value.length);
       }
       await writer.commit();
+      this.#previous = { bytes: written, at: this.#host.clock.now() };
       return meta;
     } catch (error) {
       await this.#abort(writer);
