@@ -121,6 +121,13 @@ export const residentMiB = ({ pid }) =>
   Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
 /**
+ * The highest resident memory so far. Requires /proc.
+ * @param {ChildProcess} child
+ */
+export const peakMiB = ({ pid }) =>
+  Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+
+/**
  * Includes sockets. Requires /proc.
  * @param {ChildProcess} child
  */

@@ -6,6 +6,8 @@ x-node: &node
     context: ../../..
     dockerfile: apps/server/deploy/Dockerfile
   restart: unless-stopped
+  # The store may use half of this. Without it, each node would count on half of the machine.
+  mem_limit: 2g
 
 services:
   node1:

@@ -12,7 +12,6 @@ import { configFlags, describeConfig } from './flags/config-file.js';
 import { settleDirectory } from './flags/directory.js';
 import { readFlags } from './flags/flags.js';
 import { hasData } from './node/earlier-data.js';
-import { followParent, hasOwnHeap, runWithHeap } from './node/heap.js';
 import { createLog } from './node/log.js';
 import { describeRisks, program as server, readOptions } from './node/options.js';
 import { runServer } from './node/run.js';
@@ -70,8 +69,6 @@ async function serve(line: CommandLine): Promise<number> {
       options.clusterToken?.();
       return await print(describeConfig(server, line));
     }
-    if (options.maxMemoryMiB !== undefined && !hasOwnHeap()) process.exit(await runWithHeap(options.maxMemoryMiB));
-    if (hasOwnHeap()) followParent();
     const settled = await settleDirectory(line, hasData);
     const notes = [unknown, settled?.note, ...describeRisks(options)].filter((note) => note !== undefined);
     return await runServer({ ...options, directory: settled?.directory ?? '' }, notes);

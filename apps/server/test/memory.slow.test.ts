@@ -8,7 +8,6 @@ import { start } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 
-// Two of these fit in a page of V8's heap, and leave a quarter of it empty.
 const value = Buffer.alloc(100_000, 'v');
 
 it('a server that runs out of memory warns, rejects writes, still serves reads and deletes, and keeps its data on restart', async () => {
@@ -45,12 +44,11 @@ it('a server that runs out of memory warns, rejects writes, still serves reads a
     ) as string,
   });
   expect(program.output()).toMatch(/"level":"warn".*memory usage is above 75%/);
-  expect(written.size).toBeGreaterThan(200);
+  expect(written.size).toBeGreaterThan(950);
 
   expect((await client.get('k0'))?.value.length).toBe(value.length);
   expect(await client.delete('k0')).toMatchObject({ existed: true });
   written.delete('k0');
-  // With --max-memory, the server runs in a child process, which receives forwarded signals and exits with its parent.
   program.kill('SIGTERM');
   expect((await program.ended).code).toBe(0);
 
@@ -58,7 +56,7 @@ it('a server that runs out of memory warns, rejects writes, still serves reads a
   const found = new Set<string>();
   for await (const { key } of client.list('k')) found.add(Buffer.from(key).toString());
   expect(found).toEqual(written);
-  // The number of deletes needed to free enough memory depends on how much garbage is on the heap.
+  // The number of deletes needed to free enough memory depends on how much of the watch history the restart has rebuilt.
   let isTaken = false;
   for (const key of written) {
     await client.delete(key);

@@ -1,14 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { NodeStoppedError, startNode, StorageError } from '@raft/core';
 import type { CallHandler, JobContext, Logger, RaftError, RaftNode } from '@raft/core';
-import { KvClient, kvService, KvStateMachine } from '@raft/kv';
+import { KvClient, KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
+import { totalMemoryBytes } from '@raft/kv/internal';
 import { fileStorage } from '@raft/storage-file';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress, localConnector } from './local-connector.js';
 import { resolveOptions, singleNodeClusterId } from './options.js';
 import type { JoinOptions } from './options.js';
-import { createTransport } from './transport.js';
+import { createMemberConnector, createTransport } from './transport.js';
 
 export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
 
@@ -47,14 +48,19 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const localToken = randomUUID();
   const tokens = isOpen ? undefined : tokenLookup(clientTokens ?? {}, localToken);
 
+  // Most of the memory belongs to the application.
+  const limitBytes = options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4);
+  const memory = new KvMemory({ limitBytes, logger, remedy: 'the maxMemoryBytes option' });
+  const members = network && createMemberConnector(options, resolved);
+
   let handler!: CallHandler;
   const node: EmbeddedNode = await startNode({
     id,
     clusterId,
     transport: createTransport(options, resolved, tokens),
     storage: fileStorage({ directory, logger }),
-    stateMachine: new KvStateMachine(),
-    service: (served) => (handler = kvService(served, { tokens, logger })),
+    stateMachine: new KvStateMachine({ memory }),
+    service: (served) => (handler = kvService(served, { tokens, logger, memory })),
     logger,
     ...(join !== true && { bootstrap: network?.peers ?? { [id]: localAddress } }),
     ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
@@ -66,10 +72,12 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     logger('warn', message, { event: 'waitingToJoin' });
   }
 
+  const stopLearningMemory = members && learnMemory(node, members, memory);
   const connector = localConnector(handler);
   const kv = new KvClient({ peers: { [id]: localAddress }, connector, token: localToken, refreshMs: 0, logger });
   node.on('fatal', ({ error }) => {
     kv.close();
+    stopLearningMemory?.();
     // The node catches what its listeners throw, so call the handler outside of this one.
     setImmediate(onFatal, error);
   });
@@ -91,6 +99,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
       await kv[Symbol.asyncDispose]();
       await transferLeadership(node, logger);
     } finally {
+      stopLearningMemory?.();
       await node.stop();
     }
   };

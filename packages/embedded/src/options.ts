@@ -34,6 +34,11 @@ export interface JoinOptions {
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
   /** Milliseconds that `close` gives running jobs to finish. Default 5000. */
   readonly closeGraceMs?: number | undefined;
+  /**
+   * Memory for the key-value store in bytes. At 85% of the lowest limit of any instance, writes fail with
+   * `RAFT_MEMORY_FULL`. Default: a quarter of the container's memory, or of the machine's outside a container.
+   */
+  readonly maxMemoryBytes?: number | undefined;
   /** Default: warnings and errors go to stderr. */
   readonly logger?: Logger | undefined;
   /**
@@ -55,6 +60,7 @@ const optionNames: Readonly<Record<keyof JoinOptions, true>> = {
   clientTokens: true,
   electionTimeoutMs: true,
   closeGraceMs: true,
+  maxMemoryBytes: true,
   logger: true,
   onFatal: true,
 };
@@ -100,6 +106,8 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
 }
 
 const maxTimerMs = 2 ** 31 - 1;
+/** A lower limit is probably given in the wrong unit. */
+const minMemoryBytes = 8 * 1024 * 1024;
 
 function checkShape(options: JoinOptions): void {
   rejectUnknownOptions('joinCluster', options, Object.keys(optionNames));
@@ -109,6 +117,12 @@ function checkShape(options: JoinOptions): void {
   const { closeGraceMs = 0 } = options;
   if (!Number.isInteger(closeGraceMs) || closeGraceMs < 0 || closeGraceMs > maxTimerMs) {
     throw new InvalidArgumentError(`invalid closeGraceMs ${closeGraceMs}: must be an integer from 0 to ${maxTimerMs}`);
+  }
+  const { maxMemoryBytes = minMemoryBytes } = options;
+  if (!Number.isSafeInteger(maxMemoryBytes) || maxMemoryBytes < minMemoryBytes) {
+    throw new InvalidArgumentError(
+      `invalid maxMemoryBytes ${maxMemoryBytes}: must be an integer of at least ${minMemoryBytes} (8 MiB)`,
+    );
   }
   const types = { join: 'boolean', logger: 'function', onFatal: 'function' } as const;
   for (const name of ['join', 'logger', 'onFatal'] as const) {

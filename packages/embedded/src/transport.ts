@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { Transport } from '@raft/core';
+import type { Connector, Transport } from '@raft/core';
 import type { Tokens } from '@raft/service';
-import { tcpTransport } from '@raft/transport-tcp';
+import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import type { JoinOptions, ResolvedOptions } from './options.js';
 
 /** A single node has no one to send messages to, and serves only the client in its own process. */
@@ -51,4 +51,13 @@ export function createTransport(
     logger,
     ...(tls !== undefined && { tls }),
   });
+}
+
+/** Connects to the other instances as a member, which needs no client token. */
+export function createMemberConnector(
+  { tls }: JoinOptions,
+  { id, clusterId, clusterTokens }: ResolvedOptions,
+): Connector {
+  const member = { nodeId: id, clusterToken: clusterTokens && { tokens: clusterTokens } };
+  return tcpConnector({ clusterId, member, ...(tls !== undefined && { tls }) });
 }

@@ -2,3 +2,4 @@
 
 /** @internal */
 export type { StoreAnswer, StoreQuery, StoreResult } from './types.js';
+export { totalMemoryBytes } from './state-machine/memory.js';

@@ -1,25 +1,31 @@
-import { spawnSync } from 'node:child_process';
+import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
 import type { Connector } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeDelete, encodeSet, KvMemory, kvService, KvStateMachine, learnMemory } from '../src/index.js';
 import { protoRequest } from '@raft/service/internal';
 import { chunksOf, collect } from './support/machine.js';
+import { Store } from './store/store.js';
 import { ask, FakeNode, requestOf, settled } from './support/node.js';
 
 const MiB = 1024 * 1024;
 
-/** Simulates a 100 MiB heap, of which 10 MiB is used outside the store. */
-function heap(): { memory: KvMemory; logged: string[]; machine: KvStateMachine; fill: (mebibytes: number) => void } {
+function constrain(bytes: number): void {
+  const spy = vi.spyOn(process, 'constrainedMemory').mockReturnValue(bytes);
+  onTestFinished(() => spy.mockRestore());
+}
+
+/** A store with a limit of 100 MiB, of which 10 MiB is used outside the store. */
+function limited(): { memory: KvMemory; logged: string[]; machine: KvStateMachine; fill: (mebibytes: number) => void } {
   const logged: string[] = [];
   let held = 0;
   const memory = new KvMemory({
     limitBytes: 100 * MiB,
-    heapBytes: () => 10 * MiB + held,
+    heapBytes: () => 10 * MiB,
     remedy: '--more',
     logger: (level, message) => void logged.push(`${level} ${message}`),
   });
-  onTestFinished(() => memory.close());
   const machine = new KvStateMachine({ memory, maxHistoryBytes: 1 });
   let index = 0;
   const fill = (mebibytes: number): void => {
@@ -32,50 +38,68 @@ function heap(): { memory: KvMemory; logged: string[]; machine: KvStateMachine; 
 
 describe('the memory limit', () => {
   it('logs one warning at 75%', () => {
-    const { logged, fill } = heap();
+    const { logged, fill } = limited();
     fill(64);
     expect(logged).toEqual([]);
     fill(70);
     expect(logged).toEqual([expect.stringMatching(/^warn memory usage is above 75% .* of 100 MiB.*--more$/)]);
   });
 
-  it('keeps V8 from aborting early on a nearly full heap with little garbage', () => {
-    const script = `
-      import { getHeapStatistics } from 'node:v8';
-      import { KvMemory } from ${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)};
-      const memory = new KvMemory();
-      const chunk = () => Array.from({ length: 1000 }, (_, i) => ({ i }));
-      const held = [];
-      while (getHeapStatistics().used_heap_size < 0.84 * memory.limitBytes) held.push(chunk());
-      const recent = [];
-      for (let i = 0; i < 3000; i++) recent[i % 200] = chunk();
-      memory.close();
-      console.log(held.length > 0);`;
-    const { status, stdout } = spawnSync(
-      process.execPath,
-      ['--max-old-space-size=128', '--input-type=module', '--eval', script],
-      { encoding: 'utf8' },
-    );
-    expect({ status, stdout }).toEqual({ status: 0, stdout: 'true\n' });
+  it.each([
+    ['the container', 512 * MiB, 256 * MiB],
+    ['the machine if there is no constraint', 0, Math.floor(totalmem() / 2)],
+    ['the machine if the constraint is higher', 2 ** 64, Math.floor(totalmem() / 2)],
+  ])('defaults to half of the memory of %s', (_, constraint, limitBytes) => {
+    constrain(constraint);
+    expect(new KvMemory().limitBytes).toBe(limitBytes);
   });
 
-  it('does not count deleted values that a GC missed as live memory', () => {
-    const script = `
-      import { KvMemory } from ${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)};
-      let [heap, reads] = [10, 0];
-      const memory = new KvMemory({ limitBytes: 100, heapBytes: () => (reads++, heap) });
-      heap = 86;
-      memory.hold(76);
-      memory.hold(50);
-      for (gc(), reads = 0; reads === 0; ) await new Promise(setImmediate);
-      memory.close();
-      console.log(String(memory.usedBytes));`;
-    const args = ['--expose-gc', '--input-type=module', '--eval', script];
-    expect(spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 20_000 }).stdout).toBe('60\n');
+  it.each([0, -1, Number.NaN])('cannot be %d', (limitBytes) => {
+    expect(() => new KvMemory({ limitBytes })).toThrow(`invalid limitBytes ${limitBytes}`);
+  });
+
+  it('counts gaps only when they would take the store past the limit', () => {
+    const memory = new KvMemory({ limitBytes: 100 * MiB });
+    memory.hold(80 * MiB, { gapBytes: 15 * MiB });
+    memory.admit(4 * MiB)();
+    memory.hold(80 * MiB, { gapBytes: 17 * MiB });
+    expect(() => memory.admit(4 * MiB)).toThrow('memory is full on the servers (82 of 100 MiB)');
+  });
+
+  it('accepts a write as soon as deletes have freed its size, even if nothing was compacted', () => {
+    const memory = new KvMemory({ limitBytes: 20 * MiB });
+    const machine = new KvStateMachine({ memory, maxHistoryChanges: 0 });
+    let index = 0;
+    const apply = (command: Uint8Array): unknown => machine.apply([{ index: ++index, term: 1, command }]);
+    while (memory.usedBytes < 17 * MiB) apply(encodeSet(`k${index}`, Buffer.alloc(10_000)));
+    expect(() => memory.admit(10_000)).toThrow('memory is full');
+    for (const key of ['k1', 'k500', 'k1000']) apply(encodeDelete(key));
+    memory.admit(10_000)();
+  });
+
+  it('is reached earlier by keys with a TTL, which also use the heap', () => {
+    const memory = new KvMemory({ limitBytes: MiB });
+    const store = new Store({ memory });
+    for (let n = 0; n < 2000; n++) store.run({ set: { key: `k${n}`, value: '', ttlMs: 1 } });
+    expect(() => memory.admit(1)).toThrow('too many leases and keys with a TTL');
+  });
+
+  it("keeps leases within V8's heap and within half of the lowest limit", () => {
+    const heapBytes = getHeapStatistics().heap_size_limit;
+    const memory = new KvMemory({ limitBytes: 10 * heapBytes, remedy: '--more' });
+    const holdObjects = (bytes: number): void => memory.hold(bytes, { objectBytes: bytes });
+    holdObjects(0.3 * heapBytes);
+    memory.admit(1)();
+    holdObjects(0.4 * heapBytes);
+    expect(() => memory.admit(1)).toThrow(/^too many leases .*--max-old-space-size/);
+    expect(() => holdObjects(0.7 * heapBytes)).toThrow("do not fit in this node's heap");
+    holdObjects(51 * MiB);
+    memory.others(new Map([['2', 100 * MiB]]));
+    expect(() => memory.admit(1)).toThrow(/^too many leases .*\(51 of 50 MiB\).*--more$/);
   });
 
   it('rejects sets but allows deletes near the limit, until memory is freed', async () => {
-    const { memory, machine, fill } = heap();
+    const { memory, machine, fill } = limited();
     const node = new FakeNode();
     node.onRead = async () => ({ type: 'get', found: undefined });
     const handler = kvService(node, { memory });
@@ -102,7 +126,7 @@ describe('the memory limit', () => {
   });
 
   it('does not count writes that a follower rejects', async () => {
-    const { memory } = heap();
+    const { memory } = limited();
     const node = new FakeNode();
     node.currentStatus = { ...node.currentStatus, role: 'follower', leaderId: '2' };
     const handler = kvService(node, { memory });
@@ -113,17 +137,33 @@ describe('the memory limit', () => {
     expect(memory.usedBytes).toBe(before);
   });
 
-  it('stops a node that cannot fit the data from the log or a snapshot, and suggests a fix', async () => {
-    const { machine, fill } = heap();
-    expect(() => fill(95)).toThrow(/does not fit in this node's memory .* restart it with more memory: --more/);
-    const small = new KvMemory({ limitBytes: 50 * MiB, heapBytes: () => 50 * MiB });
-    onTestFinished(() => small.close());
-    const restoring = new KvStateMachine({ memory: small }).restore(chunksOf(await collect(machine.snapshot())));
+  it('lets a store above the limit open, and accepts writes again after deletes', async () => {
+    const { machine, fill } = limited();
+    fill(20);
+    const memory = new KvMemory({ limitBytes: 10 * MiB });
+    const restored = new KvStateMachine({ memory });
+    await restored.restore(chunksOf(await collect(machine.snapshot())));
+    expect(() => memory.admit(1)).toThrow('memory is full');
+    restored.apply(
+      Array.from({ length: 15 }, (_, n) => ({ index: 99 + n, term: 1, command: encodeDelete(`k${n + 1}`) })),
+    );
+    memory.admit(MiB)();
+    expect(restored.size).toBe(5);
+  });
+
+  it('stops a node whose container cannot fit the data from the log or a snapshot', async () => {
+    constrain(120 * MiB);
+    const { machine, fill } = limited();
+    expect(() => fill(110)).toThrow(/does not fit in this node's memory \(\d+ of 120 MiB\); restart it with more/);
+    constrain(20 * MiB);
+    const restoring = new KvStateMachine({ memory: new KvMemory() }).restore(
+      chunksOf(await collect(machine.snapshot())),
+    );
     await expect(restoring).rejects.toMatchObject({ code: 'RAFT_MEMORY_FULL' });
   });
 
   it('is the lowest limit of any member, because every member stores all data', async () => {
-    const { memory, fill } = heap();
+    const { memory, fill } = limited();
     const node = new FakeNode();
     const answer = kvV1.Response.encode({ status: { id: '3', memoryLimitBytes: 60 * MiB } }).finish();
     const connector: Connector = {
@@ -142,7 +182,7 @@ describe('the memory limit', () => {
   it('of a late-starting member is fetched as soon as the store grows, but not before', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
-    const { memory, fill } = heap();
+    const { memory, fill } = limited();
     const node = new FakeNode();
     const request = vi.fn(async (): Promise<Uint8Array> => Promise.reject(new Error('away')));
     onTestFinished(learnMemory(node, { connect: () => ({ request, closed: false, close: () => {} }) }, memory));

@@ -42,6 +42,6 @@ export interface ServerStatus {
   readonly sent?: readonly { readonly to: NodeId; readonly kind: string; readonly count: number }[] | undefined;
   /** The node was removed from the cluster. */
   readonly removed: boolean;
-  /** The heap limit of the server process in bytes, or undefined if the server does not report it. */
+  /** The memory limit of the server's store in bytes, or undefined if the server does not report it. */
   readonly memoryLimitBytes?: number | undefined;
 }

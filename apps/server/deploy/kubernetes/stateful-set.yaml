@@ -50,6 +50,7 @@ spec:
               value: simplefile
             - name: RAFT_DATA
               value: /data/raft
+            # The container needs 1.5 times this many MiB, plus 200.
             - name: RAFT_MAX_MEMORY
               value: '1024'
             - name: RAFT_TLS_CA
@@ -83,8 +84,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 2
           resources:
-            requests: { cpu: 500m, memory: 1536Mi }
-            limits: { memory: 1536Mi }
+            requests: { cpu: 500m, memory: 2Gi }
+            limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -3,6 +3,7 @@ import type { Logger, NodeStatus, RaftNode } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
 import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvNode, KvQuery, KvResult, KvStatus } from '@raft/kv';
+import { totalMemoryBytes } from '@raft/kv/internal';
 import { monitor } from '@raft/monitor';
 import { hostOf } from '@raft/monitor/internal';
 import { openTokenFile } from '../auth/token-file.js';
@@ -41,9 +42,6 @@ export interface ComposeOptions extends ServerOptions {
 /** A shorter token is too short to be a strong random secret. */
 const minTokenLength = 16;
 
-/** Maximum bytes of change history that the key-value store keeps for watches. Reduced if the heap is small. */
-const maxHistoryBytes = 64 * 1024 * 1024;
-
 /**
  * Creates and starts the storage backend, the transport and the node. Throws {@link UsageError} or {@link RaftError}.
  */
@@ -68,7 +66,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   });
   const tokenFile = options.authTokens === undefined ? undefined : await openTokenFile(options.authTokens, logger);
   const tokens = tokenFile?.tokens;
-  const memory = new KvMemory({ logger, remedy: '--max-memory MEBIBYTES' });
+  const memory = new KvMemory({ limitBytes: memoryLimitOf(options), logger, remedy: '--max-memory MEBIBYTES' });
   const writeP99Ms = (): number => instrumentsOf(node)?.writeP99Ms() ?? 0;
   const sent = (): KvStatus['sent'] => instrumentsOf(node)?.sent();
   const kv = { maxKeyBytes, maxValueBytes, leaseReads, version, logger, connector, memory, tokens, writeP99Ms, sent };
@@ -86,10 +84,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     onCall: kvService(served, kv),
     services: [kvUnaryService(served, kv)],
   });
-  const stateMachine = new KvStateMachine({
-    memory,
-    maxHistoryBytes: Math.min(maxHistoryBytes, memory.limitBytes / 16),
-  });
+  const stateMachine = new KvStateMachine({ memory });
   const { commandVersions } = stateMachine;
   const latest = Math.min(options.commandVersion ?? Infinity, commandVersions.latest);
   const node = createNode({
@@ -123,7 +118,6 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     stopReloading?.();
     stopLearningMemory();
     tokenFile?.close();
-    memory.close();
     stopStartupLog();
     await http?.close();
     await node.stop();
@@ -155,6 +149,13 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     transferLeadership: async () => transferLeadership(node, options.electionTimeoutMs.max, logger),
     close,
   };
+}
+
+/** Returns undefined for the default of {@link KvMemory}. */
+function memoryLimitOf({ maxMemoryMiB, storage }: ServerOptions): number | undefined {
+  if (maxMemoryMiB !== undefined) return maxMemoryMiB * 1024 * 1024;
+  // Without a disk, the log and up to two snapshots are in memory too, and each can be as large as the store.
+  return storage.needsData ? undefined : Math.floor(totalMemoryBytes() / 6);
 }
 
 /** Maximum time to wait for leadership transfer during shutdown. */

@@ -4,7 +4,7 @@ import type { KvMemory } from '../state-machine/memory.js';
 import { decodeResponse } from '../wire/response.js';
 import type { KvNode } from './node.js';
 
-/** Polling interval in milliseconds. A member may restart with a different heap size. */
+/** Polling interval in milliseconds. A member may restart with a different limit. */
 const refreshMs = 30_000;
 const timeoutMs = 2000;
 
@@ -20,10 +20,11 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
   const limits = new Map<string, number>();
   /** Addresses with a request in flight. */
   const inFlight = new Set<Address>();
+  const stopped = new AbortController();
   let last = { at: 0, usedBytes: 0 };
   const learn = async (other: string, address: Address): Promise<void> => {
     inFlight.add(address);
-    const limit = await fetchLimit(connector, address);
+    const limit = await fetchLimit(connector, address, stopped.signal);
     inFlight.delete(address);
     // Keep the last known limit of an unreachable member, because it usually restarts with the same limit.
     if (limit === undefined || !Object.hasOwn(node.status().membership.addresses, other)) return;
@@ -48,15 +49,18 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
   refresh();
   return () => {
     clearInterval(timer);
+    stopped.abort();
     for (const stop of stops) stop();
   };
 }
 
 /** Resolves with undefined if the server does not respond or reports no limit. */
-async function fetchLimit(connector: Connector, address: Address): Promise<number | undefined> {
+async function fetchLimit(connector: Connector, address: Address, signal: AbortSignal): Promise<number | undefined> {
   const channel = connector.connect(address);
   try {
-    const response = decodeResponse(await channel.request(protoRequest({ status: {} })({ timeoutMs }), { timeoutMs }));
+    const response = decodeResponse(
+      await channel.request(protoRequest({ status: {} })({ timeoutMs }), { timeoutMs, signal }),
+    );
     return response.type === 'status' ? response.status.memoryLimitBytes : undefined;
   } catch {
     return undefined;

@@ -1,17 +1,12 @@
 import { toBinary } from '../bytes.js';
+import { copySpan } from './arena/spans.js';
 
 /** Small, because a process may have thousands of stores with a few changes each. */
 const chunkBytes = 16 * 1024;
 
-/** Below this length, a loop is faster than a call into the runtime. */
-const minNativeBytes = 32;
-
-/** Unlike `set`, Node's `copy` takes a range, so it needs no view of the source. It accepts any Uint8Array. */
-const nativeCopy = (globalThis as { Buffer?: { prototype: Buffer } }).Buffer?.prototype.copy;
-
 /**
  * A stream of bytes that grows at its end and is discarded from its start. A position counts all bytes ever appended.
- * Data may span chunks, so all chunks have one size and any of them can be reused: a full queue allocates nothing.
+ * Data may span chunks, so all chunks have one size and any of them can be reused: a full queue needs no new ones.
  */
 export class ByteQueue {
   readonly #chunks: Uint8Array[] = [];
@@ -39,7 +34,7 @@ export class ByteQueue {
         this.#free = chunkBytes;
       }
       const length = Math.min(end - start, this.#free);
-      copy(bytes, start, length, this.#chunks[this.#chunks.length - 1]!, chunkBytes - this.#free);
+      copySpan(bytes, start, start + length, this.#chunks[this.#chunks.length - 1]!, chunkBytes - this.#free);
       this.#free -= length;
       start += length;
     }
@@ -67,10 +62,4 @@ export class ByteQueue {
     }
     return text;
   }
-}
-
-function copy(source: Uint8Array, start: number, length: number, target: Uint8Array, at: number): void {
-  if (length < minNativeBytes) for (let i = 0; i < length; i++) target[at + i] = source[start + i]!;
-  else if (nativeCopy === undefined) target.set(source.subarray(start, start + length), at);
-  else nativeCopy.call(source, target, at, start, start + length);
 }

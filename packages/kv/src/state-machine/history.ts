@@ -27,7 +27,7 @@ const overheadBytes = 2 * fields * Float64Array.BYTES_PER_ELEMENT;
 
 /**
  * The store's most recent changes, in order. When over a limit, evicts the oldest, one whole revision at a time. Adding
- * a change copies its bytes once and creates no object.
+ * a change copies its bytes once and retains no object.
  */
 export class History {
   readonly #limits: HistoryLimits;

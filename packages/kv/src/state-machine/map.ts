@@ -57,6 +57,13 @@ export class KvMap {
     return bytes;
   }
 
+  /** The part of {@link allocatedBytes} that the current keys do not need. */
+  get gapBytes(): number {
+    let bytes = this.#arena.gapBytes;
+    for (const view of this.#views) bytes += view.allocatedBytes;
+    return bytes;
+  }
+
   /** Looks up the key in `bytes[start, end)`. */
   find(bytes: Uint8Array, start: number, end: number): Stored | undefined {
     return this.#byHash.find(bytes, start, end);

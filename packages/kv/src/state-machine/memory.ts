@@ -1,136 +1,102 @@
-import type { PerformanceObserver } from 'node:perf_hooks';
 import { InvalidArgumentError, type Logger, OverloadedError, silent } from '@raft/core';
 import { nodeModule } from '../node-module.js';
-import { Pages } from './pages.js';
-import { gapOfCommand, type UnreportedBytes } from './unreported.js';
 
 export interface KvMemoryOptions {
-  /** Bytes of heap that this process may use. Default: V8's own limit, which `node --max-old-space-size` sets. */
+  /** Bytes that the store may use. Default: half of the container's memory, or of the machine's outside a container. */
   readonly limitBytes?: number | undefined;
-  /** Returns the bytes of heap in use, garbage included. Default: from V8. */
+  /** Called once. Returns the bytes of the limit that the application uses for other things. Default: none. */
   readonly heapBytes?: (() => number) | undefined;
-  /** How to give the process more memory, for the error messages. Default: `node --max-old-space-size=MiB`. */
+  /** How to raise the limit, for the error messages. Default: names the `limitBytes` option. */
   readonly remedy?: string | undefined;
   /** Receives a warning at three quarters of the limit. Default: none. */
   readonly logger?: Logger | undefined;
 }
 
-/** Fractions of the limit. Above `failAt`, V8 spends most of its time in GC and the process soon crashes. */
+/** Details of the size that a state machine reports. */
+interface HeldParts {
+  /** The part of the size that is in JavaScript objects, which must also fit in V8's heap. */
+  readonly objectBytes?: number | undefined;
+  /** Bytes that are allocated in addition to the size, but hold only overwritten or deleted data. */
+  readonly gapBytes?: number | undefined;
+  /** @deprecated Ignored, because the size includes these bytes. */
+  readonly externalBytes?: number | undefined;
+}
+
+/** Fractions of the limit. The rest is for the gaps that overwrites and deletes leave until they are compacted. */
 const warnAt = 0.75;
 const rejectAt = 0.85;
-const failAt = 0.95;
-
-const nothingUnreported: UnreportedBytes = { gapBytes: 0, externalBytes: 0 };
 
 const MiB = 1024 * 1024;
-/**
- * V8's limit includes the young generation, which cannot hold long-lived data: three spaces of 16 MiB each, or 64 MiB
- * each on Node 24 and later.
- */
-const youngBytes = (): number => (Number.parseInt(process.versions.node) < 24 ? 48 : 192) * MiB;
+
+/** The memory of the container or control group that this process runs in, or else of the machine. */
+export function totalMemoryBytes(): number {
+  const machineBytes = requireNode(nodeModule?.('node:os')).totalmem();
+  // Without a constraint, Node.js reports undefined, 0 or 2^64, depending on its version and the platform.
+  return Math.min(machineBytes, process.constrainedMemory() || machineBytes);
+}
 
 /**
- * Keeps the store from outgrowing the heap. The state machine reports its size, and the services reject a command that
+ * Keeps the store within a memory limit. The state machine reports its size, and the services reject a command that
  * does not fit before appending it to the log, because every replica must apply every committed entry.
- *
- * Sets process-wide V8 flags so that a nearly full heap does not crash the process.
  */
 export class KvMemory {
   readonly limitBytes: number;
-  readonly #heapBytes: () => number;
-  /** Whether `#heapBytes` adds the values outside the heap to what V8 reports. */
-  readonly #addsExternal: boolean;
+  readonly #totalBytes = totalMemoryBytes();
+  readonly #heapLimitBytes = requireNode(nodeModule?.('node:v8')).getHeapStatistics().heap_size_limit;
+  readonly #otherBytes: number;
   readonly #remedy: string;
   readonly #logger: Logger;
-  /** Approximate size of the store and its history in bytes. */
   #heldBytes = 0;
-  /** Peak of `#heldBytes` since the last full GC. */
-  #peakHeldBytes = 0;
-  #unreported = nothingUnreported;
+  #objectBytes = 0;
+  #gapBytes = 0;
   /** Bytes of the commands that are not applied yet. */
   #pendingBytes = 0;
-  /** Bytes that the process needs for everything else; corrected after each full garbage collection. */
-  #otherBytes: number;
-  /** The lowest limit among the other members. */
+  /** The member with the lowest limit, if that is lower than this node's. */
   #lowest: { readonly id: string; readonly limitBytes: number } | undefined;
   #isWarned = false;
-  readonly #pages: Pages;
-  readonly #observer: PerformanceObserver;
 
+  /** Throws {@link InvalidArgumentError}. */
   constructor(options: KvMemoryOptions = {}) {
-    const v8 = nodeModule?.('node:v8');
-    const hooks = nodeModule?.('node:perf_hooks');
-    if (v8 === undefined || hooks === undefined) {
-      throw new InvalidArgumentError('KvMemory requires Node.js; omit it in a browser');
-    }
-    const heapLimitBytes = v8.getHeapStatistics().heap_size_limit - youngBytes();
-    this.limitBytes = options.limitBytes ?? heapLimitBytes;
-    this.#pages = new Pages(v8, heapLimitBytes);
-    this.#heapBytes =
-      options.heapBytes ?? (() => v8.getHeapStatistics().used_heap_size + this.#unreported.externalBytes);
-    this.#addsExternal = options.heapBytes === undefined;
-    this.#remedy = options.remedy ?? 'node --max-old-space-size=MiB';
+    const { limitBytes = Math.floor(this.#totalBytes / 2) } = options;
+    if (!(limitBytes > 0)) throw new InvalidArgumentError(`invalid limitBytes ${limitBytes}: must be positive`);
+    this.limitBytes = limitBytes;
+    this.#otherBytes = options.heapBytes?.() ?? 0;
+    this.#remedy = options.remedy ?? 'the limitBytes option of KvMemory';
     this.#logger = options.logger ?? silent;
-    this.#otherBytes = this.#heapBytes();
-    // Otherwise V8 aborts with memory still free, after four consecutive ineffective GCs on a heap that is 80% full.
-    v8.setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
-    this.#observer = new hooks.PerformanceObserver((list) => {
-      const isFull = list.getEntries().some((entry) => {
-        const { kind } = (entry as unknown as { readonly detail: { readonly kind: number } }).detail;
-        return kind === hooks.constants.NODE_PERFORMANCE_GC_MAJOR;
-      });
-      if (isFull) this.#collected();
-    });
-    this.#observer.observe({ entryTypes: ['gc'] });
   }
 
   /**
-   * Corrects the estimate after a full GC. The only garbage left is data deleted during the GC. It must not count as
-   * live, because while writes are rejected there may be no further GC to correct the error.
+   * Bytes that count toward the limit. Gaps count only once they exceed the space above `rejectAt`, as they may while a
+   * snapshot retains old values. Otherwise, a delete would not make room for a write until its gap was compacted.
    */
-  #collected(): void {
-    const heapBytes = this.#heapBytes();
-    const [least, most] = [heapBytes - this.#peakHeldBytes, heapBytes - this.#heldBytes];
-    this.#otherBytes = Math.max(least, Math.min(this.#otherBytes, most));
-    this.#peakHeldBytes = this.#heldBytes;
-    this.#pages.measure();
-  }
-
-  /** Approximate live heap size in bytes. */
   get usedBytes(): number {
-    const estimate = this.#otherBytes + this.#heldBytes;
-    const { gapBytes } = this.#unreported;
-    // The heap in use, garbage included, is an upper bound. Reading it takes longer, so it is read only near the limit.
-    const isLow = estimate + gapBytes < warnAt * this.#clusterLimit;
-    return Math.max(0, isLow ? estimate : Math.min(estimate, this.#heapBytes())) + gapBytes + this.#pendingBytes;
-  }
-
-  get #clusterLimit(): number {
-    return Math.min(this.limitBytes, this.#lowest?.limitBytes ?? Number.POSITIVE_INFINITY);
+    const excessBytes = Math.max(0, this.#gapBytes - (1 - rejectAt) * this.limitBytes);
+    return this.#otherBytes + this.#heldBytes + excessBytes + this.#pendingBytes;
   }
 
   /**
-   * Records the state machine's current size and unreported overhead. Throws {@link OverloadedError} when the process
-   * is about to run out of memory.
+   * Records the state machine's current size. A store above the limit stays available, so that it can be read and keys
+   * can be deleted. Throws {@link OverloadedError} only if the process is about to run out of memory.
    */
-  hold(bytes: number, unreported: UnreportedBytes = nothingUnreported): void {
-    this.#unreported = unreported;
-    this.#pages.change(bytes - this.#heldBytes);
+  hold(bytes: number, parts?: HeldParts): void {
     this.#heldBytes = bytes;
-    this.#peakHeldBytes = Math.max(this.#peakHeldBytes, bytes);
-    const share = this.usedBytes / this.limitBytes;
-    // Exclude memory that V8 does not report, so that a node can always open a log that was previously accepted.
-    const unreportedBytes = unreported.gapBytes + (this.#addsExternal ? unreported.externalBytes : 0);
-    if (share - unreportedBytes / this.limitBytes > failAt) {
-      throw this.#full("the key-value store does not fit in this node's memory", this.limitBytes, 'restart it');
+    this.#objectBytes = parts?.objectBytes ?? 0;
+    this.#gapBytes = parts?.gapBytes ?? 0;
+    if (bytes > this.limitBytes && bytes > rejectAt * this.#totalBytes) {
+      const usage = describeUsage(bytes, this.#totalBytes);
+      throw full(`the key-value store does not fit in this node's memory ${usage}; restart it with more memory`);
     }
-    if (share > warnAt === this.#isWarned) return;
-    // Apply hysteresis, since usage may fluctuate around the threshold.
-    if (this.#isWarned && share > warnAt - 0.05) return;
-    this.#isWarned = !this.#isWarned;
-    if (!this.#isWarned) return;
-    const text = `memory usage is above 75% (${toMiB(this.usedBytes)} of ${toMiB(this.limitBytes)} MiB) and writes are rejected at 85%`;
-    this.#logger('warn', `${text}; delete keys, or restart the nodes with more memory: ${this.#remedy}`);
+    if (this.#objectBytes > (2 / 3) * this.#heapLimitBytes) {
+      const usage = describeUsage(this.#objectBytes, this.#heapLimitBytes);
+      throw full(`the leases and TTLs do not fit in this node's heap ${usage}; raise node --max-old-space-size`);
+    }
+    // The warning repeats only after a clear drop, since usage may fluctuate around the threshold.
+    const share = (this.#otherBytes + bytes) / this.limitBytes;
+    if (share < warnAt - 0.05) this.#isWarned = false;
+    if (share <= warnAt || this.#isWarned) return;
+    this.#isWarned = true;
+    const usage = describeUsage(this.#otherBytes + bytes, this.limitBytes);
+    this.#logger('warn', `memory usage is above 75% ${usage} and writes are rejected at 85%; ${this.#advice}`);
   }
 
   /**
@@ -138,15 +104,22 @@ export class KvMemory {
    * `RAFT_MEMORY_FULL` if it does not fit on this node or another member.
    */
   admit(bytes: number): () => void {
-    const limitBytes = this.#clusterLimit;
-    const neededBytes = bytes + gapOfCommand(bytes);
-    if (this.usedBytes + neededBytes > rejectAt * limitBytes) {
-      const owner = limitBytes === this.limitBytes ? 'the servers' : `node ${this.#lowest?.id}`;
-      throw this.#full(`memory is full on ${owner}`, limitBytes, 'delete keys, or restart the nodes');
+    const limitBytes = this.#lowest?.limitBytes ?? this.limitBytes;
+    if (this.usedBytes + bytes > rejectAt * limitBytes) {
+      const owner = this.#lowest === undefined ? 'the servers' : `node ${this.#lowest.id}`;
+      throw full(`memory is full on ${owner} ${describeUsage(this.usedBytes, limitBytes)}; ${this.#advice}`);
     }
-    this.#pendingBytes += neededBytes;
+    // The garbage collector needs free heap to work in. Members do not report their heap sizes, but V8 derives its
+    // default from the container's memory, so a member with a low limit is likely to have a small heap too.
+    const maxObjectBytes = Math.min(this.#heapLimitBytes / 3, limitBytes / 2);
+    if (this.#objectBytes > maxObjectBytes) {
+      const usage = describeUsage(this.#objectBytes, maxObjectBytes);
+      const remedy = maxObjectBytes < limitBytes / 2 ? 'node --max-old-space-size=MiB' : this.#remedy;
+      throw full(`too many leases and keys with a TTL ${usage}; remove some, or raise the limit: ${remedy}`);
+    }
+    this.#pendingBytes += bytes;
     return () => {
-      this.#pendingBytes -= neededBytes;
+      this.#pendingBytes -= bytes;
     };
   }
 
@@ -154,21 +127,27 @@ export class KvMemory {
   others(limits: ReadonlyMap<string, number>): void {
     this.#lowest = undefined;
     for (const [id, limitBytes] of limits) {
-      if (limitBytes < (this.#lowest?.limitBytes ?? Number.POSITIVE_INFINITY)) this.#lowest = { id, limitBytes };
+      if (limitBytes < (this.#lowest?.limitBytes ?? this.limitBytes)) this.#lowest = { id, limitBytes };
     }
   }
 
-  close(): void {
-    this.#observer.disconnect();
-    this.#pages.close();
-  }
+  /** Does nothing, because an instance holds no resources. */
+  close(): void {}
 
-  #full(what: string, limitBytes: number, advice: string): OverloadedError {
-    const message = `${what} (${toMiB(this.usedBytes)} of ${toMiB(limitBytes)} MiB); ${advice} with more memory: ${this.#remedy}`;
-    return new OverloadedError(message, 'RAFT_MEMORY_FULL');
+  get #advice(): string {
+    return `delete keys, or restart the nodes with more memory: ${this.#remedy}`;
   }
 }
 
-function toMiB(bytes: number): number {
-  return Math.round(bytes / MiB);
+function requireNode<Module>(module: Module | undefined): Module {
+  if (module === undefined) throw new InvalidArgumentError('KvMemory requires Node.js; omit it in a browser');
+  return module;
+}
+
+function full(message: string): OverloadedError {
+  return new OverloadedError(message, 'RAFT_MEMORY_FULL');
+}
+
+function describeUsage(bytes: number, limitBytes: number): string {
+  return `(${Math.round(bytes / MiB)} of ${Math.round(limitBytes / MiB)} MiB)`;
 }

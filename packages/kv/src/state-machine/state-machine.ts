@@ -16,7 +16,7 @@ import { KvStore } from './store.js';
 export interface KvStateMachineOptions {
   /** Maximum number of changes kept for watches. Default 100,000. */
   readonly maxHistoryChanges?: number | undefined;
-  /** Memory limit of the history in bytes, including values that are still in the store. Default 64 MiB. */
+  /** Memory limit of the history in bytes. Default 64 MiB, and at most 1/16 of the limit of `memory`. */
   readonly maxHistoryBytes?: number | undefined;
   /** Tracks the store's size and fails the node before the process runs out of memory. Default: none. */
   readonly memory?: KvMemory | undefined;
@@ -42,7 +42,9 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   constructor(options: KvStateMachineOptions = {}) {
     this.#store = new KvStore({
       maxChanges: options.maxHistoryChanges ?? defaultHistoryLimits.maxChanges,
-      maxBytes: options.maxHistoryBytes ?? defaultHistoryLimits.maxBytes,
+      maxBytes:
+        options.maxHistoryBytes ??
+        Math.min(defaultHistoryLimits.maxBytes, (options.memory?.limitBytes ?? Infinity) / 16),
     });
     this.#memory = options.memory;
   }
@@ -125,6 +127,9 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   }
 
   #hold({ map, leases, expirations }: Pick<Contents, 'map' | 'leases' | 'expirations'>): void {
-    this.#memory?.hold(map.allocatedBytes + leases.bytes + expirations.bytes + this.#store.history.bytes);
+    if (this.#memory === undefined) return;
+    const { allocatedBytes, gapBytes } = map;
+    const objectBytes = leases.bytes + expirations.bytes;
+    this.#memory.hold(allocatedBytes - gapBytes + objectBytes + this.#store.history.bytes, { objectBytes, gapBytes });
   }
 }

@@ -53,6 +53,11 @@ export class Arena {
     return this.#segmentBytes + (this.#spare?.bytes.length ?? 0) + this.#addresses.allocatedBytes;
   }
 
+  /** The part of the allocated bytes that new records can use, now or after compaction. */
+  get gapBytes(): number {
+    return this.#segmentBytes + (this.#spare?.bytes.length ?? 0) - this.#liveBytes;
+  }
+
   get(handle: Handle): Stored {
     return new Stored(this.#segments[this.#addresses.segmentId(handle)]!, this.#addresses.offset(handle));
   }
