@@ -40,7 +40,7 @@ test('identifies a cluster without a UUID by the storage IDs of its members', as
   const unnamed = { ...named, clusterUuid: '' };
   const theirs = { 'peer:1': { clusterUuid: 'b', storeId: 'b1' }, 'peer:3': { clusterUuid: 'b', storeId: 'b3' } };
   await expect(check(theirs, unnamed)).rejects.toThrow(
-    'peer:1 belongs to cluster b, but the data belongs to a cluster created by an earlier version. Use the',
+    'peer:1 belongs to cluster b, but the data belongs to a cluster created by an earlier version. Change',
   );
   // The cluster got its UUID after this node stopped, and one member's disk was replaced.
   await check({ ...theirs, 'peer:3': { clusterUuid: 'b', storeId: 'a3' } }, unnamed);

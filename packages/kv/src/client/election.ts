@@ -29,7 +29,7 @@ export function whileLeader(
   rejectUnknownOptions('whileLeader', options, ['ttlMs', 'signal', 'onError']);
   const { clock, logger } = dispatcher.options;
   const warn = (error: unknown): void =>
-    logger('warn', `whileLeader failed: ${String(error)}`, { event: 'jobFailed', error });
+    logger('warn', `whileLeader failed: ${String(error)}`, { event: 'job_failed', error });
   const { onError = warn } = options;
   if (typeof onError !== 'function') throw new InvalidArgumentError('invalid onError: must be a function');
   const prepared = locks.prepare(name, job, options);

@@ -79,7 +79,7 @@ export class LeaderJobs {
       if (run.isOverdue || now < run.graceEndsAt || run.hasReturned) continue;
       run.isOverdue = true;
       const message = `a whileLeader job is still running ${this.#host.graceMs()} ms after its signal aborted; another node may start the job now`;
-      this.#host.logger('warn', message, { event: 'jobOverdue' });
+      this.#host.logger('warn', message, { event: 'job_overdue' });
     }
     const activity = this.#activity;
     raft.jobs(activity, now);
@@ -188,7 +188,7 @@ export class LeaderJobs {
         if (clock.now() - startedAt > MAX_BACKOFF_MS) job.failures = 0;
         const backoffMs = Math.min(MIN_BACKOFF_MS * 2 ** job.failures++, MAX_BACKOFF_MS);
         job.retryAt = clock.now() + backoffMs;
-        logger('error', `a whileLeader job failed: ${describeThrown(error)}`, { event: 'jobFailed', error, backoffMs });
+        logger('error', `a whileLeader job failed: ${describeThrown(error)}`, { event: 'job_failed', error, backoffMs });
         this.#abort(job, new AbortedError('the job threw an error', { cause: error }));
       }
     }
