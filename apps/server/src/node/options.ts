@@ -98,11 +98,11 @@ const store = {
     max: 31_536_000_000,
     default: 3_600_000,
   }),
-  maxMemoryMiB: integer('max-memory', 'Heap size in MiB; writes are rejected when the heap is almost full', {
+  maxMemoryMiB: integer('max-memory', 'Memory for the key-value store in MiB; writes are rejected at 85%', {
     min: 128,
     max: 2 ** 22,
     unit: 'mebibytes',
-    defaultDescription: "Node's own, 2 to 4 GiB",
+    defaultDescription: 'half of the memory',
   }),
 };
 
@@ -171,7 +171,7 @@ export interface ServerOptions extends AuthOptions {
   readonly maxKeyBytes: number;
   readonly maxValueBytes: number;
   readonly limits: ConnectionLimits;
-  /** Heap size in mebibytes; undefined for Node's default. */
+  /** The store's memory limit in mebibytes; undefined to derive it from the available memory. */
   readonly maxMemoryMiB: number | undefined;
   readonly logFormat: LogFormat;
   readonly logLevel: LogLevelName;
