@@ -185,6 +185,7 @@ function lateBoundNode(): Required<KvNode> & { bind(node: Required<KvNode>): voi
   };
   return {
     propose: (command, options) => node().propose(command, options),
+    proposeMany: (commands, options) => node().proposeMany(commands, options),
     read: (query, options) => node().read(query, options),
     status: () => node().status(),
     on: (event, listener) => node().on(event, listener),
