@@ -179,8 +179,9 @@ class FileStorage implements Storage {
     };
   }
 
-  async append(batch: LogBatch): Promise<void> {
-    return this.#use().writer.append(batch);
+  append(batch: LogBatch): Promise<void> {
+    // The writer checks for an earlier failure. An async function would add a promise and three microtasks per write.
+    return this.#open?.writer.append(batch) ?? Promise.reject(this.#notOpen());
   }
 
   async entries(from: LogIndex, to: LogIndex, maxBytes: number): Promise<Entry[]> {
@@ -296,9 +297,13 @@ class FileStorage implements Storage {
 
   #use(): Open {
     const open = this.#open;
-    if (open === undefined) throw new StorageError('RAFT_STORAGE_CLOSED', `${this.#options.directory} is not open`);
+    if (open === undefined) throw this.#notOpen();
     open.failure.check();
     return open;
+  }
+
+  #notOpen(): StorageError {
+    return new StorageError('RAFT_STORAGE_CLOSED', `${this.#options.directory} is not open`);
   }
 
   /** Queues a background task. Tasks that have not started when the storage closes are deferred to the next startup. */

@@ -4,7 +4,7 @@ import type { FileSystem } from '../src/disk/file-system.js';
 
 const MiB = 1024 * 1024;
 
-test('fsyncs a segment after each MiB in the background, but only at the end when appends are waiting for it', async () => {
+function recordedAllocator(): { allocator: SegmentAllocator; done: string[] } {
   const done: string[] = [];
   const file = {
     write: async ({ length }: Uint8Array) => (done.push(`${length / MiB}`), length),
@@ -20,8 +20,27 @@ test('fsyncs a segment after each MiB in the background, but only at the end whe
     isReady: false,
     onFailure: (error) => void done.push(error.message),
   });
+  return { allocator, done };
+}
+
+test('fsyncs a segment after each MiB in the background, but only at the end when appends are waiting for it', async () => {
+  const { allocator, done } = recordedAllocator();
+  allocator.prepare(MiB);
   await allocator.take(1);
   expect(done.splice(0).join(' ')).toBe('1 1 0.5 sync rename');
-  allocator.prepare();
+  allocator.prepare(MiB);
   await expect.poll(() => done.join(' ')).toBe('1 sync 1 sync 0.5 sync rename');
+});
+
+test('fills a segment in small writes while appends are small, and in large ones as soon as they grow', async () => {
+  const { allocator, done } = recordedAllocator();
+  const small = (count: number): string => `${1 / 16} `.repeat(count);
+  allocator.prepare(400);
+  await expect.poll(() => done.join(' ')).toBe(`${small(16)}sync ${small(16)}sync ${small(8)}sync rename`);
+  await allocator.take(1);
+  done.length = 0;
+  allocator.prepare(400);
+  await Promise.resolve();
+  allocator.prepare(MiB);
+  await expect.poll(() => done.join(' ')).toBe(`${small(1)}${15 / 16} sync 1 sync 0.5 sync rename`);
 });

@@ -7,13 +7,12 @@ import type { ActiveSegment } from './segment-allocator.js';
  * disk. Even a preallocated segment can run out of space, because copy-on-write file systems allocate new blocks.
  */
 export async function writeDurably({ file, path, tail }: ActiveSegment, bytes: Buffer): Promise<void> {
-  const action = `write ${path} at offset ${tail}`;
   let error: StorageError;
   try {
     if ((await file.write(bytes, tail)) === bytes.length) return;
-    error = diskFull(action);
+    error = diskFull(`write ${path} at offset ${tail}`);
   } catch (failure) {
-    error = storageError(failure, action);
+    error = storageError(failure, `write ${path} at offset ${tail}`);
   }
   if (error.code !== 'RAFT_STORAGE_FULL') throw error;
   const erase = async (): Promise<void> => {

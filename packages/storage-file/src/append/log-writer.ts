@@ -174,12 +174,13 @@ export class LogWriter {
       this.#active = segment;
       this.ids.push(segment.id);
     }
-    for (const [i, { change, resolve }] of group.entries()) {
+    for (let i = 0; i < group.length; i++) {
+      const { change, resolve } = group[i]!;
       this.state.apply(change);
       this.index.apply(change, this.state, segment.id, places[i]!);
       resolve();
     }
-    this.#queue.splice(0, group.length);
+    this.#queue = this.#queue.slice(group.length);
     this.#prepareNext();
     if (!isNew) return;
     segmentStarted();
@@ -212,7 +213,7 @@ export class LogWriter {
   /** Preallocates the next segment once the active one is half full, so that appends do not wait for it. */
   #prepareNext(): void {
     const active = this.#active;
-    if (active === undefined || active.tail > active.bytes / 2) this.#allocator.prepare();
+    if (active === undefined || active.tail > active.bytes / 2) this.#allocator.prepare(this.#encoder.length);
   }
 
   /** Selects the batches for the next write. They stay in the queue until it completes. */

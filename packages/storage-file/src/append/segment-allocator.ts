@@ -5,6 +5,14 @@ import { segmentPath, temporarySuffix } from '../format/layout.js';
 
 const zeros: Buffer = Buffer.alloc(1024 * 1024);
 /**
+ * While appends are smaller than `smallAppendBytes`, segments are filled in writes of `smallFillBytes`. Linux caches a
+ * file in units (folios) as large as the writes that created it, and ext4 visits every block of a unit on each later
+ * write to it, so a small append costs about a quarter less in a small unit. Large appends gain little from this, and
+ * they use up segments faster than small writes could fill them.
+ */
+const smallAppendBytes = 8 * 1024;
+const smallFillBytes = 64 * 1024;
+/**
  * Minimum interval between background allocation attempts on a full disk. Each attempt temporarily takes the remaining
  * space from other applications.
  */
@@ -45,6 +53,7 @@ export class SegmentAllocator {
   #making: Promise<void> | undefined;
   #error: StorageError | undefined;
   #failedAt = Number.NEGATIVE_INFINITY;
+  #fillBytes = smallFillBytes;
   #isAwaited = false;
   #stopped = false;
 
@@ -59,8 +68,12 @@ export class SegmentAllocator {
     return this.#making === undefined && this.#error?.code === 'RAFT_STORAGE_FULL';
   }
 
-  /** Preallocates the next segment in the background, unless it exists or is already being created. */
-  prepare(): void {
+  /**
+   * Preallocates the next segment in the background, unless it exists or is already being created. `appendBytes` is the
+   * size of the latest write to the log.
+   */
+  prepare(appendBytes: number): void {
+    this.#fillBytes = appendBytes < smallAppendBytes ? smallFillBytes : zeros.length;
     if (this.#readyBytes > 0 || this.#making !== undefined) return;
     if (this.#error !== undefined && performance.now() - this.#failedAt < retryMs) return;
     this.#making = this.#make(this.#options.segmentBytes);
@@ -69,6 +82,7 @@ export class SegmentAllocator {
   /** Opens the next segment, of at least `bytes` bytes. Throws `RAFT_STORAGE_FULL` if the disk is too full. */
   async take(bytes: number): Promise<ActiveSegment> {
     this.#isAwaited = true;
+    if (bytes > zeros.length) this.#fillBytes = zeros.length;
     await this.#making;
     if (this.#readyBytes < bytes) {
       if (this.#readyBytes > 0) await this.#discard();
@@ -127,13 +141,14 @@ export class SegmentAllocator {
   }
 
   async #fill(file: File, bytes: number, path: string): Promise<void> {
-    for (let at = 0; at < bytes; at += zeros.length) {
+    for (let at = 0; at < bytes;) {
       if (this.#stopped) throw diskFull(`create ${path}`, { cause: new Error('the storage was closed') });
-      const part = at + zeros.length <= bytes ? zeros : zeros.subarray(0, bytes - at);
+      const part = zeros.subarray(0, Math.min(bytes - at, this.#fillBytes - (at % this.#fillBytes)));
       if ((await file.write(part, at)) < part.length) throw diskFull(`write ${path}`);
-      // Sync after each chunk to keep syncs short, because appends queue behind them. If appends are already waiting
+      at += part.length;
+      // Sync after each MiB to keep syncs short, because appends queue behind them. If appends are already waiting
       // for this segment, sync only at the end to finish sooner.
-      if (!this.#isAwaited || at + part.length === bytes) await file.sync();
+      if (at === bytes || (!this.#isAwaited && at % zeros.length === 0)) await file.sync();
     }
   }
 

@@ -23,6 +23,7 @@ export function batchBytesBound(controlBytes: number, entries: readonly Entry[])
 export class WriteEncoder {
   readonly #salt: number;
   #buffer: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
+  #view: DataView = new DataView(this.#buffer.buffer);
   #length = 0;
   #segment = 0;
   #start = 0;
@@ -52,7 +53,7 @@ export class WriteEncoder {
     this.#start = offset;
     this.#previous = previous;
     this.#length = 0;
-    if (this.#buffer.length > largestKeptBuffer) this.#buffer = Buffer.allocUnsafeSlow(64 * 1024);
+    if (this.#buffer.length > largestKeptBuffer) this.#resize(64 * 1024);
   }
 
   segment(record: SegmentRecord): void {
@@ -76,11 +77,13 @@ export class WriteEncoder {
    */
   batch(control: Uint8Array, entries: readonly Entry[], firstIndex: LogIndex, bound: number): FramePlace[] {
     this.#reserve(bound);
+    const buffer = this.#buffer;
+    const view = this.#view;
     const places: FramePlace[] = [];
     let flags: number = FrameFlag.firstOfBatch;
     let next = 0;
     let controlBytes = control.length;
-    this.#buffer.set(control, this.#length + FRAME_HEADER_BYTES);
+    buffer.set(control, this.#length + FRAME_HEADER_BYTES);
     do {
       const from = next;
       const start = this.#length + FRAME_HEADER_BYTES + controlBytes;
@@ -89,7 +92,7 @@ export class WriteEncoder {
       for (; next < entries.length; next++) {
         const entry = entries[next]!;
         if (next > from && at + ENTRY_HEADER_BYTES + entry.data.length > limit) break;
-        at = writeEntry(this.#buffer, at, entry);
+        at = writeEntry(buffer, view, at, entry);
       }
       if (next === entries.length) flags |= FrameFlag.lastOfBatch;
       if (next > from) places.push({ index: firstIndex + from, offset: this.#start + this.#length });
@@ -126,9 +129,13 @@ export class WriteEncoder {
 
   #reserve(bytes: number): void {
     const needed = this.#length + bytes;
-    if (needed <= this.#buffer.length) return;
-    const larger = Buffer.allocUnsafeSlow(Math.max(needed, this.#buffer.length * 2));
-    this.#buffer.copy(larger, 0, 0, this.#length);
-    this.#buffer = larger;
+    if (needed > this.#buffer.length) this.#resize(Math.max(needed, this.#buffer.length * 2));
+  }
+
+  #resize(bytes: number): void {
+    const buffer = Buffer.allocUnsafeSlow(bytes);
+    this.#buffer.copy(buffer, 0, 0, this.#length);
+    this.#buffer = buffer;
+    this.#view = new DataView(buffer.buffer);
   }
 }

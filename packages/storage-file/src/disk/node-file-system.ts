@@ -86,10 +86,10 @@ class NodeFile implements File {
     return done;
   }
 
-  async write(source: Uint8Array, position: number): Promise<number> {
+  write(source: Uint8Array, position: number): Promise<number> {
     const isDurable = this.#mode === 'durable';
     if (!isDurable && source.length <= shortWriteBytes) {
-      return fs.writeSync(this.#openFd(), source, 0, source.length, position);
+      return new Promise((resolve) => resolve(fs.writeSync(this.#openFd(), source, 0, source.length, position)));
     }
     return this.#run((fd, ended) =>
       fs.write(fd, source, 0, source.length, position, (error, written) => {

@@ -7,7 +7,7 @@ import { storeFileName, temporarySuffix } from '../format/layout.js';
 import type { LogPlace, Superblock } from '../format/records.js';
 import { decodeSuperblockFile, encodeMark, encodeSlot, newSuperblock } from '../format/superblock.js';
 import type { SuperblockContent } from '../format/superblock.js';
-import { withContext } from '../errors.js';
+import { storageError, withContext } from '../errors.js';
 import { writeWhole } from './file-system.js';
 import type { File, FileSystem } from './file-system.js';
 
@@ -59,9 +59,13 @@ export class SuperblockFile {
    * Records the durable end of the log without an fsync, which is enough to survive a process crash. Calls must not
    * overlap.
    */
-  mark(place: LogPlace): Promise<void> {
+  async mark(place: LogPlace): Promise<void> {
     encodeMark(this.#mark, place);
-    return withContext(`write ${this.#path}`, () => writeWhole(this.#file, this.#mark, MARK_OFFSET), 'broken');
+    try {
+      if ((await this.#file.write(this.#mark, MARK_OFFSET)) < MARK_BYTES) throw new Error('short write');
+    } catch (error) {
+      throw storageError(error, `write ${this.#path}`, 'broken');
+    }
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Entry, EntryType } from '@raft/core';
-import { readUint64, writeUint64 } from './frame.js';
+import { readUint64 } from './frame.js';
 
 /*
  * ENTRY, in the payload of a batch frame. Entries follow one another without a gap; their indexes count up from the
@@ -14,11 +14,12 @@ import { readUint64, writeUint64 } from './frame.js';
 
 export const ENTRY_HEADER_BYTES = 16;
 
-/** Returns the offset after the entry. */
-export function writeEntry(buffer: Buffer, at: number, { data, term, type }: Entry): number {
-  buffer.writeUInt32LE(data.length, at);
-  buffer.writeUInt32LE(type, at + 4);
-  writeUint64(buffer, at + 8, term);
+/** Returns the offset after the entry. `view` covers the same bytes as `buffer`. */
+export function writeEntry(buffer: Buffer, view: DataView, at: number, { data, term, type }: Entry): number {
+  view.setUint32(at, data.length, true);
+  view.setUint32(at + 4, type, true);
+  view.setUint32(at + 8, term >>> 0, true);
+  view.setUint32(at + 12, (term / 4_294_967_296) >>> 0, true);
   buffer.set(data, at + ENTRY_HEADER_BYTES);
   return at + ENTRY_HEADER_BYTES + data.length;
 }

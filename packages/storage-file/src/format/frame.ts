@@ -73,7 +73,7 @@ export function frameBytes(payloadBytes: number): number {
  */
 export function sealFrame(buffer: Buffer, at: number, payloadBytes: number, fields: FrameFields, salt: number): number {
   const end = at + frameBytes(payloadBytes);
-  buffer.fill(0, at + FRAME_HEADER_BYTES + payloadBytes, end - 1);
+  for (let i = at + FRAME_HEADER_BYTES + payloadBytes; i < end - 1; i++) buffer[i] = 0;
   buffer[end - 1] = END_MARK;
   buffer.writeUInt32LE(crc32(buffer.subarray(at + FRAME_HEADER_BYTES, end), salt), at + 4);
   buffer.writeUInt32LE(end - at, at + 8);

@@ -1,4 +1,12 @@
 import { configurationFromProto, configurationToProto, decodeMessage, raftV1 } from '@raft/proto';
+import {
+  bytesFieldBytes,
+  stringFieldBytes,
+  varintFieldBytes,
+  writeStringField,
+  writeVarint,
+  writeVarintField,
+} from '@raft/proto/wire';
 import { StorageError } from '@raft/core';
 import type { HardState, SnapshotMeta, StoreIdentity, TermRun } from '@raft/core';
 
@@ -136,13 +144,28 @@ export function decodeSegment(bytes: Uint8Array): SegmentRecord {
 /** Empty when the batch only appends entries. */
 export function encodeControl(record: ControlRecord): Uint8Array {
   const { hardState, resetTo, truncateFrom, compactTo } = record;
-  if (!hardState && !resetTo && truncateFrom === undefined && !compactTo) return noMessage;
+  if (!resetTo && truncateFrom === undefined && !compactTo) return hardState ? hardStateControl(hardState) : noMessage;
   return raftV1.BatchControl.encode({
     hardState: hardState ? wireHardState(hardState) : null,
     resetTo: resetTo ?? null,
     truncateFrom: truncateFrom ?? 0,
     compactTo: compactTo ?? null,
   }).finish();
+}
+
+/** The tag (field number and wire type) of each field in raft.proto. */
+const Tag = { hardState: 0x0a, term: 0x08, votedFor: 0x12, commitIndex: 0x18 } as const;
+
+/** Encodes a `BatchControl` with only a hard state. Nearly every write has one, because the commit index advances. */
+function hardStateControl({ term, votedFor = '', commitIndex }: HardState): Uint8Array {
+  const bytes = varintFieldBytes(term) + stringFieldBytes(votedFor) + varintFieldBytes(commitIndex);
+  const out = new Uint8Array(bytesFieldBytes(bytes));
+  out[0] = Tag.hardState;
+  let at = writeVarint(out, 1, bytes);
+  at = writeVarintField(out, at, Tag.term, term);
+  at = writeStringField(out, at, Tag.votedFor, votedFor);
+  writeVarintField(out, at, Tag.commitIndex, commitIndex);
+  return out;
 }
 
 export function decodeControl(bytes: Uint8Array): ControlRecord {
