@@ -17,6 +17,8 @@ export class StepScheduler {
   #isStopped = false;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
+  /** The earliest deadline requested since the last step began. The timer may be set for an earlier one. */
+  #dueAt = Number.POSITIVE_INFINITY;
 
   constructor(clock: Clock, run: () => void) {
     this.#clock = clock;
@@ -58,19 +60,30 @@ export class StepScheduler {
 
   readonly #begin = (): void => {
     this.#isScheduled = false;
+    this.#dueAt = Number.POSITIVE_INFINITY;
     if (!this.#isStopped) this.#run();
   };
 
-  /** Schedules a step no later than `at`, in milliseconds. */
+  /** Schedules a step no later than `at`, in milliseconds. Each step must request all deadlines that still apply. */
   scheduleBy(at: number): void {
+    this.#dueAt = Math.min(this.#dueAt, at);
     if (at >= this.#timerAt || this.#isStopped) return;
     this.#timer?.cancel();
     this.#timerAt = at;
-    this.#timer = this.#clock.setTimer(at, () => {
-      this.#timerAt = Number.POSITIVE_INFINITY;
-      this.schedule();
-    });
+    this.#timer = this.#clock.setTimer(at, this.#timerFired);
   }
+
+  /**
+   * Every write postpones a deadline: the commit notification on the leader, and the election on a follower. The timer
+   * is not reset each time. When it fires for a deadline that has moved, it is set again without running a step.
+   */
+  readonly #timerFired = (): void => {
+    const now = Math.max(this.#timerAt, this.#clock.now());
+    this.#timer = undefined;
+    this.#timerAt = Number.POSITIVE_INFINITY;
+    if (now >= this.#dueAt) this.schedule();
+    else this.scheduleBy(this.#dueAt);
+  };
 
   stop(): void {
     this.#isStopped = true;
