@@ -1,5 +1,5 @@
 import type { AppendEntries, AppendEntriesResponse, NodeId, Rejection, Term } from '@raft/core';
-import { packedBytes, packEntries, unpackEntries } from './entries.js';
+import { unpackEntries } from './entries.js';
 import {
   bytesFieldBytes,
   optionalStringBytes,
@@ -36,9 +36,11 @@ const Response = {
 } as const;
 const Rejected = { prevLogIndex: 0x08, hintIndex: 0x10, hintTerm: 0x18 } as const;
 
-/** Throws RangeError for numbers that are not integers from 0 to 2^53 - 1, and for entries with a gap. */
-export function appendBytes(message: AppendEntries): number {
-  const entriesBytes = packedBytes(message.entries);
+/**
+ * `entriesBytes` is the size of the packed entries. Throws RangeError for numbers that are not integers from 0 to
+ * 2^53 - 1, and for entries with a gap.
+ */
+export function appendBytes(message: AppendEntries, entriesBytes: number): number {
   const last = message.entries.at(-1);
   if (last !== undefined && last.index !== message.prevLogIndex + message.entries.length) {
     throw new RangeError(
@@ -56,19 +58,19 @@ export function appendBytes(message: AppendEntries): number {
   );
 }
 
-/** Writes a message already measured by {@link appendBytes}, and returns the end position. */
-export function writeAppend(out: Uint8Array, start: number, message: AppendEntries): number {
-  const { entries, recordedStoreId } = message;
+/** Writes what precedes the packed entries of a message measured by {@link appendBytes}. Returns the end position. */
+export function writeAppendHead(out: Uint8Array, start: number, message: AppendEntries, entriesBytes: number): number {
   let at = writeVarintField(out, start, Append.prevLogIndex, message.prevLogIndex);
   at = writeVarintField(out, at, Append.prevLogTerm, message.prevLogTerm);
   at = writeVarintField(out, at, Append.leaderCommit, message.leaderCommit);
   at = writeVarintField(out, at, Append.round, message.round);
-  if (entries.length > 0) {
-    out[at] = Append.entries;
-    at = packEntries(out, writeVarint(out, at + 1, packedBytes(entries)), entries);
-  }
-  at = writeVarintField(out, at, Append.quiesce, Number(message.quiesce));
-  return writeOptionalString(out, at, Append.recordedStoreId, recordedStoreId);
+  return writeVarintField(out, at, Append.entries, entriesBytes);
+}
+
+/** Writes what follows the packed entries, and returns the end position. */
+export function writeAppendTail(out: Uint8Array, start: number, message: AppendEntries): number {
+  const at = writeVarintField(out, start, Append.quiesce, Number(message.quiesce));
+  return writeOptionalString(out, at, Append.recordedStoreId, message.recordedStoreId);
 }
 
 /** Throws RangeError for numbers that are not integers from 0 to 2^53 - 1. */

@@ -5,7 +5,8 @@ import { DecodeError } from './decode-error.js';
 
 const headerBytes = 13;
 const twoTo32 = 0x1_0000_0000;
-const entryTypes: readonly number[] = [0, 1, 2, 3, 4] satisfies EntryType[];
+/** Entry types are numbered from 0 without gaps. */
+const lastEntryType = 4 satisfies EntryType;
 
 export function packedBytes(entries: readonly Entry[]): number {
   let bytes = entries.length * headerBytes;
@@ -16,13 +17,14 @@ export function packedBytes(entries: readonly Entry[]): number {
 /** Writes the entries at `at` and returns the position after them. */
 export function packEntries(out: Uint8Array, at: number, entries: readonly Entry[]): number {
   let position = at;
-  for (const entry of entries) {
-    writeUint32(out, position, entry.data.length);
-    out[position + 4] = entry.type;
-    writeUint32(out, position + 5, entry.term >>> 0);
-    writeUint32(out, position + 9, Math.floor(entry.term / twoTo32));
-    out.set(entry.data, position + headerBytes);
-    position += headerBytes + entry.data.length;
+  for (const { data, term, type } of entries) {
+    const { length } = data;
+    writeUint32(out, position, length);
+    out[position + 4] = type;
+    writeUint32(out, position + 5, term >>> 0);
+    writeUint32(out, position + 9, Math.floor(term / twoTo32));
+    out.set(data, position + headerBytes);
+    position += headerBytes + length;
   }
   return position;
 }
@@ -31,18 +33,18 @@ export function packEntries(out: Uint8Array, at: number, entries: readonly Entry
 export function unpackEntries(packed: Uint8Array, first: LogIndex): Entry[] {
   const entries: Entry[] = [];
   // Read `buffer` only once, because each access calls into the JavaScript engine.
-  const { buffer, byteOffset } = packed;
+  const { buffer, byteOffset, length: end } = packed;
   let position = 0;
-  while (position < packed.length) {
-    if (packed.length - position < headerBytes) throw new DecodeError('truncated entries: incomplete entry header');
+  while (position < end) {
+    if (end - position < headerBytes) throw new DecodeError('truncated entries: incomplete entry header');
     const length = readUint32(packed, position);
     const type = packed[position + 4]!;
     const term = readUint32(packed, position + 5) + readUint32(packed, position + 9) * twoTo32;
     const start = position + headerBytes;
-    if (length > packed.length - start) {
-      throw new DecodeError(`truncated entries: expected ${length} bytes of data, got ${packed.length - start}`);
+    if (length > end - start) {
+      throw new DecodeError(`truncated entries: expected ${length} bytes of data, got ${end - start}`);
     }
-    if (!entryTypes.includes(type)) throw new DecodeError(`unknown entry type ${type}`);
+    if (type > lastEntryType) throw new DecodeError(`unknown entry type ${type}`);
     if (term > Number.MAX_SAFE_INTEGER) throw new DecodeError('entry term exceeds 2^53 - 1');
     const index = first + entries.length;
     if (index > Number.MAX_SAFE_INTEGER) throw new DecodeError('entry index exceeds 2^53 - 1');

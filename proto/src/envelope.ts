@@ -4,15 +4,18 @@ import {
   appendResponseBytes,
   readAppend,
   readAppendResponse,
-  writeAppend,
+  writeAppendHead,
   writeAppendResponse,
+  writeAppendTail,
 } from './appends.js';
 import { bulkOf } from './bulk.js';
 import type { Bulk } from './bulk.js';
 import { DecodeError } from './decode-error.js';
 import { decodeMessage } from './decode-message.js';
+import { packedBytes, packEntries } from './entries.js';
 import { raftV1 } from './generated/protos.js';
 import { fromProto, toProto } from './messages.js';
+import type { SharedEntries } from './shared-entries.js';
 import {
   allocate,
   bytesFieldBytes,
@@ -42,12 +45,17 @@ const Tag = {
   clusterUuid: 0x7a,
 } as const;
 
+/** Entries of at least this size are packed once for all followers. Copying fewer costs less than a vectored write. */
+const sharedEntriesBytes = 4096;
+
 /** The sizes of a message's parts, measured first so that the envelope is allocated once. */
 interface Plan {
   readonly message: Message;
   /** Bytes of the message without its tag and length. */
   readonly bytes: number;
   readonly bodyBytes: number;
+  /** Bytes of the packed entries of an AppendEntries. */
+  readonly entriesBytes: number;
   /** The body of a message that may be large, other than AppendEntries. */
   readonly bulk: Bulk | undefined;
   /** The fully encoded message, for small and infrequent messages, which use the generated encoder. */
@@ -56,62 +64,85 @@ interface Plan {
 
 /** Encodes messages of one group. Throws RangeError for numbers that are not integers from 0 to 2^53 - 1. */
 export function encodeEnvelope(groupId: GroupId, messages: readonly Message[]): Uint8Array {
-  return encodeEnvelopeWith(allocate, groupId, messages);
+  return encodeEnvelopeParts(allocate, groupId, messages)[0]!;
 }
 
-/** Like {@link encodeEnvelope}, but writes into a buffer from `allocator`. */
-export function encodeEnvelopeWith(
+/**
+ * Like {@link encodeEnvelope}, but writes into a buffer from `allocator`, and returns parts that form the envelope when
+ * concatenated. Large runs of entries come from `shared` as separate parts. Without it, there is exactly one part.
+ */
+export function encodeEnvelopeParts(
   allocator: (bytes: number) => Uint8Array,
   groupId: GroupId,
   messages: readonly Message[],
-): Uint8Array {
+  shared?: SharedEntries,
+): Uint8Array[] {
   const plans = messages.map(plan);
+  const sharedFrom = shared === undefined ? Number.POSITIVE_INFINITY : sharedEntriesBytes;
   let bytes = varintFieldBytes(PROTOCOL_VERSION) + stringFieldBytes(groupId);
-  for (const each of plans) bytes += bytesFieldBytes(each.bytes);
+  for (const each of plans) {
+    bytes += bytesFieldBytes(each.bytes) - (each.entriesBytes >= sharedFrom ? each.entriesBytes : 0);
+  }
 
   const out = allocator(bytes);
+  const parts: Uint8Array[] = [];
+  let partStart = 0;
   let at = writeVarintField(out, 0, Tag.version, PROTOCOL_VERSION);
   at = writeStringField(out, at, Tag.groupId, groupId);
   for (const each of plans) {
-    out[at] = Tag.messages;
-    at = writeVarint(out, at + 1, each.bytes);
-    at = writeMessage(out, at, each);
+    const { message, entriesBytes } = each;
+    at = writeHead(out, at, each);
+    if (message.type === 'appendEntries') {
+      if (shared !== undefined && entriesBytes >= sharedFrom) {
+        parts.push(out.subarray(partStart, at), shared.pack(message.entries, entriesBytes));
+        partStart = at;
+      } else at = packEntries(out, at, message.entries);
+      at = writeAppendTail(out, at, message);
+    }
+    if (each.encoded === undefined) at = writeOptionalString(out, at, Tag.clusterUuid, uuidOf(message));
   }
-  return out;
+  if (partStart === 0) return [out];
+  if (partStart < at) parts.push(out.subarray(partStart));
+  return parts;
 }
 
 function plan(message: Message): Plan {
-  if (message.type === 'appendEntries') return planBody(message, appendBytes(message), undefined);
-  if (message.type === 'appendEntriesResponse') return planBody(message, appendResponseBytes(message), undefined);
+  if (message.type === 'appendEntries') {
+    const entriesBytes = packedBytes(message.entries);
+    return planBody(message, appendBytes(message, entriesBytes), entriesBytes, undefined);
+  }
+  if (message.type === 'appendEntriesResponse') return planBody(message, appendResponseBytes(message), 0, undefined);
   if (message.type === 'installSnapshot' || message.type === 'propose') {
     const bulk = bulkOf(message);
-    return planBody(message, bulk.bytes, bulk);
+    return planBody(message, bulk.bytes, 0, bulk);
   }
   const encoded = raftV1.Message.encode(toProto(message)).finish();
-  return { message, bytes: encoded.length, bodyBytes: 0, bulk: undefined, encoded };
+  return { message, bytes: encoded.length, bodyBytes: 0, entriesBytes: 0, bulk: undefined, encoded };
 }
 
-function planBody(message: Message, bodyBytes: number, bulk: Bulk | undefined): Plan {
+function planBody(message: Message, bodyBytes: number, entriesBytes: number, bulk: Bulk | undefined): Plan {
   const bytes =
     stringFieldBytes(message.from) +
     stringFieldBytes(message.to) +
     varintFieldBytes(message.term) +
     bytesFieldBytes(bodyBytes) +
     optionalStringBytes(uuidOf(message));
-  return { message, bytes, bodyBytes, bulk, encoded: undefined };
+  return { message, bytes, bodyBytes, entriesBytes, bulk, encoded: undefined };
 }
 
-function writeMessage(out: Uint8Array, start: number, plan: Plan): number {
+/** Writes a message up to its packed entries if it is an AppendEntries, and otherwise up to the end of its body. */
+function writeHead(out: Uint8Array, start: number, plan: Plan): number {
+  out[start] = Tag.messages;
+  let at = writeVarint(out, start + 1, plan.bytes);
   if (plan.encoded !== undefined) {
-    out.set(plan.encoded, start);
-    return start + plan.bytes;
+    out.set(plan.encoded, at);
+    return at + plan.bytes;
   }
   const { from, to, term } = plan.message;
-  let at = writeStringField(out, start, Tag.from, from);
+  at = writeStringField(out, at, Tag.from, from);
   at = writeStringField(out, at, Tag.to, to);
   at = writeVarintField(out, at, Tag.term, term);
-  at = writeBody(out, at, plan);
-  return writeOptionalString(out, at, Tag.clusterUuid, uuidOf(plan.message));
+  return writeBody(out, at, plan);
 }
 
 /**
@@ -122,7 +153,7 @@ function uuidOf({ type, clusterUuid }: Message): string | undefined {
   return clusterUuid === '' && type !== 'appendEntriesResponse' ? undefined : clusterUuid;
 }
 
-function writeBody(out: Uint8Array, start: number, { message, bodyBytes, bulk }: Plan): number {
+function writeBody(out: Uint8Array, start: number, { message, bodyBytes, entriesBytes, bulk }: Plan): number {
   const at = writeVarint(out, start + 1, bodyBytes);
   if (bulk !== undefined) {
     out[start] = bulk.tag;
@@ -130,7 +161,7 @@ function writeBody(out: Uint8Array, start: number, { message, bodyBytes, bulk }:
   }
   if (message.type === 'appendEntries') {
     out[start] = Tag.appendEntries;
-    return writeAppend(out, at, message);
+    return writeAppendHead(out, at, message, entriesBytes);
   }
   out[start] = Tag.appendEntriesResponse;
   return writeAppendResponse(out, at, message as AppendEntriesResponse);

@@ -1,2 +1,3 @@
 /** @internal Shared with the other packages of this project. Not covered by compatibility guarantees. */
-export { encodeEnvelopeWith } from './envelope.js';
+export { encodeEnvelopeParts } from './envelope.js';
+export { SharedEntries } from './shared-entries.js';

@@ -96,18 +96,18 @@ export class Connection {
    * the frame, which may never happen.
    */
   write(kind: FrameKind, payload: Uint8Array = noBytes, taken?: () => void): void {
-    if (payload.length > copiedPayloadBytes) return this.writeParts(kind, noBytes, payload, taken);
-    if (!this.#isWritable) return;
+    if (payload.length > copiedPayloadBytes) return this.writeParts(kind, noBytes, [payload], taken);
+    if (!this.#isWritable()) return;
     this.#socket.write(withHeader(kind, payload), taken);
     if (this.unsentBytes > 0) this.#watchStall();
   }
 
-  /** Like {@link write}, but the payload is a short `head` followed by a large `rest`, which is not copied. */
-  writeParts(kind: FrameKind, head: Uint8Array, rest: Uint8Array, taken?: () => void): void {
-    if (!this.#isWritable) return;
+  /** Like {@link write}, but the payload is a short `head` followed by the parts in `rest`, which are not copied. */
+  writeParts(kind: FrameKind, head: Uint8Array, rest: readonly Uint8Array[], taken?: () => void): void {
+    if (!this.#isWritable()) return;
     this.#socket.cork();
     this.#socket.write(withHeader(kind, head, rest));
-    this.#socket.write(rest, taken);
+    for (let i = 0; i < rest.length; i++) this.#socket.write(rest[i]!, i === rest.length - 1 ? taken : undefined);
     this.#socket.uncork();
     if (this.unsentBytes > 0) this.#watchStall();
   }
@@ -192,7 +192,7 @@ export class Connection {
     this.#socket.destroy();
   }
 
-  get #isWritable(): boolean {
+  #isWritable(): boolean {
     return !this.#socket.destroyed && this.#socket.writable;
   }
 
@@ -277,7 +277,7 @@ export class Connection {
 }
 
 /** Returns a frame, or its start if the payload continues with `rest`. */
-function withHeader(kind: FrameKind, payload: Uint8Array, rest?: Uint8Array): Uint8Array {
+function withHeader(kind: FrameKind, payload: Uint8Array, rest?: readonly Uint8Array[]): Uint8Array {
   const frame = Buffer.allocUnsafe(frameHeaderBytes + payload.length);
   writeFrameHeader(frame, kind, payload, rest);
   frame.set(payload, frameHeaderBytes);

@@ -33,12 +33,22 @@ export function frameChecksum(kind: number, payload: Uint8Array): number {
   return payload.length === 0 ? kind : crc32(payload, kind);
 }
 
-/** Writes a frame header at the start of `out`. If the payload has two parts, `rest` is the second. */
-export function writeFrameHeader(out: Uint8Array, kind: FrameKind, payload: Uint8Array, rest?: Uint8Array): void {
-  const checksum = frameChecksum(kind, payload);
-  writeUint32(out, 0, payload.length + (rest?.length ?? 0));
+/** Writes a frame header at the start of `out`. If the payload has several parts, `rest` are those after the first. */
+export function writeFrameHeader(
+  out: Uint8Array,
+  kind: FrameKind,
+  payload: Uint8Array,
+  rest: readonly Uint8Array[] = [],
+): void {
+  let checksum = frameChecksum(kind, payload);
+  let { length } = payload;
+  for (const part of rest) {
+    if (part.length > 0) checksum = crc32(part, checksum);
+    length += part.length;
+  }
+  writeUint32(out, 0, length);
   out[4] = kind;
-  writeUint32(out, 5, rest === undefined || rest.length === 0 ? checksum : crc32(rest, checksum));
+  writeUint32(out, 5, checksum);
 }
 
 function writeUint32(out: Uint8Array, at: number, value: number): void {

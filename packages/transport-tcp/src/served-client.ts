@@ -42,7 +42,7 @@ export class TcpServedClient extends ServedClient {
       if (replies === undefined) break;
       const { id, payload } = replies[0]!;
       if (payload !== undefined && payload.length >= ownFrameBytes) {
-        this.#connection.writeParts(FrameKind.replies, encodeReplyHead(id, payload.length), payload);
+        this.#connection.writeParts(FrameKind.replies, encodeReplyHead(id, payload.length), [payload]);
       } else this.#connection.write(FrameKind.replies, encodeReplies(replies));
     }
     this.calls.grantRoom();

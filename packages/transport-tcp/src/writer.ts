@@ -21,11 +21,13 @@ export class FrameWriter implements PeerWriter {
   wake(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    process.nextTick(() => {
-      this.#isScheduled = false;
-      this.flush();
-    });
+    process.nextTick(this.#tick);
   }
+
+  readonly #tick = (): void => {
+    this.#isScheduled = false;
+    this.flush();
+  };
 
   flush(): void {
     if (!this.#isStopped) this.#write();
@@ -46,16 +48,19 @@ export class FrameWriter implements PeerWriter {
  * has accepted the previous one, so that no message waits behind more than one chunk.
  */
 export function envelopeWriter(connection: Connection, source: EnvelopeSource): PeerWriter {
+  const { takeParts = () => inOnePart(source.take()) } = source;
+  const write = (parts: readonly Uint8Array[]): void => {
+    if (parts.length === 1) connection.write(FrameKind.envelope, parts[0]);
+    else connection.writeParts(FrameKind.envelope, parts[0]!, parts.slice(1));
+  };
   let isChunkInFlight = false;
   const writer: PeerWriter = new FrameWriter(connection, () => {
     if (source.bytes === 0) return;
-    const first = source.take();
+    const first = takeParts();
     // Skip corking for a single envelope, the usual case at low concurrency. It would cost more than the encoding.
-    if (first !== undefined && source.bytes === 0) return connection.write(FrameKind.envelope, first);
+    if (first !== undefined && source.bytes === 0) return write(first);
     connection.batch(() => {
-      for (let envelope = first; envelope !== undefined; envelope = source.take()) {
-        connection.write(FrameKind.envelope, envelope);
-      }
+      for (let parts = first; parts !== undefined; parts = takeParts()) write(parts);
       const chunk = isChunkInFlight ? undefined : source.takeChunk();
       if (chunk === undefined) return;
       isChunkInFlight = true;
@@ -66,4 +71,8 @@ export function envelopeWriter(connection: Connection, source: EnvelopeSource): 
     });
   });
   return writer;
+}
+
+function inOnePart(envelope: Uint8Array | undefined): Uint8Array[] | undefined {
+  return envelope && [envelope];
 }

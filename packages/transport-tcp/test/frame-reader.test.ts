@@ -140,7 +140,7 @@ test('the checksum of an empty payload is the frame kind, however the payload wa
   expect(payloads.map((payload) => frameChecksum(6, payload))).toEqual([6, 6, 6]);
   for (const rest of payloads) {
     const header = Buffer.alloc(frameHeaderBytes);
-    writeFrameHeader(header, 6, new Uint8Array(0), rest);
+    writeFrameHeader(header, 6, new Uint8Array(0), [rest]);
     expect(header.readUInt32BE(5)).toBe(6);
   }
 });

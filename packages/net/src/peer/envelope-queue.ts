@@ -1,6 +1,6 @@
 import { isBulk, messageBytes } from '@raft/core';
 import type { GroupId, Logger, Message, NodeId } from '@raft/core';
-import { encodeEnvelopeWith } from '@raft/proto/internal';
+import { encodeEnvelopeParts, SharedEntries } from '@raft/proto/internal';
 import { allocate, allocatePooled } from '@raft/proto/wire';
 import type { PeerLimits } from '../limits.js';
 import { MessageQueue } from './message-queue.js';
@@ -29,6 +29,9 @@ export interface PeerStats extends PeerCounters {
 /** Urgent messages may exceed the queue limit by this fraction. */
 const urgentShare = 0.25;
 
+/** The writers of all followers run in ticks that were queued together, so the next tick comes after the last of them. */
+const sharedEntries = new SharedEntries((task) => process.nextTick(task));
+
 export interface EnvelopeQueueContext {
   readonly limits: PeerLimits;
   readonly logger: Logger;
@@ -43,6 +46,8 @@ export interface EnvelopeSource {
   readonly bytes: number;
   /** Takes the next envelope that holds no snapshot chunk. */
   take(): Uint8Array | undefined;
+  /** Like `take`, for a vectored write: large runs of entries are separate parts, which all followers share. */
+  readonly takeParts?: () => readonly Uint8Array[] | undefined;
   /** Takes the next envelope with a snapshot chunk. */
   takeChunk(): Uint8Array | undefined;
   /** @deprecated Use `takeChunk`. */
@@ -78,10 +83,10 @@ export class EnvelopeQueue {
   constructor(peer: NodeId, context: EnvelopeQueueContext) {
     this.#peer = peer;
     this.#context = context;
-    this.urgent = this.#source([this.#urgent]);
-    this.bulk = this.#source([this.#bulk]);
+    this.urgent = this.#source(this.#urgent);
+    this.bulk = this.#source(this.#bulk);
     // Urgent messages may be left over from an earlier pair of connections.
-    this.all = this.#source([this.#urgent, this.#bulk]);
+    this.all = this.#source(this.#urgent, this.#bulk);
   }
 
   /** Approximate bytes waiting to be sent. */
@@ -136,47 +141,45 @@ export class EnvelopeQueue {
     this.#bulk.clear();
   }
 
-  #source(queues: readonly MessageQueue[]): EnvelopeSource {
-    const first = (take: (queue: MessageQueue) => Batch | undefined) => (): Uint8Array | undefined =>
-      this.#encoded(() => {
-        for (const queue of queues) {
-          const batch = take(queue);
-          if (batch !== undefined) return batch;
-        }
-        return undefined;
-      });
+  /** A source that takes from `first`, and from `second` when that has nothing. */
+  #source(first: MessageQueue, second?: MessageQueue): EnvelopeSource {
+    const take = (): Batch | undefined => first.take() ?? second?.take();
+    const takeChunk = (): Batch | undefined => first.takeChunk() ?? second?.takeChunk();
+    const next = (): Batch | undefined => first.next() ?? second?.next();
     return {
       get bytes() {
-        return queues.reduce((sum, queue) => sum + queue.bytes, 0);
+        return first.bytes + (second?.bytes ?? 0);
       },
-      take: first((queue) => queue.take()),
-      takeChunk: first((queue) => queue.takeChunk()),
-      takePiece: first((queue) => queue.takeChunk()),
-      next: first((queue) => queue.next()),
+      take: () => this.#encoded(take)?.[0],
+      takeParts: () => this.#encoded(take, sharedEntries),
+      takeChunk: () => this.#encoded(takeChunk)?.[0],
+      takePiece: () => this.#encoded(takeChunk)?.[0],
+      next: () => this.#encoded(next)?.[0],
     };
   }
 
-  #encoded(take: () => Batch | undefined): Uint8Array | undefined {
+  /** Returns the parts of the next envelope that can be encoded. Without `shared`, it has one part. */
+  #encoded(take: () => Batch | undefined, shared?: SharedEntries): Uint8Array[] | undefined {
     for (let batch = take(); batch !== undefined; batch = take()) {
-      const envelope = this.#encode(batch);
-      if (envelope === undefined) continue;
-      this.counters.sentMessages += batch.messages.length;
-      this.counters.sentBytes += envelope.length;
-      this.counters.sentEnvelopes += 1;
-      return envelope;
+      const parts = this.#encode(batch, shared);
+      if (parts !== undefined) return parts;
     }
     return undefined;
   }
 
-  #encode({ group, messages }: Batch): Uint8Array | undefined {
+  #encode({ group, messages }: Batch, shared: SharedEntries | undefined): Uint8Array[] | undefined {
     const { limits, logger, copiesEnvelopes = false } = this.#context;
     try {
-      const envelope = encodeEnvelopeWith(copiesEnvelopes ? allocatePooled : allocate, group, messages);
-      if (envelope.length <= limits.maxEnvelopeBytes) return envelope;
-      this.#drop(
-        messages.length,
-        `an envelope of ${envelope.length} bytes is too large; raise ${limits.maxEnvelopeName}`,
-      );
+      const parts = encodeEnvelopeParts(copiesEnvelopes ? allocatePooled : allocate, group, messages, shared);
+      let bytes = 0;
+      for (const part of parts) bytes += part.length;
+      if (bytes <= limits.maxEnvelopeBytes) {
+        this.counters.sentMessages += messages.length;
+        this.counters.sentBytes += bytes;
+        this.counters.sentEnvelopes += 1;
+        return parts;
+      }
+      this.#drop(messages.length, `an envelope of ${bytes} bytes is too large; raise ${limits.maxEnvelopeName}`);
     } catch (error) {
       // The message contains a number above 2^53 - 1 or nonconsecutive entries, so no receiver could decode it.
       logger('error', `cannot encode a message to peer ${this.#peer}: ${String(error)}`);

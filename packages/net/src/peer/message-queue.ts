@@ -9,6 +9,7 @@ export interface Batch {
 
 /** The queued messages of one group. Those before index `from` have already been taken. */
 interface Waiting {
+  readonly group: GroupId;
   readonly messages: Message[];
   from: number;
   /** Approximate bytes of the messages from `from` on. */
@@ -42,7 +43,7 @@ export class MessageQueue {
     }
     const waiting = this.#groups.get(group);
     if (waiting === undefined) {
-      this.#groups.set(group, { messages: [message], from: 0, bytes });
+      this.#groups.set(group, { group, messages: [message], from: 0, bytes });
     } else {
       waiting.messages.push(message);
       waiting.bytes += bytes;
@@ -80,11 +81,10 @@ export class MessageQueue {
    * snapshot chunks is queued.
    */
   take(): Batch | undefined {
-    const [next] = this.#groups;
-    if (next === undefined) return undefined;
-    const [group, waiting] = next;
+    if (this.#groups.size === 0) return undefined;
+    const waiting = this.#groups.values().next().value!;
+    const { group, messages, from } = waiting;
     this.#groups.delete(group);
-    const { messages, from } = waiting;
     if (waiting.bytes <= targetEnvelopeBytes) {
       this.#removed(waiting.bytes, messages.length - from);
       return { group, messages: from === 0 ? messages : messages.slice(from) };

@@ -58,8 +58,15 @@ export class Peers {
   reachedAt(id: NodeId): Address | undefined {
     if (id !== this.#context.self.nodeId) return this.#peers.get(id)?.reachedAt;
     // This node is not considered to have moved as long as any member reaches it at its membership address.
-    const found = [...this.#foundAt].filter(([peer]) => this.#isMember(peer)).map(([, address]) => address);
-    return found.includes(undefined) ? undefined : found[0];
+    // The leader asks in every step, so return at the first such member.
+    let found: Address | undefined;
+    for (const peer of this.#foundAt.keys()) {
+      if (!this.#isMember(peer)) continue;
+      const address = this.#foundAt.get(peer);
+      if (address === undefined) return undefined;
+      found ??= address;
+    }
+    return found;
   }
 
   /**
