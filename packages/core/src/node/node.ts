@@ -1,11 +1,4 @@
-import {
-  AbortedError,
-  InvalidArgumentError,
-  NodeStoppedError,
-  OverloadedError,
-  PartialFailureError,
-  RaftError,
-} from '../errors.js';
+import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError, RaftError } from '../errors.js';
 import type { JobContext } from '../job.js';
 import { Instruments } from '../observe/instruments.js';
 import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
@@ -31,9 +24,8 @@ import type {
   SnapshotInfo,
 } from './api.js';
 import { PendingCalls } from './calls/pending-calls.js';
-import { commandVersionOf } from './commands/command-versions.js';
 import type { CommandVersions } from './commands/command-versions.js';
-import { encodeCommand } from './commands/encode-command.js';
+import { encodeCommands } from './commands/encode-command.js';
 import type { Payload } from './commands/proposal.js';
 import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
@@ -134,9 +126,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         clock,
         logger,
         calls: this.#calls,
-        encode: (command) => this.#encode(command),
+        encode: (command) => this.#encode([command]),
         submit: (payload, callOptions) => {
-          const result = this.#submit(callOptions, () => payload);
+          const result = this.#submit(callOptions, false, () => payload);
           if (payload.type === EntryType.sessionCommand) this.#instruments.proposed(result);
           return result;
         },
@@ -293,45 +285,35 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   // Calls
 
   propose(command: Command, options: ProposeOptions = {}): Promise<Result> {
-    const result = this.#submit(options, () => {
-      const payload = this.#encode(command);
+    return this.#propose([command], options, false) as Promise<Result>;
+  }
+
+  proposeMany(commands: readonly Command[], options: ProposeOptions = {}): Promise<Result[]> {
+    if (Array.isArray(commands)) return this.#propose(commands, options, true) as Promise<Result[]>;
+    return Promise.reject(new InvalidArgumentError('cannot run proposeMany: commands is not an array'));
+  }
+
+  #propose(commands: readonly Command[], options: ProposeOptions, wantsArray: boolean): Promise<unknown> {
+    const result = this.#submit(options, wantsArray, () => {
+      const payload = this.#encode(commands);
       return options.session === undefined ? payload : this.#sessionCalls.entryOf(payload, options.session);
     });
     this.#instruments.proposed(result);
-    return result as Promise<Result>;
+    return result;
   }
 
-  async proposeMany(commands: readonly Command[], options: ProposeOptions = {}): Promise<Result[]> {
-    const { session } = options;
-    const outcomes = await Promise.allSettled(
-      commands.map((command, i) =>
-        this.propose(
-          command,
-          session ? { ...options, session: { ...session, sequence: session.sequence + i } } : options,
-        ),
-      ),
-    );
-    const results = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
-    if (results.length === outcomes.length) return results;
-    const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === 'rejected' ? [outcome.reason] : []));
-    const isSame = results.length === 0 && errors.every((error) => String(error) === String(errors[0]));
-    throw isSame ? errors[0] : new PartialFailureError(outcomes);
-  }
-
-  /** `make` builds the entry or throws. It is called only if the node accepts the call. */
-  #submit(options: ProposeOptions, make: () => Payload): Promise<unknown> {
+  /** `make` builds the entries or throws. It is called only if the node accepts the call. */
+  #submit(options: ProposeOptions, wantsArray: boolean, make: () => Payload): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const driver = this.#accept(options);
-      if (driver instanceof RaftError) return reject(driver);
-      driver.proposals.add(make(), options, { resolve, reject });
+      if (!(driver instanceof Driver)) return reject(driver);
+      driver.proposals.add(make(), options, { resolve, reject, wantsArray });
       driver.steps.schedule();
     });
   }
 
-  #encode(command: Command): Payload {
-    const version = commandVersionOf(command, this.#commandVersions);
-    const data = encodeCommand(command, this.#machine.codec, this.#options.maxEntryBytes);
-    return { type: EntryType.command, data, version };
+  #encode(commands: readonly Command[]): Payload {
+    return encodeCommands(commands, this.#machine.codec, this.#commandVersions, this.#options.maxEntryBytes);
   }
 
   openSession(options: CallOptions = {}): Promise<Session<Command, Result>> {

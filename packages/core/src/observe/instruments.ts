@@ -53,7 +53,7 @@ export class Instruments {
     this.#proposalListeners.push(listener);
   }
 
-  /** Called by the node for every command. */
+  /** Called by the node once for each call that proposes commands. */
   proposed(result: Promise<unknown>): void {
     for (const listener of this.#proposalListeners) listener(result);
   }

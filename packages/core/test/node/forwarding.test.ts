@@ -4,7 +4,8 @@ import { EntryType } from '../../src/index.js';
 import type { Raft } from '../../src/consensus/raft.js';
 import type { Message } from '../../src/index.js';
 import { Forwarding } from '../../src/node/commands/forwarding.js';
-import type { Proposal } from '../../src/node/commands/proposal.js';
+import { ProposalQueue } from '../../src/node/commands/proposal-queue.js';
+import { Proposal } from '../../src/node/commands/proposal.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -329,8 +330,13 @@ test('a forwarded batch is released when all of its callers give up, even if the
   let id = 0;
   const raft = { term: 2, leaderId: '1', forward: () => ++id } as unknown as Raft;
   const forwarding = new Forwarding({ maxMessageBytes: 100, maxInflightBytes: 1000, retryDelayMs: 100 });
-  const commands = Array.from({ length: 5 }, () => ({ data: new Uint8Array(40), state: 'queued' }) as Proposal);
-  expect(forwarding.send(raft, commands, 0)).toEqual(commands);
+  const payload = { type: EntryType.command, data: [new Uint8Array(40)] };
+  const proposer = { resolve() {}, reject() {}, wantsArray: false };
+  const commands = Array.from({ length: 5 }, (_, serial) => new Proposal(payload, serial, undefined, proposer));
+  const queue = new ProposalQueue();
+  for (const command of commands) queue.add(command, 40);
+  forwarding.send(raft, queue, 0);
+  expect(queue.size).toBe(0);
   expect(forwarding.inflight).toBe(3);
   for (const command of commands.slice(1)) forwarding.drop(command);
   expect(forwarding.inflight).toBe(1);
@@ -344,6 +350,7 @@ test('a forwarded batch is released when all of its callers give up, even if the
     accepted: 2,
     count: 2,
   } as const;
-  expect(forwarding.take({ ...response, refusal: undefined })).toEqual(commands.slice(0, 2));
+  const parts = forwarding.take({ ...response, refusal: undefined }, 0);
+  expect(parts.map(({ proposal }) => proposal)).toEqual(commands.slice(0, 2));
   expect(forwarding.inflight).toBe(0);
 });

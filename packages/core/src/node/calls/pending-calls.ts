@@ -40,19 +40,24 @@ export class PendingCalls {
     this.clock = clock;
   }
 
+  /** The total weight of the pending calls. */
   get size(): number {
     return this.#size;
   }
 
-  /** Registers a call that settles `caller` at most once. `expired` creates the error for a timeout or an abort. */
+  /**
+   * Registers a call that settles `caller` at most once. `expired` creates the error for a timeout or an abort. The
+   * `weight` of a call with several commands is their number.
+   */
   add<T>(
     caller: PendingCall<T>,
     { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions,
     expired: (why: Expiry) => RaftError,
+    weight: number = 1,
   ): TimedCall<T> {
-    const call = new Pending(this.clock.now() + timeoutMs, caller, expired, this.#ended);
+    const call = new Pending(this.clock.now() + timeoutMs, weight, caller, expired, this.#ended);
     if (signal !== undefined) call.unwatch = onAbort(signal, () => call.expire('abort'));
-    this.#size++;
+    this.#size += weight;
     this.#byDeadline.add(call);
     if (this.#stopError !== undefined) call.reject(this.#stopError());
     else if (call.deadline < this.#timerAt) this.#setTimer(call.deadline);
@@ -105,7 +110,7 @@ export class PendingCalls {
   }
 
   readonly #ended = (call: Pending): void => {
-    this.#size--;
+    this.#size -= call.weight;
     if (!call.isCancelled) this.#byDeadline.cancel(call);
   };
 }
@@ -113,6 +118,7 @@ export class PendingCalls {
 /** Holds all of a call's state in one object, to reduce allocations on the hot path. Its methods are not bound. */
 class Pending implements TimedCall<unknown>, Cancellable {
   readonly deadline: number;
+  readonly weight: number;
   isCancelled = false;
   isStarted = false;
   /** Stops listening to the caller's signal. */
@@ -123,11 +129,13 @@ class Pending implements TimedCall<unknown>, Cancellable {
 
   constructor(
     deadline: number,
+    weight: number,
     caller: PendingCall<unknown>,
     expired: (why: Expiry) => RaftError,
     ended: (call: Pending) => void,
   ) {
     this.deadline = deadline;
+    this.weight = weight;
     this.#caller = caller;
     this.#expired = expired;
     this.#ended = ended;

@@ -1,11 +1,42 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { Codec } from '../../state-machine.js';
+import { EntryType } from '../../types.js';
+import { commandVersionOf } from './command-versions.js';
+import type { CommandVersions } from './command-versions.js';
+import type { Payload } from './proposal.js';
+
+const placeholder = new Uint8Array(0);
 
 /**
- * Encodes a command for the log. Throws {@link InvalidArgumentError} if the result is not a `Uint8Array` or exceeds
- * `maxEntryBytes`.
+ * Encodes commands for the log. An invalid command does not fail the others, because a batch may combine the commands
+ * of unrelated callers. If it is the only command, its error is thrown.
  */
-export function encodeCommand<Command>(
+export function encodeCommands<Command>(
+  commands: readonly Command[],
+  codec: Codec<Command> | undefined,
+  commandVersions: CommandVersions<Command> | undefined,
+  maxEntryBytes: number,
+): Payload {
+  const data: unknown[] = commands.slice();
+  let versions: number[] | undefined;
+  let invalid: Map<number, unknown> | undefined;
+  for (let position = 0; position < data.length; position++) {
+    const command = data[position] as Command;
+    try {
+      const version = commandVersionOf(command, commandVersions);
+      data[position] = encodeCommand(command, codec, maxEntryBytes);
+      if (version > 0) (versions ??= Array.from(data, () => 0))[position] = version;
+    } catch (error) {
+      if (data.length === 1) throw error;
+      data[position] = placeholder;
+      (invalid ??= new Map()).set(position, error);
+    }
+  }
+  return { type: EntryType.command, data: data as Uint8Array[], versions, invalid };
+}
+
+/** Throws {@link InvalidArgumentError} if the result is not a `Uint8Array` or exceeds `maxEntryBytes`. */
+function encodeCommand<Command>(
   command: Command,
   codec: Codec<Command> | undefined,
   maxEntryBytes: number,

@@ -1,11 +1,10 @@
 import type { Raft } from '../../consensus/raft.js';
-import { UnknownOutcomeError } from '../../errors.js';
-import type { RaftError } from '../../errors.js';
 import type { ForwardedCommand, Message, ProposeResponse } from '../../messages.js';
 import type { Term } from '../../types.js';
 import { LeaderBackoff } from '../calls/leader-backoff.js';
 import { validateSessionEntry } from '../sessions/entries.js';
-import type { Proposal, ProposalBatch } from './proposal.js';
+import type { ProposalQueue } from './proposal-queue.js';
+import type { Proposal } from './proposal.js';
 
 export interface ForwardingOptions {
   /** Maximum command bytes per message. A message always carries at least one command. */
@@ -16,15 +15,50 @@ export interface ForwardingOptions {
   readonly retryDelayMs: number;
 }
 
+/** Bounds the size of a message of very small commands, which `maxMessageBytes` hardly limits. */
+const MAX_MESSAGE_COMMANDS = 65_536;
+/** How many retry delays later calls wait for a call that spans messages. The bound matters if a response is lost. */
+const MAX_HOLD_DELAYS = 10;
+
+/** The commands that one proposal contributes to a message: `count` of them, from its `next`. */
+export interface ForwardedPart {
+  readonly proposal: Proposal;
+  readonly count: number;
+  readonly bytes: number;
+}
+
+class ForwardedMessage {
+  /** The message ID, which the response echoes. */
+  id = 0;
+  readonly term: Term;
+  readonly parts: ForwardedPart[] = [];
+  /** The totals of the parts whose callers are still waiting. */
+  count = 0;
+  bytes = 0;
+  /** Whether the last proposal has more commands to send after the response. */
+  isUnfinished = false;
+
+  constructor(term: Term) {
+    this.term = term;
+  }
+}
+
 /**
  * Forwards a follower's commands to the leader, which responds with their log position or a rejection. A command is
  * never resent after a lost response, because it may already have been applied.
+ *
+ * A message carries the commands of many calls. A call that is too large for one message is sent in parts, each after
+ * the response to the previous one. Otherwise, the leader could reject one part and accept the next, and retrying the
+ * first would reorder the commands.
  */
 export class Forwarding {
   readonly #options: ForwardingOptions;
   readonly #backoff: LeaderBackoff;
-  readonly #batches = new Map<number, ProposalBatch>();
+  readonly #messages = new Map<number, ForwardedMessage>();
+  readonly #inflight = new Map<Proposal, { readonly message: ForwardedMessage; readonly part: ForwardedPart }>();
   #inflightBytes = 0;
+  /** Until when the queue waits for the rest of a call that spans messages, so that later calls do not overtake it. */
+  #heldUntil: number | undefined;
 
   constructor(options: ForwardingOptions) {
     this.#options = options;
@@ -33,11 +67,11 @@ export class Forwarding {
 
   /** Number of forwarded messages whose response a caller is waiting for. */
   get inflight(): number {
-    return this.#batches.size;
+    return this.#messages.size;
   }
 
   get retryAt(): number {
-    return this.#backoff.retryAt;
+    return Math.min(this.#backoff.retryAt, this.#heldUntil ?? Number.POSITIVE_INFINITY);
   }
 
   /** Backs off after a rejection. The backoff ends early if the leader changes. */
@@ -45,92 +79,104 @@ export class Forwarding {
     this.#backoff.rejected(raft, now);
   }
 
-  /**
-   * Sends commands from `queue` in order, up to the limits, and returns the ones sent. Sends nothing while no leader is
-   * available.
-   */
-  send(raft: Raft, queue: Iterable<Proposal>, now: number): readonly Proposal[] {
-    if (!this.#backoff.maySend(raft, now)) return [];
-    const sent: Proposal[] = [];
-    let message: Proposal[] = [];
-    let bytes = 0;
-    const sendMessage = (): boolean => {
-      if (message.length === 0) return true;
-      const id = raft.forward(message.map(commandOf), now);
-      if (id === undefined) return false;
-      const batch = { id, term: raft.term, proposals: message, pending: message.length };
-      this.#batches.set(id, batch);
-      for (const proposal of message) {
-        proposal.state = 'forwarded';
-        proposal.batch = batch;
+  /** Takes proposals from the queue and sends them in order, up to the limits. Sends nothing without a leader. */
+  send(raft: Raft, queue: ProposalQueue, now: number): void {
+    if (this.#heldUntil !== undefined && now >= this.#heldUntil) this.#heldUntil = undefined;
+    if (!this.#backoff.maySend(raft, now)) return;
+    while (queue.size > 0 && this.#heldUntil === undefined) {
+      const message = this.#fill(raft.term, queue.list());
+      const id = message.count === 0 ? undefined : raft.forward(commandsOf(message), now);
+      if (id === undefined) return;
+      queue.take(message.parts.length);
+      message.id = id;
+      this.#messages.set(id, message);
+      this.#inflightBytes += message.bytes;
+      for (const part of message.parts) {
+        part.proposal.forwarded = part.count;
+        this.#inflight.set(part.proposal, { message, part });
       }
-      sent.push(...message);
-      this.#inflightBytes += bytes;
-      message = [];
-      bytes = 0;
-      return true;
-    };
-    const { maxMessageBytes, maxInflightBytes } = this.#options;
-    for (const proposal of queue) {
-      const { length } = proposal.data;
-      const inflight = this.#inflightBytes + bytes;
-      if (inflight > 0 && inflight + length > maxInflightBytes) break;
-      if (bytes + length > maxMessageBytes && !sendMessage()) return sent;
-      message.push(proposal);
-      bytes += length;
+      if (message.isUnfinished) this.#heldUntil = now + MAX_HOLD_DELAYS * this.#options.retryDelayMs;
     }
-    sendMessage();
-    return sent;
+  }
+
+  /** Builds the next message. It is empty if too many bytes are in flight. */
+  #fill(term: Term, proposals: readonly Proposal[]): ForwardedMessage {
+    const { maxMessageBytes, maxInflightBytes } = this.#options;
+    const message = new ForwardedMessage(term);
+    const room = Math.min(maxMessageBytes, maxInflightBytes - this.#inflightBytes);
+    for (const proposal of proposals) {
+      const end = proposal.nextRun();
+      const { data, next } = proposal;
+      let count = 0;
+      let bytes = 0;
+      for (; next + count < end && message.count + count < MAX_MESSAGE_COMMANDS; count++) {
+        const { length } = data[next + count] as Uint8Array;
+        const isFirst = message.count + count === 0;
+        const mayExceed = isFirst && (this.#inflightBytes === 0 || this.#inflightBytes + length <= maxInflightBytes);
+        if (message.bytes + bytes + length > room && !mayExceed) break;
+        bytes += length;
+      }
+      // Splitting a call costs a round trip, so prefer to start the next message with it.
+      if (count === 0 || (next + count < end && message.count > 0)) break;
+      message.parts.push({ proposal, count, bytes });
+      message.count += count;
+      message.bytes += bytes;
+      message.isUnfinished = proposal.hasPending(next + count, data.length);
+      if (message.isUnfinished) break;
+    }
+    return message;
   }
 
   /**
-   * Removes and returns the proposals that a response refers to, in send order. Returns an empty list if the response
-   * is stale or does not match a request from this node.
+   * Removes and returns the parts that a response refers to, in send order. Returns an empty list if the response is
+   * stale or does not match a request from this node.
    */
-  take({ id, term, accepted }: ProposeResponse): readonly Proposal[] {
-    const batch = this.#batches.get(id);
+  take({ id, term, accepted }: ProposeResponse, now: number): readonly ForwardedPart[] {
+    const message = this.#messages.get(id);
     // Only the leader of the term in which the commands were sent can have appended any.
-    if (batch === undefined || (accepted > 0 && batch.term !== term)) return [];
-    this.#batches.delete(id);
-    for (const proposal of batch.proposals) this.#release(proposal);
-    return batch.proposals;
+    if (message === undefined || (accepted > 0 && message.term !== term)) return [];
+    if (message.isUnfinished) this.#heldUntil = now;
+    return this.#remove(message);
   }
 
-  /** Abandons a proposal. A batch is dropped with its last waiting caller, because the response may never arrive. */
+  /** Removes and returns the parts that were not sent in `term`, because a deposed leader may never respond. */
+  takeOtherTerms(term: Term | undefined): readonly ForwardedPart[] {
+    const messages = [...this.#messages.values()].filter((message) => message.term !== term);
+    if (messages.length > 0) this.#heldUntil = undefined;
+    return messages.flatMap((message) => this.#remove(message));
+  }
+
+  /** Abandons a proposal. A message is dropped with its last waiting caller, because the response may never arrive. */
   drop(proposal: Proposal): void {
-    this.#release(proposal);
-    proposal.state = 'ended';
-    const { batch } = proposal;
-    if (batch !== undefined && --batch.pending === 0) this.#batches.delete(batch.id);
+    const inflight = this.#inflight.get(proposal);
+    if (inflight === undefined) return;
+    const { message, part } = inflight;
+    this.#inflight.delete(proposal);
+    this.#inflightBytes -= part.bytes;
+    message.bytes -= part.bytes;
+    message.count -= part.count;
+    if (message.count === 0) this.#messages.delete(message.id);
   }
 
-  /** Fails batches sent in earlier terms, because a deposed leader may never respond. */
-  failEarlierTerms(term: Term): void {
-    for (const batch of this.#batches.values()) {
-      if (batch.term === term) continue;
-      this.#fail(batch, () => new UnknownOutcomeError('the leader changed after the command was forwarded'));
+  #remove({ id, parts, bytes }: ForwardedMessage): readonly ForwardedPart[] {
+    this.#messages.delete(id);
+    this.#inflightBytes -= bytes;
+    for (const { proposal } of parts) {
+      this.#inflight.delete(proposal);
+      proposal.forwarded = 0;
     }
-  }
-
-  stop(error: () => RaftError): void {
-    for (const batch of this.#batches.values()) this.#fail(batch, error);
-  }
-
-  #fail({ id, proposals }: ProposalBatch, error: () => RaftError): void {
-    this.#batches.delete(id);
-    for (const proposal of proposals) {
-      if (proposal.state !== 'forwarded') continue;
-      this.drop(proposal);
-      proposal.call.reject(error());
-    }
-  }
-
-  #release({ state, data }: Proposal): void {
-    if (state === 'forwarded') this.#inflightBytes -= data.length;
+    return parts;
   }
 }
 
-const commandOf = ({ type, data }: Proposal): ForwardedCommand => ({ type, data });
+function commandsOf({ parts }: ForwardedMessage): ForwardedCommand[] {
+  const commands: ForwardedCommand[] = [];
+  for (const { proposal, count } of parts) {
+    const { type, data, next } = proposal;
+    for (let at = next; at < next + count; at++) commands.push({ type, data: data[at] as Uint8Array });
+  }
+  return commands;
+}
 
 /**
  * Returns the reason if a forwarded command is malformed. Such an entry must not reach the log, because every replica

@@ -1,10 +1,51 @@
-import { BusyMap } from '../../busy-map.js';
 import type { Raft } from '../../consensus/raft.js';
 import { CommandRejectedError, ProposalDroppedError, UnknownOutcomeError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
+import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import { Rejection } from '../sessions/outcomes.js';
 import type { Proposal } from './proposal.js';
+
+/** Consecutive commands of a proposal that were appended at consecutive indexes. It shrinks as they are applied. */
+class LoggedRange {
+  readonly proposal: Proposal;
+  /** The position of the first command in the proposal, and its log index. */
+  position: number;
+  index: LogIndex;
+  count: number;
+  readonly term: Term;
+  /** Whether this node appended the commands, as the leader of `term`. */
+  readonly isOwn: boolean;
+
+  constructor(proposal: Proposal, count: number, index: LogIndex, term: Term, isOwn: boolean) {
+    this.proposal = proposal;
+    this.position = proposal.next;
+    this.index = index;
+    this.count = count;
+    this.term = term;
+    this.isOwn = isOwn;
+  }
+
+  /** Fails the first `count` commands. */
+  fail(error: unknown, count: number = this.count): void {
+    this.proposal.fail(this.position, this.position + count, error);
+    this.#shift(count);
+  }
+
+  /** Records the outcome of the first command. */
+  settle(outcome: unknown): void {
+    if (outcome instanceof Rejection) return this.fail(outcome.error, 1);
+    if (outcome instanceof Error && outcome instanceof CommandRejectedError) return this.fail(outcome, 1);
+    this.proposal.succeed(this.position, outcome);
+    this.#shift(1);
+  }
+
+  #shift(count: number): void {
+    this.position += count;
+    this.index += count;
+    this.count -= count;
+  }
+}
 
 /**
  * Tracks this node's proposals that were appended, locally or on the leader, but not yet applied. Entries are matched
@@ -12,94 +53,119 @@ import type { Proposal } from './proposal.js';
  *
  * A proposal is reported as dropped only after a conflicting entry was applied, and is therefore committed. It is not
  * enough that a later leader uses the same index: that leader can fail before it replicates its entry, and a node that
- * still has the earlier entry can then be elected and commit it (paper, figure 8).
+ * still has the earlier entry can then be elected and commit it (paper, figure 8). Ranges from different terms can
+ * therefore overlap.
  */
 export class LoggedProposals {
-  readonly #byIndex = new BusyMap<LogIndex, Proposal>();
-  /** Proposals from earlier terms whose index was reused. They are rare, so the main map avoids a set per index. */
-  readonly #contested = new Map<LogIndex, Set<Proposal>>();
+  /** Sorted by index. New ranges almost always belong at the end, and applied ranges leave from the front. */
+  #ranges: LoggedRange[] = [];
+  #abandoned = 0;
   #appliedTerm: Term = 0;
 
-  add(proposal: Proposal, index: LogIndex, term: Term): void {
-    const earlier = this.#byIndex.get(index);
-    if (earlier !== undefined)
-      this.#contested.set(index, (this.#contested.get(index) ?? new Set<Proposal>()).add(earlier));
-    proposal.state = 'logged';
-    proposal.index = index;
-    proposal.term = term;
-    this.#byIndex.set(index, proposal);
-    const { onAppended } = proposal;
-    // Run the callback in a microtask, so that an exception in it cannot abort the current step.
-    if (onAppended !== undefined) queueMicrotask(() => onAppended(index));
+  /** Records that the next `count` commands of the proposal were appended, starting at `index`. */
+  add(proposal: Proposal, count: number, index: LogIndex, term: Term, isOwn: boolean): void {
+    const ranges = this.#ranges;
+    const range = new LoggedRange(proposal, count, index, term, isOwn);
+    let at = ranges.length;
+    for (; at > 0 && (ranges[at - 1] as LoggedRange).index > index; at--) ranges[at] = ranges[at - 1] as LoggedRange;
+    ranges[at] = range;
+    proposal.next += count;
+    proposal.isOwn ||= isOwn;
+    if (proposal.onAppended !== undefined) reportAppended(proposal.onAppended, index, count);
   }
 
-  delete(proposal: Proposal): void {
-    const { index } = proposal;
-    if (this.#byIndex.get(index) === proposal) return void this.#byIndex.delete(index);
-    const contested = this.#contested.get(index);
-    contested?.delete(proposal);
-    if (contested?.size === 0) this.#contested.delete(index);
+  /** Called when a caller stops waiting. Removes the ranges of such callers in bulk, so that no call has to search. */
+  abandoned(): void {
+    if (2 * ++this.#abandoned > this.#ranges.length) this.#sweep();
   }
 
-  applied(entry: Entry, outcome: unknown): void {
-    const proposal = this.#byIndex.get(entry.index);
-    if (proposal !== undefined) this.#settle(proposal, entry, outcome);
-    if (this.#contested.size === 0) return;
-    for (const earlier of this.#contested.get(entry.index) ?? []) this.#settle(earlier, entry, outcome);
+  /** `outcomes` has one element for each command or session entry in `entries`, which are consecutive. */
+  applied(entries: readonly Entry[], outcomes: readonly unknown[]): void {
+    const last = entries.at(-1);
+    if (last === undefined) return;
+    if (this.#ranges.length > 0) this.#settle(entries, outcomesByEntry(entries, outcomes));
+    if (last.term <= this.#appliedTerm) return;
+    this.#appliedTerm = last.term;
+    // Terms never decrease along the log, so later entries from earlier terms can no longer be committed.
+    this.#failEach(({ index, term }) => (term < last.term ? new ProposalDroppedError(index) : undefined));
   }
 
-  #settle(proposal: Proposal, { index, term }: Entry, outcome: unknown): void {
-    this.delete(proposal);
-    if (proposal.term !== term) proposal.call.reject(new ProposalDroppedError(index));
-    else if (outcome instanceof Rejection) proposal.call.reject(outcome.error);
-    else if (outcome instanceof CommandRejectedError) proposal.call.reject(outcome);
-    else proposal.call.resolve(outcome);
-  }
-
-  /**
-   * Drops proposals from earlier terms that follow the applied entry. Terms never decrease along the log, so these can
-   * no longer be committed.
-   */
-  appliedTerm({ index: applied, term }: Entry): void {
-    if (term <= this.#appliedTerm) return;
-    this.#appliedTerm = term;
-    for (const proposal of this.#all()) {
-      if (proposal.index <= applied || proposal.term >= term) continue;
-      this.delete(proposal);
-      proposal.call.reject(new ProposalDroppedError(proposal.index));
+  #settle(entries: readonly Entry[], outcomes: readonly unknown[]): void {
+    const first = (entries[0] as Entry).index;
+    if ((this.#ranges[0] as LoggedRange).index < first) this.skippedTo(first - 1);
+    const ranges = this.#ranges;
+    const end = first + entries.length;
+    let kept = 0;
+    let seen = 0;
+    for (; seen < ranges.length && (ranges[seen] as LoggedRange).index < end; seen++) {
+      const range = ranges[seen] as LoggedRange;
+      if (range.proposal.hasEnded) continue;
+      while (range.count > 0 && range.index < end) {
+        const at = range.index - first;
+        // No log contains an entry without the entries before it, so one conflict decides the rest of the range.
+        if ((entries[at] as Entry).term !== range.term) range.fail(new ProposalDroppedError(range.index));
+        else range.settle(outcomes[at]);
+      }
+      if (range.count > 0) ranges[kept++] = range;
     }
+    ranges.splice(kept, seen - kept);
   }
 
-  /** Fails proposals up to `appliedIndex`. A snapshot replaced their entries, so their outcomes are unknown here. */
+  /** Fails commands up to `appliedIndex`. A snapshot replaced their entries, so their outcomes are unknown here. */
   skippedTo(appliedIndex: LogIndex): void {
-    for (const proposal of this.#all()) {
-      if (proposal.index > appliedIndex) continue;
-      this.delete(proposal);
-      proposal.call.reject(new UnknownOutcomeError('this node installed a snapshot before it could apply the command'));
+    for (const range of this.#ranges) {
+      if (range.index > appliedIndex) break;
+      const skipped = Math.min(range.count, appliedIndex + 1 - range.index);
+      range.fail(new UnknownOutcomeError('this node installed a snapshot before it could apply the command'), skipped);
     }
+    this.#sweep();
   }
 
   /**
-   * Fails the uncommitted proposals that this node appended, if it has lost leadership since. Their outcome depends on
-   * the next leader.
+   * Fails the uncommitted commands that this node appended, if it has lost leadership since. Their outcome depends on
+   * the next leader. The committed part of a range still gets its results.
    */
   failDeposed(raft: Raft): void {
-    for (const proposal of this.#all()) {
-      const stillLeads = raft.role === 'leader' && raft.term === proposal.term;
-      if (!proposal.isOwn || stillLeads || proposal.index <= raft.commitIndex) continue;
-      this.delete(proposal);
-      proposal.call.reject(new UnknownOutcomeError('this node lost leadership'));
+    for (const range of this.#ranges) {
+      const stillLeads = raft.role === 'leader' && raft.term === range.term;
+      const committed = Math.max(0, raft.commitIndex + 1 - range.index);
+      if (!range.isOwn || stillLeads || committed >= range.count) continue;
+      const { proposal, position, count } = range;
+      proposal.fail(position + committed, position + count, new UnknownOutcomeError('this node lost leadership'));
+      range.count = committed;
     }
+    this.#sweep();
   }
 
   stop(error: () => RaftError): void {
-    for (const proposal of this.#all()) proposal.call.reject(error());
-    this.#byIndex.clear();
-    this.#contested.clear();
+    this.#failEach(error);
   }
 
-  *#all(): Generator<Proposal, void, void> {
-    for (const contested of this.#contested.values()) yield* contested;
-    yield* this.#byIndex.values();
+  #failEach(errorOf: (range: LoggedRange) => RaftError | undefined): void {
+    for (const range of this.#ranges) {
+      const error = errorOf(range);
+      if (error !== undefined) range.fail(error);
+    }
+    this.#sweep();
   }
+
+  #sweep(): void {
+    this.#ranges = this.#ranges.filter(({ count, proposal }) => count > 0 && !proposal.hasEnded);
+    this.#abandoned = 0;
+  }
+}
+
+/** Runs the callback in microtasks, so that an exception in it cannot abort the current step. */
+function reportAppended(onAppended: (index: LogIndex) => void, first: LogIndex, count: number): void {
+  for (let index = first; index < first + count; index++) queueMicrotask(() => onAppended(index));
+}
+
+/** Inserts a gap for each entry that has no outcome, such as a configuration. */
+function outcomesByEntry(entries: readonly Entry[], outcomes: readonly unknown[]): readonly unknown[] {
+  if (outcomes.length === entries.length) return outcomes;
+  let next = 0;
+  return entries.map(({ type }) => {
+    const hasOutcome = type === EntryType.command || type === EntryType.sessionCommand || type === EntryType.session;
+    return hasOutcome ? outcomes[next++] : undefined;
+  });
 }

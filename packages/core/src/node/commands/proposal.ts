@@ -1,55 +1,147 @@
-import type { EntryType, LogIndex, Term } from '../../types.js';
-import type { TimedCall } from '../calls/pending-calls.js';
+import { PartialFailureError, RaftError } from '../../errors.js';
+import type { EntryType, LogIndex } from '../../types.js';
+import type { PendingCall, TimedCall } from '../calls/pending-calls.js';
 
-/** The contents of a log entry, and the command version that the cluster must use before it can be appended. */
+/** The contents of the log entries that one call proposes. */
 export interface Payload {
   readonly type: EntryType;
-  readonly data: Uint8Array;
-  readonly version: number;
+  readonly data: readonly Uint8Array[];
+  /** The command version that the cluster must use before each entry can be appended. Undefined if all are 0. */
+  readonly versions?: readonly number[] | undefined;
+  /** The errors of the commands that cannot be proposed, by position. Their `data` is a placeholder. */
+  readonly invalid?: ReadonlyMap<number, unknown> | undefined;
+}
+
+/** Settles the caller's promise: with the array of results for `proposeMany`, and with the only result otherwise. */
+export interface Proposer extends PendingCall<unknown> {
+  readonly wantsArray: boolean;
+}
+
+const PENDING = Symbol('pending');
+const pending = (): unknown => PENDING;
+const released: readonly Uint8Array[] = [];
+
+class Failure {
+  readonly error: unknown;
+
+  constructor(error: unknown) {
+    this.error = error;
+  }
 }
 
 /**
- * A command that is waiting to be appended or applied.
+ * The commands of one call, and their outcomes. The commands enter the log in order, so two numbers describe where all
+ * of them are: those before `next` were appended, the following `forwarded` ones wait for the leader's response, and the
+ * rest have not left this node. The call ends when every command has an outcome.
  *
  * This is a class rather than an object literal to avoid V8's allocation-site pretenuring. After a burst, V8 may
  * allocate all later objects of a literal in the old generation, which retains them and everything they reference until
  * a full garbage collection.
  */
-export class Proposal {
+export class Proposal implements PendingCall<void> {
   readonly type: EntryType;
-  readonly data: Uint8Array;
-  readonly version: number;
+  /** Emptied when the call ends, because queues drop ended proposals lazily. */
+  data: readonly Uint8Array[];
+  readonly versions: readonly number[] | undefined;
   readonly onAppended: ((index: LogIndex) => void) | undefined;
+  /** Increases with each call, so that a proposal that returns to the queue regains its position. */
+  readonly serial: number;
   /** Assigned right after construction. */
-  call!: TimedCall<unknown>;
-  /**
-   * - `queued`: waiting on this node;
-   * - `forwarded`: sent to the leader, which has not responded;
-   * - `logged`: appended at `index` in `term`;
-   * - `ended`: the caller has stopped waiting, but the leader may still respond.
-   */
-  state: 'queued' | 'forwarded' | 'logged' | 'ended' = 'queued';
-  index: LogIndex = 0;
-  term: Term = 0;
-  /** Whether this node appended it, as the leader of `term`. */
+  call!: TimedCall<void>;
+  next = 0;
+  forwarded = 0;
+  /** The bytes that the queue has counted for this proposal; undefined while it is not queued. */
+  queuedBytes: number | undefined;
+  /** Whether this node appended any of the commands, as the leader. */
   isOwn = false;
-  /** The batch in which it was most recently forwarded. */
-  batch: ProposalBatch | undefined;
+  readonly #proposer: Proposer;
+  /** For each command, its result, a `Failure` or `PENDING`. */
+  readonly #outcomes: unknown[];
+  #pending: number;
+  #hasFailure = false;
 
-  constructor({ type, data, version }: Payload, onAppended: Proposal['onAppended']) {
-    this.type = type;
-    this.data = data;
-    this.version = version;
+  constructor(payload: Payload, serial: number, onAppended: Proposal['onAppended'], proposer: Proposer) {
+    this.type = payload.type;
+    this.data = payload.data;
+    this.versions = payload.versions;
     this.onAppended = onAppended;
+    this.serial = serial;
+    this.#proposer = proposer;
+    this.#outcomes = payload.data.map(pending);
+    this.#pending = payload.data.length;
+  }
+
+  get hasEnded(): boolean {
+    return this.#pending === 0;
+  }
+
+  /** Whether any command in the range has no outcome yet. */
+  hasPending(from: number, to: number): boolean {
+    for (let position = from; position < to; position++) if (this.#outcomes[position] === PENDING) return true;
+    return false;
+  }
+
+  /**
+   * Moves `next` past commands that have already failed, and returns the end of the run of commands that can be
+   * proposed from there. The run is empty if none are left.
+   */
+  nextRun(): number {
+    const { length } = this.data;
+    if (!this.#hasFailure) return length;
+    while (this.next < length && this.#outcomes[this.next] !== PENDING) this.next++;
+    let end = this.next;
+    while (end < length && this.#outcomes[end] === PENDING) end++;
+    return end;
+  }
+
+  /** Records the result of a command that has no outcome yet. */
+  succeed(position: number, result: unknown): void {
+    this.#outcomes[position] = result;
+    if (--this.#pending === 0) this.call.resolve();
+  }
+
+  /** Fails the commands in the range that have no outcome yet. */
+  fail(from: number, to: number, error: unknown): void {
+    const failure = new Failure(error);
+    for (let position = from; position < to; position++) {
+      if (this.#outcomes[position] !== PENDING) continue;
+      this.#outcomes[position] = failure;
+      this.#hasFailure = true;
+      this.#pending--;
+    }
+    if (this.#pending === 0) this.call.resolve();
+  }
+
+  /** Called by `call` when it ends early. Fails the commands that have no outcome yet. */
+  reject(error: unknown): void {
+    this.fail(0, this.#outcomes.length, error);
+    this.resolve();
+  }
+
+  /** Called by `call` when every command has an outcome. */
+  resolve(): void {
+    const outcomes = this.#outcomes;
+    this.data = released;
+    if (this.#hasFailure) this.#proposer.reject(errorOf(outcomes));
+    else this.#proposer.resolve(this.#proposer.wantsArray ? outcomes : outcomes[0]);
   }
 }
 
-/** Commands that were forwarded in one message. */
-export interface ProposalBatch {
-  /** The message ID, which the response echoes. */
-  readonly id: number;
-  readonly term: Term;
-  readonly proposals: readonly Proposal[];
-  /** Number of proposals whose callers are still waiting. */
-  pending: number;
+function errorOf(outcomes: readonly unknown[]): unknown {
+  const [first] = outcomes;
+  const isShared =
+    first instanceof Failure && outcomes.every((each) => each instanceof Failure && isSame(each.error, first.error));
+  if (isShared) return first.error;
+  return new PartialFailureError(
+    outcomes.map((each) =>
+      each instanceof Failure ? { status: 'rejected', reason: each.error } : { status: 'fulfilled', value: each },
+    ),
+  );
+}
+
+/** Whether a caller would learn nothing from one error that the other does not say. */
+function isSame(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  if (!(a instanceof RaftError && b instanceof RaftError)) return false;
+  return a.code === b.code && a.maybeDone === b.maybeDone && a.message === b.message && a.cause === b.cause;
 }

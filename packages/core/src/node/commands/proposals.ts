@@ -8,18 +8,18 @@ import {
 } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { ProposeResponse } from '../../messages.js';
-import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { diskFullError } from '../calls/errors.js';
-import type { Expiry, PendingCall, PendingCalls } from '../calls/pending-calls.js';
+import type { Expiry, PendingCalls } from '../calls/pending-calls.js';
 import { unsupportedVersionError } from './command-versions.js';
 import { Forwarding } from './forwarding.js';
 import type { ForwardingOptions } from './forwarding.js';
 import { LoadShedder } from './load-shedder.js';
 import { LoggedProposals } from './logged-proposals.js';
+import { ProposalQueue } from './proposal-queue.js';
 import { Proposal } from './proposal.js';
-import type { Payload } from './proposal.js';
+import type { Payload, Proposer } from './proposal.js';
 
 export interface ProposalsOptions extends ForwardingOptions {
   readonly forward: boolean;
@@ -32,7 +32,8 @@ export interface ProposalsOptions extends ForwardingOptions {
 
 /**
  * Tracks proposals from the call to the outcome. They are queued until the next step appends them to the local log or
- * forwards them to the leader.
+ * forwards them to the leader. A proposal holds all the commands of one call, so admission, queueing and the deadline
+ * cost the same for one command as for many.
  */
 export class Proposals {
   readonly #calls: PendingCalls;
@@ -40,8 +41,8 @@ export class Proposals {
   readonly #forwarding: Forwarding;
   readonly #logged = new LoggedProposals();
   readonly #shedder: LoadShedder;
-  #queue = new Set<Proposal>();
-  #queuedBytes = 0;
+  readonly #queue = new ProposalQueue();
+  #serial = 0;
   /** The highest command version among the queued proposals that have not been checked yet. */
   #uncheckedVersion = 0;
   /** Whether the queue is waiting for the Raft core, in which case a backoff from forwarding does not apply. */
@@ -59,21 +60,23 @@ export class Proposals {
     return this.#queue.size === 0 || this.#isHeld ? Number.POSITIVE_INFINITY : this.#forwarding.retryAt;
   }
 
-  add(payload: Payload, options: ProposeOptions, caller: PendingCall<unknown>): void {
-    const { data, version } = payload;
+  add(payload: Payload, options: ProposeOptions, proposer: Proposer): void {
+    const { data, versions, invalid } = payload;
+    if (data.length === 0) return proposer.resolve([]);
     const shed = this.#shedder.check(options);
-    if (shed !== undefined) return caller.reject(shed);
+    if (shed !== undefined) return proposer.reject(shed);
     const { maxUncommittedBytes } = this.#options;
-    if (this.#queuedBytes > 0 && this.#queuedBytes + data.length > maxUncommittedBytes) {
-      return caller.reject(
-        overloaded(`the proposal queue is full with ${this.#queuedBytes} bytes`, maxUncommittedBytes),
-      );
+    const queuedBytes = this.#queue.bytes;
+    const bytes = bytesFrom(data, 0);
+    if (queuedBytes > 0 && queuedBytes + bytes > maxUncommittedBytes) {
+      return proposer.reject(overloaded(`the proposal queue is full with ${queuedBytes} bytes`, maxUncommittedBytes));
     }
-    const proposal = new Proposal(payload, options.onAppended);
-    if (version > this.#uncheckedVersion) this.#uncheckedVersion = version;
-    proposal.call = this.#calls.add(caller, options, (why) => this.#expired(proposal, why));
-    this.#queue.add(proposal);
-    this.#queuedBytes += data.length;
+    const proposal = new Proposal(payload, ++this.#serial, options.onAppended, proposer);
+    proposal.call = this.#calls.add(proposal, options, (why) => this.#expired(proposal, why), data.length);
+    if (invalid !== undefined) for (const [position, error] of invalid) proposal.fail(position, position + 1, error);
+    if (versions !== undefined)
+      this.#uncheckedVersion = versions.reduce((a, b) => Math.max(a, b), this.#uncheckedVersion);
+    if (!proposal.hasEnded) this.#queue.add(proposal, bytes);
   }
 
   /**
@@ -82,7 +85,7 @@ export class Proposals {
    */
   propose(raft: Raft, now: number): void {
     this.#shedder.step();
-    this.#forwarding.failEarlierTerms(raft.term);
+    if (this.#forwarding.inflight > 0) this.#failForwarded(raft.term, leaderChangedError);
     this.#isHeld = false;
     if (this.#queue.size === 0) return;
     const isTooEarly = !this.#checkVersions(raft);
@@ -90,8 +93,8 @@ export class Proposals {
     else this.#isHeld = isTooEarly && this.#options.forward;
     if (this.#isHeld) return;
     if (raft.role === 'leader') this.#append(raft, now);
-    else if (this.#options.forward) this.#forward(raft, now);
-    else for (const proposal of this.#takeQueue()) proposal.call.reject(this.#options.notLeader());
+    else if (this.#options.forward) this.#forwarding.send(raft, this.#queue, now);
+    else for (const proposal of this.#queue.take()) failRest(proposal, this.#options.notLeader());
   }
 
   /**
@@ -103,12 +106,15 @@ export class Proposals {
     const inUse = raft.commandVersion;
     if (this.#uncheckedVersion > inUse) {
       const isKnown = raft.isCommandVersionKnown;
-      for (const proposal of this.#queue) {
-        if (proposal.version <= inUse) continue;
-        if (!isKnown) return false;
-        this.#queue.delete(proposal);
-        this.#queuedBytes -= proposal.data.length;
-        proposal.call.reject(unsupportedVersionError(proposal.version, inUse));
+      for (const proposal of this.#queue.list()) {
+        const { versions = [] } = proposal;
+        for (let position = proposal.next; position < versions.length; position++) {
+          const version = versions[position] as number;
+          if (version <= inUse) continue;
+          if (!isKnown) return false;
+          proposal.fail(position, position + 1, unsupportedVersionError(version, inUse));
+        }
+        if (!proposal.hasPending(proposal.next, proposal.data.length)) this.#queue.delete(proposal);
       }
     }
     this.#uncheckedVersion = 0;
@@ -116,87 +122,108 @@ export class Proposals {
   }
 
   #append(raft: Raft, now: number): void {
-    for (const proposal of this.#takeQueue()) {
-      const rejection = raft.validateProposal(proposal.data.length);
-      if (rejection === undefined) {
-        proposal.isOwn = true;
-        const index = raft.propose(proposal.data, now, proposal.type);
-        this.#logged.add(proposal, index, raft.term);
-        this.#shedder.appended(index, now);
-      } else {
-        this.#rejected(proposal, rejection);
+    for (const proposal of this.#queue.take()) {
+      const { type, data } = proposal;
+      let rejection: Refusal | undefined;
+      for (let end = proposal.nextRun(); proposal.next < end && rejection === undefined; end = proposal.nextRun()) {
+        const index = raft.lastIndex + 1;
+        let count = 0;
+        for (; proposal.next + count < end; count++) {
+          const command = data[proposal.next + count] as Uint8Array;
+          rejection = raft.validateProposal(command.length);
+          if (rejection !== undefined) break;
+          raft.propose(command, now, type);
+        }
+        if (count === 0) break;
+        this.#logged.add(proposal, count, index, raft.term, true);
+        this.#shedder.appended(index + count - 1, now);
       }
+      if (rejection !== undefined) this.#rejected(proposal, rejection);
     }
   }
 
-  #forward(raft: Raft, now: number): void {
-    for (const proposal of this.#forwarding.send(raft, this.#queue, now)) {
-      this.#queue.delete(proposal);
-      this.#queuedBytes -= proposal.data.length;
-    }
-  }
-
-  /** Handles the leader's responses to forwarded commands. */
+  /** Handles the leader's responses to forwarded commands. The leader accepts a prefix of each message. */
   forwarded(responses: readonly ProposeResponse[], raft: Raft, now: number, appliedIndex: LogIndex): void {
     for (const response of responses) {
-      const rejected: Proposal[] = [];
-      for (const [position, proposal] of this.#forwarding.take(response).entries()) {
-        if (proposal.state !== 'forwarded') continue;
-        const index = response.index + position;
-        if (position >= response.accepted) rejected.push(proposal);
-        else if (index > appliedIndex) this.#logged.add(proposal, index, response.term);
-        else proposal.call.reject(lateResponseError(index, response.term, raft.termAt(index)));
+      let offset = 0;
+      for (const { proposal, count } of this.#forwarding.take(response, now)) {
+        const accepted = Math.min(count, response.accepted - offset);
+        const index = response.index + offset;
+        offset += count;
+        if (proposal.hasEnded) continue;
+        if (accepted > 0) this.#accepted(proposal, accepted, index, response.term, raft, appliedIndex);
+        if (accepted === count) {
+          this.#requeue(proposal);
+        } else {
+          if (response.from === raft.leaderId) this.#forwarding.rejected(raft, now);
+          this.#rejected(proposal, response.refusal ?? 'notLeader');
+        }
       }
-      if (rejected.length === 0) continue;
-      if (response.from === raft.leaderId) this.#forwarding.rejected(raft, now);
-      for (const proposal of rejected) this.#rejected(proposal, response.refusal ?? 'notLeader');
     }
   }
 
-  /** Fails or requeues a proposal that is known not to have been appended. */
-  #rejected(proposal: Proposal, reason: NonNullable<ProposeResponse['refusal']>): void {
+  /** The leader appended the next `count` commands from `first` on. This node may already have applied some of them. */
+  #accepted(proposal: Proposal, count: number, first: LogIndex, term: Term, raft: Raft, appliedIndex: LogIndex): void {
+    const end = first + count;
+    let index = first;
+    while (index < end && index <= appliedIndex && mayHaveTerm(raft.termAt(index), term)) index++;
+    if (index > first) failNext(proposal, index - first, lateResponseError());
+    if (index === end) return;
+    if (index <= appliedIndex) failNext(proposal, end - index, new ProposalDroppedError(index));
+    else this.#logged.add(proposal, end - index, index, term, false);
+  }
+
+  /** Fails or requeues the remaining commands of a proposal, which are known not to have been appended. */
+  #rejected(proposal: Proposal, reason: Refusal): void {
     switch (reason) {
       case 'overloaded':
-        return proposal.call.reject(overloaded('too many uncommitted bytes', this.#options.maxUncommittedBytes));
+        return failRest(proposal, overloaded('too many uncommitted bytes', this.#options.maxUncommittedBytes));
       case 'diskFull':
-        return proposal.call.reject(diskFullError());
+        return failRest(proposal, diskFullError());
       case 'notLeader':
       case 'transferring':
-        // Requeue the command for the next leader.
-        proposal.state = 'queued';
-        this.#queue.add(proposal);
-        this.#queuedBytes += proposal.data.length;
+        // Keep the commands for the next leader.
+        this.#requeue(proposal);
     }
   }
 
-  #takeQueue(): Set<Proposal> {
-    const queue = this.#queue;
-    this.#queue = new Set();
-    this.#queuedBytes = 0;
-    return queue;
+  #requeue(proposal: Proposal): void {
+    const { data, next } = proposal;
+    if (proposal.hasPending(next, data.length)) this.#queue.add(proposal, bytesFrom(data, next));
   }
 
+  /** Fails the commands that were forwarded in a term other than `term`. Those that were not sent yet still can be. */
+  #failForwarded(term: Term | undefined, error: () => RaftError): void {
+    for (const { proposal, count } of this.#forwarding.takeOtherTerms(term)) {
+      if (proposal.hasEnded) continue;
+      failNext(proposal, count, error());
+      this.#requeue(proposal);
+    }
+  }
+
+  /** Fails each command according to how far it got. Returns the error of the last one. */
   #expired(proposal: Proposal, why: Expiry): RaftError {
     const end = why === 'abort' ? 'the call was aborted' : 'the deadline passed';
-    switch (proposal.state) {
-      case 'queued':
-        this.#queue.delete(proposal);
-        this.#queuedBytes -= proposal.data.length;
-        return why === 'abort'
-          ? new AbortedError(`${end} before the command was proposed`)
-          : new TimeoutError(
-              `${end} before the command was proposed: ${this.#options.noLeader() ?? 'the leader is not accepting commands'}`,
-            );
-      case 'forwarded':
-        this.#forwarding.drop(proposal);
-        return new UnknownOutcomeError(`${end} before the leader responded`);
-      case 'logged':
-      case 'ended':
-        this.#logged.delete(proposal);
-        return new UnknownOutcomeError(
-          proposal.isOwn && this.#options.isDiskFull() ? `the leader's disk is full, and ${end}` : end,
-        );
+    const { next, forwarded } = proposal;
+    let error: RaftError | undefined;
+    if (proposal.hasPending(0, next)) {
+      const isDiskFull = proposal.isOwn && this.#options.isDiskFull();
+      error = new UnknownOutcomeError(isDiskFull ? `the leader's disk is full, and ${end}` : end);
+      proposal.fail(0, next, error);
+      this.#logged.abandoned();
     }
+    if (forwarded > 0) {
+      error = new UnknownOutcomeError(`${end} before the leader responded`);
+      proposal.fail(next, next + forwarded, error);
+      this.#forwarding.drop(proposal);
+    }
+    if (error !== undefined && proposal.hasEnded) return error;
+    this.#queue.delete(proposal);
+    return why === 'abort'
+      ? new AbortedError(`${end} before the command was proposed`)
+      : new TimeoutError(
+          `${end} before the command was proposed: ${this.#options.noLeader() ?? 'the leader is not accepting commands'}`,
+        );
   }
 
   /**
@@ -204,16 +231,9 @@ export class Proposals {
    * `entries`, in order.
    */
   applied(entries: readonly Entry[], outcomes: readonly unknown[], now: number): void {
-    let next = 0;
-    for (const entry of entries) {
-      const { type } = entry;
-      const hasOutcome = type === EntryType.command || type === EntryType.sessionCommand || type === EntryType.session;
-      this.#logged.applied(entry, hasOutcome ? outcomes[next++] : undefined);
-    }
+    this.#logged.applied(entries, outcomes);
     const last = entries.at(-1);
-    if (last === undefined) return;
-    this.#logged.appliedTerm(last);
-    this.#shedder.applied(last.index, now);
+    if (last !== undefined) this.#shedder.applied(last.index, now);
   }
 
   skippedTo(appliedIndex: LogIndex, now: number): void {
@@ -226,23 +246,44 @@ export class Proposals {
     this.#logged.failDeposed(raft);
   }
 
-  /** Rejects the calls whose commands may be in a log. `PendingCalls.stop` rejects the calls in the queue. */
+  /** Fails the commands that may be in a log. `PendingCalls.stop` fails the others. */
   stop(error: () => RaftError): void {
     this.#logged.stop(error);
-    this.#forwarding.stop(error);
-    this.#queue.clear();
-    this.#queuedBytes = 0;
+    this.#failForwarded(undefined, error);
+    this.#queue.take();
   }
 }
 
-/** Returns the error for a response that arrived after `index` was applied here, when the result is already gone. */
-function lateResponseError(index: LogIndex, term: Term, appliedTerm: Term | undefined): RaftError {
+type Refusal = NonNullable<ProposeResponse['refusal']>;
+
+function bytesFrom(data: readonly Uint8Array[], first: number): number {
+  let bytes = 0;
+  for (let position = first; position < data.length; position++) bytes += (data[position] as Uint8Array).length;
+  return bytes;
+}
+
+function failNext(proposal: Proposal, count: number, error: RaftError): void {
+  proposal.fail(proposal.next, proposal.next + count, error);
+  proposal.next += count;
+}
+
+function failRest(proposal: Proposal, error: RaftError): void {
+  failNext(proposal, proposal.data.length - proposal.next, error);
+}
+
+function mayHaveTerm(appliedTerm: Term | undefined, term: Term): boolean {
   // The term is undefined when the entry was compacted since.
-  return appliedTerm === undefined || appliedTerm === term
-    ? new UnknownOutcomeError(
-        "the command's result is no longer available because the leader's response arrived too late",
-      )
-    : new ProposalDroppedError(index);
+  return appliedTerm === undefined || appliedTerm === term;
+}
+
+function lateResponseError(): RaftError {
+  return new UnknownOutcomeError(
+    "the command's result is no longer available because the leader's response arrived too late",
+  );
+}
+
+function leaderChangedError(): RaftError {
+  return new UnknownOutcomeError('the leader changed after the command was forwarded');
 }
 
 function overloaded(what: string, maxUncommittedBytes: number): OverloadedError {

@@ -9,7 +9,8 @@ import type { PendingCalls } from '../calls/pending-calls.js';
 import type { Payload } from '../commands/proposal.js';
 import { ClientSession } from './client-session.js';
 import type { SessionHost } from './client-session.js';
-import { encodeSessionCommand, encodeSessionEntry } from './entries.js';
+import { encodeSessionCommands } from './command-entries.js';
+import { encodeSessionEntry } from './entries.js';
 
 export interface SessionCallsOptions {
   readonly maxSessions: number;
@@ -74,29 +75,31 @@ export class SessionCalls<Command, Result> {
 
   async register(options: CallOptions): Promise<LogIndex> {
     const data = encodeSessionEntry({ kind: 'register', maxSessions: this.#options.maxSessions });
-    return (await this.#host.submit({ type: EntryType.session, data, version: 0 }, options)) as LogIndex;
+    return (await this.#host.submit({ type: EntryType.session, data: [data] }, options)) as LogIndex;
   }
 
   async keep(id: LogIndex, { firstUnacknowledged = 0, ...options }: KeepSessionOptions): Promise<void> {
     checkNumber('the session id', id, 1);
     checkNumber('firstUnacknowledged', firstUnacknowledged, 0);
     const data = encodeSessionEntry({ kind: 'keepAlive', id, firstUnacknowledged });
-    await this.#host.submit({ type: EntryType.session, data, version: 0 }, options);
+    await this.#host.submit({ type: EntryType.session, data: [data] }, options);
   }
 
   async close(id: LogIndex, options: CallOptions): Promise<void> {
     checkNumber('the session id', id, 1);
     const data = encodeSessionEntry({ kind: 'close', id });
-    await this.#host.submit({ type: EntryType.session, data, version: 0 }, options);
+    await this.#host.submit({ type: EntryType.session, data: [data] }, options);
   }
 
-  /** Encodes the entry for a session command. Throws {@link InvalidArgumentError} if the position is invalid. */
-  entryOf({ data: command, version }: Payload, { id, sequence, firstUnacknowledged = 0 }: SessionPosition): Payload {
+  /** Adds session headers to commands. Throws {@link InvalidArgumentError} if the position is invalid. */
+  entryOf({ data: commands, versions, invalid }: Payload, position: SessionPosition): Payload {
+    const { id, sequence, firstUnacknowledged = 0 } = position;
     checkNumber('session.id', id, 1);
     checkNumber('session.sequence', sequence, 1);
+    checkNumber("the last command's sequence number", sequence + (commands.length - 1), 0);
     checkNumber('session.firstUnacknowledged', firstUnacknowledged, 0);
-    const data = encodeSessionCommand({ id, sequence, firstUnacknowledged, command });
-    return { type: EntryType.sessionCommand, data, version };
+    const data = encodeSessionCommands(id, sequence, firstUnacknowledged, commands);
+    return { type: EntryType.sessionCommand, data, versions, invalid };
   }
 
   stop(): void {

@@ -1,4 +1,4 @@
-import { NodeStoppedError, RaftError } from '@raft/core';
+import { NodeStoppedError, PartialFailureError, RaftError } from '@raft/core';
 import type { Address, LogIndex, NodeId, ReadLevel, SessionPosition } from '@raft/core';
 import type { Operation } from '../../../checker/history.js';
 import type { PlacedOperation } from '../../../checker/sequential.js';
@@ -59,6 +59,13 @@ interface Session {
   readonly open: Set<number>;
 }
 
+/** An attempt that waits to be proposed together with others. */
+interface BatchedAttempt {
+  readonly command: Uint8Array;
+  readonly session: SessionPosition | undefined;
+  readonly settle: (outcome: Promise<Outcome<unknown>>) => void;
+}
+
 /** Maximum number of attempts for one command in a session. */
 export const MAX_TRIES = 8;
 
@@ -70,6 +77,8 @@ export abstract class SimulatedClient {
   readonly #hasSessions: boolean;
   #session: Session | undefined;
   #placed = 0;
+  /** While defined, collects the attempts on this member for one call of `proposeMany`. */
+  #batch: { readonly member: NodeMember; readonly attempts: BatchedAttempt[] } | undefined;
   /** Whether all calls use the longest timeout of the profile. */
   usesMaxTimeout = false;
   /** The highest log index that this client knows from its acknowledged writes. */
@@ -96,11 +105,27 @@ export abstract class SimulatedClient {
       if (isOver()) return;
       if (this.#hasSessions && this.#session === undefined) await this.#openSession();
       if (this.#session !== undefined && this.rng.chance(0.1)) await this.#tendSession(this.#session.id);
-      // A session may have several commands in flight.
-      const together = this.#session !== undefined && this.rng.chance(0.2) ? this.rng.whole(2, 4) : 1;
+      // A session may have several commands in flight, and any client may send a batch.
+      const isBatch = this.rng.chance(0.1);
+      const together = isBatch || (this.#session !== undefined && this.rng.chance(0.2)) ? this.rng.whole(2, 4) : 1;
       const clients = Array.from({ length: together }, (_, i) => (i === 0 ? this.name : `${this.name}/${i + 1}`));
-      await Promise.all(clients.map((client) => this.once(this.#chooseMember(), client)));
+      await Promise.all(
+        isBatch ? this.#batched(clients) : clients.map((client) => this.once(this.#chooseMember(), client)),
+      );
     }
+  }
+
+  /** Makes a random call for each client, and combines the first attempts of the writes among them. */
+  #batched(clients: readonly string[]): Promise<unknown>[] {
+    const member = this.#chooseMember();
+    const attempts: BatchedAttempt[] = [];
+    this.#batch = { member, attempts };
+    const calls = clients.map((client) => this.once(member, client));
+    this.#batch = undefined;
+    if (attempts.length === 0) return calls;
+    const outcomes = this.#attemptMany(member, attempts);
+    attempts.forEach(({ settle }, position) => settle(outcomes.then((all) => all[position] as Outcome<unknown>)));
+    return calls;
   }
 
   /** All clients pause at the same time, so that the group can become quiescent. */
@@ -127,6 +152,8 @@ export abstract class SimulatedClient {
 
   /** Proposes the command once. */
   async #attempt(member: NodeMember, command: Uint8Array, session?: SessionPosition): Promise<Outcome<unknown>> {
+    const batch = this.#batch;
+    if (batch?.member === member) return new Promise((settle) => batch.attempts.push({ command, session, settle }));
     let appended: EntryPosition | undefined;
     const outcome = await this.#call(member, (node) =>
       node.propose(command, {
@@ -137,6 +164,28 @@ export abstract class SimulatedClient {
     );
     if (outcome.end === 'no' && appended !== undefined) this.scene.invariants.denials.record(member.id, appended);
     return outcome;
+  }
+
+  /** Proposes the commands once, with one call. Their sequence numbers are consecutive. */
+  async #attemptMany(member: NodeMember, attempts: readonly BatchedAttempt[]): Promise<Outcome<unknown>[]> {
+    const appended: EntryPosition[] = [];
+    const whole = await this.#call(member, (node) =>
+      node.proposeMany(
+        attempts.map(({ command }) => command),
+        {
+          timeoutMs: this.#timeoutMs(),
+          session: attempts[0]?.session,
+          onAppended: (index) => void appended.push({ index, term: node.status().term }),
+        },
+      ),
+    );
+    const outcomes = attempts.map((_, position) => outcomeAt(whole, position));
+    // The callback does not name its command, so the positions are only known if it ran for all of them.
+    if (appended.length < attempts.length) return outcomes;
+    appended.forEach((entry, position) => {
+      if (outcomes[position]?.end === 'no') this.scene.invariants.denials.record(member.id, entry);
+    });
+    return outcomes;
   }
 
   /** Records the log index of an acknowledged write. */
@@ -283,6 +332,15 @@ export abstract class SimulatedClient {
       return this.rng.chance(0.6) ? (leader ?? this.rng.pick(leaders)) : this.rng.pick(leaders);
     return this.rng.pick(members);
   }
+}
+
+/** Extracts one command's outcome from the outcome of `proposeMany`. */
+function outcomeAt(whole: Outcome<unknown[]>, position: number): Outcome<unknown> {
+  if (whole.end === 'done') return { end: 'done', value: whole.value[position] };
+  if (!(whole.error instanceof PartialFailureError)) return whole;
+  const own = whole.error.outcomes[position] as PromiseSettledResult<unknown>;
+  if (own.status === 'fulfilled') return { end: 'done', value: own.value };
+  return { end: mayBeDone(own.reason) ? 'unknown' : 'no', error: own.reason };
 }
 
 const codeOf = (error: unknown): string | undefined => (error instanceof RaftError ? error.code : undefined);

@@ -1,0 +1,59 @@
+import type { Proposal } from './proposal.js';
+
+/** The proposals that wait to be appended or forwarded, in the order of their calls. */
+export class ProposalQueue {
+  /** May include removed proposals, so that a removal does not have to search. */
+  #proposals: Proposal[] = [];
+  #size = 0;
+  #bytes = 0;
+  #isSorted = true;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Adds a new proposal, or one that `take` has removed. `bytes` is the size of its remaining commands. */
+  add(proposal: Proposal, bytes: number): void {
+    if (proposal.serial < (this.#proposals.at(-1)?.serial ?? 0)) this.#isSorted = false;
+    this.#proposals.push(proposal);
+    proposal.queuedBytes = bytes;
+    this.#size++;
+    this.#bytes += bytes;
+  }
+
+  /** Removes a proposal for good, if it is queued. */
+  delete(proposal: Proposal): void {
+    if (proposal.queuedBytes === undefined) return;
+    this.#release(proposal);
+    if (this.#proposals.length > 2 * this.#size) this.#sweep();
+  }
+
+  list(): readonly Proposal[] {
+    if (this.#proposals.length > this.#size) this.#sweep();
+    if (!this.#isSorted) this.#proposals.sort((a, b) => a.serial - b.serial);
+    this.#isSorted = true;
+    return this.#proposals;
+  }
+
+  /** Removes and returns the first `count` proposals. */
+  take(count: number = this.#size): readonly Proposal[] {
+    this.list();
+    const taken = this.#proposals.splice(0, count);
+    for (const proposal of taken) this.#release(proposal);
+    return taken;
+  }
+
+  #release(proposal: Proposal): void {
+    this.#size--;
+    this.#bytes -= proposal.queuedBytes ?? 0;
+    proposal.queuedBytes = undefined;
+  }
+
+  #sweep(): void {
+    this.#proposals = this.#proposals.filter(({ queuedBytes }) => queuedBytes !== undefined);
+  }
+}
