@@ -126,7 +126,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly maxUncommittedBytes?: number;
   /**
-   * Maximum number of pending calls. Further calls reject with {@link OverloadedError}.
+   * Maximum number of pending calls, counting each command of a batch. Further calls reject with {@link OverloadedError}.
    * @defaultValue 100,000: bounds memory use when callers outpace the cluster.
    */
   readonly maxPending?: number;
