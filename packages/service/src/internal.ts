@@ -1,10 +1,12 @@
 /** @internal Building blocks for the @raft/kv service and client. Not covered by compatibility guarantees. */
 export { checkTimeout } from './check-timeout.js';
+export { protoCommand } from './client/batch.js';
+export type { Command } from './client/batch.js';
 export { ClusterClient } from './client/cluster-client.js';
 export { Dispatcher } from './client/dispatcher.js';
-export type { KnownHistory } from './client/known-history.js';
+export type { KnownHistory, Scope } from './client/known-history.js';
 export { clientOptionNames } from './client/options.js';
-export type { PreparedRequest, Protocol } from './client/request.js';
+export type { Answer, PreparedRequest, Protocol } from './client/request.js';
 export { callOptionNames, noOptions, rejectUnknownOptions } from './client/unknown-options.js';
 export { detached } from './detached.js';
 export { HistoryChangedError } from './errors.js';

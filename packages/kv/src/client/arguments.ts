@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { type Bytes, toBytes } from '../bytes.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits } from '../limits.js';
+import { asciiOrBytes } from './key-request.js';
 
 /** Converts keys and values to bytes and checks their sizes. All methods throw {@link InvalidArgumentError}. */
 export class Arguments {
@@ -14,6 +15,20 @@ export class Arguments {
     const bytes = toBytes(key);
     checkKeyBytes(bytes.length, this.#limits);
     return bytes;
+  }
+
+  /** Like {@link key}, but may return a string; see {@link asciiOrBytes}. */
+  wireKey(key: Bytes): Bytes {
+    const checked = asciiOrBytes(key);
+    checkKeyBytes(checked.length, this.#limits);
+    return checked;
+  }
+
+  /** Like {@link value}, but may return a string; see {@link asciiOrBytes}. */
+  wireValue(value: Bytes): Bytes {
+    const checked = asciiOrBytes(value);
+    checkValueBytes(checked.length, this.#limits);
+    return checked;
   }
 
   /** The key at which a listing starts, or an empty one for the beginning. */

@@ -1,13 +1,15 @@
 import { type CallOptions, InvalidArgumentError, type LogIndex, type ReadOptions } from '@raft/core';
 import type { ClientOptions } from '@raft/service';
 import {
+  type Answer,
   callOptionNames,
   clientOptionNames,
   ClusterClient,
   detached,
   Dispatcher,
-  type EncodeRequest,
   noOptions,
+  type PreparedRequest,
+  protoCommand,
   protoRequest,
   readLevelToProto,
   rejectUnknownOptions,
@@ -26,11 +28,11 @@ import type {
   SetResult,
   TransactionResult,
 } from '../types.js';
-import { BodyTag, compareAndSetRequest, type Expected } from '../wire/command.js';
-import { keyValueRequest } from '../wire/request.js';
+import { compareAndSetRequest, type Expected } from '../wire/command.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { Arguments, checkList, rejectUndefined } from './arguments.js';
 import { type ElectionOptions, whileLeader } from './election.js';
+import { DeleteCommand, GetRequest, SetCommand } from './key-request.js';
 import type { Lease } from './lease.js';
 import { type LeaseOptions, Leases, type RevokeLeaseResult } from './leases.js';
 import { type Job, type LockOptions, lockOptionNames, Locks, type TryLockResult } from './locks.js';
@@ -99,18 +101,16 @@ export class KvClient extends ClusterClient {
    */
   async get(key: Bytes, options: ReadOptions = noOptions): Promise<KvValue | undefined> {
     this.#dispatcher.checkOptions('get', options, readOptionNames);
-    const bytes = this.#arguments.key(key);
     const level = readLevelToProto(options.level);
-    // A get at the default level is on the hot path, so it bypasses the generated encoder.
-    const request =
-      level === undefined ? keyValueRequest(BodyTag.get, bytes) : protoRequest({ get: { key: bytes, level } });
-    const { found } = await this.#read(
-      'get',
-      request,
-      options,
-      this.#dispatcher.history.epochOfLevel(options.level),
-      bytes,
-    );
+    let request: PreparedRequest<'get'>;
+    if (level === undefined) {
+      request = new GetRequest(this.#arguments.wireKey(key));
+    } else {
+      const scope = this.#arguments.key(key);
+      const epoch = this.#dispatcher.history.epochOfLevel(options.level);
+      request = { type: 'get', encode: protoRequest({ get: { key: scope, level } }), kind: 'read', scope, epoch };
+    }
+    const { found } = await this.#dispatcher.call(request, options);
     return detachedValue(found);
   }
 
@@ -136,17 +136,20 @@ export class KvClient extends ClusterClient {
   ): Promise<Options extends SetCondition ? ConditionalSetResult : SetResult>;
   /** Sets the value, and replaces the key's previous TTL or lease with the one in `options`, if any. */
   set(key: Bytes, value: Bytes, options?: SetOptions): Promise<SetResult>;
-  async set(key: Bytes, value: Bytes, options: AnySetOptions = noOptions): Promise<SetResult | ConditionalSetResult> {
-    if (options !== noOptions) {
-      this.#dispatcher.checkOptions('set', options, setOptionNames);
-      rejectUndefined(options, 'ifRevision');
-      rejectUndefined(options, 'lease');
-      if (needsTransaction(options)) return setInTransaction(this.#transactions, key, value, options);
+  // `set` and `delete` are not async functions, which would cost each caller a second promise.
+  set(key: Bytes, value: Bytes, options: AnySetOptions = noOptions): Promise<SetResult | ConditionalSetResult> {
+    try {
+      if (options !== noOptions) {
+        this.#dispatcher.checkOptions('set', options, setOptionNames);
+        rejectUndefined(options, 'ifRevision');
+        rejectUndefined(options, 'lease');
+        if (needsTransaction(options)) return setInTransaction(this.#transactions, key, value, options);
+      }
+      const command = new SetCommand(this.#arguments.wireKey(key), this.#arguments.wireValue(value));
+      return this.#dispatcher.submit(command, options);
+    } catch (error) {
+      return Promise.reject(error);
     }
-    const bytes = this.#arguments.key(key);
-    const request = keyValueRequest(BodyTag.set, bytes, this.#arguments.value(value));
-    const { revision } = await this.#command('set', request, options, bytes);
-    return { revision };
   }
 
   /** Deletes the key only if its revision is `ifRevision`. */
@@ -155,17 +158,18 @@ export class KvClient extends ClusterClient {
     options: Options,
   ): Promise<Options extends DeleteCondition ? ConditionalDeleteResult : DeleteResult>;
   delete(key: Bytes, options?: CallOptions): Promise<DeleteResult>;
-  async delete(key: Bytes, options: CallOptions & Partial<DeleteCondition> = noOptions): Promise<DeleteResult> {
-    if (options !== noOptions) {
-      this.#dispatcher.checkOptions('delete', options, deleteOptionNames);
-      rejectUndefined(options, 'ifRevision');
-      if (options.ifRevision !== undefined)
-        return deleteIfRevision(this.#transactions, key, options.ifRevision, options);
+  delete(key: Bytes, options: CallOptions & Partial<DeleteCondition> = noOptions): Promise<DeleteResult> {
+    try {
+      if (options !== noOptions) {
+        this.#dispatcher.checkOptions('delete', options, deleteOptionNames);
+        rejectUndefined(options, 'ifRevision');
+        if (options.ifRevision !== undefined)
+          return deleteIfRevision(this.#transactions, key, options.ifRevision, options);
+      }
+      return this.#dispatcher.submit(new DeleteCommand(this.#arguments.wireKey(key)), options);
+    } catch (error) {
+      return Promise.reject(error);
     }
-    const bytes = this.#arguments.key(key);
-    const request = keyValueRequest(BodyTag.delete, bytes);
-    const { existed, revision } = await this.#command('delete', request, options, bytes);
-    return { existed, revision };
   }
 
   /** Atomically deletes all keys that start with `prefix`, which must not be empty. */
@@ -206,9 +210,9 @@ export class KvClient extends ClusterClient {
     const bytes = this.#arguments.key(key);
     const epoch = 'revision' in expected ? this.#dispatcher.history.epochOf(expected.revision, bytes) : undefined;
     const compareAndSet = compareAndSetRequest(bytes, expected, this.#arguments.value(value));
-    const result = await this.#command('compareAndSet', protoRequest({ compareAndSet }), options, bytes, epoch);
-    if (result.swapped) return { swapped: true, revision: result.revision };
-    return { swapped: false, current: detachedValue(result.current) };
+    const { length, write } = protoCommand({ compareAndSet });
+    const command = { type: 'compareAndSet', length, write, result: compareAndSetResult, scope: bytes, epoch };
+    return this.#dispatcher.submit(command, options);
   }
 
   /**
@@ -250,7 +254,8 @@ export class KvClient extends ClusterClient {
       limit: Math.min(limit, maxPageItems),
       level: readLevelToProto(options.level) ?? null,
     };
-    const { items, more, revision = 0 } = await this.#read('list', protoRequest({ list }), options, epoch);
+    const request = { type: 'list', encode: protoRequest({ list }), kind: 'read', epoch } as const;
+    const { items, more, revision = 0 } = await this.#dispatcher.call(request, options);
     return {
       items: items.map((item) => ({ ...item, key: detached(item.key), value: detached(item.value) })),
       more,
@@ -381,26 +386,12 @@ export class KvClient extends ClusterClient {
     await this.#leases.releaseAll();
     await super[Symbol.asyncDispose]();
   }
+}
 
-  #read<Type extends 'get' | 'list'>(
-    type: Type,
-    encode: EncodeRequest,
-    options: CallOptions,
-    epoch?: number,
-    key?: Uint8Array,
-  ) {
-    return this.#dispatcher.call<Type>({ type, encode, kind: 'read', scope: key, epoch }, options);
-  }
-
-  #command<Type extends 'set' | 'delete' | 'compareAndSet'>(
-    type: Type,
-    encode: EncodeRequest,
-    options: CallOptions,
-    key: Uint8Array,
-    epoch?: number,
-  ) {
-    return this.#dispatcher.call<Type>({ type, encode, kind: 'command', scope: key, epoch }, options);
-  }
+function compareAndSetResult(answer: Answer): CompareAndSetResult {
+  const result = answer as Answer & CompareAndSetResult;
+  if (result.swapped) return { swapped: true, revision: result.revision };
+  return { swapped: false, current: detachedValue(result.current) };
 }
 
 const maxPageItems = 1000;

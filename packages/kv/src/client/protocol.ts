@@ -1,4 +1,4 @@
-import type { KnownHistory, Protocol } from '@raft/service/internal';
+import type { KnownHistory, Protocol, Scope } from '@raft/service/internal';
 import type { KvValue } from '../types.js';
 import { decodeResponse, type KeyValueResponse } from '../wire/response.js';
 
@@ -48,12 +48,7 @@ export const kvProtocol: Protocol<KeyValueResponse> = {
   },
 };
 
-function noteValue(
-  history: KnownHistory,
-  epoch: number,
-  found: KvValue | undefined,
-  key: Uint8Array | undefined,
-): void {
+function noteValue(history: KnownHistory, epoch: number, found: KvValue | undefined, key: Scope | undefined): void {
   if (found === undefined) return;
   history.note(epoch, found.revision, key);
   // The other indexes are lower than the revision, so they matter only after the history has changed.

@@ -4,7 +4,8 @@ import {
   detached,
   type Dispatcher,
   type KnownHistory,
-  protoRequest,
+  type Answer,
+  protoCommand,
   rejectUnknownOptions,
 } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
@@ -66,9 +67,10 @@ export class Transactions {
       failure: checkList('failure', failure).map((operation) => builder.operation(operation)),
     };
     const { epoch, keys: scopes } = builder;
-    const encode = protoRequest({ transaction: body });
-    const request = { type: 'transaction', encode, kind: 'command', scopes, epoch, needsUpgrade: true } as const;
-    const { succeeded, revision, results } = await this.#dispatcher.call(request, options);
+    const { length, write } = protoCommand({ transaction: body });
+    const result = (answer: Answer) => answer as KeyValueResponse & { readonly type: 'transaction' };
+    const command = { type: 'transaction', length, write, result, scopes, epoch, needsUpgrade: true };
+    const { succeeded, revision, results } = await this.#dispatcher.submit(command, options);
     return {
       succeeded,
       revision,

@@ -22,6 +22,8 @@ export interface ChannelContext extends Dialer {
 
 /** Smaller batches do not justify a separate system call. */
 const minEarlyRequests = 32;
+/** One request can carry many commands, so a part is also full at this size. */
+const minEarlyBytes = 8 * 1024;
 
 /** Pipelines a client's requests over one connection, which opens on demand. */
 export class NetworkChannel implements Channel {
@@ -147,7 +149,8 @@ export class NetworkChannel implements Channel {
    * would wait for the other. The more requests the server already has, the larger the parts.
    */
   #send(writer: PeerWriter): void {
-    const isPartFull = ++this.#unflushed >= Math.max(minEarlyRequests, this.#requests.size / 8);
+    const { size, queuedBytes } = this.#requests;
+    const isPartFull = ++this.#unflushed >= Math.max(minEarlyRequests, size / 8) || queuedBytes >= minEarlyBytes;
     if (isPartFull && this.#context.splitsBursts) writer.flush();
     else writer.wake();
   }

@@ -11,15 +11,17 @@ import {
   type StateMachineCodecs,
 } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
+import { bytesFieldBytes, varintBytes, writeVarint } from '@raft/proto/wire';
 import { resultLost } from '../errors.js';
 import { readLevelToProto } from '../wire/read-level.js';
 import { protoRequest } from '../wire/request.js';
 import { clusterResponseFrom } from '../wire/response.js';
 import { valueFormats } from '../wire/values.js';
+import type { Command } from './batch.js';
 import { ClusterClient } from './cluster-client.js';
 import { Dispatcher } from './dispatcher.js';
 import { clientOptionNames, type ClientOptions } from './options.js';
-import type { Protocol } from './request.js';
+import type { Answer as Response, Protocol } from './request.js';
 import { callOptionNames, noOptions } from './unknown-options.js';
 
 const readOptionNames = [...callOptionNames, 'level'];
@@ -104,6 +106,32 @@ const protocol: Protocol<StateMachineAnswer> = {
   },
 };
 
+const proposeTag = 0xaa;
+const commandTag = 0x0a;
+
+/** A ProposeRequest, encoded by hand because it is on the hot path. */
+class Proposal implements Command {
+  readonly type = 'propose';
+  readonly length: number;
+  readonly result: (answer: Response) => unknown;
+  readonly #command: Uint8Array | null;
+  readonly #bodyBytes: number;
+
+  constructor(command: Uint8Array | null, result: (answer: Response) => unknown) {
+    this.#command = command;
+    this.#bodyBytes = command === null ? 0 : bytesFieldBytes(command.length);
+    this.length = varintBytes(proposeTag) + varintBytes(this.#bodyBytes) + this.#bodyBytes;
+    this.result = result;
+  }
+
+  write(out: Uint8Array, start: number): void {
+    const at = writeVarint(out, writeVarint(out, start, proposeTag), this.#bodyBytes);
+    if (this.#command === null) return;
+    out[at] = commandTag;
+    out.set(this.#command, writeVarint(out, at + 1, this.#command.length));
+  }
+}
+
 class StateMachineClient extends ClusterClient implements Client<unknown, unknown, unknown, unknown> {
   readonly #dispatcher: Dispatcher<StateMachineAnswer>;
   readonly #formats: ReturnType<typeof valueFormats>;
@@ -120,10 +148,17 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     return this.#lastWriteIndex;
   }
 
-  async propose(command: unknown, options: CallOptions = noOptions): Promise<unknown> {
-    this.#dispatcher.checkOptions('propose', options);
-    const encode = protoRequest({ propose: { command: this.#formats.command.encode(command) } });
-    const { result, index } = await this.#dispatcher.call({ type: 'propose', encode, kind: 'command' }, options);
+  propose(command: unknown, options: CallOptions = noOptions): Promise<unknown> {
+    try {
+      this.#dispatcher.checkOptions('propose', options);
+      return this.#dispatcher.submit(new Proposal(this.#formats.command.encode(command), this.#resultOf), options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  readonly #resultOf = (answer: Response): unknown => {
+    const { result, index } = answer as StateMachineAnswer & { readonly type: 'propose' };
     // In a new history, indexes may be lower than before.
     const { epoch } = this.#dispatcher.history;
     if (index > this.#lastWriteIndex || epoch !== this.#lastWriteEpoch) this.#lastWriteIndex = index;
@@ -133,7 +168,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     } catch (error) {
       throw resultLost(error as RaftError);
     }
-  }
+  };
 
   async read(query: unknown, options: ReadOptions = noOptions): Promise<unknown> {
     this.#dispatcher.checkOptions('read', options, readOptionNames);

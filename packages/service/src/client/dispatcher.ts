@@ -11,7 +11,9 @@ import { HistoryChangedError } from '../errors.js';
 import { checkTimeout } from '../check-timeout.js';
 import { protoRequest } from '../wire/request.js';
 import type { ClusterResponse, ErrorResponse } from '../wire/response.js';
-import { ClientCall } from './call.js';
+import { Batch, Batcher, type Command } from './batch.js';
+import { BatchSupport } from './batch-support.js';
+import { ClientCall, type Part, partsByOutcome, singleParts } from './call.js';
 import { Discovery, reachTimeoutMs } from './discovery.js';
 import { KnownHistory } from './known-history.js';
 import { type ClientOptions, resolveClientOptions, type ResolvedClientOptions } from './options.js';
@@ -20,12 +22,13 @@ import {
   type Answer,
   type AnswerOf,
   decodeServerResponse,
+  isBatchAnswer,
   isError,
   type PreparedRequest,
   type Protocol,
   statusRequest,
 } from './request.js';
-import { decideRetry, isMaybeDone, isRefusedCall } from './retry.js';
+import { decideRetry, isMaybeDone, isRefusedCall, isRefusedRequest } from './retry.js';
 import { Servers } from './servers.js';
 import { Sessions } from './sessions.js';
 import { callOptionNames, noOptions, warnUnknownOptions } from './unknown-options.js';
@@ -61,6 +64,10 @@ export class Dispatcher<Own extends Answer> {
   readonly #sessions: Sessions;
   readonly #discovery: Discovery;
   readonly #pauses: Pauses;
+  readonly #batcher = new Batcher((batch, options) =>
+    this.#runBatch(this.#newCall(batch, batch.size, options, 'user')),
+  );
+  readonly #batchSupport: BatchSupport;
   #inFlight = 0;
   #isClosed = false;
   /** The last error from an attempt to open a session. */
@@ -73,6 +80,7 @@ export class Dispatcher<Own extends Answer> {
     this.#protocol = protocol;
     const { clock, keepAliveMs, timeoutMs } = this.options;
     this.#pauses = new Pauses(clock);
+    this.#batchSupport = new BatchSupport(clock, protocol);
     this.#discovery = new Discovery(this.servers, this.options, (address, callOptions) =>
       this.callServer(address, statusRequest, callOptions),
     );
@@ -95,59 +103,33 @@ export class Dispatcher<Own extends Answer> {
   /**
    * Resolves with the response, or rejects with one of the {@link RaftError}s listed on {@link ClusterClient}. Internal
    * calls (origin `own`) are exempt from `maxInFlight`, because other calls wait for them.
-   *
-   * A call that succeeds on its first attempt awaits only the channel's promise. Each additional promise would add
-   * about 10% to the cost of a call.
    */
-  async call<Type extends Own['type'] | ClusterResponse['type']>(
+  call<Type extends Own['type'] | ClusterResponse['type']>(
     request: PreparedRequest<Type>,
-    { timeoutMs: givenMs, signal }: CallOptions,
+    options: CallOptions,
     origin: 'user' | 'own' = 'user',
   ): Promise<AnswerOf<Own, Type>> {
-    const timeoutMs = givenMs ?? this.options.timeoutMs;
-    checkTimeout(timeoutMs);
-    const overtimeMs = givenMs === undefined ? this.options.movingTimeoutMs - timeoutMs : 0;
-    if (origin === 'user') this.#admit();
-    const call = new ClientCall(request, timeoutMs, overtimeMs, this.options.clock.now(), signal);
-    call.epoch = request.epoch ?? this.history.epoch;
     try {
-      for (;;) {
-        while (request.kind === 'command' && this.options.sessions && call.slot === undefined) {
-          call.slot = this.#sessions.takeSlot();
-          if (call.slot === undefined) await this.#waitForSlot(call);
-        }
-        if (call.epoch !== this.history.epoch) {
-          this.#enterHistory(call);
-          continue;
-        }
-        const historyId = this.history.id;
-        const leftMs = this.#timeLeft(call);
-        const address = this.servers.target;
-        let response: Answer | ErrorResponse;
-        try {
-          const attempt = this.#attempt(address, call, leftMs, historyId);
-          const answer = await (call.lateAnswer === undefined ? attempt : Promise.race([attempt, call.lateAnswer]));
-          response = 'type' in answer ? answer : decodeServerResponse(this.#protocol, answer, address, request);
-        } catch (error) {
-          if (!(error instanceof RaftError)) throw error;
-          response = { type: 'error', error, maybeDone: false };
-        }
-        if (!isError(response)) {
-          this.#observe(response, request, call.epoch);
-          this.#discovery.onAnswer(address);
-          return response as AnswerOf<Own, Type>;
-        }
-        if (response.error instanceof HistoryChangedError && this.#learnHistory(call, historyId, response.error))
-          continue;
-        const pause = this.#failed(address, call, response);
-        const lateAnswer = pause && (await pause);
-        if (lateAnswer === undefined) continue;
-        this.#observe(lateAnswer, request, call.epoch);
-        return lateAnswer as AnswerOf<Own, Type>;
-      }
-    } finally {
-      call.slot?.release();
-      if (origin === 'user') this.#inFlight--;
+      // Writes are sent in call order. A read may overtake them, since it need not see unacknowledged writes.
+      if (request.kind !== 'read') this.#batcher.flush();
+      this.#admit(options, origin);
+      return this.#run(this.#newCall(request, 1, options, origin)) as Promise<AnswerOf<Own, Type>>;
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /**
+   * Like {@link call}, but the command shares one call with the others that are issued in the same tick. Throws
+   * synchronously if the options are invalid or the client is at `maxInFlight`.
+   */
+  submit<Result>(command: Command<Result>, options: CallOptions): Promise<Result> {
+    this.#admit(options, 'user');
+    try {
+      return this.#batcher.add(command, options);
+    } catch (error) {
+      this.#inFlight--;
+      throw error;
     }
   }
 
@@ -184,6 +166,7 @@ export class Dispatcher<Own extends Answer> {
 
   /** Closes the session so that the cluster can discard its results. In-flight commands lose their session. */
   async endSession(timeoutMs: number): Promise<void> {
+    this.#batcher.flush();
     const { id } = this.#sessions;
     this.#sessions.close();
     if (id === undefined) return;
@@ -199,7 +182,101 @@ export class Dispatcher<Own extends Answer> {
     this.#pauses.endAll();
   }
 
-  #admit(): void {
+  #newCall(request: PreparedRequest, size: number, options: CallOptions, origin: 'user' | 'own'): ClientCall {
+    const { timeoutMs: givenMs, signal } = options;
+    const timeoutMs = givenMs ?? this.options.timeoutMs;
+    const overtimeMs = givenMs === undefined ? this.options.movingTimeoutMs - timeoutMs : 0;
+    const call = new ClientCall(request, size, timeoutMs, overtimeMs, this.options.clock.now() + timeoutMs, signal);
+    call.admitted = origin === 'user' ? size : 0;
+    call.epoch = request.epoch ?? this.history.epoch;
+    return call;
+  }
+
+  #runBatch(call: ClientCall, response?: Answer): void {
+    this.#run(call, response).catch((error: unknown) => (call.request as Batch).reject(error));
+  }
+
+  /**
+   * Makes attempts until one succeeds, starting from the `response` to an earlier attempt if there is one. A batch
+   * resolves its callers itself, and is split if its commands cannot continue together.
+   *
+   * A call that succeeds on its first attempt awaits only the channel's promise. Each additional promise would add
+   * about 10% to the cost of a call.
+   */
+  async #run(call: ClientCall, response?: Answer): Promise<Answer | void> {
+    const { request } = call;
+    try {
+      for (;;) {
+        if (response !== undefined) {
+          if (!isError(response)) return this.#finish(call, response);
+          if (call.size > 1 && isRefusedRequest(response.error)) return this.#splitRefused(call, response.error);
+          const pause = this.#failed(call, response);
+          response = pause && (await pause);
+          continue;
+        }
+        while (request.kind === 'command' && this.options.sessions && call.slot === undefined) {
+          call.slot = this.#sessions.takeSlot(call.size);
+          if (call.slot === undefined) await this.#waitForSlot(call);
+        }
+        if (call.epoch !== this.history.epoch) {
+          this.#enterHistory(call);
+          continue;
+        }
+        const leftMs = this.#timeLeft(call);
+        const address = this.servers.target;
+        if (call.size > 1 && !this.#batchSupport.check(this.servers.channel(address), this.options.timeoutMs)) {
+          return this.#split(call, singleParts(call.size));
+        }
+        call.address = address;
+        call.historyId = this.history.id;
+        try {
+          const attempt = this.#attempt(call, leftMs);
+          const answer = await (call.lateAnswer === undefined ? attempt : Promise.race([attempt, call.lateAnswer]));
+          response = 'type' in answer ? answer : decodeServerResponse(this.#protocol, answer, address, request);
+          if (!isError(response)) this.#discovery.onAnswer(address);
+        } catch (error) {
+          if (!(error instanceof RaftError)) throw error;
+          response = { type: 'error', error, maybeDone: false } as ErrorResponse;
+        }
+      }
+    } finally {
+      call.slot?.release();
+      this.#inFlight -= call.admitted;
+    }
+  }
+
+  #finish(call: ClientCall, answer: Answer): Answer {
+    const { request, epoch } = call;
+    if (!(request instanceof Batch)) this.#observe(answer, request, epoch);
+    else if (isBatchAnswer(answer) && answer.answers.some(isError)) this.#split(call, partsByOutcome(answer));
+    else request.resolve(answer, this.#protocol, this.history, epoch);
+    return answer;
+  }
+
+  /** Replaces a batch's call with one call for each part, in order. The parts take over its slots. */
+  #split(call: ClientCall, parts: readonly Part[]): void {
+    for (const { from, to, response } of parts) this.#runBatch(call.part(from, to), response);
+    call.slot = undefined;
+    call.admitted = 0;
+  }
+
+  /**
+   * Retries the commands of a refused batch one by one. The server may have been downgraded, or the batch may exceed a
+   * message size limit. If it was the response that exceeded the limit, the commands have been applied.
+   */
+  #splitRefused(call: ClientCall, error: ChannelError): void {
+    if (error.delivered === 'maybe') {
+      if (!this.#isClosed) this.#batchSupport.forget(this.servers.channel(call.address));
+      call.isUncertain = true;
+      if (!call.isRetrySafe) throw call.finalError(error);
+    }
+    call.lastError = error;
+    this.#split(call, singleParts(call.size));
+  }
+
+  #admit({ timeoutMs }: CallOptions, origin: 'user' | 'own'): void {
+    checkTimeout(timeoutMs ?? this.options.timeoutMs);
+    if (origin === 'own') return;
     if (this.#inFlight >= this.options.maxInFlight) {
       throw new OverloadedError(
         `too many calls in flight (maxInFlight is ${this.#inFlight}); wait for some to complete`,
@@ -216,8 +293,9 @@ export class Dispatcher<Own extends Answer> {
     else this.#protocol.observe(answer, this.history, epoch, scope, scopes);
   }
 
-  /** Handles the rejection of an attempt with the history id `sent`. Returns whether to retry immediately. */
-  #learnHistory(call: ClientCall, sent: number, error: HistoryChangedError): boolean {
+  /** Handles the rejection of an attempt for its history id. Returns whether to retry immediately. */
+  #learnHistory(call: ClientCall, error: HistoryChangedError): boolean {
+    const sent = call.historyId;
     // The history id matched, so the server rejected a log index in the request.
     if (error.historyId === sent) throw call.finalError(error);
     // A session from before the first history id was opened by an older server, perhaps in an earlier history. Only a
@@ -280,14 +358,14 @@ export class Dispatcher<Own extends Answer> {
   }
 
   /** Makes one attempt. An idempotent request gets only part of the remaining time, to allow for failover. */
-  #attempt(address: string, call: ClientCall, leftMs: number, historyId: number): Promise<Uint8Array> {
-    const { request, signal, slot } = call;
+  #attempt(call: ClientCall, leftMs: number): Promise<Uint8Array> {
+    const { request, signal, slot, address, historyId } = call;
     const timeoutMs = call.isRetrySafe
       ? Math.min(leftMs, Math.max(minAttemptMs, request.attemptMs ?? leftMs / 2))
       : leftMs;
     if (this.servers.isUntried(address)) {
       return this.#reach(address, Math.min(reachTimeoutMs, timeoutMs), signal).then(() =>
-        this.#attempt(address, call, Math.max(1, call.deadline - this.options.clock.now()), historyId),
+        this.#attempt(call, Math.max(1, call.deadline - this.options.clock.now())),
       );
     }
     // Every server has failed, so request forwarding: the leader may be reachable from a follower but not from here.
@@ -312,12 +390,9 @@ export class Dispatcher<Own extends Answer> {
    * Prepares the next attempt, or throws the call's error. Returns the backoff delay, if any, as a promise that
    * resolves early if a late response arrives.
    */
-  #failed(
-    address: string,
-    call: ClientCall,
-    { error, maybeDone }: ErrorResponse,
-  ): Promise<Answer | undefined> | undefined {
-    const { request, signal, slot } = call;
+  #failed(call: ClientCall, { error, maybeDone }: ErrorResponse): Promise<Answer | undefined> | undefined {
+    if (error instanceof HistoryChangedError && this.#learnHistory(call, error)) return undefined;
+    const { request, signal, slot, address } = call;
     // These errors mean that the command was applied, which resolves any uncertainty from earlier attempts.
     if (request.type === 'propose' && appliedCodes.has(error.code)) throw error;
     if (request.kind !== 'read') call.isUncertain ||= isMaybeDone(error, maybeDone);

@@ -3,6 +3,9 @@ import type { LogIndex, ReadLevel } from '@raft/core';
 /** Maximum number of confirmed indexes to keep. An evicted index is rejected until it is read again. */
 const maxConfirmed = 100_000;
 
+/** The part of the state, such as a key, that a log index refers to. A string stands for its UTF-8 bytes. */
+export type Scope = Uint8Array | string;
+
 /** An epoch that is never the current one. */
 const earlierEpoch = -1;
 
@@ -59,7 +62,7 @@ export class KnownHistory {
   }
 
   /** Records an index in the response to a request that was sent in `epoch`. */
-  note(epoch: number, index: LogIndex, scope?: Uint8Array): void {
+  note(epoch: number, index: LogIndex, scope?: Scope): void {
     if (index > this.#highest) this.#highest = index;
     if (this.epoch === 0) return;
     if (epoch !== this.epoch) this.#ambiguousThrough = Math.max(this.#ambiguousThrough, index);
@@ -82,6 +85,8 @@ export class KnownHistory {
 /** Decodes each byte to a different character. */
 const singleBytes = new TextDecoder('latin1');
 
-function nameOf(index: LogIndex, scope: Uint8Array): string {
-  return `${index}:${singleBytes.decode(scope)}`;
+const utf8 = new TextEncoder();
+
+function nameOf(index: LogIndex, scope: Scope): string {
+  return `${index}:${singleBytes.decode(typeof scope === 'string' ? utf8.encode(scope) : scope)}`;
 }

@@ -2,7 +2,8 @@ import { RaftError } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
 import type { ClusterResponse, ErrorResponse } from '../wire/response.js';
-import type { KnownHistory } from './known-history.js';
+import { decodeBatchResponse } from '../wire/batch.js';
+import type { KnownHistory, Scope } from './known-history.js';
 
 /** A request that can be sent any number of times. */
 export interface PreparedRequest<Type extends string = string> {
@@ -16,7 +17,7 @@ export interface PreparedRequest<Type extends string = string> {
    */
   readonly kind: 'read' | 'command' | 'change';
   /** The part of the state, such as a key, that the log indexes in the response refer to. */
-  readonly scope?: Uint8Array | undefined;
+  readonly scope?: Scope | undefined;
   /** Replaces `scope` in a request with several parts. It has one element per part. */
   readonly scopes?: readonly Uint8Array[] | undefined;
   /**
@@ -32,9 +33,25 @@ export interface PreparedRequest<Type extends string = string> {
   readonly epoch?: number | undefined;
 }
 
+/** A request that carries commands of several callers. `type` is the type of the first. */
+export interface BatchRequest extends PreparedRequest {
+  readonly size: number;
+  typeAt(position: number): string;
+}
+
+function isSeveral(request: PreparedRequest): request is BatchRequest {
+  return request.kind === 'command' && 'size' in request && (request as BatchRequest).size > 1;
+}
+
 /** A decoded response that is not an error. */
 export interface Answer {
   readonly type: string;
+}
+
+/** The response to a batch of several commands. Each element may be an error. */
+export interface BatchAnswer extends Answer {
+  readonly type: 'batch';
+  readonly answers: readonly Answer[];
 }
 
 export type AnswerOf<Own extends Answer, Type> = Type extends ClusterResponse['type']
@@ -50,7 +67,7 @@ export interface Protocol<Own extends Answer> {
     answer: Own | ClusterResponse,
     history: KnownHistory,
     epoch: number,
-    scope: Uint8Array | undefined,
+    scope: Scope | undefined,
     scopes?: readonly Uint8Array[],
   ): void;
 }
@@ -65,6 +82,10 @@ export function isError(response: Answer): response is ErrorResponse {
   return response.type === 'error';
 }
 
+export function isBatchAnswer(response: Answer): response is BatchAnswer {
+  return response.type === 'batch';
+}
+
 /** Returns an {@link ErrorResponse} both for the server's own error and for a response that cannot be decoded. */
 export function decodeServerResponse(
   protocol: Protocol<Answer>,
@@ -73,9 +94,8 @@ export function decodeServerResponse(
   request: PreparedRequest,
 ): Answer {
   try {
-    const response = protocol.decode(bytes);
-    if (response.type === request.type || response.type === 'error') return response;
-    throw new DecodeError(`expected a ${request.type} response, got ${response.type}`);
+    if (isSeveral(request)) return decodeBatch(protocol, bytes, request);
+    return expectType(protocol.decode(bytes), request.type);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     const message = `invalid response from ${address}: ${error.message}`;
@@ -84,4 +104,21 @@ export function decodeServerResponse(
     const response: ErrorResponse = { type: 'error', error: unreadable, maybeDone: request.kind !== 'read' };
     return response;
   }
+}
+
+function decodeBatch(protocol: Protocol<Answer>, bytes: Uint8Array, batch: BatchRequest): Answer | BatchAnswer {
+  const outcomes = decodeBatchResponse(bytes, batch.size);
+  if (outcomes === undefined) return expectType(protocol.decode(bytes), 'batch');
+  const answers: Answer[] = [];
+  for (let at = 0; at < batch.size; at++) {
+    const answer =
+      typeof outcomes === 'number' ? { type: 'set', revision: outcomes + at } : protocol.decode(outcomes[at]!);
+    answers.push(expectType(answer, batch.typeAt(at)));
+  }
+  return { type: 'batch', answers };
+}
+
+function expectType(response: Answer, type: string): Answer {
+  if (response.type === type || response.type === 'error') return response;
+  throw new DecodeError(`expected a ${type} response, got ${response.type}`);
 }

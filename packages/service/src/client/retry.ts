@@ -41,9 +41,14 @@ export function isMaybeDone(error: RaftError, maybeDone: boolean): boolean {
   return error instanceof ChannelError && error.delivered === 'maybe' && error.code !== 'RAFT_CHANNEL_REFUSED';
 }
 
+/** Whether the channel or the server refused to carry a request or its response. */
+export function isRefusedRequest(error: RaftError): error is ChannelError {
+  return error instanceof ChannelError && error.code === 'RAFT_CHANNEL_REFUSED';
+}
+
 /** Whether a server received the request and failed the call, as it does for a request type that it does not know. */
 export function isRefusedCall(error: RaftError): boolean {
-  return error instanceof ChannelError && error.code === 'RAFT_CHANNEL_REFUSED' && error.delivered === 'maybe';
+  return isRefusedRequest(error) && error.delivered === 'maybe';
 }
 
 /**

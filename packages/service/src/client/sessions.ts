@@ -9,10 +9,12 @@ export interface SessionsOptions {
   keep(id: LogIndex): Promise<unknown>;
 }
 
-/** A command's slot in a session, held from its first attempt until it completes. */
+/** The consecutive sequence numbers of a call's commands, held from its first attempt until it completes. */
 export interface CommandSlot {
   /** Read this on every attempt, because the first unacknowledged sequence number advances as commands complete. */
   readonly position: SessionPosition;
+  /** Hands a part of the range to another call, which then releases it. */
+  slice(from: number, to: number): CommandSlot;
   /** Marks the session as expired, so that later commands open a new one. */
   expireSession(): void;
   /** Frees the slot. Call this when the command has completed, with any outcome, and will not be retried. */
@@ -21,6 +23,8 @@ export interface CommandSlot {
 
 /** A command waiting for a slot. The granted slot is stored in `slot`. */
 interface Waiter {
+  /** The number of sequence numbers that it needs. */
+  readonly size: number;
   slot: CommandSlot | undefined;
 }
 
@@ -47,8 +51,8 @@ export class Sessions {
   }
 
   /** Returns undefined if no session is open or no slot is free. In that case, call {@link wait}. */
-  takeSlot(): CommandSlot | undefined {
-    return this.#current?.takeSlot();
+  takeSlot(size: number): CommandSlot | undefined {
+    return this.#current?.takeSlot(size);
   }
 
   /**
@@ -112,18 +116,19 @@ class ClientSession {
     this.#timer = this.#scheduleKeepAlive();
   }
 
-  takeSlot(): CommandSlot | undefined {
-    return this.#waiting.size > 0 || this.#takenSlots === maxSlots ? undefined : this.#nextSlot();
+  takeSlot(size: number): CommandSlot | undefined {
+    return this.#waiting.size > 0 || this.#takenSlots + size > maxSlots ? undefined : this.#nextSlot(size);
   }
 
-  #nextSlot(): CommandSlot {
-    this.#inFlight[++this.#lastSequence % maxSlots] = 1;
-    return new Slot(this, this.#lastSequence);
+  #nextSlot(size: number): CommandSlot {
+    const first = this.#lastSequence + 1;
+    for (let taken = 0; taken < size; taken++) this.#inFlight[++this.#lastSequence % maxSlots] = 1;
+    return new Slot(this, first, size);
   }
 
-  /** Frees the slot of a completed command. */
-  release(sequence: number): void {
-    this.#inFlight[sequence % maxSlots] = 0;
+  /** Frees the slots of completed commands. */
+  release(first: number, size: number): void {
+    for (let sequence = first; sequence < first + size; sequence++) this.#inFlight[sequence % maxSlots] = 0;
     while (this.firstInFlight <= this.#lastSequence && this.#inFlight[this.firstInFlight % maxSlots] === 0)
       this.firstInFlight++;
     this.#usedAt = this.#options.clock.now();
@@ -154,9 +159,9 @@ class ClientSession {
    */
   #grantSlots(): void {
     for (const [waiter, wake] of this.#waiting) {
-      if (this.#takenSlots === maxSlots) return;
+      if (this.#takenSlots + waiter.size > maxSlots) return;
       this.#waiting.delete(waiter);
-      waiter.slot = this.#nextSlot();
+      waiter.slot = this.#nextSlot(waiter.size);
       wake();
     }
   }
@@ -185,10 +190,12 @@ class ClientSession {
 class Slot implements CommandSlot {
   readonly #session: ClientSession;
   readonly #sequence: number;
+  readonly #size: number;
 
-  constructor(session: ClientSession, sequence: number) {
+  constructor(session: ClientSession, sequence: number, size: number) {
     this.#session = session;
     this.#sequence = sequence;
+    this.#size = size;
   }
 
   get position(): SessionPosition {
@@ -196,11 +203,15 @@ class Slot implements CommandSlot {
     return { id, sequence: this.#sequence, firstUnacknowledged: firstInFlight };
   }
 
+  slice(from: number, to: number): CommandSlot {
+    return new Slot(this.#session, this.#sequence + from, to - from);
+  }
+
   expireSession(): void {
     this.#session.expire();
   }
 
   release(): void {
-    this.#session.release(this.#sequence);
+    this.#session.release(this.#sequence, this.#size);
   }
 }
