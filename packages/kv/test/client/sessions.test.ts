@@ -195,7 +195,8 @@ describe('writes in a session', () => {
     await Promise.all(keys.map(async (key) => made.client.set(key, 'v')));
     const waits = wait.mock.calls.length;
     wait.mockRestore();
-    expect(waits).toBe(4000 - 1024);
+    // Commands wait in batches of 64.
+    expect(waits).toBe(Math.ceil((4000 - 1024) / 64));
     expect(made.servers.asked.filter(({ request }) => request.set).map(({ key }) => key)).toEqual(['k', ...keys]);
     made.client.close();
   });
