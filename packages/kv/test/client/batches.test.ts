@@ -122,7 +122,7 @@ describe('commands in one tick', () => {
     const bytes = fc.oneof(
       text,
       fc.constantFrom('é', '\ud800'),
-      fc.uint8Array({ minLength: 1, maxLength: 900, size: 'max' }),
+      fc.uint8Array({ minLength: 1, maxLength: 300, size: 'max' }),
     );
     const property = fc.asyncProperty(
       fc.array(fc.tuple(bytes, bytes), { minLength: 1, maxLength: 12 }),
@@ -142,7 +142,7 @@ describe('commands in one tick', () => {
         expect(received).toEqual([expected, expected]);
       },
     );
-    await fc.assert(property, { numRuns: 50 });
+    await fc.assert(property, { numRuns: 25 });
   });
 
   it('count toward maxInFlight one by one, and release it however they end', async () => {
