@@ -25,7 +25,7 @@ export function grpcConnector(options: GrpcConnectorOptions = {}): Connector {
     limits: withDefaults(options.limits),
     connect: (dialOptions) => new GrpcOutbound(dialOptions, callPath),
     headerBytes: callOverheadBytes,
-    // Send bursts as one message: each grpc-js message has a fixed cost comparable to copying 100 KiB.
+    // Send bursts as one message: HTTP/2 writes only at the end of the event-loop iteration anyway.
     splitsBursts: false,
   });
 }
