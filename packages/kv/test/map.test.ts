@@ -80,7 +80,7 @@ it('behaves like a Map, and its views never change, while it grows, shrinks and 
     const { map } = writer;
     const model = new Map<string, string>();
     const expected = (lowestKey: string): string[] => keys.flatMap((key) => (key >= lowestKey && model.get(key)) || []);
-    const readers: { view: MapView; then: string[]; lines: string[] }[] = [];
+    const readers: { view: MapView; taken: string[]; lines: string[] }[] = [];
     for (const { deletePercent, maxValueBytes, isSequential } of mixes) {
       for (let step = 0; step < 2500; step++) {
         const key = keys[isSequential ? step % keyCount : draw(keyCount)]!;
@@ -94,7 +94,7 @@ it('behaves like a Map, and its views never change, while it grows, shrinks and 
           const value = ''.padEnd(length, `${step};`);
           model.set(key, lineOf(key, value, writer.set(key, value, metadata[draw(metadata.length)])));
         }
-        if (draw(1000) === 0) readers.push({ view: map.view(), then: expected(''), lines: [] });
+        if (draw(1000) === 0) readers.push({ view: map.view(), taken: expected(''), lines: [] });
         const reader = readers[draw(30)];
         reader?.view.read((item) => reader.lines.push(storedLine(item)) % 7 !== 0);
         if (draw(500) === 0) expect(listed(map, key, 20)).toEqual(expected(key).slice(0, 20));
@@ -102,10 +102,10 @@ it('behaves like a Map, and its views never change, while it grows, shrinks and 
       expect([map.size, listed(map, '')]).toEqual([model.size, expected('')]);
     }
     for (const key of keys) writer.delete(key);
-    for (const { view, then, lines } of readers) {
+    for (const { view, taken, lines } of readers) {
       do view.read((item) => lines.push(storedLine(item)) > 0);
       while (!view.isDone);
-      expect(lines).toEqual(then);
+      expect(lines).toEqual(taken);
     }
     expect([map.size, map.allocatedBytes]).toEqual([0, 0]);
   });

@@ -1,5 +1,6 @@
 import { AddressTable } from './addresses.js';
 import {
+  compareKeyAt,
   type Handle,
   type Metadata,
   type Pair,
@@ -60,6 +61,11 @@ export class Arena {
 
   get(handle: Handle): Stored {
     return new Stored(this.#segments[this.#addresses.segmentId(handle)]!, this.#addresses.offset(handle));
+  }
+
+  compareKey(handle: Handle, bytes: Uint8Array, start: number, end: number): number {
+    const segment = this.#segments[this.#addresses.segmentId(handle)]!;
+    return compareKeyAt(segment, this.#addresses.offset(handle), bytes, start, end);
   }
 
   add(pair: Pair, metadata: Metadata): Handle {

@@ -1,5 +1,6 @@
 import type { Arena } from './arena.js';
 import type { Handle, Pair, Stored } from './record.js';
+import { compareBinary } from './spans.js';
 
 const leafCapacity = 512;
 /** Neighbors are merged once they fit in this many slots. The margin keeps them from splitting again immediately. */
@@ -40,11 +41,16 @@ export class Cursor {
  * Keeps handles in the byte order of their keys, in a sorted array of sorted leaves. Keys are read from the arena, so a
  * key costs 4 bytes in a full leaf and 8 in one that has just been split.
  *
- * Two levels are enough: with 50 million keys, a split shifts about a megabyte, once in hundreds of insertions.
+ * Two levels are enough: with 50 million keys, a split shifts about two megabytes, once in hundreds of insertions.
  */
 export class OrderedIndex {
   readonly #arena: Arena;
   readonly #leaves: Leaf[] = [];
+  /**
+   * For each leaf, a binary string that is above the keys of all earlier leaves and not above its own. Searching these
+   * causes far fewer cache misses than reading the first key of each leaf from the arena.
+   */
+  readonly #bounds: string[] = [];
   #allocatedBytes = 0;
 
   constructor(arena: Arena) {
@@ -69,11 +75,11 @@ export class OrderedIndex {
   /** Returns the position of the first key that is not below the span. It may be just past the end of a leaf. */
   seek(bytes: Uint8Array, start: number, end: number): Cursor {
     const leaves = this.#leaves;
-    // Find the last leaf whose first key is not above the span, or else the first leaf.
+    // Find the last leaf whose bound is not above the span, or else the first leaf.
     let index = 0;
     for (let high = leaves.length - 1; index < high;) {
       const middle = (index + high + 1) >>> 1;
-      if (this.#compare(leaves[middle]!, 0, bytes, start, end) <= 0) index = middle;
+      if (compareBinary(this.#bounds[middle]!, bytes, start, end) <= 0) index = middle;
       else high = middle - 1;
     }
     const leaf = leaves[index];
@@ -91,15 +97,18 @@ export class OrderedIndex {
     const leaves = this.#leaves;
     if (this.isAfterAll(bytes, keyStart, keyEnd)) {
       // Sorted input, such as a snapshot, needs no search and fills every leaf.
-      if (leaves.length === 0) this.#addLeaf(0, 8);
-      else if (leaves.at(-1)!.count === leafCapacity) this.#addLeaf(leaves.length, leafCapacity);
+      if (leaves.length === 0) this.#addLeaf(0, 8, handle);
+      else if (leaves.at(-1)!.count === leafCapacity) this.#addLeaf(leaves.length, leafCapacity, handle);
       const last = leaves.at(-1)!;
       this.#insert(last, last.count, handle);
       return;
     }
     const { leaf: index, slot } = this.seek(bytes, keyStart, keyEnd);
     const leaf = leaves[index]!;
-    if (leaf.count === leafCapacity) moveTail(leaf, leafCapacity / 2, this.#addLeaf(index + 1, leafCapacity));
+    if (leaf.count === leafCapacity) {
+      const half = leafCapacity / 2;
+      moveTail(leaf, half, this.#addLeaf(index + 1, leafCapacity, leaf.handles[half]!));
+    }
     if (slot <= leaf.count) this.#insert(leaf, slot, handle);
     else this.#insert(leaves[index + 1]!, slot - leaf.count, handle);
   }
@@ -115,7 +124,7 @@ export class OrderedIndex {
   }
 
   #compare(leaf: Leaf, slot: number, bytes: Uint8Array, start: number, end: number): number {
-    return this.#arena.get(leaf.handles[slot]!).compareKey(bytes, start, end);
+    return this.#arena.compareKey(leaf.handles[slot]!, bytes, start, end);
   }
 
   #insert(leaf: Leaf, slot: number, handle: Handle): void {
@@ -139,15 +148,18 @@ export class OrderedIndex {
     this.#removeLeaf(index + 1);
   }
 
-  #addLeaf(index: number, capacity: number): Leaf {
+  #addLeaf(index: number, capacity: number, first: Handle): Leaf {
+    const bound = this.#arena.get(first).key;
     const leaf = { handles: new Int32Array(capacity), count: 0 };
     this.#leaves.splice(index, 0, leaf);
-    this.#allocatedBytes += leaf.handles.byteLength;
+    this.#bounds.splice(index, 0, bound);
+    this.#allocatedBytes += leaf.handles.byteLength + bound.length;
     return leaf;
   }
 
   #removeLeaf(index: number): void {
     this.#allocatedBytes -= this.#leaves.splice(index, 1)[0]!.handles.byteLength;
+    this.#allocatedBytes -= this.#bounds.splice(index, 1)[0]!.length;
   }
 }
 

@@ -126,7 +126,7 @@ export class Stored implements Pair, Metadata {
 
   /** Returns a negative number if this record's key sorts before the span, and 0 if they are equal. */
   compareKey(bytes: Uint8Array, start: number, end: number): number {
-    return compareSpans(this.bytes, this.keyStart, this.keyEnd, bytes, start, end);
+    return compareKeyAt(this.segment, this.at, bytes, start, end);
   }
 
   hasPrefix(prefix: Uint8Array): boolean {
@@ -149,6 +149,13 @@ export class Stored implements Pair, Metadata {
   #float64(offset: number): number {
     return this.segment.view.getFloat64(this.at + offset, true);
   }
+}
+
+/** Like {@link Stored.compareKey}, for searches, which would otherwise create an object for each step. */
+export function compareKeyAt(segment: Segment, at: number, bytes: Uint8Array, start: number, end: number): number {
+  const word = segment.view.getUint32(at + Offset.key, true);
+  const keyStart = at + (word & 1 ? wideHeaderBytes : narrowHeaderBytes);
+  return compareSpans(segment.bytes, keyStart, keyStart + (word >>> 1), bytes, start, end);
 }
 
 export function recordBytesOf(pair: Pair, metadata: Metadata): number {

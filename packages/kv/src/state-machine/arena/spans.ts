@@ -23,9 +23,19 @@ export function compareSpans(
   return aEnd - aStart - (bEnd - bStart);
 }
 
+/** Compares a binary string with a span. */
+export function compareBinary(text: string, bytes: Uint8Array, start: number, end: number): number {
+  const common = Math.min(text.length, end - start);
+  for (let i = 0; i < common; i++) {
+    const difference = text.charCodeAt(i) - bytes[start + i]!;
+    if (difference !== 0) return difference;
+  }
+  return text.length - (end - start);
+}
+
 export function copySpan(bytes: Uint8Array, start: number, end: number, out: Uint8Array, at: number): void {
-  if (end - start > maxLoopBytes) out.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start), at);
-  else for (let i = start; i < end; i++) out[at++] = bytes[i]!;
+  if (end - start <= maxLoopBytes) for (let i = start; i < end; i++) out[at++] = bytes[i]!;
+  else out.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start), at);
 }
 
 /** Returns a copy, which is a Buffer in Node. */
