@@ -40,6 +40,9 @@ const endsPerIteration = 512;
 const maxResponseChanges = 1000;
 const maxFoundChanges = 1_000_000;
 
+/** Maximum key and value bytes in the responses that wait for their connections. They are copies of the history. */
+const maxQueuedBytes = 64 * 1024 * 1024;
+
 interface WatchOptions extends CallOptions {
   /** The client's call. Its connection applies backpressure to responses. */
   readonly call?: Call | undefined;
@@ -53,6 +56,11 @@ interface WaitingWatch extends PendingWatch {
   readonly until: number;
   /** Set once the watch has caught up. */
   timer: NodeJS.Timeout | undefined;
+  /** The watch's part of `#queuedBytes`. */
+  queuedBytes: number;
+  /** The connection has reserved space for the response, so it will be sent without a long wait. */
+  hasRoom: boolean;
+  hasEnded: boolean;
   readonly resolve: (answer: KvChanges) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -82,6 +90,7 @@ export class Watches {
   readonly #ends = new ResponseThrottle(endsPerIteration);
   /** Number of watches in all scans, plus those with a queued response. */
   #size = 0;
+  #queuedBytes = 0;
 
   constructor(node: StoreNode, maxWaiting: number) {
     this.#node = node;
@@ -112,7 +121,7 @@ export class Watches {
     if (this.#size - this.#caughtUp.size >= this.#maxWaiting) throw this.#overloaded();
     const until = performance.now() + Math.min(waitMs, maxWaitMs, options.timeoutMs ?? maxWaitMs);
     const { signal } = options;
-    let stopListening = (): void => {};
+    let release = (): void => {};
     this.#size++;
     try {
       return await new Promise((resolve, reject) => {
@@ -125,19 +134,27 @@ export class Watches {
           call,
           until,
           timer: undefined,
+          queuedBytes: 0,
+          hasRoom: false,
+          hasEnded: false,
           resolve,
           reject,
         };
         // The client has stopped waiting and will not read the response.
         const abort = (): void => this.#end(watch, () => resolve({ changes: [], next: from }));
-        if (signal !== undefined) stopListening = onAbort(signal, abort);
+        const stopListening = signal && onAbort(signal, abort);
+        release = () => {
+          stopListening?.();
+          this.#queuedBytes -= watch.queuedBytes;
+          watch.hasEnded = true;
+        };
         this.#add(watch);
         this.#listen();
         this.#read();
       });
     } finally {
       this.#size--;
-      stopListening();
+      release();
     }
   }
 
@@ -308,9 +325,27 @@ export class Watches {
   }
 
   /** Builds the response only once it can be sent, because it uses far more memory than the matched changes. */
-  #answer({ call, found, bytes, timer, resolve }: WaitingWatch, next: LogIndex): void {
+  #answer(watch: WaitingWatch, next: LogIndex): void {
+    const { call, found, bytes, timer, resolve } = watch;
     clearTimeout(timer);
+    if (watch.hasEnded) return;
     const weight = responseOverheadBytes + found.length * changeOverheadBytes + bytes;
-    this.#answers.schedule(call, weight, () => resolve({ changes: found.map(changeOf), next }));
+    if (watch.hasRoom || this.#queuedBytes < maxQueuedBytes) {
+      watch.queuedBytes = bytes;
+      this.#queuedBytes += bytes;
+      this.#answers.schedule(call, weight, () => resolve({ changes: found.map(changeOf), next }));
+      return;
+    }
+    // Clients that do not read their responses must not fill the heap. Drop the copies, and read the changes again when
+    // the connection has room. If the history has evicted them by then, the watch ends like any that lags too far.
+    watch.from = found[0]!.revision;
+    watch.bytes = found.length = 0;
+    watch.timer = undefined;
+    this.#answers.schedule(call, weight, () => {
+      if (watch.hasEnded) return;
+      watch.hasRoom = true;
+      this.#add(watch);
+      this.#read();
+    });
   }
 }
