@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { History } from '../src/state-machine/history.js';
 import type { StoredChange } from '../src/types.js';
@@ -32,14 +32,14 @@ it('keeps the newest whole revisions that fit, and never alters a change that wa
       const ephemeral = isEphemeral && value !== undefined;
       const change = { revision, key: textOf(-n, keyBytes), value, ...(ephemeral && { ephemeral }) };
       add(history, change);
-      if (revision >= oldest) model = [...model, change];
+      if (revision >= oldest) model.push(change);
       const bytes = (): number => model.reduce((sum, one) => sum + one.key.length + (one.value?.length ?? 0) + 64, 0);
       while (model.length > limits.maxChanges || bytes() > limits.maxBytes) {
         oldest = model[0]!.revision + 1;
         model = model.filter((one) => one.revision >= oldest);
       }
       expect([history.oldest, history.latest]).toEqual([oldest, revision]);
-      reads.push([[...history.from(oldest)], model]);
+      reads.push([[...history.from(oldest)], model.slice()]);
     }
     for (const [read, expected] of reads) expect(read).toEqual(expected);
   });
