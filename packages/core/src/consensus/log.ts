@@ -118,10 +118,11 @@ export class RaftLog {
     if (entry.index !== this.lastIndex + 1) broken(`entry ${entry.index} does not follow ${this.lastIndex}`);
     if (entry.term < this.lastTerm) broken(`term ${entry.term} follows term ${this.lastTerm} at index ${entry.index}`);
     this.#cache.push(entry);
-    this.#cacheBytes += sizeOf(entry);
+    const bytes = sizeOf(entry);
+    this.#cacheBytes += bytes;
     this.lastIndex = entry.index;
     this.#terms.push(entry.index, entry.term);
-    this.#retained.appended(entry.index, sizeOf(entry));
+    this.#retained.appended(entry.index, bytes);
   }
 
   /** Drops the entry `from` and all that follow it, because they conflict with the leader's log. */
@@ -190,7 +191,8 @@ export class RaftLog {
     if (from < this.#cacheFirst) return undefined;
     const start = this.#head + (from - this.#cacheFirst);
     const limit = Math.min(this.#head + (to - this.#cacheFirst) + 1, this.#cache.length);
-    return this.#cache.slice(start, endOfFitting(this.#cache, start, limit, maxBytes));
+    const end = this.#cacheBytes <= maxBytes ? limit : endOfFitting(this.#cache, start, limit, maxBytes);
+    return this.#cache.slice(start, end);
   }
 
   get hasUnwritten(): boolean {

@@ -5,6 +5,9 @@ import type { AddressCheckHost } from './address-check.js';
 
 type AddressBook = Readonly<Record<NodeId, Address>>;
 
+/** How often a busy leader looks for members that have moved, per settling period. */
+const CHECKS_PER_SETTLING = 10;
+
 const nowhere: AddressBook = {};
 
 export interface RelocationsOptions extends AddressCheckHost {
@@ -24,6 +27,7 @@ export class Relocations {
   /** Start of the settling period; Infinity if `#elsewhere` is empty or the old addresses have been probed. */
   #since = Number.POSITIVE_INFINITY;
   #moved: readonly NodeId[] = [];
+  #checkedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: RelocationsOptions) {
     this.#options = options;
@@ -35,6 +39,10 @@ export class Relocations {
    */
   step(raft: Raft, now: number, mayChange: boolean): number {
     const { settleMs } = this.#options;
+    // Under load, steps far outnumber new connections. More steps follow while entries are uncommitted.
+    const isBusy = raft.commitIndex < raft.lastIndex && this.#elsewhere === '{}';
+    if (isBusy && now < this.#checkedAt + settleMs / CHECKS_PER_SETTLING) return Number.POSITIVE_INFINITY;
+    this.#checkedAt = now;
     const found = mayChange ? this.#findElsewhere(raft) : nowhere;
     const elsewhere = found === nowhere ? '{}' : JSON.stringify(found);
     if (elsewhere !== this.#elsewhere) {

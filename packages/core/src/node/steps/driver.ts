@@ -247,6 +247,7 @@ export class Driver<Command, Result, Query, Answer> {
     incidents.reportApply(raft.isApplyStalled, this.appliedIndex);
     if (effects.roleChange !== undefined) this.#roleChanged(effects.roleChange.reason);
     else if (!this.#isRoleAnnounced) this.#roleChanged('the membership has changed');
+    if (effects.forwarded.length === 0 && effects.reads.length === 0) return;
     const now = options.clock.now();
     if (effects.forwarded.length > 0) this.proposals.forwarded(effects.forwarded, raft, now, this.appliedIndex);
     if (effects.reads.length > 0) this.reads.settle(effects.reads, raft, now);
