@@ -17,7 +17,7 @@ class Counting extends KvStateMachine {
   override query(query: KvQuery): KvAnswer {
     if (this.#bytesInIteration === 0) setImmediate(() => (this.#bytesInIteration = 0));
     const result = super.query(
-      query.type === 'get' && query.visit ? { ...query, visit: this.#counted(query.visit) } : query,
+      query.type === 'get' && query.borrow ? { ...query, borrow: this.#counted(query.borrow) } : query,
     );
     if (result.type === 'get') this.#bytesInIteration += result.found?.value.length ?? 0;
     if (result.type === 'list') for (const { value } of result.items) this.#bytesInIteration += value.length;
@@ -25,10 +25,10 @@ class Counting extends KvStateMachine {
     return result;
   }
 
-  #counted(visit: (value: string, revision: number) => void): typeof visit {
-    return (value, revision) => {
+  #counted<Metadata>(borrow: (value: Uint8Array, metadata: Metadata) => void): typeof borrow {
+    return (value, metadata) => {
       this.#bytesInIteration += value.length;
-      visit(value, revision);
+      borrow(value, metadata);
     };
   }
 }

@@ -154,6 +154,11 @@ export type StoreQuery =
        * missing key.
        */
       readonly visit?: ((value: string, revision: LogIndex, metadata?: Omit<KvValue, 'value'>) => void) | undefined;
+      /**
+       * Like `visit`, but passes a view of the store's own memory, which saves a copy. The callback must not modify or
+       * keep it.
+       */
+      readonly borrow?: ((value: Uint8Array, metadata: Omit<KvValue, 'value'>) => void) | undefined;
     }
   | {
       readonly type: 'list';

@@ -520,7 +520,7 @@ describe('the service', () => {
 
   it.each([1, 300, 2 ** 40])('encodes a stored value directly into a response at revision %i', (revision) => {
     const value = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 251));
-    const { get: found } = kvV1.Response.decode(encodedValueBody(value.toString('latin1'), { revision }).encoded!);
+    const { get: found } = kvV1.Response.decode(encodedValueBody(value, { revision }).encoded!);
     expect([found!.found, value.equals(found!.value!), found!.revision]).toEqual([true, true, revision]);
   });
 
@@ -548,6 +548,16 @@ describe('the service', () => {
     expect(await found()).toEqual([2, [0x61], 20_000]);
     write(3, 'b');
     expect(await found()).toEqual([3, [0x62], 20_000]);
+
+    // A transaction gives different values the same revision.
+    const keys = ['x', 'y'].map((name) => Buffer.from(name));
+    const success = keys.map((key) => ({ set: { key, value: Buffer.alloc(20_000, key) } }));
+    machine.upgraded(1);
+    machine.apply([{ index: 4, term: 1, command: kvV1.Command.encode({ transaction: { success } }).finish() }]);
+    for (const key of keys) {
+      const response = await read({ ...connected, payload: protoRequest({ get: { key } })({ timeoutMs: 1000 }) });
+      expect(kvV1.Response.decode(response).get!.value![0]).toBe(key[0]);
+    }
   });
 
   it('drops a large queued response if its client disconnects', async () => {

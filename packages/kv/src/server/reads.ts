@@ -1,6 +1,7 @@
-import type { Call, CallOptions, LogIndex, ReadLevel } from '@raft/core';
+import type { Call, CallOptions, ReadLevel } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { readLevelFrom, type RouteOptions, type ServiceContext, TaskThrottle, whenRoom } from '@raft/service/internal';
+import { toBinary } from '../bytes.js';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';
 import { maxPageBytes } from '../state-machine/queries.js';
 import type { StoreAnswer, StoreQuery } from '../types.js';
@@ -23,7 +24,7 @@ export class KvReads {
   readonly #context: ServiceContext;
   readonly #limits: KvLimits;
   readonly #pages = new TaskThrottle(pagesPerIteration);
-  #lastLong: { readonly value: string; readonly metadata: string; readonly body: Body } | undefined;
+  #lastLong: { readonly id: string; readonly body: Body } | undefined;
 
   constructor(node: StoreNode, context: ServiceContext, limits: KvLimits) {
     this.#node = node;
@@ -45,23 +46,19 @@ export class KvReads {
   async #getLong(key: Uint8Array, bytes: number, options: CallOptions, call: Call | undefined): Promise<Body> {
     await new Promise<void>((resolve) => this.#context.answers.schedule(call, bytes, resolve));
     let found: Body | undefined;
-    const visit = (value: string, revision: LogIndex, given?: KeyMetadata): void => {
-      // A custom state machine that wraps the store may not pass the metadata on.
-      const metadata = given ?? { revision, createRevision: revision, version: 1 };
+    const borrow = (value: Uint8Array, metadata: KeyMetadata): void => {
       // Do not share the buffer with an in-process client, which receives it directly and may modify it.
-      found = call?.whenRoom === undefined ? encodedValueBody(value, metadata) : this.#sharedBody(value, metadata);
+      found = call?.whenRoom === undefined ? encodedValueBody(value, metadata) : this.#sharedBody(key, value, metadata);
     };
-    const answer = await this.#read({ type: 'get', key, visit }, 'local', options);
+    const answer = await this.#read({ type: 'get', key, borrow }, 'local', options);
     return found ?? answerBody(answer);
   }
 
   /** Caches the last encoded value. Many clients often read the same one, such as a newly changed configuration. */
-  #sharedBody(value: string, metadata: KeyMetadata): Body {
-    // One transaction can write the same value to several keys, whose other metadata differs.
-    const key = Object.values(metadata).join();
-    if (this.#lastLong?.metadata !== key || this.#lastLong.value !== value) {
-      this.#lastLong = { value, metadata: key, body: encodedValueBody(value, metadata) };
-    }
+  #sharedBody(key: Uint8Array, value: Uint8Array, metadata: KeyMetadata): Body {
+    // A key has one value per revision, but one transaction gives several keys the same revision.
+    const id = `${Object.values(metadata).join()} ${toBinary(key)}`;
+    if (this.#lastLong?.id !== id) this.#lastLong = { id, body: encodedValueBody(value, metadata) };
     return this.#lastLong.body;
   }
 

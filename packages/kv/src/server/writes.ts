@@ -3,6 +3,7 @@ import { DecodeError } from '@raft/proto';
 import { commandRoutes, type CommandType, detached, type ServiceContext } from '@raft/service/internal';
 import { LeaseNotFoundError } from '../errors.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits } from '../limits.js';
+import { parsePlainSet } from '../state-machine/plain-set.js';
 import type { StoreResult } from '../types.js';
 import { BodyTag, type CommandSpans, parseCommand } from '../wire/command.js';
 import { bodyBytes, encodeResult, resultBody } from '../wire/response.js';
@@ -77,6 +78,12 @@ function encodeAccepted(result: StoreResult): Uint8Array {
 
 /** Throws {@link InvalidArgumentError} for a set, delete or compare-and-set that must not be appended to the log. */
 function checkWrite(bytes: Uint8Array, limits: KvLimits): void {
+  const plain = parsePlainSet(bytes);
+  if (plain !== undefined) {
+    checkKeyBytes(plain.keyEnd - plain.keyStart, limits);
+    checkValueBytes(plain.valueEnd - plain.valueStart, limits);
+    return;
+  }
   let command: CommandSpans;
   try {
     command = parseCommand(bytes);

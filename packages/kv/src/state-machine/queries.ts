@@ -49,6 +49,10 @@ function get({ map }: KvStore, query: StoreQuery & { type: 'get' }): StoreAnswer
   if (stored !== undefined && query.maxBytes !== undefined && stored.valueBytes > query.maxBytes) {
     return { type: 'get', found: undefined, leftOutBytes: stored.valueBytes };
   }
+  if (stored !== undefined && query.borrow !== undefined) {
+    query.borrow(stored.bytes.subarray(stored.valueStart, stored.valueEnd), metadataOf(stored));
+    return { type: 'get', found: undefined };
+  }
   if (query.visit === undefined) return { type: 'get', found: stored && valueOf(stored) };
   if (stored !== undefined) query.visit(stored.value, stored.revision, metadataOf(stored));
   return { type: 'get', found: undefined };

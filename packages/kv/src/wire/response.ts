@@ -17,7 +17,6 @@ import {
   withMessage,
   type ResponseBody,
 } from '@raft/service/internal';
-import { writeBinary } from '../bytes.js';
 import { HistoryGoneError, LeaseNotFoundError } from '../errors.js';
 import { BodyTag } from './command.js';
 import type {
@@ -121,9 +120,9 @@ export function answerBody(answer: StoreAnswer): Body {
   }
 }
 
-/** Builds a get response from a stored binary string, copying the value only once. */
-export function encodedValueBody(binary: string, metadata: KeyMetadata): Body {
-  return { encoded: encodeFound(true, binary, metadata) };
+/** Builds a get response from a view of a stored value, copying it only once. */
+export function encodedValueBody(value: Uint8Array, metadata: KeyMetadata): Body {
+  return { encoded: encodeFound(true, value, metadata) };
 }
 
 export function changesBody({ changes, next }: KvChanges): Body {
@@ -176,7 +175,7 @@ const GetTag = { found: 0x08, value: 0x12, revision: 0x18, createRevision: 0x20,
 const nothing = new Uint8Array(0);
 
 /** Encodes a get response without the generated encoder, because it is on the hot path. */
-function encodeFound(found: boolean, value: Uint8Array | string, metadata: kvV1.GetResponse.$Properties): Uint8Array {
+function encodeFound(found: boolean, value: Uint8Array, metadata: kvV1.GetResponse.$Properties): Uint8Array {
   const revision = metadata.revision ?? 0;
   const createRevision = metadata.createRevision ?? 0;
   const version = metadata.version ?? 0;
@@ -194,8 +193,7 @@ function encodeFound(found: boolean, value: Uint8Array | string, metadata: kvV1.
   if (value.length > 0) {
     out[at] = GetTag.value;
     at = writeVarint(out, at + 1, value.length);
-    if (typeof value === 'string') writeBinary(out, value, at);
-    else out.set(value, at);
+    out.set(value, at);
   }
   at = writeVarintField(out, at + value.length, GetTag.revision, revision);
   at = writeVarintField(out, at, GetTag.createRevision, createRevision);
