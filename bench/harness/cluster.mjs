@@ -1,5 +1,6 @@
-// Clusters of `raft-server` or etcd processes on loopback.
+// Clusters on loopback: `raft-server`, etcd, or processes that embed a node.
 import { spawnSync } from 'node:child_process';
+import { on } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from './flags.mjs';
@@ -7,7 +8,16 @@ import { clientProgram, freeAddresses, kill, root, runNode, start, waitFor, work
 
 /**
  * Closed-loop load with 256-byte values: each caller waits for its response before it sends the next request.
- * @typedef {{ callers: number, seconds: number, warmUp: number, operation?: string }} Load
+ * @typedef {object} Load
+ * @property {number} callers
+ * @property {number} seconds
+ * @property {number} warmUp
+ * @property {string} [operation] `writes` (the default), `reads`, or `fill`, which writes each key once.
+ * @property {number} [keys] Default 10,000.
+ * @property {boolean} [separateClients] Each caller has its own client and connection.
+ */
+
+/**
  * @typedef {{ perSecond: number, p50Ms: number, p99Ms: number, errors: number }} LoadResult
  */
 
@@ -16,7 +26,7 @@ import { clientProgram, freeAddresses, kill, root, runNode, start, waitFor, work
  * @property {string} directory Holds the data and certificates. It is removed when the cluster stops.
  * @property {string} transport
  * @property {string} [storage]
- * @property {string} [checkout] The built checkout whose servers run. The client always comes from this checkout.
+ * @property {string} [checkout] The built checkout whose servers and client library run.
  * @property {boolean} [tls] Use mutual TLS.
  * @property {(string | number)[]} [serverFlags]
  * @property {(string | number)[]} [clientFlags]
@@ -39,9 +49,11 @@ export async function startCluster(options) {
   const certificates = join(directory, 'certs');
   if (options.tls) await runNode([serverProgram(root), 'certs', '--peers', peers, '--out', certificates]);
   /** @param {string} name */
+  const tlsFiles = (name) => ['ca.pem', `${name}.pem`, `${name}.key`].map((file) => join(certificates, file));
+  /** @param {string} name */
   const tlsFlags = (name) => {
     if (!options.tls) return [];
-    const [ca, cert, key] = ['ca.pem', `${name}.pem`, `${name}.key`].map((file) => join(certificates, file));
+    const [ca, cert, key] = tlsFiles(name);
     return ['--tls-ca', ca, '--tls-cert', cert, '--tls-key', key];
   };
 
@@ -81,7 +93,23 @@ export async function startCluster(options) {
     client,
     /** The highest term of any server. It grows with each election. */
     term: async () => Math.max(...(await statuses()).map((status) => status?.term ?? 0)),
-    /** @type {(load: Load) => Promise<LoadResult>} */
+    /**
+     * Runs a load through the client library of the servers' checkout. Rejects if a request fails.
+     * @type {(load: Load) => Promise<LoadResult>}
+     */
+    async libraryLoad(load) {
+      const target = {
+        leader: await leader(),
+        transport,
+        checkout,
+        tlsFiles: options.tls ? tlsFiles('client') : undefined,
+      };
+      return JSON.parse(await runNode([workerProgram('kv-load'), JSON.stringify({ load, ...target })]));
+    },
+    /**
+     * Runs writes or reads through `raft-client bench`, which counts failed requests and continues.
+     * @type {(load: Load) => Promise<LoadResult>}
+     */
     async load({ callers, seconds, warmUp, operation }) {
       const reads = operation === 'reads' ? 1 : 0;
       const flags = toArguments({ clients: callers, duration: seconds, 'warm-up': warmUp, reads });
@@ -135,8 +163,43 @@ export async function startEtcd(directory) {
     processes,
     leaderUrl: leader,
     /** @type {(load: Load) => Promise<LoadResult>} */
-    load: async ({ callers, seconds, warmUp, operation = 'writes' }) =>
-      JSON.parse(await runNode([workerProgram('etcd-load'), leader, callers, seconds, warmUp, operation])),
+    load: async (load) => JSON.parse(await runNode([workerProgram('etcd-load'), leader, JSON.stringify(load)])),
+    async stop() {
+      await kill(processes);
+      rmSync(directory, { recursive: true, force: true });
+    },
+  };
+}
+
+/**
+ * Starts three processes that embed a node, with TCP and file storage. The callers run in the leader's process.
+ * @param {string} directory
+ */
+export async function startEmbedded(directory, checkout = root) {
+  const bootstrap = Object.fromEntries((await freeAddresses(size)).map((address, index) => [index + 1, address]));
+  const processes = Object.keys(bootstrap).map((id) => {
+    const options = JSON.stringify({ id, bootstrap, directory: join(directory, id), checkout });
+    return start(process.execPath, [workerProgram('embedded-member'), options], ['ignore', 'ignore', 'inherit', 'ipc']);
+  });
+  const inboxes = processes.map((child) => on(child, 'message', { close: ['exit'] }));
+  /** @type {() => Promise<(LoadResult | false)[]>} */
+  const responses = () =>
+    Promise.all(
+      inboxes.map(async (inbox) => {
+        const { done, value } = await inbox.next();
+        if (done) throw new Error('a member exited; see its log above');
+        return value[0];
+      }),
+    );
+  await responses();
+  return {
+    processes,
+    /** @type {(load: Load) => Promise<LoadResult>} */
+    load: (load) =>
+      waitFor('a leader', async () => {
+        for (const child of processes) child.send(load);
+        return (await responses()).find(Boolean);
+      }),
     async stop() {
       await kill(processes);
       rmSync(directory, { recursive: true, force: true });

@@ -1,56 +1,30 @@
-// The equivalent of `raft-client bench` for etcd:   node etcd-load.mjs URL CALLERS SECONDS WARM-UP writes|reads
+// The equivalent of kv-load.mjs for etcd:   node etcd-load.mjs URL LOAD-JSON
 // It calls KV.Put, or the linearizable KV.Range, directly over node:http2. @grpc/grpc-js needs six times the CPU time,
 // which would dominate the result when the client shares a machine with the servers.
 import { connect } from 'node:http2';
-import { createHistogram } from 'node:perf_hooks';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { runClosedLoop, value } from './closed-loop.mjs';
 import { grpcHeaders, grpcMessage } from './frames.mjs';
 
-const [url, callers, seconds, warmUp, operation] = process.argv.slice(2);
-const keys = 10_000;
-const headers = grpcHeaders(`/etcdserverpb.KV/${operation === 'writes' ? 'Put' : 'Range'}`);
-const value = operation === 'writes' ? field(2, Buffer.alloc(256, 'raft')) : Buffer.alloc(0);
+const url = process.argv[2];
+/** @type {import('../harness/cluster.mjs').Load} */
+const load = JSON.parse(process.argv[3]);
+const isRead = load.operation === 'reads';
+const headers = grpcHeaders(`/etcdserverpb.KV/${isRead ? 'Range' : 'Put'}`);
+const valueField = isRead ? Buffer.alloc(0) : field(2, value);
 
-const session = connect(url);
-const latency = createHistogram();
-let errors = 0;
-let requests = 0;
-let isMeasuring = false;
-let isRunning = true;
+const sessions = Array.from({ length: load.separateClients ? load.callers : 1 }, () => connect(url));
+console.log(JSON.stringify(await runClosedLoop(load, call)));
+for (const session of sessions) session.close();
 
-const loops = Promise.all(Array.from({ length: Number(callers) }, loop));
-await Promise.race([sleep(1000 * Number(warmUp)), loops]);
-isMeasuring = true;
-const startedAt = performance.now();
-await Promise.race([sleep(1000 * Number(seconds)), loops]);
-const perSecond = (1000 * latency.count) / (performance.now() - startedAt);
-isMeasuring = false;
-isRunning = false;
-await loops;
-session.close();
-const [p50Ms, p99Ms] = [50, 99].map((percentile) => latency.percentile(percentile) / 1000);
-console.log(JSON.stringify({ perSecond, p50Ms, p99Ms, errors }));
-
-async function loop() {
-  while (isRunning) {
-    const sentAt = performance.now();
-    const succeeded = await call();
-    if (!isMeasuring) continue;
-    if (succeeded) latency.record(Math.max(1, Math.round(1000 * (performance.now() - sentAt))));
-    else errors++;
-  }
-}
-
-/** @returns {Promise<boolean>} */
-function call() {
-  const key = field(1, Buffer.from(`bench/${String(requests++ % keys).padStart(8, '0')}`));
+/** @type {(key: string, caller: number) => Promise<void>} */
+function call(key, caller) {
   return new Promise((resolve, reject) => {
-    const stream = session.request(headers);
+    const stream = sessions[caller % sessions.length].request(headers);
     let succeeded = false;
     stream.on('trailers', (trailers) => (succeeded = trailers['grpc-status'] === '0'));
     stream.on('error', reject);
-    stream.on('end', () => resolve(succeeded));
-    stream.resume().end(grpcMessage(Buffer.concat([key, value])));
+    stream.on('end', () => (succeeded ? resolve() : reject(new Error(`etcd failed a request for ${key}`))));
+    stream.resume().end(grpcMessage(Buffer.concat([field(1, Buffer.from(key)), valueField])));
   });
 }
 
