@@ -87,6 +87,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
   const stateMachine = new KvStateMachine({ memory });
   const { commandVersions } = stateMachine;
   const latest = Math.min(options.commandVersion ?? Infinity, commandVersions.latest);
+  const { snapshotThresholdEntries, snapshotThresholdBytes } = options;
   const node = createNode({
     id,
     clusterId,
@@ -97,8 +98,8 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     ...(peers === undefined ? {} : { bootstrap: Object.fromEntries(peers) }),
     heartbeatIntervalMs: options.heartbeatIntervalMs,
     electionTimeoutMs: options.electionTimeoutMs,
-    snapshotThresholdEntries: options.snapshotThresholdEntries,
-    snapshotThresholdBytes: options.snapshotThresholdBytes,
+    ...(snapshotThresholdEntries === undefined ? {} : { snapshotThresholdEntries }),
+    ...(snapshotThresholdBytes === undefined ? {} : { snapshotThresholdBytes }),
     retainedEntries: options.retainedEntries,
     priority: options.priority,
     quiesce: options.quiesce,

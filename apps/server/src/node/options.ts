@@ -43,13 +43,13 @@ const storage = {
   directory: directory('data', 'Data directory; created if it is missing'),
   snapshotThresholdEntries: integer('snapshot-threshold', 'Entries between snapshots; 0 disables this trigger', {
     ...entries,
-    default: 100_000,
+    defaultDescription: '100000, more for a large store',
   }),
   snapshotThresholdBytes: integer('snapshot-threshold-bytes', 'Log bytes between snapshots; 0 disables this trigger', {
     ...bytes,
     min: 0,
     max: 2 ** 49,
-    default: 64 * 1024 * 1024,
+    defaultDescription: '67108864, more for a large store',
   }),
   retainedEntries: integer('retained-entries', 'Entries kept from before a snapshot, for lagging followers', {
     ...entries,
@@ -156,8 +156,8 @@ export interface ServerOptions extends AuthOptions {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
   readonly priority: number;
-  readonly snapshotThresholdEntries: number;
-  readonly snapshotThresholdBytes: number;
+  readonly snapshotThresholdEntries: number | undefined;
+  readonly snapshotThresholdBytes: number | undefined;
   readonly retainedEntries: number;
   readonly quiesce: boolean;
   readonly leaseReads: boolean;
