@@ -19,7 +19,7 @@ interface Slots {
   readonly indexes: Float64Array;
   readonly offsets: Uint32Array;
   readonly data: Uint8Array;
-  /** 1 until the slot's result is dropped. The other arrays are append-only, so views can share them. */
+  /** 1 until the slot's result is dropped. Only compaction overwrites the other arrays, so views can share them. */
   readonly isLive: Uint8Array;
 }
 
@@ -30,11 +30,13 @@ const noSlots = allocate(0, 0);
  *
  * A result lives until its client's next request, which is long enough for an object to reach the garbage collector's
  * old generation. Results are therefore appended to typed arrays. Dropping one only marks its slot, and the live results
- * move to new arrays when the current ones are full or mostly unused.
+ * are compacted when the arrays are full or mostly unused.
  */
 export class ResultCache {
   readonly maxBytes: number;
   #slots = noSlots;
+  /** Whether a view may still read `#slots`. */
+  #isViewed = false;
   /** No slot before `#start` is live, and the slots from `#end` are unused. */
   #start = 0;
   #end = 0;
@@ -63,6 +65,7 @@ export class ResultCache {
 
   /** Returns a point-in-time view of the results, in log order. Do not modify their bytes. */
   view(): Iterable<readonly [LogIndex, Uint8Array]> {
+    this.#isViewed = true;
     return resultsOf({ ...this.#slots, isLive: this.#slots.isLive.slice(0, this.#end) });
   }
 
@@ -87,7 +90,7 @@ export class ResultCache {
     }
     const { indexes, offsets, data } = this.#slots;
     if (this.#end === indexes.length || (offsets[this.#end] as number) + length > data.length) this.#compact(length);
-    this.#append(index, result, 0, length);
+    this.#append(index, result);
     this.#size++;
     this.#dataBytes += length;
   }
@@ -121,28 +124,50 @@ export class ResultCache {
     return low < this.#end && indexes[low] === index && isLive[low] === 1 ? low : -1;
   }
 
-  #append(index: LogIndex, source: Uint8Array, from: number, to: number): void {
+  #append(index: LogIndex, result: Uint8Array): void {
     const { indexes, offsets, data, isLive } = this.#slots;
     const slot = this.#end++;
     const offset = offsets[slot] as number;
-    if (to - from > LOOP_BYTES) data.set(source.subarray(from, to), offset);
-    else for (let at = from; at < to; at++) data[offset + at - from] = source[at] as number;
+    if (result.length > LOOP_BYTES) data.set(result, offset);
+    else for (let at = 0; at < result.length; at++) data[offset + at] = result[at] as number;
     indexes[slot] = index;
-    offsets[slot + 1] = offset + to - from;
+    offsets[slot + 1] = offset + result.length;
     isLive[slot] = 1;
   }
 
-  /** Moves the live results to new arrays that have space for at least one more result of `moreBytes`. */
+  /** Moves the live results to the front, leaving space for at least one more result of `moreBytes`. */
   #compact(moreBytes: number): void {
-    const { indexes, offsets, data, isLive } = this.#slots;
-    const [start, end] = [this.#start, this.#end];
-    this.#slots = allocate(withSpare(this.#size + 1, SPARE_SLOTS), withSpare(this.#dataBytes + moreBytes, SPARE_BYTES));
-    this.#start = this.#end = this.#next = 0;
-    for (let slot = start; slot < end; slot++) {
-      if (isLive[slot] === 0) continue;
-      this.#append(indexes[slot] as LogIndex, data, offsets[slot] as number, offsets[slot + 1] as number);
+    const from = this.#slots;
+    const slots = withSpare(this.#size + 1, SPARE_SLOTS);
+    const bytes = withSpare(this.#dataBytes + moreBytes, SPARE_BYTES);
+    // Reuse the arrays if possible, because writing to fresh memory takes several times as long.
+    const canReuse = !this.#isViewed && isNear(from.indexes.length, slots) && isNear(from.data.length, bytes);
+    const to = canReuse ? from : allocate(slots, bytes);
+    let end = 0;
+    for (let slot = this.#start; slot < this.#end; slot++) {
+      if (from.isLive[slot] === 0) continue;
+      // Copy the bytes of each run of live slots in one call.
+      const first = from.offsets[slot] as number;
+      const offset = to.offsets[end] as number;
+      let last = first;
+      for (; slot < this.#end && from.isLive[slot] === 1; slot++) {
+        last = from.offsets[slot + 1] as number;
+        to.indexes[end] = from.indexes[slot] as LogIndex;
+        to.isLive[end] = 1;
+        to.offsets[++end] = offset + last - first;
+      }
+      to.data.set(from.data.subarray(first, last), offset);
     }
+    this.#slots = to;
+    this.#isViewed = false;
+    this.#start = this.#next = 0;
+    this.#end = end;
   }
+}
+
+/** Whether an existing capacity can stand in for the wanted one. It then still has 20% more than is needed. */
+function isNear(capacity: number, wanted: number): boolean {
+  return capacity >= 0.8 * wanted && capacity <= 1.25 * wanted;
 }
 
 /** Returns the capacity for `needed` elements. It is at least 50% larger, to keep the amortized cost constant. */
