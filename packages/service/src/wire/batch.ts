@@ -29,16 +29,6 @@ export function batchElementBytes(commandBytes: number): number {
   return bytesFieldBytes(commandBytes);
 }
 
-/**
- * Allocates a batch request and writes everything except its elements, which take the last `elementsBytes` bytes. The
- * caller writes each one in place: {@link startBatchElement}, followed by the command.
- */
-export function startBatch(header: RequestHeader, elementsBytes: number): Uint8Array {
-  const out = startBatchField(headerBytes(header), elementsBytes);
-  writeHeader(out, header);
-  return out;
-}
-
 /** Writes the prefix of an element, and returns the position for its `bytes` bytes of content. */
 export function startBatchElement(out: Uint8Array, at: number, bytes: number): number {
   out[at] = elementTag;
