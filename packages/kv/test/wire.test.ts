@@ -11,13 +11,14 @@ import {
   UnknownOutcomeError,
 } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
-import { type EncodeRequest, protoRequest, readLevelToProto } from '@raft/service/internal';
+import { type EncodeRequest, headerBytes, writeHeader, protoRequest, readLevelToProto } from '@raft/service/internal';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { statusToProto } from '../../service/src/wire/status.js';
 import { BodyTag } from '../src/wire/command.js';
 import { HistoryGoneError, type KvStatus, LeaseNotFoundError } from '../src/index.js';
-import { keyValueRequest, parseGet } from '../src/wire/request.js';
+import { DeleteCommand, GetRequest, SetCommand } from '../src/client/key-request.js';
+import { parseGet } from '../src/wire/request.js';
 import {
   answerBody,
   changesBody,
@@ -39,18 +40,31 @@ const timeoutMs = fc.oneof(fc.nat(300), fc.integer({ min: 1, max: 2 ** 31 - 1 })
 const runs = { numRuns: 150 };
 
 describe('a request', () => {
+  type Header = Parameters<EncodeRequest>[0];
+  const someKey = fc.uint8Array({ minLength: 1, maxLength: 200 });
+  const requestOf = (command: SetCommand | DeleteCommand) => (header: Header) => {
+    const out = new Uint8Array(headerBytes(header) + command.length);
+    writeHeader(out, header);
+    command.write(out, headerBytes(header));
+    return out;
+  };
   const bodies: fc.Arbitrary<{ type: keyof typeof BodyTag; body: kvV1.Request.$Properties; encode: EncodeRequest }> =
     fc.oneof(
-      fc.tuple(someBytes, someBytes).map(([key, value]) => ({
+      fc.tuple(someKey, someBytes).map(([key, value]) => ({
         type: 'set' as const,
         body: { set: { key, value } },
-        encode: keyValueRequest(BodyTag.set, key, value),
+        encode: requestOf(new SetCommand(key, value)),
       })),
-      fc
-        .constantFrom('get' as const, 'delete' as const)
-        .chain((type) =>
-          someBytes.map((key) => ({ type, body: { [type]: { key } }, encode: keyValueRequest(BodyTag[type], key) })),
-        ),
+      someKey.map((key) => ({
+        type: 'delete' as const,
+        body: { delete: { key } },
+        encode: requestOf(new DeleteCommand(key)),
+      })),
+      someKey.map((key) => ({
+        type: 'get' as const,
+        body: { get: { key } },
+        encode: (header: Header) => new GetRequest(key).encode(header),
+      })),
       fc.record({ prefix: someBytes, after: someBytes, limit: fc.nat(1000) }).map((list) => ({
         type: 'list' as const,
         body: { list },

@@ -3,9 +3,9 @@ import type { Configuration } from '@raft/core';
 import {
   decodeSessionCommand,
   decodeSessionEntry,
-  encodeSessionCommand,
   encodeSessionEntry,
 } from '../../../packages/core/src/node/sessions/entries.js';
+import { encodeSessionCommands } from '../../../packages/core/src/node/sessions/command-entries.js';
 import type { SessionCommand, SessionEntry } from '../../../packages/core/src/node/sessions/entries.js';
 import { SessionTable } from '../../../packages/core/src/node/sessions/table.js';
 import { SessionState } from '../../../packages/core/src/node/sessions/session-state.js';
@@ -48,7 +48,8 @@ const sessionCommand: Parser<SessionCommand> = {
     firstUnacknowledged: number(rng),
     command: bytes(rng),
   }),
-  write: encodeSessionCommand,
+  write: ({ id, sequence, firstUnacknowledged, command }) =>
+    encodeSessionCommands(id, sequence, firstUnacknowledged, [command])[0]!,
   read: decodeSessionCommand,
   isDocumented: isPlainError,
 };

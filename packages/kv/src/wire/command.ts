@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
-import { allocatePooled, bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/wire';
+import { bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/wire';
 import { type Bytes, toBytes } from '../bytes.js';
 
 /** The condition of a compare-and-set. A string is taken as UTF-8. */
@@ -37,11 +37,11 @@ const Tag = {
 } as const;
 
 export function encodeSet(key: Bytes, value: Bytes): Uint8Array {
-  return encodeKeyValue(BodyTag.set, toBytes(key), toBytes(value), 0);
+  return encodeKeyValue(BodyTag.set, toBytes(key), toBytes(value));
 }
 
 export function encodeDelete(key: Bytes): Uint8Array {
-  return encodeKeyValue(BodyTag.delete, toBytes(key), undefined, 0);
+  return encodeKeyValue(BodyTag.delete, toBytes(key), undefined);
 }
 
 export function encodeCompareAndSet(key: Bytes, expected: Expected, value: Bytes): Uint8Array {
@@ -64,21 +64,14 @@ export function compareAndSetRequest(
   return { ...fields, expectedRevision: revision };
 }
 
-/** Encodes the body of a get, set or delete as the field `tag`, after `before` bytes that the caller fills. */
-export function encodeKeyValue(
-  tag: number,
-  key: Uint8Array,
-  value: Uint8Array | undefined,
-  before: number,
-): Uint8Array {
+/** Encodes the body of a set or delete as the field `tag`. */
+function encodeKeyValue(tag: number, key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
   const keyBytes = key.length === 0 ? 0 : bytesFieldBytes(key.length);
   const valueBytes = value === undefined || value.length === 0 ? 0 : bytesFieldBytes(value.length);
   const bodyBytes = keyBytes + valueBytes;
-  const length = before + bytesFieldBytes(bodyBytes);
-  // Requests are sent immediately and can use the pool. A bare command cannot, because the caller may keep it.
-  const out = before === 0 ? new Uint8Array(length) : allocatePooled(length);
-  out[before] = tag;
-  let at = writeVarint(out, before + 1, bodyBytes);
+  const out = new Uint8Array(bytesFieldBytes(bodyBytes));
+  out[0] = tag;
+  let at = writeVarint(out, 1, bodyBytes);
   if (keyBytes > 0) at = writeBytesField(out, at, Tag.key, key);
   if (valueBytes > 0) writeBytesField(out, at, Tag.value, value!);
   return out;

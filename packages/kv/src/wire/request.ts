@@ -1,16 +1,6 @@
 import { InvalidArgumentError, type ReadLevel } from '@raft/core';
 import { WireReader } from '@raft/proto/wire';
-import { type EncodeRequest, headerBytes, parseReadLevel, writeHeader } from '@raft/service/internal';
-import { encodeKeyValue } from './command.js';
-
-/** Encodes a get, set or delete by hand, because they are on the hot path. */
-export function keyValueRequest(tag: number, key: Uint8Array, value?: Uint8Array): EncodeRequest {
-  return (header) => {
-    const out = encodeKeyValue(tag, key, value, headerBytes(header));
-    writeHeader(out, header);
-    return out;
-  };
-}
+import { parseReadLevel } from '@raft/service/internal';
 
 const noKey = new Uint8Array(0);
 

@@ -188,7 +188,11 @@ export class LeaderJobs {
         if (clock.now() - startedAt > MAX_BACKOFF_MS) job.failures = 0;
         const backoffMs = Math.min(MIN_BACKOFF_MS * 2 ** job.failures++, MAX_BACKOFF_MS);
         job.retryAt = clock.now() + backoffMs;
-        logger('error', `a whileLeader job failed: ${describeThrown(error)}`, { event: 'job_failed', error, backoffMs });
+        logger('error', `a whileLeader job failed: ${describeThrown(error)}`, {
+          event: 'job_failed',
+          error,
+          backoffMs,
+        });
         this.#abort(job, new AbortedError('the job threw an error', { cause: error }));
       }
     }

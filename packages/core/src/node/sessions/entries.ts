@@ -1,6 +1,5 @@
 import { EntryType } from '../../types.js';
 import type { LogIndex } from '../../types.js';
-import { allocateShared } from '../../shared-memory.js';
 import { VarintReader, VarintWriter } from './varints.js';
 
 /**
@@ -35,8 +34,6 @@ export interface SessionCommand {
 
 /** Maximum size of a session command's header, in bytes. */
 export const MAX_HEADER_BYTES = 25;
-
-const headerWriter = new VarintWriter(2 * MAX_HEADER_BYTES);
 
 const VERSION = 1;
 const kinds = ['register', 'keepAlive', 'close', 'expire'] as const;
@@ -78,14 +75,6 @@ function readSessionEntry(reader: VarintReader): SessionEntry {
     case 'expire':
       return { kind, id: reader.number(), lastUsedIndex: reader.number() };
   }
-}
-
-export function encodeSessionCommand({ id, sequence, firstUnacknowledged, command }: SessionCommand): Uint8Array {
-  const header = headerWriter.restart().number(VERSION).number(id).number(sequence).number(firstUnacknowledged);
-  const data = allocateShared(header.length + command.length);
-  header.copyTo(data);
-  data.set(command, header.length);
-  return data;
 }
 
 /** The returned command is a view of `data`. Throws if `data` is not a valid session command. */

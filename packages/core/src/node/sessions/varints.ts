@@ -12,12 +12,6 @@ export class VarintWriter {
     return this.#length;
   }
 
-  /** Resets the writer and reuses its buffer. Later writes overwrite the bytes that `finish` returned. */
-  restart(): this {
-    this.#length = 0;
-    return this;
-  }
-
   number(value: number): this {
     this.#reserve(8);
     let left = value;
@@ -39,11 +33,6 @@ export class VarintWriter {
 
   finish(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
-  }
-
-  /** Copies in a loop, which is faster than `subarray` and `set` for a few bytes. */
-  copyTo(target: Uint8Array): void {
-    for (let at = 0; at < this.#length; at++) target[at] = this.#bytes[at] as number;
   }
 
   #reserve(more: number): void {

@@ -1,7 +1,8 @@
 import { EntryType } from '../../../src/index.js';
 import type { Applied, Codec, Entry, LogIndex } from '../../../src/index.js';
 import { Applier } from '../../../src/node/commands/applier.js';
-import { encodeSessionCommand, encodeSessionEntry } from '../../../src/node/sessions/entries.js';
+import { encodeSessionCommands } from '../../../src/node/sessions/command-entries.js';
+import { encodeSessionEntry } from '../../../src/node/sessions/entries.js';
 import type { SessionEntry } from '../../../src/node/sessions/entries.js';
 import { Rejection } from '../../../src/node/sessions/outcomes.js';
 import { encodeSessions, SessionsReader } from '../../../src/node/sessions/table-snapshot.js';
@@ -110,7 +111,7 @@ export class Log {
 
   command(id: LogIndex, sequence: number, text: string, firstUnacknowledged = 0): this {
     const command = bytesOf(text);
-    return this.add(EntryType.sessionCommand, encodeSessionCommand({ id, sequence, firstUnacknowledged, command }));
+    return this.add(EntryType.sessionCommand, encodeSessionCommands(id, sequence, firstUnacknowledged, [command])[0]!);
   }
 
   plain(text: string): this {
