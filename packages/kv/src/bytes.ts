@@ -1,5 +1,4 @@
-// Keys and values are stored as binary strings (latin1, one character per byte), which sort in byte order. For a
-// million 256-byte values, strings need 60% of the memory of byte arrays, and a full GC takes a seventh of the time.
+// Conversions between bytes, UTF-8 text and binary strings (latin1, one character per byte), which sort in byte order.
 
 /** Bytes, or a string that is taken as UTF-8. */
 export type Bytes = Uint8Array | string;

@@ -46,12 +46,23 @@ describe('the memory limit', () => {
   });
 
   it.each([
-    ['the container', 512 * MiB, 256 * MiB],
+    ['the container', 1024 * MiB, 512 * MiB],
     ['the machine if there is no constraint', 0, Math.floor(totalmem() / 2)],
     ['the machine if the constraint is higher', 2 ** 64, Math.floor(totalmem() / 2)],
   ])('defaults to half of the memory of %s', (_, constraint, limitBytes) => {
     constrain(constraint);
     expect(new KvMemory().limitBytes).toBe(limitBytes);
+  });
+
+  it.each([
+    [800, 400],
+    [512, 208],
+    [260, 40],
+    [128, 32],
+    [48, 24],
+  ])('leaves room for the process in a container of %d MiB', (totalMiB, limitMiB) => {
+    constrain(totalMiB * MiB);
+    expect(new KvMemory().limitBytes).toBe(limitMiB * MiB);
   });
 
   it.each([0, -1, Number.NaN])('cannot be %d', (limitBytes) => {

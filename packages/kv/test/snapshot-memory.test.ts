@@ -27,6 +27,15 @@ it('frees the records saved for a snapshot when its reader stops early', async (
   expect(rewrite()).toBe(before);
 });
 
+it('frees the records saved for a snapshot that is closed before its first chunk', async () => {
+  const { machine, rewrite } = setUp();
+  const before = rewrite();
+  const chunks = machine.snapshot()[Symbol.asyncIterator]();
+  expect(rewrite()).toBeGreaterThan(before + 100_000);
+  await chunks.return!();
+  expect(rewrite()).toBe(before);
+});
+
 it('frees the records saved for a snapshot that is dropped without being read', async () => {
   setFlagsFromString('--expose-gc');
   const gc = runInNewContext('gc') as () => void;

@@ -1,7 +1,9 @@
+import { defineStateMachine } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { expect, it, onTestFinished } from 'vitest';
+import { connect } from '../src/index.js';
 import { encodeBatch } from '../src/wire/batch.js';
-import { bank, startCluster } from './support.js';
+import { bank, closedAfterTest, startCluster } from './support.js';
 
 it('serves a batch for a custom state machine through a follower, with an outcome for each command', async () => {
   const { nodes, reach, leader } = await startCluster(bank);
@@ -28,4 +30,20 @@ it('serves a batch for a custom state machine through a follower, with an outcom
     expect(responses[4]!.error!.message).toContain('use connect()');
     expect(responses[5]!.propose!.index).toBeGreaterThanOrEqual(session.id + 4);
   }
+});
+
+it('returns the large results of concurrent proposals without a session', async () => {
+  const filler = defineStateMachine({
+    queries: {},
+    initial: {},
+    commands: { fill: (_: object, size: number) => 'x'.repeat(size) },
+  });
+  const { reach, leader } = await startCluster(filler);
+  const peers = [(await leader()).id];
+  const client = closedAfterTest(connect({ ...reach, peers, stateMachine: filler, sessions: false }));
+  const fill = (sizes: number[]) => Promise.all(sizes.map((size) => client.propose(['fill', size])));
+  // Concurrent commands would let the client learn that the server accepts batches.
+  await fill([1, 1]);
+  const sizes = Array.from({ length: 8 }, (_, at) => 1_000_000 + at);
+  expect((await fill(sizes)).map(({ length }) => length)).toEqual(sizes);
 });

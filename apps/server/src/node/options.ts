@@ -102,7 +102,7 @@ const store = {
     min: 128,
     max: 2 ** 22,
     unit: 'mebibytes',
-    defaultDescription: 'half of the memory',
+    defaultDescription: 'up to half of the memory',
   }),
 };
 

@@ -211,7 +211,8 @@ export class KvClient extends ClusterClient {
     const epoch = 'revision' in expected ? this.#dispatcher.history.epochOf(expected.revision, bytes) : undefined;
     const compareAndSet = compareAndSetRequest(bytes, expected, this.#arguments.value(value));
     const { length, write } = protoCommand({ compareAndSet });
-    const command = { type: 'compareAndSet', length, write, result: compareAndSetResult, scope: bytes, epoch };
+    const result = compareAndSetResult;
+    const command = { type: 'compareAndSet', length, hasSmallResult: false, write, result, scope: bytes, epoch };
     return this.#dispatcher.submit(command, options);
   }
 

@@ -37,6 +37,7 @@ export function asciiOrBytes(value: Bytes): Bytes {
 
 export class SetCommand implements Command<SetResult> {
   readonly type = 'set';
+  readonly hasSmallResult = true;
   readonly scope: Bytes;
   readonly length: number;
   readonly #value: Bytes;
@@ -58,6 +59,7 @@ export class SetCommand implements Command<SetResult> {
 
 export class DeleteCommand implements Command<DeleteResult> {
   readonly type = 'delete';
+  readonly hasSmallResult = true;
   readonly scope: Bytes;
   readonly length: number;
 
@@ -83,7 +85,8 @@ export class GetRequest implements PreparedRequest<'get'> {
   readonly scope: Bytes;
 
   constructor(key: Bytes) {
-    this.scope = key;
+    // Each attempt encodes the key again, and the caller may have reused its buffer by then.
+    this.scope = typeof key === 'string' ? key : new Uint8Array(key);
   }
 
   encode(header: Parameters<EncodeRequest>[0]): Uint8Array {

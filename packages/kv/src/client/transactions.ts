@@ -69,7 +69,8 @@ export class Transactions {
     const { epoch, keys: scopes } = builder;
     const { length, write } = protoCommand({ transaction: body });
     const result = (answer: Answer) => answer as KeyValueResponse & { readonly type: 'transaction' };
-    const command = { type: 'transaction', length, write, result, scopes, epoch, needsUpgrade: true };
+    const hasSmallResult = !body.success.some(isGet) && !body.failure.some(isGet);
+    const command = { type: 'transaction', length, hasSmallResult, write, result, scopes, epoch, needsUpgrade: true };
     const { succeeded, revision, results } = await this.#dispatcher.submit(command, options);
     return {
       succeeded,
@@ -79,6 +80,10 @@ export class Transactions {
       ),
     };
   }
+}
+
+function isGet(operation: kvV1.Operation.$Properties): boolean {
+  return operation.get !== undefined;
 }
 
 /** Returns a value that does not keep the receive buffer alive. */

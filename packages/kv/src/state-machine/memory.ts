@@ -2,7 +2,10 @@ import { InvalidArgumentError, type Logger, OverloadedError, silent } from '@raf
 import { nodeModule } from '../node-module.js';
 
 export interface KvMemoryOptions {
-  /** Bytes that the store may use. Default: half of the container's memory, or of the machine's outside a container. */
+  /**
+   * Bytes that the store may use. Default: half of the container's memory, or of the machine's outside a container.
+   * Below 800 MiB, the default is less than half, to leave room for the rest of the process.
+   */
   readonly limitBytes?: number | undefined;
   /** Called once. Returns the bytes of the limit that the application uses for other things. Default: none. */
   readonly heapBytes?: (() => number) | undefined;
@@ -36,6 +39,15 @@ export function totalMemoryBytes(): number {
 }
 
 /**
+ * The process needs up to 1.5 times the limit plus 200 MiB. A container that is too small for that still gets a usable
+ * store of 32 MiB.
+ */
+function defaultLimitBytes(totalBytes: number): number {
+  const fittingBytes = (totalBytes - 200 * MiB) / 1.5;
+  return Math.floor(Math.min(totalBytes / 2, Math.max(fittingBytes, 32 * MiB)));
+}
+
+/**
  * Keeps the store within a memory limit. The state machine reports its size, and the services reject a command that
  * does not fit before appending it to the log, because every replica must apply every committed entry.
  */
@@ -57,7 +69,7 @@ export class KvMemory {
 
   /** Throws {@link InvalidArgumentError}. */
   constructor(options: KvMemoryOptions = {}) {
-    const { limitBytes = Math.floor(this.#totalBytes / 2) } = options;
+    const { limitBytes = defaultLimitBytes(this.#totalBytes) } = options;
     if (!(limitBytes > 0)) throw new InvalidArgumentError(`invalid limitBytes ${limitBytes}: must be positive`);
     this.limitBytes = limitBytes;
     this.#otherBytes = options.heapBytes?.() ?? 0;

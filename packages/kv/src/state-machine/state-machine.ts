@@ -22,7 +22,7 @@ export interface KvStateMachineOptions {
   readonly memory?: KvMemory | undefined;
 }
 
-/** A generator that is never started, or is dropped midway, does not run its `finally` block. */
+/** A generator that is dropped before it ends does not run its `finally` block. */
 const abandonedViews = new FinalizationRegistry<MapView>((view) => view.close());
 
 /** Gives tests access to the expiry records without adding them to the public class. */
@@ -89,6 +89,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   snapshot(): AsyncIterable<Uint8Array> {
     const view = this.#store.view();
     const chunks = this.#read(view);
+    // Enter the `try` block, because `return()` skips the `finally` block of a generator that has not started.
+    void chunks.next();
     abandonedViews.register(chunks, view.keys, view);
     return chunks;
   }
@@ -113,6 +115,7 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
 
   async *#read(view: ContentsView): AsyncGenerator<Uint8Array> {
     try {
+      yield new Uint8Array(0); // Consumed by `snapshot`.
       yield* writeSnapshot(view);
     } finally {
       view.keys.close();

@@ -73,12 +73,12 @@ const revisions = (outcomes: ReturnType<BatchWorld['setAll']>): unknown[] =>
 describe('commands in one tick', () => {
   it('share one request, and each get their own result', async () => {
     const { client, on, sent } = await batching();
-    const bodies = [{ set: { revision: 7 } }, { delete: { existed: true, revision: 8 } }, { compareAndSet: {} }];
+    const bodies = [{ set: { revision: 7 } }, { delete: { existed: true, revision: 8 } }, { set: { revision: 9 } }];
     on('a', ({ answer }) =>
       answer({ batch: { responses: bodies.map((body) => kvV1.Response.encode(body).finish()) } }),
     );
-    const results = [client.set('p', 'v'), client.delete('q'), client.compareAndSet('r', { absent: true }, 'v')];
-    expect(await Promise.all(results)).toEqual([{ revision: 7 }, { existed: true, revision: 8 }, { swapped: false }]);
+    const results = [client.set('p', 'v'), client.delete('q'), client.set('r', 'v')];
+    expect(await Promise.all(results)).toEqual([{ revision: 7 }, { existed: true, revision: 8 }, { revision: 9 }]);
     expect(sent()).toEqual(['a 3 pqr']);
   });
 
@@ -112,6 +112,23 @@ describe('commands in one tick', () => {
     watch(client.revokeLease(1));
     await clock.settle();
     expect(sent()).toEqual(['a 3 pq', 'a 5 rs', 'a 7 tu', 'a 9 v', 'a 10 W', 'a 11 xy', 'a 13 ']);
+  });
+
+  it.each<[string, (client: World['client']) => Promise<unknown>, number[]]>([
+    ['compareAndSet', (client) => client.compareAndSet('k', { absent: true }, 'v'), [2, 1, 1, 2]],
+    ['a get on success', (client) => client.transaction({ success: [{ get: 'k' }] }), [2, 1, 1, 2]],
+    ['a get on failure', (client) => client.set('k', 'v', { ifAbsent: true }), [2, 1, 1, 2]],
+    ['a transaction without a get', (client) => client.increment('k'), [6]],
+  ])('share a request only if their results are small: %s', async (_, call, sizes) => {
+    const { client, clock, on, servers, setAll } = await batching();
+    on('a', silent);
+    setAll('pq');
+    watch(call(client));
+    watch(call(client));
+    setAll('rs');
+    await clock.settle();
+    expect(servers.asked.map((asked) => commandsOf(asked).length)).toEqual(sizes);
+    expect(servers.asked.flatMap(keysOf).join('')).toMatch(/^pqk*rs$/);
   });
 
   it('carry any key and value as they were at the time of the call, also in a retry', async () => {
@@ -171,6 +188,17 @@ describe('commands in one tick', () => {
     await clock.settle();
     expect(codes(outcomes)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME', 'done', 'done', 'RAFT_ABORTED']);
   });
+});
+
+it('gets the key that a buffer held at the time of the call, also in a retry', async () => {
+  const { client, clock, on, servers } = await batching();
+  on('a', ({ error }) => error(new OverloadedError('busy')), silent);
+  on('b', silent);
+  const key = Buffer.from('k1');
+  watch(client.get(key));
+  key.write('k2');
+  await clock.advance(100);
+  expect(servers.asked.map(({ request }) => Buffer.from(request.get!.key!).toString())).toEqual(['k1', 'k1']);
 });
 
 describe('a batch', () => {
@@ -267,7 +295,8 @@ describe('a batch', () => {
     );
     const { revision } = await client.set('k', 'v');
     historyId = 2;
-    const outcomes = [...setAll('p'), watch(client.compareAndSet('k', { revision }, 'w')), ...setAll('qr')];
+    const dependent = { compare: [{ key: 'k', revision }], success: [{ delete: 'k' }] };
+    const outcomes = [...setAll('p'), watch(client.transaction(dependent)), ...setAll('qr')];
     await clock.settle();
     expect(codes(outcomes)).toEqual(['done', 'RAFT_HISTORY_CHANGED', 'done', 'done']);
   });

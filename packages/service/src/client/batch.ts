@@ -13,6 +13,11 @@ export interface Command<Result = unknown> extends Pick<
 > {
   /** The size of the command, serialized as a Request that has only a body. */
   readonly length: number;
+  /**
+   * Whether the result is known to be small. Any other command is sent on its own, because a server omits the results
+   * that do not fit in the response to a batch.
+   */
+  readonly hasSmallResult: boolean;
   write(out: Uint8Array, at: number): void;
   /** Converts the response, which has the command's `type`, to the caller's result. */
   result(answer: Answer): Result;
@@ -165,17 +170,18 @@ export class Batcher {
     let batch = this.#open;
     if (
       batch === undefined ||
+      !command.hasSmallResult ||
       timeoutMs !== this.#options.timeoutMs ||
       signal !== this.#options.signal ||
       command.epoch !== batch.epoch ||
       batch.bytes + bytes > maxBytes
     ) {
       this.flush();
-      batch = Batch.withCapacity(Math.max(bytes, this.#lastBytes));
+      batch = Batch.withCapacity(command.hasSmallResult ? Math.max(bytes, this.#lastBytes) : bytes);
     }
     const result = batch.add(command);
     if (batch.size === 1) this.#start(batch, { timeoutMs, signal });
-    else if (batch.size === maxCommands) this.flush();
+    if (batch.size === maxCommands || !command.hasSmallResult) this.flush();
     return result;
   }
 

@@ -112,6 +112,7 @@ const commandTag = 0x0a;
 /** A ProposeRequest, encoded by hand because it is on the hot path. */
 class Proposal implements Command {
   readonly type = 'propose';
+  readonly hasSmallResult = false;
   readonly length: number;
   readonly result: (answer: Response) => unknown;
   readonly #command: Uint8Array | null;

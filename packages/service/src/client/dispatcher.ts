@@ -120,7 +120,7 @@ export class Dispatcher<Own extends Answer> {
   }
 
   /**
-   * Like {@link call}, but the command shares one call with the others that are issued in the same tick. Throws
+   * Like {@link call}, but the command may share one call with others that are issued in the same tick. Throws
    * synchronously if the options are invalid or the client is at `maxInFlight`.
    */
   submit<Result>(command: Command<Result>, options: CallOptions): Promise<Result> {
