@@ -70,7 +70,15 @@ describe.each(['tcp', 'grpc'] as const)('raft-client over %s', (transport) => {
     expect(await program(['get', 'mykey'])).toEqual({ code: 0, stdout: 'hello raft\n', stderr: '' });
     expect(await asJson(program, ['get', 'mykey'])).toEqual([
       0,
-      { found: true, key: 'mykey', value: 'hello raft', encoding: 'utf8', revision: expect.any(Number) as number },
+      {
+        found: true,
+        key: 'mykey',
+        value: 'hello raft',
+        encoding: 'utf8',
+        revision: expect.any(Number) as number,
+        createRevision: expect.any(Number) as number,
+        version: expect.any(Number) as number,
+      },
     ]);
   });
 
@@ -168,7 +176,7 @@ describe('raft-client', () => {
     });
     expect(await asJson(inProcess, ['cas', 'c', 'two', '--expect', 'none'])).toEqual([
       1,
-      { done: false, key: 'c', value: 'one', encoding: 'utf8', revision },
+      { done: false, key: 'c', value: 'one', encoding: 'utf8', revision, createRevision: revision, version: 1 },
     ]);
     expect((await inProcess(['cas', 'c', 'two', '--expect', 'one'])).code).toBe(0);
     expect((await inProcess(['cas', 'c', 'three', '--expect-revision', String(revision)])).code).toBe(1);
