@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { rolldown } from 'rolldown';
+import { minifySync } from 'rolldown/utils';
 import { listFile, removeStaleChunks } from './chunks.mjs';
 
 const { bin, dependencies = {} } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -27,6 +28,8 @@ const { output } = await bundle.generate({
   // Merge these small modules, or each set of binaries that shares some would get its own chunk. YAML loads on demand.
   codeSplitting: {
     groups: [
+      // token.ts is one small function, which would otherwise get its own chunk.
+      { name: 'generated', test: /\/proto\/src\/(generated\/protos\.js|token\.ts)$/, priority: 1 },
       {
         name: 'program',
         test: /\/(cli\/src\/|server\/src\/(flags\/(?!config-text)|node\/http-connections))/,
@@ -44,6 +47,15 @@ await bundle.close();
 const files = new Map(
   output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
 );
+// The generated message codecs are the largest chunk that the binaries load at startup, so minify them. Our own code
+// stays readable in stack traces.
+for (const file of output) {
+  if (file.type !== 'chunk' || file.name !== 'generated') continue;
+  const { code, errors } = minifySync(file.fileName, file.code, { module: true });
+  if (errors.length > 0) throw new Error(`cannot minify ${file.fileName}: ${errors[0]?.message}`);
+  files.set(file.fileName, escapeNonAscii(code));
+  files.delete(`${file.fileName}.map`);
+}
 files.set('LICENSES.txt', licenses(output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))));
 files.set(listFile, [...files.keys()].join('\n'));
 mkdirSync('dist', { recursive: true });
