@@ -15,7 +15,7 @@ import { type EncodeRequest, headerBytes, writeHeader, protoRequest, readLevelTo
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { statusToProto } from '../../service/src/wire/status.js';
-import { BodyTag } from '../src/wire/command.js';
+import type { BodyTag } from '../src/wire/command.js';
 import { HistoryGoneError, type KvStatus, LeaseNotFoundError } from '../src/index.js';
 import { DeleteCommand, GetRequest, SetCommand } from '../src/client/key-request.js';
 import { parseGet } from '../src/wire/request.js';

@@ -32,9 +32,6 @@ export interface SessionCommand {
   readonly command: Uint8Array;
 }
 
-/** Maximum size of a session command's header, in bytes. */
-export const MAX_HEADER_BYTES = 25;
-
 const VERSION = 1;
 const kinds = ['register', 'keepAlive', 'close', 'expire'] as const;
 
