@@ -41,6 +41,6 @@ it('holds 64 MiB of queued responses, which stay intact when the history reuses 
   expect(await outcomesAfter(10)).toEqual({ intact: 64, HistoryGoneError: 6 });
 });
 
-it('reads the changes of further responses again when their connection has room', async () => {
+it('rereads the changes of deferred responses once their connection can send', async () => {
   expect(await outcomesAfter(1)).toEqual({ intact: 70 });
 });

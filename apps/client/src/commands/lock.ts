@@ -19,7 +19,7 @@ export interface LockContext {
 const forwardedSignals: readonly NodeJS.Signals[] =
   process.platform === 'win32' ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'];
 
-/** Runs a command while holding a lock. The output and the exit code are those of the command. */
+/** Runs a command while holding a lock. Passes through the command's output and exit code. */
 export async function lock(request: LockRequest, client: KvClient, context: LockContext): Promise<Result> {
   const waiting = new AbortController();
   let group: ProcessGroup | undefined;

@@ -337,7 +337,7 @@ export class Watches {
       return;
     }
     // Clients that do not read their responses must not fill the heap. Drop the copies, and read the changes again when
-    // the connection has room. If the history has evicted them by then, the watch ends like any that lags too far.
+    // the connection can send. If the history has evicted them by then, the watch ends like any that lags too far.
     watch.from = found[0]!.revision;
     watch.bytes = found.length = 0;
     watch.timer = undefined;

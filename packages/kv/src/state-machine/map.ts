@@ -50,7 +50,7 @@ export class KvMap {
     return this.#byHash.size;
   }
 
-  /** The total length of the typed arrays, including those of open views. */
+  /** The total length of the typed arrays, including the copies that open views keep. */
   get allocatedBytes(): number {
     let bytes = this.#arena.allocatedBytes + this.#byHash.allocatedBytes + this.#byOrder.allocatedBytes;
     for (const view of this.#views) bytes += view.allocatedBytes;

@@ -79,7 +79,7 @@ export class KvMemory {
 
   /**
    * Bytes that count toward the limit. Gaps count only once they exceed the space above `rejectAt`, as they may while a
-   * snapshot retains old values. Otherwise, a delete would not make room for a write until its gap was compacted.
+   * snapshot retains old values. Otherwise, a delete would not free space for a write until its gap was compacted.
    */
   get usedBytes(): number {
     const excessBytes = Math.max(0, this.#gapBytes - (1 - rejectAt) * this.limitBytes);

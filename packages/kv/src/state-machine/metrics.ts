@@ -10,7 +10,7 @@ export function metricsOf(store: KvStore): MachineMetric[] {
     read,
   });
   return [
-    metric('gauge', 'leases', 'Number of leases, including those of locks', () => store.leases.size),
+    metric('gauge', 'leases', 'Number of leases, including lock holders and waiters', () => store.leases.size),
     metric('gauge', 'ttl_keys', 'Number of keys with a TTL', () => store.expirations.size - store.leases.size),
     metric('gauge', 'locks', 'Number of locks that are held or waited for', () => store.leases.locks),
     metric('gauge', 'lock_waiters', 'Number of leases queued behind another for a lock', () => store.leases.waiters),

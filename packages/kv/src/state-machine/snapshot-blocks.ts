@@ -23,7 +23,7 @@ export class BlockWriter {
   #at = 0;
   #crc = 0;
 
-  /** Makes room for an item. Returns the previous block if the item starts a new one. */
+  /** Reserves space for an item. Returns the previous block if the item starts a new one. */
   begin(kind: number, bytes: number): Uint8Array | undefined {
     if (this.#block[blockHeaderBytes] === kind && this.#at + bytes <= this.#block.length) return undefined;
     const previous = this.#at === 0 ? undefined : this.seal();

@@ -13,7 +13,7 @@ const TAG_BYTES = 4;
 /** Length of the prefix of each stored result: the log index of the command. */
 const INDEX_BYTES = 8;
 
-/** The number of the commands that the machine proposes itself. Those of clients start at 1. */
+/** The number that tags commands proposed by the state machine itself. Clients number theirs from 1. */
 export const MACHINE_TAG = 0;
 
 export function tagged(tag: number, command: Uint8Array): Uint8Array {

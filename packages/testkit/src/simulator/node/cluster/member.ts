@@ -377,7 +377,7 @@ export class NodeMember implements NodeVictim {
     };
   }
 
-  /** Runs a check inside a callback of the node, which would treat an exception as a failure of its own. */
+  /** Runs a check inside a callback of the node, where a thrown violation would be mistaken for a node failure. */
   #guard(check: () => void): void {
     try {
       check();
