@@ -2,7 +2,7 @@ import type { LogIndex, Timer } from '@raft/core';
 import { type Dispatcher, protoRequest } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { DueQueue } from './due-queue.js';
+import { DueQueue } from '../due-queue.js';
 import type { HeldLease } from './lease.js';
 
 /** The limit of `RenewLeasesRequest`. */

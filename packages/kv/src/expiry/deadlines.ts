@@ -1,6 +1,10 @@
 import type { Clock } from '@raft/core';
 import type { Expiration, ExpirationId, ExpirationListener, Expirations } from '../state-machine/expirations.js';
-import { Deadline, DeadlineHeap } from './heap.js';
+import { type Due, DueQueue } from '../due-queue.js';
+
+interface Deadline extends Due {
+  record: Expiration;
+}
 
 /**
  * When each lease and TTL may be expired, on this node's monotonic clock. Deadlines are not replicated. Every replica
@@ -17,7 +21,7 @@ export class Deadlines implements ExpirationListener {
   readonly #clock: Clock;
   /** Has no entry for a restored record until it is renewed or reconciled. */
   #byId = new Map<ExpirationId, Deadline>();
-  #heap = new DeadlineHeap();
+  #heap = new DueQueue<Deadline>();
   #restoredAt: number;
   #tickedAt: number;
 
@@ -29,7 +33,7 @@ export class Deadlines implements ExpirationListener {
 
   /** The earliest deadline, or Infinity if there is none. */
   get next(): number {
-    return this.#heap.first?.at ?? Number.POSITIVE_INFINITY;
+    return this.#heap.first?.dueAt ?? Number.POSITIVE_INFINITY;
   }
 
   /** When this node applied the latest tick, or restored the state that contains it. */
@@ -45,7 +49,7 @@ export class Deadlines implements ExpirationListener {
     const deadline = this.#byId.get(id);
     if (deadline === undefined) return;
     this.#byId.delete(id);
-    this.#heap.delete(deadline);
+    this.#heap.remove(deadline);
   }
 
   ticked(): void {
@@ -54,7 +58,7 @@ export class Deadlines implements ExpirationListener {
 
   restored(): void {
     this.#byId = new Map();
-    this.#heap = new DeadlineHeap();
+    this.#heap = new DueQueue<Deadline>();
     this.#restoredAt = this.#tickedAt = this.#clock.now();
   }
 
@@ -62,7 +66,7 @@ export class Deadlines implements ExpirationListener {
   reconcile(record: Expiration): void {
     const { id, stamp, ttlMs } = record;
     if (this.#expirations.get(id) !== record) return;
-    const local = this.#byId.get(id)?.at ?? this.#restoredAt + ttlMs;
+    const local = this.#byId.get(id)?.dueAt ?? this.#restoredAt + ttlMs;
     const replicated = stamp === undefined ? local : this.#tickedAt + (ttlMs - (this.#expirations.clock - stamp));
     this.#set(record, Math.min(local, replicated));
   }
@@ -70,8 +74,8 @@ export class Deadlines implements ExpirationListener {
   /** Dequeues the earliest record if its deadline is at most `cutoff`. Pass it to `putBack` afterward. */
   take(cutoff: number): Expiration | undefined {
     const { first } = this.#heap;
-    if (first === undefined || first.at > cutoff) return undefined;
-    this.#heap.delete(first);
+    if (first === undefined || first.dueAt > cutoff) return undefined;
+    this.#heap.remove(first);
     return first.record;
   }
 
@@ -79,16 +83,15 @@ export class Deadlines implements ExpirationListener {
   putBack(record: Expiration): boolean {
     const deadline = this.#byId.get(record.id);
     if (deadline?.record !== record) return false;
-    this.#set(record, deadline.at);
+    this.#set(record, deadline.dueAt);
     return true;
   }
 
   #set(record: Expiration, at: number): void {
     let deadline = this.#byId.get(record.id);
-    if (deadline === undefined) this.#byId.set(record.id, (deadline = new Deadline(record, at)));
+    if (deadline === undefined) this.#byId.set(record.id, (deadline = { record, dueAt: at, position: -1 }));
     deadline.record = record;
-    deadline.at = at;
-    this.#heap.place(deadline);
+    this.#heap.schedule(deadline, at);
     this.onQueued?.(at);
   }
 }

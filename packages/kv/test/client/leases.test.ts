@@ -1,6 +1,6 @@
 import { seededRandom } from '@raft/core';
 import { describe, expect, it } from 'vitest';
-import { type Due, DueQueue } from '../../src/client/due-queue.js';
+import { type Due, DueQueue } from '../../src/due-queue.js';
 import { watch } from '../support/outcome.js';
 import { virtualCluster } from '../support/virtual-cluster.js';
 import { world } from '../support/world.js';
