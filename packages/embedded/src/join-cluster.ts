@@ -69,7 +69,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   });
   if (network !== undefined && join === true && node.status().lastIndex === 0) {
     const message = `waiting to be added to the cluster; run: raft-client members add ${id}=${network.address}`;
-    logger('warn', message, { event: 'waitingToJoin' });
+    logger('warn', message, { event: 'waiting_to_join' });
   }
 
   const stopLearningMemory = members && learnMemory(node, members, memory);
@@ -126,7 +126,7 @@ async function stopJobs(stops: readonly (() => Promise<void>)[], graceMs: number
   const stopped = Promise.all(stops.map((stop) => stop()));
   if ((await Promise.race([stopped, timedOut]).finally(() => clearTimeout(timer))) !== 'timeout') return;
   const message = `a job is still running ${graceMs} ms after its signal aborted; closing anyway`;
-  logger('warn', message, { event: 'jobStillRunning' });
+  logger('warn', message, { event: 'job_still_running' });
 }
 
 /** Spares the other members an election timeout without a leader. */
@@ -137,6 +137,6 @@ async function transferLeadership(node: EmbeddedNode, logger: Logger): Promise<v
     await node.transferLeadership(undefined, { timeoutMs: maxTransferMs });
   } catch (error) {
     // This is expected when all instances stop together. Any that remain elect a leader.
-    logger('info', 'leadership transfer failed', { event: 'transferFailed', error });
+    logger('info', 'leadership transfer failed', { event: 'transfer_failed', error });
   }
 }

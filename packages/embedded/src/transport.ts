@@ -32,14 +32,14 @@ export function createTransport(
     // If the variable that holds `peers` is unset in a deployment, every instance leads a separate cluster.
     if (process.env['NODE_ENV'] === 'production') {
       const message = 'peers is not set, so jobs and locks are not coordinated with any other instance';
-      logger('warn', message, { event: 'singleNode' });
+      logger('warn', message, { event: 'single_node' });
     }
     return noNetwork;
   }
   const { tls, listen = network.address } = options;
   if (tls === undefined && clusterTokens === undefined && !loopback.test(listen)) {
     const message = `anyone who can reach ${listen} can read and change the cluster's data; set clusterToken or tls`;
-    logger('warn', message, { event: 'unprotectedPort' });
+    logger('warn', message, { event: 'unprotected_port' });
   }
   return tcpTransport({
     nodeId: id,

@@ -47,7 +47,7 @@ it('warns when peers is not set in production', async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   const logger = vi.fn();
   await start({ logger });
-  expect(logger).toHaveBeenCalledWith('warn', expect.any(String), { event: 'singleNode' });
+  expect(logger).toHaveBeenCalledWith('warn', expect.any(String), { event: 'single_node' });
 });
 
 it('lets timers run during a loop of local reads', async () => {
@@ -98,7 +98,7 @@ it('close aborts a job with a warning after closeGraceMs', async () => {
   const { kv, close } = await start({ closeGraceMs: 50, logger });
   const job = kv.withLock('lock', ({ signal }) => (void close(), aborted(signal)));
   await expect(job).rejects.toMatchObject({ code: 'RAFT_LEASE_LOST' });
-  expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining(' 50 ms'), { event: 'jobStillRunning' });
+  expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining(' 50 ms'), { event: 'job_still_running' });
 });
 
 it('whileLeader rejects options', async () => {

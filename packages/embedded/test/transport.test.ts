@@ -12,5 +12,5 @@ it.each([
   const options = { id: '1', peers: '1=127.0.0.1:7001', directory: 'unused', logger, ...given };
   // The transport is never started, so it opens no port.
   await createTransport(options, resolveOptions(options), undefined).close();
-  expect(logger.mock.calls.filter((call) => call[2]?.event === 'unprotectedPort')).toHaveLength(warnings);
+  expect(logger.mock.calls.filter((call) => call[2]?.event === 'unprotected_port')).toHaveLength(warnings);
 });

@@ -176,7 +176,7 @@ export class Leases {
   #warnNotRevoked(error: unknown): void {
     if (this.#isClosed) return;
     const message = `could not revoke a lease, so it will expire after its TTL: ${String(error)}`;
-    this.#dispatcher.options.logger('warn', message, { event: 'leaseNotRevoked', error });
+    this.#dispatcher.options.logger('warn', message, { event: 'lease_not_revoked', error });
   }
 
   async revoke(id: LogIndex, options: CallOptions): Promise<RevokeLeaseResult> {
@@ -236,7 +236,7 @@ export class Leases {
     if (this.#jobs.size > 0) await this.#dispatcher.pause(graceMs, undefined, Promise.all(this.#jobs));
     if (this.#jobs.size === 0 || this.#isClosed) return;
     const message = `a job is still running after the grace period of ${graceMs} ms; unless it stops when its signal aborts, its lock is held until the TTL ends`;
-    this.#dispatcher.options.logger('warn', message, { event: 'jobStillRunning' });
+    this.#dispatcher.options.logger('warn', message, { event: 'job_still_running' });
   }
 
   async releaseAll(): Promise<void> {

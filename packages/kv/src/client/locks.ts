@@ -139,7 +139,7 @@ export class Locks {
           if (waiting.signal.aborted) throw timeout ?? abortedError(waiting.signal);
           if (!(error instanceof RaftError) || !transientCodes.has(error.code)) throw error;
           if (lastError === undefined) {
-            logger('warn', `could not acquire a lock; retrying: ${error.message}`, { event: 'lockRetry', error });
+            logger('warn', `could not acquire a lock; retrying: ${error.message}`, { event: 'lock_retry', error });
           }
           lastError = error;
         }

@@ -226,7 +226,7 @@ export class Mirror implements KvMirror {
 
   #report(error: unknown): void {
     if (this.#options.onError !== undefined) return this.#options.onError(error);
-    this.#dispatcher.options.logger('warn', `error in a mirror: ${String(error)}`, { event: 'mirrorFailed', error });
+    this.#dispatcher.options.logger('warn', `error in a mirror: ${String(error)}`, { event: 'mirror_failed', error });
   }
 }
 

@@ -37,7 +37,7 @@ export function warnUnknownOptions(logger: Logger, where: string, options: objec
     const id = `${where} ${name}`;
     if (seen.has(id) || seen.size === maxWarnings) continue;
     warned.set(logger, seen.add(id));
-    logger('warn', `ignoring ${describe(where, name, known)}`, { event: 'unknownOption', method: where, name });
+    logger('warn', `ignoring ${describe(where, name, known)}`, { event: 'unknown_option', method: where, name });
   }
 }
 
