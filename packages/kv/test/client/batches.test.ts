@@ -22,7 +22,8 @@ const applies =
   (asked) => {
     const responses = keysOf(asked).map((key, at) => {
       const revision = (asked.request.session?.sequence ?? 1) + at;
-      return errors[key] ? encodeError(errors[key]) : kvV1.Response.encode({ set: { revision } }).finish();
+      if (Object.hasOwn(errors, key)) return encodeError(errors[key]!);
+      return kvV1.Response.encode({ set: { revision } }).finish();
     });
     if (asked.request.batch) asked.answer({ batch: { responses } });
     else asked.raw(responses[0]!);
