@@ -22,7 +22,8 @@ const stages = {
   'garbage collection': /garbage collector/,
   client: /bench\/cost|(kv|service)\/dist\/client|(channel|requests)\.js/,
   'service: decode, validate, respond': /served-(client|calls)\.js|(kv|service)\/dist\/server/,
-  'state machine and sessions': /applier\.js|node\/sessions\/(table|outcomes|results|session-state)/,
+  'state machine and sessions':
+    /applier\.js|kv\/dist\/state-machine|node\/sessions\/(table|outcomes|results|session-state)/,
   log: /storage-file/,
   'peer messages: encode, send': /(writer|outbound)\.js|envelope-queue/,
   'peer messages: receive, decode': /inbound\.js|network-transport|receivers\.js/,
