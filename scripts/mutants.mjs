@@ -150,6 +150,9 @@ function runTests(paths, project) {
     '--passWithNoTests',
     '--bail=1',
     '--exclude=**/power.slow.test.ts',
+    // Only the mutated file changes between runs, and transforming the others would take most of the time.
+    '--experimental.fsModuleCache',
+    `--experimental.fsModuleCachePath=${join(copy, 'reports/modules')}`,
     ...paths,
   ]);
   return status === 0
