@@ -96,6 +96,15 @@ const allKillers = [
 ];
 const killers = allKillers.filter(({ name }) => name.startsWith(values.by));
 
+/**
+ * A mutant that names a slow test is probably killed by it, so that test goes before the simulators.
+ * @param {Mutant} mutant
+ */
+function killersOf(mutant) {
+  if (!testsOf(mutant).some((path) => path.endsWith('.slow.test.ts'))) return killers;
+  return killers.toSorted((a, b) => Number(a.name.startsWith('simulator')) - Number(b.name.startsWith('simulator')));
+}
+
 function simulate(level = 'node', seeds = values.seeds) {
   const { status, stdout } = run('node', [
     ...['packages/testkit/dist/simulator/main.js', '--level', level, '--seeds', seeds, '--brief'],
@@ -191,7 +200,7 @@ function examine(mutant) {
   );
   let isBuilt = false;
   const found = [];
-  for (const { name, runsBuild = false, detect } of killers) {
+  for (const { name, runsBuild = false, detect } of killersOf(mutant)) {
     // Quick tests run from the sources and need no build.
     if (runsBuild && !isBuilt) compile(packageOf(mutant.file));
     isBuilt ||= runsBuild;

@@ -15,6 +15,7 @@ test('a renewal waits for at most two batches while 100,000 leases expire', { ti
   expect(machine.leaseCount).toBe(100_001);
   const deadline = cluster.now + 1000;
   await cluster.until(() => machine.leaseCount <= 100_000);
+  expect(machine.leaseCount).toBeGreaterThan(98_000);
   while (machine.leaseCount > 1) {
     const before = machine.leaseCount;
     const result = await cluster.wait(cluster.propose({ renewLeases: { ids: [kept] } }));
