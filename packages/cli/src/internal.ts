@@ -28,3 +28,4 @@ export type { Program, Subcommand } from './flags/program.js';
 export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
 export { startCommand } from './command.js';
 export { hasMisspelledVariable } from './variables.js';
+export { shellQuote } from './shell-quote.js';

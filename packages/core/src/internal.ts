@@ -1,3 +1,4 @@
 /** @internal Shared with the other packages of this project, and outside the compatibility promise. */
 export { instrumentsOf } from './observe/instruments.js';
 export type { Instruments, MachineMetric } from './observe/instruments.js';
+export { shellWord } from './shell-word.js';
