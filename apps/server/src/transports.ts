@@ -36,6 +36,8 @@ export interface TransportOptions {
   readonly onCall: CallHandler;
   /** Unary services, which only gRPC offers. */
   readonly services: readonly UnaryService[];
+  /** The result of `/readyz`, for gRPC health checks. */
+  readonly isReady: () => Promise<boolean>;
   readonly logger: Logger;
 }
 

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { Address, Logger, NodeId, RaftError } from '@raft/core';
 import { rejectUnknownOptions } from '@raft/service/internal';
-import type { TcpTls } from '@raft/transport-tcp';
+import type { TcpTransportOptions } from '@raft/transport-tcp';
 import { parseTokens } from './client-tokens.js';
 import type { ClientTokens } from './client-tokens.js';
 
@@ -21,8 +21,11 @@ export interface JoinOptions {
   readonly listen?: Address | undefined;
   /** Nodes with different cluster ids reject each other. Default `raft`, as in `raft-client`. */
   readonly clusterId?: string | undefined;
-  /** Mutual TLS for both peers and remote clients. Default: none. */
-  readonly tls?: TcpTls | undefined;
+  /**
+   * TLS for both peers and remote clients. It is mutual unless `clientAuth` is `token`, which requires `clusterToken`.
+   * Default: none.
+   */
+  readonly tls?: TcpTransportOptions['tls'] | undefined;
   /**
    * A secret that the members use to authenticate each other. During a rotation, list several: the first is used to
    * connect, and all are accepted. Setting it also rejects remote clients, except those in `clientTokens`.
@@ -98,6 +101,11 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   }
   if (clusterId === singleNodeClusterId) {
     throw new InvalidArgumentError(`invalid clusterId "${clusterId}": reserved for nodes without peers`);
+  }
+  if (options.tls?.clientAuth === 'token' && clusterTokens === undefined) {
+    throw new InvalidArgumentError(
+      'tls.clientAuth "token" requires clusterToken: otherwise anyone can connect as a peer',
+    );
   }
   if (options.clientTokens !== undefined && clusterTokens === undefined && options.tls === undefined) {
     throw new InvalidArgumentError('clientTokens requires clusterToken or tls: otherwise anyone can connect as a peer');

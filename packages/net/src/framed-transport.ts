@@ -1,4 +1,4 @@
-import { TransportError } from '@raft/core';
+import { InvalidArgumentError, TransportError } from '@raft/core';
 import type { Address, CallHandler, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
 import { dial } from './link/outbound.js';
 import type { Dialer } from './link/outbound.js';
@@ -8,6 +8,7 @@ import type { PeerStats } from './peer/envelope-queue.js';
 import { inLanes } from './peer/lanes.js';
 import { probe } from './peer/probe.js';
 import type { PipeListener } from './pipe/pipe.js';
+import type { TlsConfig } from './security/tls.js';
 import { InboundConnections } from './server/inbound.js';
 import type { TokenOptions } from './server/unauthenticated.js';
 
@@ -19,6 +20,8 @@ export interface TransportStats {
   readonly requests: number;
 }
 
+type FramedOptions = NetworkTransportOptions & TokenOptions & { readonly tls?: TlsConfig };
+
 /** Implements everything but the framing. A subclass supplies a {@link Dialer} and accepts connections. */
 export abstract class FramedTransport extends NetworkTransport implements Transport {
   protected readonly dialer: Dialer;
@@ -26,7 +29,8 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   #listening: Promise<PipeListener> | undefined;
 
   /** Without `onCall`, client handshakes are rejected. */
-  constructor(options: NetworkTransportOptions & TokenOptions, dialer: Dialer, onCall?: CallHandler) {
+  constructor(options: FramedOptions, dialer: Dialer, onCall?: CallHandler) {
+    if (dialer.tls?.requiresCertificate === false) checkTokenAuth(options);
     const dialPeer = inLanes((address, hello, events) =>
       dial(dialer, address, hello, {
         opened: (link, { takesBulk = false }) => events.opened((source) => link.envelopeWriter(source), takesBulk),
@@ -90,4 +94,14 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     const listener = await this.#listening?.catch(() => undefined);
     await listener?.close();
   }
+}
+
+/** Without client certificates, anyone can complete the TLS handshake, so only tokens protect the port. */
+function checkTokenAuth({ clusterToken, isValidToken, tls }: FramedOptions): void {
+  const invalid = (reason: string): Error => new InvalidArgumentError(`tls.clientAuth "token" ${reason}`);
+  if (clusterToken === undefined || clusterToken.optional) {
+    throw invalid('requires a clusterToken that is not optional: otherwise anyone can connect as a peer');
+  }
+  if (isValidToken === undefined) throw invalid('requires isValidToken: otherwise anyone can connect as a client');
+  if (tls?.verifyNodeIds === true) throw invalid('cannot verify node IDs: verifyNodeIds needs client certificates');
 }

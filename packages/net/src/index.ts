@@ -10,7 +10,7 @@ export type { Pipe, PipeEvents, PipeListener, PipeNetwork } from './pipe/pipe.js
 export { pipeTransport } from './pipe/pipe-transport.js';
 export type { PipeTransportOptions } from './pipe/pipe-transport.js';
 export type { ClusterToken } from './security/cluster-secret.js';
-export type { MutualTls } from './security/tls.js';
+export type { MutualTls, TlsConfig } from './security/tls.js';
 export { openFileBudget } from './server/open-files.js';
 export type { OpenFileBudget } from './server/open-files.js';
 export type { TokenOptions } from './server/unauthenticated.js';

@@ -145,6 +145,8 @@ export class GrpcOutbound extends Outbound {
     }
     if (code === Status.OK) return this.#close({ reason: 'closed by the other side', failure: 'closed' });
     const failure = details.includes(handshakeFailed) ? 'otherTransport' : undefined;
+    const { error } = this.#credentials;
+    if (error !== undefined && failure === undefined) return this.#close(socketEnd(error));
     this.#close({ reason: `${Status[code] ?? code}: ${plain(details)}`, failure });
   }
 

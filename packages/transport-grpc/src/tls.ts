@@ -1,4 +1,3 @@
-import { isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
@@ -24,6 +23,8 @@ export class OwnedCredentials extends ChannelCredentials {
   readonly #sockets = new Set<Socket>();
   /** The latest socket. */
   socket: Socket | undefined;
+  /** The error of the TLS socket, if any. grpc-js passes on only its text. */
+  error: Error | undefined;
   #destroyed = false;
 
   constructor(identity: TlsIdentity | undefined, server: Server) {
@@ -69,20 +70,11 @@ export class OwnedCredentials extends ChannelCredentials {
   /** Performs the TLS handshake. Rejects if the server's identity cannot be verified. */
   async #secure(socket: Socket, identity: TlsIdentity): Promise<Socket> {
     const { host, nodeId } = this.#server;
-    const name = identity.serverName ?? host;
-    const check = identity.serverCheck(nodeId);
-    const secure = connect({
-      socket,
-      secureContext: identity.material.context,
-      ALPNProtocols: ['h2'],
-      // SNI does not allow IP addresses.
-      ...(isIP(name) === 0 ? { servername: name } : {}),
-      checkServerIdentity: (_, certificate) => check(name, certificate),
-    });
+    const secure = connect({ socket, ALPNProtocols: ['h2'], ...identity.connectOptions(host, nodeId) });
     return new Promise((resolve, reject) => {
       secure.once('secureConnect', () => resolve(secure));
       secure
-        .on('error', reject)
+        .on('error', (error) => reject((this.error ??= error)))
         .once('close', () => reject(new Error('the connection was closed during the TLS handshake')));
     });
   }

@@ -1,6 +1,6 @@
 import { silent, systemClock } from '@raft/core';
 import type { Address, CallHandler, Connector, Transport } from '@raft/core';
-import type { MutualTls, NetworkTransportOptions, PipeListener, TokenOptions, TransportStats } from '@raft/net';
+import type { NetworkTransportOptions, PipeListener, TlsConfig, TokenOptions, TransportStats } from '@raft/net';
 import { FramedTransport, memberOptions, TlsIdentity } from '@raft/net/internal';
 import type { Hello } from '@raft/proto';
 import { fileDescriptors } from '@raft/proto/descriptors';
@@ -33,8 +33,13 @@ export interface GrpcTransportOptions extends NetworkTransportOptions, TokenOpti
   readonly services?: readonly UnaryService[];
   /** Enables reflection for the built-in .proto files and the ones listed here. Default: no reflection. */
   readonly reflection?: readonly FileDescriptor[];
-  /** Mutual TLS for both peers and clients. Default: none. */
-  readonly tls?: MutualTls;
+  /**
+   * Supplies the status of the health service name `readiness`. It is called on demand, at most twice per second, and
+   * should settle within a second. Default: that name is unknown.
+   */
+  readonly isReady?: () => Promise<boolean>;
+  /** TLS for both peers and clients, mutual unless `clientAuth` is `token`. Default: none. */
+  readonly tls?: TlsConfig;
   readonly limits?: GrpcLimits;
 }
 
@@ -63,7 +68,7 @@ class Grpc extends FramedTransport implements GrpcTransport {
   readonly connector: () => Connector;
   readonly #listener: Listener;
   readonly #unary: UnaryCalls;
-  readonly #health = new Health();
+  readonly #health: Health;
 
   constructor(options: GrpcTransportOptions) {
     const { clock = systemClock(), callPath = defaultCallPath, logger = silent, onCall } = options;
@@ -73,6 +78,7 @@ class Grpc extends FramedTransport implements GrpcTransport {
     this.connector = () => grpcConnector({ ...memberOptions(options), callPath });
     const listener = new Listener(limits, clock, this.log, new AnonymousCalls(options));
     this.#listener = listener;
+    this.#health = new Health({ isReady: options.isReady, clock, log: this.log });
     this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, (remote) => listener.connection(remote));
     const context = { inbound: this.inbound, listener, limits, tls };
     const serve = (path: string, kind: Hello['kind']): void => {

@@ -1,9 +1,10 @@
 import { EventEmitter } from 'node:events';
 import { Metadata, status } from '@grpc/grpc-js';
 import type { Client, Server, StatusObject } from '@grpc/grpc-js';
+import { systemClock } from '@raft/core';
 import { expect, test } from 'vitest';
 import { Health } from '../src/services/health.js';
-import { startNode, until } from './support/nodes.js';
+import { startNode, tick, until } from './support/nodes.js';
 import { rawClient, rawUnary } from './support/raw.js';
 
 // Manually encoded grpc.health.v1 messages. The request's `service` and the response's `status` are both field 1.
@@ -77,7 +78,7 @@ test('sends the latest state to a watcher that reads slowly', async () => {
 });
 
 test('removes a watcher that disconnects', () => {
-  const health = new Health();
+  const health = new Health({ isReady: undefined, clock: systemClock(), log: () => {} });
   const handlers = new Map<string, (stream: unknown) => void>();
   health.register({
     register: (path: string, handle: () => void) => void handlers.set(path, handle),
@@ -93,4 +94,61 @@ test('removes a watcher that disconnects', () => {
   health.set('x', true);
   health.close();
   expect(stream.written).toBe(1);
+});
+
+test('does not report readiness without isReady', async () => {
+  const node = await startNode();
+  await expect(check(rawClient(node.address), 'readiness')).rejects.toMatchObject({ code: status.NOT_FOUND });
+});
+
+test('reports readiness under its own name, and liveness under the others', async () => {
+  let isReady = async (): Promise<boolean> => true;
+  const node = await startNode({ isReady: () => isReady(), onCall: (call) => call.respond(call.payload) });
+  const client = rawClient(node.address);
+  const { reported } = watch(client, 'readiness');
+  await until(() => reported.length === 1, 'the initial status arrives');
+  isReady = () => Promise.reject(new Error('broken'));
+  await until(() => reported.length === 2, 'the change arrives');
+  expect(reported).toEqual([serving, notServing]);
+  expect(node.log).toEqual(['error the readiness check failed: Error: broken']);
+  expect(await check(client, 'readiness')).toEqual(notServing);
+  for (const service of ['', 'kv.v1.KV']) expect(await check(client, service)).toEqual(serving);
+});
+
+test('shares one readiness check among all callers, and repeats it only on demand', async () => {
+  const timers: (() => void)[] = [];
+  const checks: ((isReady: boolean) => void)[] = [];
+  const health = new Health({
+    isReady: () => new Promise((resolve) => void checks.push(resolve)),
+    clock: { ...systemClock(), setTimer: (_, task) => (timers.push(task), { cancel() {} }) },
+    log: () => {},
+  });
+  const handlers: ((call: unknown, callback: (error: unknown, bytes: Uint8Array) => void) => void)[] = [];
+  health.register({ register: (_: string, handler: never) => handlers.push(handler) } as unknown as Server);
+  const responses: Uint8Array[] = [];
+  const call = (): EventEmitter => {
+    const made = Object.assign(new EventEmitter(), { request: { service: 'readiness' } });
+    handlers[0]!(made, (_, bytes) => void responses.push(Buffer.from(bytes)));
+    return made;
+  };
+
+  call();
+  call();
+  call().emit('cancelled');
+  checks[0]!(true);
+  await until(() => responses.length > 0, 'the check completes');
+  call();
+  expect(responses.splice(0)).toEqual([serving, serving, serving]);
+  timers.shift()!();
+  expect(checks).toHaveLength(1);
+
+  // The result has expired, so this call waits. A result that arrives after shutdown is ignored.
+  call();
+  expect([checks.length, responses.length]).toEqual([2, 0]);
+  health.close();
+  checks[1]!(true);
+  await tick();
+  call();
+  expect(responses).toEqual([notServing, notServing]);
+  expect(timers).toEqual([]);
 });

@@ -86,12 +86,7 @@ export class TcpOutbound extends Outbound {
 function openSocket({ address, tls, hello }: DialOptions): Socket {
   const target = { ...parseAddress(address), lookup: lookupHost };
   if (tls === undefined) return connect({ ...target, ...socketOptions });
-  const socket = connectTls({
-    ...target,
-    secureContext: tls.material.context,
-    servername: tls.serverName,
-    checkServerIdentity: tls.serverCheck(hello.targetId),
-  });
+  const socket = connectTls({ ...target, ...tls.connectOptions(target.host, hello.targetId) });
   return socket.once('connect', () => socket.setNoDelay(true).setKeepAlive(true, socketOptions.keepAliveInitialDelay));
 }
 

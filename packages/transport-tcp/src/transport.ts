@@ -1,6 +1,6 @@
 import { silent, systemClock } from '@raft/core';
 import type { Address, CallHandler, Connector, Transport } from '@raft/core';
-import type { MutualTls, NetworkTransportOptions, PipeListener, TokenOptions, TransportStats } from '@raft/net';
+import type { NetworkTransportOptions, PipeListener, TlsConfig, TokenOptions, TransportStats } from '@raft/net';
 import { Admission, FramedTransport, listen, memberOptions, TlsIdentity } from '@raft/net/internal';
 import { tcpConnector } from './connector.js';
 import { TcpInbound } from './inbound.js';
@@ -14,8 +14,8 @@ export interface TcpTransportOptions extends NetworkTransportOptions, TokenOptio
    * you retain. Without a handler, requests are rejected.
    */
   readonly onCall?: CallHandler;
-  /** Mutual TLS for both peers and clients. Default: none. */
-  readonly tls?: MutualTls;
+  /** TLS for both peers and clients, mutual unless `clientAuth` is `token`. Default: none. */
+  readonly tls?: TlsConfig;
   readonly limits?: TcpLimits;
 }
 

@@ -5,7 +5,7 @@ import { KvMemory, KvStateMachine, kvService, kvUnaryService, learnMemory } from
 import type { KvAnswer, KvNode, KvQuery, KvResult, KvStatus } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { monitor } from '@raft/monitor';
-import { hostOf } from '@raft/monitor/internal';
+import { hostOf, Readiness } from '@raft/monitor/internal';
 import { openTokenFile } from '../auth/token-file.js';
 import { prepareDirectory } from './data-directory.js';
 import { maxViewers } from './http-connections.js';
@@ -83,6 +83,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     isValidToken: tokens && ((token) => tokens(token) !== undefined),
     onCall: kvService(served, kv),
     services: [kvUnaryService(served, kv)],
+    isReady: async (): Promise<boolean> => (await readiness.check()) === undefined,
   });
   const stateMachine = new KvStateMachine({ memory });
   const { commandVersions } = stateMachine;
@@ -108,6 +109,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     logger,
   });
   served.bind(node);
+  const readiness = new Readiness(node);
   node.on('fatal', ({ error }) => options.onFatal(error));
   // The node logs its other important events itself.
   node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));

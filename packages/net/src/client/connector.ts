@@ -2,7 +2,7 @@ import { silent, systemClock } from '@raft/core';
 import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
 import type { NetworkTransportOptions } from '../network-transport.js';
 import { TlsIdentity } from '../security/tls-identity.js';
-import type { MutualTls } from '../security/tls.js';
+import type { TlsConfig } from '../security/tls.js';
 import { NetworkChannel } from './channel.js';
 import type { ChannelContext } from './channel.js';
 import { clientHellos } from './member-client.js';
@@ -15,8 +15,8 @@ export interface NetworkConnectorOptions {
   readonly nodeId?: NodeId;
   /** The node that uses this connector, if any. Servers respond to its status requests without a token. */
   readonly member?: ConnectorMember | undefined;
-  /** Mutual TLS. Default: none. */
-  readonly tls?: MutualTls;
+  /** Enables TLS. `cert` and `key` are needed only if the server requires a client certificate. Default: none. */
+  readonly tls?: TlsConfig;
   /** Requests in flight on one channel; the channel rejects more with `RAFT_CHANNEL_BUSY`. Default 65,536. */
   readonly maxRequests?: number;
   readonly logger?: Logger;
@@ -28,7 +28,7 @@ export interface NetworkConnectorOptions {
 
 /** Returns the options for a connector that acts on behalf of a transport's node. */
 export function memberOptions(
-  options: NetworkTransportOptions & { readonly tls?: MutualTls },
+  options: NetworkTransportOptions & { readonly tls?: TlsConfig },
 ): NetworkConnectorOptions {
   const { clusterId, nodeId, clusterToken, tls } = options;
   return { clusterId, member: { nodeId, clusterToken }, ...(tls && { tls }) };
@@ -47,7 +47,7 @@ export function networkConnector(
     logger,
     clock: options.clock ?? systemClock(),
     random: options.random ?? Math.random,
-    tls: options.tls && new TlsIdentity(options.tls, logger),
+    tls: options.tls && new TlsIdentity(options.tls, logger, 'client'),
   };
   return { connect: (address, { token } = {}) => new NetworkChannel(address, context, token) };
 }

@@ -11,7 +11,7 @@ export interface TlsAcceptorOptions {
   /** Time allowed for the TLS handshake, in milliseconds. */
   readonly handshakeTimeoutMs: number;
   readonly log: ThrottledLog;
-  /** Receives authenticated sockets, and also plaintext sockets if TLS is `optional`. */
+  /** Receives sockets that completed the TLS handshake, and also plaintext sockets if TLS is `optional`. */
   readonly accepted: (socket: Socket) => void;
 }
 
@@ -29,7 +29,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
   // This server never listens. Connections are passed to it through the `connection` event.
   const server = createServer({
     ...material.options,
-    requestCert: true,
+    requestCert: identity.requiresCertificate,
     rejectUnauthorized: true,
     handshakeTimeout: handshakeTimeoutMs,
     ...(protocol === undefined ? {} : { ALPNProtocols: [protocol] }),
@@ -91,6 +91,8 @@ const rejections: Readonly<Record<string, string>> = {
   ERR_SSL_WRONG_VERSION_NUMBER: 'it is not using TLS',
   ERR_SSL_HTTP_REQUEST: 'it is not using TLS',
   ERR_SSL_UNSUPPORTED_PROTOCOL: 'it does not support TLS 1.2 or later',
+  ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: "it does not trust this server's certificate",
+  ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: "it does not trust this server's certificate",
   ECONNRESET: 'it closed the connection during the handshake',
 };
 

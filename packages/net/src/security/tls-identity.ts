@@ -1,9 +1,10 @@
+import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
-import type { SecureContext, SecureContextOptions } from 'node:tls';
+import type { ConnectionOptions, SecureContext, SecureContextOptions } from 'node:tls';
 import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
 import { validateCertificate } from './tls.js';
-import type { CertificateNames, MutualTls } from './tls.js';
+import type { CertificateNames, TlsConfig } from './tls.js';
 
 /** The certificates and key, and the secure context created from them. */
 export interface TlsMaterial {
@@ -11,23 +12,33 @@ export interface TlsMaterial {
   readonly context: SecureContext;
 }
 
-type Pem = Pick<MutualTls, 'ca' | 'cert' | 'key'>;
+type Pem = Pick<TlsConfig, 'ca' | 'cert' | 'key'>;
+const parts = ['ca', 'cert', 'key'] as const;
 type ServerCheck = typeof checkServerIdentity;
 
 /** Holds this side's TLS credentials and verifies the other side's certificate. */
 export class TlsIdentity {
-  readonly #tls: MutualTls;
+  /** Whether inbound connections need a certificate. If not, the transport must require tokens. */
+  readonly requiresCertificate: boolean;
+  readonly #tls: TlsConfig;
+  readonly #required: readonly (keyof Pem)[];
   readonly #logger: Logger;
   #pem: Pem;
   #material: TlsMaterial;
 
-  /** Throws {@link InvalidArgumentError} for malformed certificates and keys. */
-  constructor(tls: MutualTls, logger: Logger) {
+  /** Throws {@link InvalidArgumentError} for missing or malformed certificates and keys. A `client` never listens. */
+  constructor(tls: TlsConfig, logger: Logger, side: 'server' | 'client' = 'server') {
+    const { clientAuth = 'certificate' } = tls;
+    if (clientAuth !== 'certificate' && clientAuth !== 'token') {
+      throw new InvalidArgumentError('invalid tls.clientAuth: must be "certificate" or "token"');
+    }
+    this.requiresCertificate = clientAuth === 'certificate';
+    this.#required = side === 'client' ? [] : this.requiresCertificate ? parts : ['cert', 'key'];
     this.#tls = tls;
     this.#logger = logger;
     this.#pem = read(tls);
     try {
-      this.#material = prepare(this.#pem);
+      this.#material = prepare(this.#pem, this.#required);
     } catch (error) {
       throw new InvalidArgumentError(`invalid tls option: ${messageOf(error)}; ca, cert and key must be PEM-encoded`);
     }
@@ -42,7 +53,7 @@ export class TlsIdentity {
       if (isSame(pem, this.#pem)) return this.#material;
       // Store the PEM before parsing it, so that invalid certificates are logged only once.
       this.#pem = pem;
-      this.#material = prepare(pem);
+      this.#material = prepare(pem, this.#required);
     } catch (error) {
       this.#logger('error', `cannot load the new certificates, keeping the previous ones: ${messageOf(error)}`);
     }
@@ -55,6 +66,20 @@ export class TlsIdentity {
 
   get serverName(): string | undefined {
     return this.#tls.serverName;
+  }
+
+  /** Returns the options of `tls.connect` for the server at `host`. `nodeId` is the expected node, or empty for any. */
+  connectOptions(host: string, nodeId: string): ConnectionOptions {
+    const name = this.serverName ?? host;
+    const check = this.serverCheck(nodeId);
+    return {
+      secureContext: this.material.context,
+      // SNI allows neither IP addresses nor a trailing dot (RFC 6066, section 3).
+      ...(isIP(name) === 0 ? { servername: name.replace(/\.$/, '') } : {}),
+      checkServerIdentity: (_, certificate) => check(name, certificate),
+      // Set explicitly, because NODE_TLS_REJECT_UNAUTHORIZED=0 would let any server collect tokens.
+      rejectUnauthorized: true,
+    };
   }
 
   /** Returns a function that verifies a server's certificate. `nodeId` is the expected node, or empty for any. */
@@ -75,13 +100,17 @@ export class TlsIdentity {
   }
 }
 
-const read = ({ ca, cert, key }: MutualTls): Pem => ({ ca, cert, key });
+const read = ({ ca, cert, key }: TlsConfig): Pem => ({ ca, cert, key });
 
-function prepare({ ca, cert, key }: Pem): TlsMaterial {
+/** Checks `required` on every rotation too: a server that lost its `ca` would accept certificates from public CAs. */
+function prepare(pem: Pem, required: readonly (keyof Pem)[]): TlsMaterial {
+  const { ca, cert, key } = pem;
+  const isPaired = (cert === undefined) === (key === undefined);
+  const missing = (isPaired ? required : (['cert', 'key'] as const)).find((part) => pem[part] === undefined);
+  if (missing !== undefined) throw new Error(`${missing} is missing`);
   const options: SecureContextOptions = {
-    ca: Buffer.from(ca),
-    cert: Buffer.from(cert),
-    key: Buffer.from(key),
+    ...(ca !== undefined && { ca: Buffer.from(ca) }),
+    ...(cert !== undefined && key !== undefined && { cert: Buffer.from(cert), key: Buffer.from(key) }),
     // Set explicitly, because a Node.js flag can lower the default.
     minVersion: 'TLSv1.2',
   };
@@ -89,8 +118,10 @@ function prepare({ ca, cert, key }: Pem): TlsMaterial {
 }
 
 function isSame(one: Pem, other: Pem): boolean {
-  const parts = ['ca', 'cert', 'key'] as const;
-  return parts.every((part) => one[part] === other[part] || Buffer.from(one[part]).equals(Buffer.from(other[part])));
+  return parts.every((part) => {
+    const [a, b] = [one[part], other[part]];
+    return a === b || (a !== undefined && b !== undefined && Buffer.from(a).equals(Buffer.from(b)));
+  });
 }
 
 function messageOf(error: unknown): string {

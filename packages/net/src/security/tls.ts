@@ -1,13 +1,22 @@
 /**
- * Mutual TLS: each side proves its identity with a certificate. `ca`, `cert` and `key` are PEM-encoded. They are read
- * for each new connection, so an object with getters can rotate them at run time. Open connections are not affected.
+ * TLS settings. `ca`, `cert` and `key` are PEM-encoded. They are read for each new connection, so an object with getters
+ * can rotate them at run time. Open connections are not affected.
  */
-export interface MutualTls {
-  /** Certificates of the certificate authorities (CAs) that sign node and client certificates. */
-  readonly ca: string | Uint8Array;
-  /** This side's certificate, followed by any intermediate certificates. */
-  readonly cert: string | Uint8Array;
-  readonly key: string | Uint8Array;
+export interface TlsConfig {
+  /**
+   * Certificates of the trusted certificate authorities (CAs). Default: the public CAs that Node.js trusts. A transport
+   * that authenticates by certificate has no default, because anyone can get a certificate from a public CA.
+   */
+  readonly ca?: string | Uint8Array | undefined;
+  /** This side's certificate, followed by any intermediate certificates. A transport always needs one. */
+  readonly cert?: string | Uint8Array | undefined;
+  readonly key?: string | Uint8Array | undefined;
+  /**
+   * How a transport authenticates inbound connections. With `certificate`, the default, each needs a certificate signed
+   * by `ca`. With `token`, no certificate is requested: peers prove the cluster token and clients send a token, so the
+   * transport requires `clusterToken` and `isValidToken`. Connectors ignore it.
+   */
+  readonly clientAuth?: 'certificate' | 'token' | undefined;
   /** The name expected in server certificates. Default: the host in the server's address. */
   readonly serverName?: string;
   /**
@@ -21,6 +30,13 @@ export interface MutualTls {
    * plaintext if the server does not support TLS. This mode provides no security. Default false.
    */
   readonly optional?: boolean;
+}
+
+/** Mutual TLS: each side proves its identity with a certificate. */
+export interface MutualTls extends TlsConfig {
+  readonly ca: string | Uint8Array;
+  readonly cert: string | Uint8Array;
+  readonly key: string | Uint8Array;
 }
 
 /** The certificate fields that are checked, in the format that Node.js returns. */
