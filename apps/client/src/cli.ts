@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { RaftError, TimeoutError } from '@raft/core';
 import { describeUnknownVariables, OutputError, showWait, UsageError } from '@raft/cli';
-import { parseCommandLine, wantsJson } from '@raft/cli/internal';
+import { oneLine, parseCommandLine, requireUtf8, wantsJson } from '@raft/cli/internal';
 import type { CommandLine, Environment } from '@raft/cli/internal';
 import { execute } from './commands/execute.js';
 import type { CommandContext } from './commands/execute.js';
@@ -26,6 +26,9 @@ const showsItself = new Set<Request['command']>(['bench', 'export', 'import', 'l
 
 /** Commands that report errors per server, and therefore return before protocol detection finishes. */
 const failsByServer = new Set<Request['command']>(['status', 'snapshot', 'configure']);
+
+const useBase64 = 'convert it to UTF-8, or pass binary keys and values with --encoding base64';
+const useScript = 'to pass such bytes to the command, put it in a script';
 
 /** The process environment, which tests can replace. */
 export interface ProgramContext {
@@ -65,6 +68,7 @@ export async function runLine(
       await context.stdout(`${line}\n`);
       return exitCodes.done;
     }
+    requireUtf8(args, context.env, line.command === 'lock' ? `${useBase64}; ${useScript}` : useBase64);
     const { output, exitCode } = await run(line, context, connections);
     await context.stdout(output);
     return exitCode;
@@ -89,7 +93,8 @@ async function run(line: CommandLine, context: ProgramContext, connections: Conn
     throw new UsageError('cannot read from stdin at the prompt; pass a file name instead of -');
   }
   // With JSON output, stderr contains at most one JSON object, so notices are suppressed.
-  const note = (text: string): void => (given.output === 'json' ? undefined : context.stderr(`raft-client: ${text}\n`));
+  const note = (text: string): void =>
+    given.output === 'json' ? undefined : context.stderr(`raft-client: ${oneLine(text)}\n`);
   const unknown = describeUnknownVariables(context.env);
   if (unknown !== undefined) note(unknown);
   const token = readToken(given.tokenFile, context.env);

@@ -150,7 +150,7 @@ describe('a client that cannot reach any server', () => {
   it.each([
     [
       'error:0A00010B:SSL routines:ssl3_get_record:wrong version number',
-      /; the servers do not use TLS: remove --tls-ca/,
+      /; the servers do not use TLS: check that --peers is correct, or enable TLS on them/,
     ],
     [
       'self-signed certificate in certificate chain',

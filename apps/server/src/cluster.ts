@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describeUnknownVariables, OutputError, outputTo } from '@raft/cli';
+import { describeUnknownVariables, OutputError } from '@raft/cli';
+import { escapeControls, escapedOutputTo } from '@raft/cli/internal';
 import type { CommandLine } from '@raft/cli/internal';
 import { ClusterError } from './cluster/cluster-error.js';
 import { supervisedCommand } from './cluster/node-process.js';
@@ -15,7 +16,7 @@ import { settleDirectory } from './flags/directory.js';
 import { exitCodes, reportLostOutput, UsageError } from './usage-error.js';
 import { version } from './version.js';
 
-const output = outputTo(process.stdout);
+const output = escapedOutputTo(process.stdout);
 /** Set once stdout cannot be written. The cluster keeps running, and the exit code reports it. */
 let outputError: OutputError | undefined;
 process.stderr.on('error', () => {});
@@ -68,7 +69,7 @@ async function print(line: string): Promise<void> {
 }
 
 function report(message: string, name: string = program.name): void {
-  process.stderr.write(`${name}: ${message}\n`);
+  process.stderr.write(`${name}: ${escapeControls(message, '\n')}\n`);
 }
 
 /** Aborts on the first signal. A second signal terminates the process and its nodes. */

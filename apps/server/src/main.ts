@@ -3,8 +3,8 @@
 // certs/ creates certificates. cluster.ts, with cluster/, is the command that starts several servers on one machine.
 import { resolve } from 'node:path';
 import { RaftError } from '@raft/core';
-import { describeUnknownVariables, OutputError, outputTo, progressOn, showWait } from '@raft/cli';
-import { hasMisspelledVariable, wantsJson } from '@raft/cli/internal';
+import { describeUnknownVariables, OutputError, progressOn, showWait } from '@raft/cli';
+import { escapedOutputTo, hasMisspelledVariable, wantsJson } from '@raft/cli/internal';
 import type { CommandLine } from '@raft/cli/internal';
 import { program as token, readTokenOptions, runToken } from './auth/token-command.js';
 import { program as certs, readCertificatesOptions } from './certs/options.js';
@@ -27,7 +27,7 @@ const tools = [
   { program: token, run: async (line: CommandLine) => print(await runToken(readTokenOptions(line))) },
 ];
 
-const output = outputTo(process.stdout);
+const output = escapedOutputTo(process.stdout);
 const progress = progressOn(process.stderr);
 process.exitCode = await main(process.argv.slice(2));
 

@@ -1,12 +1,13 @@
 import { RaftError } from '@raft/core';
 import type { OutputError } from '@raft/cli';
+import { oneLine } from '@raft/cli/internal';
 import { withStartCommand } from './flags/start-command.js';
 
 export { UsageError } from '@raft/cli';
 
 /** Returns one line for stderr: `program: message`, or the JSON that raft-client prints too. */
 export function describeError(error: Error, exitCode: number, program: string, asJson: boolean): string {
-  const message = withStartCommand(error.message).replaceAll(/\s*\n\s*/g, ' ');
+  const message = oneLine(withStartCommand(error.message));
   if (!asJson) return `${program}: ${message}`;
   const known = [error, error.cause].find((each) => each instanceof RaftError);
   return JSON.stringify({ error: { code: known?.code ?? null, message, exitCode } });

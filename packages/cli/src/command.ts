@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
+import { shellQuote } from './shell-quote.js';
 
 /** How the running program was started. */
 export interface Start {
@@ -34,9 +35,10 @@ export function commandFor(name: keyof typeof programs, { env, file, directory }
   if (agent === 'npm') return isInClone ? `npm run ${script} --` : `npx ${name}`;
   if (agent !== undefined) return `${agent} ${isInClone ? script : name}`;
   const root = /^(.*[\\/])apps[\\/]\w+[\\/]dist[\\/]\w+\.js$/.exec(file)?.[1];
-  if (root === undefined || !existsSync(`${root}${ownFile.replace(/ .*/, '')}`)) return name;
-  const below = relative(directory, `${root}${ownFile}`);
-  return `node ${below.startsWith('..') ? `${root}${ownFile}` : below}`;
+  const [path, ...args] = ownFile.split(' ');
+  if (root === undefined || !existsSync(`${root}${path}`)) return name;
+  const below = relative(directory, `${root}${path}`);
+  return ['node', shellQuote(below.startsWith('..') ? `${root}${path}` : below), ...args].join(' ');
 }
 
 /** Returns {@link commandFor} for the running process. `name` may include a subcommand: `raft-server storage`. */

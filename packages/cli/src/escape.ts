@@ -15,3 +15,9 @@ export function escapeControls(text: string, kept = ''): string {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   });
 }
+
+/** Joins the lines of a message with spaces. A regular expression would take quadratic time on a long run of blanks. */
+export function oneLine(message: string): string {
+  const lines = message.split('\n').map((line) => line.trim());
+  return lines.filter((line) => line !== '').join(' ');
+}

@@ -28,4 +28,7 @@ export type { Program, Subcommand } from './flags/program.js';
 export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
 export { startCommand } from './command.js';
 export { hasMisspelledVariable } from './variables.js';
+export { escapeControls, oneLine } from './escape.js';
+export { escapedOutputTo } from './output.js';
+export { invalidVariables, requireUtf8 } from './utf8-arguments.js';
 export { shellQuote } from './shell-quote.js';

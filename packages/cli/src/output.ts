@@ -1,5 +1,6 @@
 import { fstatSync, writeSync } from 'node:fs';
 import type { Writable } from 'node:stream';
+import { escapeControls } from './escape.js';
 
 /** Standard output, with error handling for closed pipes and full disks. */
 export interface Output {
@@ -36,6 +37,21 @@ export function outputTo(stream: Writable & { readonly fd?: number }): Output {
       } catch (error) {
         throw (failure ??= new OutputError(error as NodeJS.ErrnoException));
       }
+    },
+  };
+}
+
+/**
+ * Like {@link outputTo}, but escapes control characters other than line feeds and tabs. Text is always escaped, because
+ * a pipe often ends at a terminal. Bytes are data, which only a terminal does not receive unchanged.
+ */
+export function escapedOutputTo(stream: Writable & { readonly fd?: number; readonly isTTY?: boolean }): Output {
+  const output = outputTo(stream);
+  return {
+    async write(data) {
+      if (typeof data !== 'string' && stream.isTTY !== true) return output.write(data);
+      // Decoding also replaces invalid bytes, which an 8-bit terminal would take for C1 controls.
+      return output.write(escapeControls(typeof data === 'string' ? data : Buffer.from(data).toString(), '\n\t'));
     },
   };
 }

@@ -1,3 +1,5 @@
+import { escapeControls } from './escape.js';
+
 /** The part of `process.stderr` that shows progress. */
 export interface ProgressOutput {
   readonly isTTY?: boolean;
@@ -20,7 +22,7 @@ export function progressOn(output: ProgressOutput): Progress | undefined {
     show(line) {
       isShown = true;
       // Truncate the line, because a wrapped line cannot be overwritten. A terminal of unknown width reports 0 columns.
-      output.write(`\r\u001b[K${line.slice(0, (output.columns || 80) - 1)}`);
+      output.write(`\r\u001b[K${escapeControls(line).slice(0, (output.columns || 80) - 1)}`);
     },
     clear() {
       if (isShown) output.write('\r\u001b[K');

@@ -1,4 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
+import { shellQuote } from './shell-quote.js';
 import type { NamedFile } from './tls-flags.js';
 import { UsageError } from './usage-error.js';
 
@@ -8,7 +9,7 @@ export function describeOpenFile({ name, path }: NamedFile): string | undefined 
   // `statSync` would include the path, which may be the secret itself.
   const mode = process.platform !== 'win32' && existsSync(path) ? statSync(path).mode : 0;
   if ((mode & 0o004) === 0) return undefined;
-  return `${name} ${path} is readable by all users; run chmod 600 ${path}`;
+  return `${name} ${path} is readable by all users; run chmod 600 ${shellQuote(path)}`;
 }
 
 /** One long word that starts with `#`: either a generated password, or a secret that was commented out. */

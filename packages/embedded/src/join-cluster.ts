@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { NodeStoppedError, startNode, StorageError } from '@raft/core';
 import type { CallHandler, JobContext, Logger, RaftError, RaftNode } from '@raft/core';
+import { shellWord } from '@raft/core/internal';
 import { KvClient, KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
@@ -68,7 +69,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     throw explainIdentity(error);
   });
   if (network !== undefined && join === true && node.status().lastIndex === 0) {
-    const message = `waiting to be added to the cluster; run: raft-client members add ${id}=${network.address}`;
+    const message = `waiting to be added to the cluster; run: raft-client members add ${shellWord(`${id}=${network.address}`)}`;
     logger('warn', message, { event: 'waiting_to_join' });
   }
 

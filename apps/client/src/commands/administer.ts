@@ -1,6 +1,7 @@
 import type { Membership, MembershipChange, MembershipPreview } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import { UsageError } from '@raft/cli';
+import { shellQuote } from '@raft/cli/internal';
 import { exitCodeOfServers, exitCodes, serverFailure } from '../output/exit-codes.js';
 import type { CommonOptions } from '../flags/options.js';
 import { table } from '../output/print.js';
@@ -54,7 +55,9 @@ async function adaptChange(
   const unknown = [...add, ...Object.keys(addresses)].find((id) => !isMember(id) && !isNew(id));
   if (unknown !== undefined) {
     const address = addresses[unknown] ?? 'HOST:PORT';
-    throw new UsageError(`node ${unknown} is not a member; add it with: members add ${unknown}=${address}`);
+    throw new UsageError(
+      `node ${unknown} is not a member; add it with: members add ${shellQuote(`${unknown}=${address}`)}`,
+    );
   }
   for (const [id, address] of Object.entries(addresses)) {
     const before = now.addresses[id];

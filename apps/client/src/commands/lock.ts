@@ -1,6 +1,6 @@
 import { onAbort, TimeoutError } from '@raft/core';
 import type { JobContext } from '@raft/core';
-import { formatDuration } from '@raft/cli/internal';
+import { formatDuration, invalidVariables } from '@raft/cli/internal';
 import type { Environment } from '@raft/cli/internal';
 import type { KvClient } from '@raft/kv';
 import type { LockRequest } from '../flags/lock-request.js';
@@ -13,6 +13,7 @@ export interface LockContext {
   readonly env: Environment;
   readonly isPrompt?: boolean;
   interrupted?(): AbortSignal;
+  note(text: string): void;
 }
 
 /** SIGUSR1 is missing because Node.js reserves it for its debugger. */
@@ -21,6 +22,10 @@ const forwardedSignals: readonly NodeJS.Signals[] =
 
 /** Runs a command while holding a lock. Passes through the command's output and exit code. */
 export async function lock(request: LockRequest, client: KvClient, context: LockContext): Promise<Result> {
+  // Node.js cannot pass the original bytes on. This is not an error, because the command may not use the variable.
+  for (const name of invalidVariables(context.env)) {
+    context.note(`warning: ${name} is not valid UTF-8, so the command receives it with U+FFFD for the invalid bytes`);
+  }
   const waiting = new AbortController();
   let group: ProcessGroup | undefined;
   // Once the command runs, it decides how to react to a signal, and keeps the lock while it cleans up.

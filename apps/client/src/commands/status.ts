@@ -1,5 +1,6 @@
 import { RaftError } from '@raft/core';
 import type { KvClient, KvStatus } from '@raft/kv';
+import { oneLine } from '@raft/cli/internal';
 import { table } from '../output/print.js';
 
 /** The status of one server, or the error of the request. */
@@ -67,7 +68,7 @@ export function statusTable(responses: readonly StatusResponse[]): string {
   const lags = lagsOf(responses);
   const [first = '', ...rows] = table([head, ...responses.map((response) => row(response, lags))]);
   const remarks = responses.map((response) => {
-    if ('error' in response) return `  ${response.error}`;
+    if ('error' in response) return `  ${oneLine(response.error)}`;
     const { writeMs = 0 } = response.status;
     return writeMs < slowWriteMs ? '' : `  slow disk: a write takes ${Math.round(writeMs)} ms`;
   });

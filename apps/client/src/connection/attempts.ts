@@ -19,7 +19,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/clients are connected, more/, 'close other clients, or start the servers with a higher --max-clients'],
   [
     /wrong version number|before secure TLS connection/,
-    'the servers do not use TLS: remove --tls-ca, --tls-cert and --tls-key',
+    'the servers do not use TLS: check that --peers is correct, or enable TLS on them',
   ],
   [
     /self-signed certificate|local issuer|unable to verify/,

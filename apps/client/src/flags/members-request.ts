@@ -1,6 +1,6 @@
 import type { MembershipChange } from '@raft/core';
 import { UsageError } from '@raft/cli';
-import { checkName, findDuplicate, splitList } from '@raft/cli/internal';
+import { checkName, findDuplicate, shellQuote, splitList } from '@raft/cli/internal';
 import { parseMember } from './addresses.js';
 
 /** The request of `members …`. */
@@ -60,7 +60,7 @@ function readReplacement(members: readonly string[]): MembershipChange {
   const { id, address } = parseMember(replacement);
   if (id === old) {
     throw new UsageError(
-      `cannot replace node ${old} with itself; give the new node an unused ID, or run members move ${old}=HOST:PORT`,
+      `cannot replace node ${old} with itself; give the new node an unused ID, or run members move ${shellQuote(`${old}=HOST:PORT`)}`,
     );
   }
   return { add: [id], remove: readIds([old]), addresses: { [id]: address } };

@@ -1,5 +1,6 @@
 import { RaftError } from '@raft/core';
 import { OutputError, UsageError } from '@raft/cli';
+import { oneLine } from '@raft/cli/internal';
 
 export const exitCodes = {
   done: 0,
@@ -66,7 +67,7 @@ export function exitCodeOfServers(results: readonly object[]): number {
 
 /** Returns one line for stderr. */
 export function describeError(error: Error, exitCode: number, asJson: boolean): string {
-  const message = error.message.replaceAll(/\s*\n\s*/g, ' ');
+  const message = oneLine(error.message);
   if (!asJson) return `raft-client: ${message}`;
   const code = error instanceof RaftError ? error.code : null;
   return JSON.stringify({ error: { code, message, exitCode } });

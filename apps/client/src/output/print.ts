@@ -1,4 +1,5 @@
 import type { KvItem } from '@raft/kv';
+import { escapeControls } from '@raft/cli/internal';
 import { asUtf8, toBase64 } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 
@@ -34,10 +35,7 @@ export function shown(bytes: Uint8Array, encoding: Encoding): string {
   if (encoding === 'base64') return toBase64(bytes);
   const text = asUtf8(bytes);
   if (text === undefined) return `base64:${toBase64(bytes)}`;
-  // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
-  return /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/.test(text)
-    ? JSON.stringify(text).replaceAll('\u007f', '\\u007f')
-    : text;
+  return escapeControls(text) === text ? text : escapeControls(JSON.stringify(text));
 }
 
 /** Formats a key and its value as a line of a listing. */
@@ -45,8 +43,9 @@ export function itemLine(item: { readonly key: Uint8Array; readonly value: Uint8
   return `${shown(item.key, encoding)}\t${shown(item.value, encoding)}`;
 }
 
-/** Formats left-aligned columns separated by two spaces. */
-export function table(rows: readonly (readonly string[])[]): string[] {
+/** Formats left-aligned columns separated by two spaces. Cells are escaped first, so that they stay aligned. */
+export function table(cells: readonly (readonly string[])[]): string[] {
+  const rows = cells.map((row) => row.map((cell) => escapeControls(cell)));
   const widths: number[] = [];
   for (const row of rows) row.forEach((cell, at) => void (widths[at] = Math.max(widths[at] ?? 0, cell.length)));
   return rows.map((row) =>

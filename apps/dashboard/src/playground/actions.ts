@@ -116,7 +116,8 @@ function splitLine(ids: readonly string[], sizes: readonly number[]): string {
 export function groupsIn(text: string): number[] | undefined {
   const sizes = text
     .trim()
-    .split(/\s*[-–—,+ ]\s*/)
+    .replaceAll(/\s+/g, ' ')
+    .split(/ ?[-–—,+] ?| /)
     .map(Number);
   const nodes = sizes.reduce((sum, size) => sum + size, 0);
   return sizes.every((size) => Number.isInteger(size) && size > 0) && nodes <= MAX_NODES ? sizes : undefined;

@@ -77,7 +77,7 @@ async function compress(text: string): Promise<string> {
   return btoa(String.fromCodePoint(...bytes))
     .replaceAll('+', '-')
     .replaceAll('/', '_')
-    .replace(/=+$/, '');
+    .replaceAll('=', '');
 }
 
 async function decompress(code: string): Promise<string> {

@@ -98,8 +98,6 @@ export interface Exposure extends Pick<
   readonly needsTls: boolean;
 }
 
-const trustedNetwork = 'keep the port on a trusted network and pass --insecure';
-
 /** Returns a warning if unauthenticated clients can use the port, or undefined. */
 export function describeExposure({ listen, needsTls, insecure, ...given }: Exposure): string | undefined {
   if (needsTls || insecure || isLoopback(listen)) return undefined;
@@ -115,11 +113,8 @@ export function describeExposure({ listen, needsTls, insecure, ...given }: Expos
       : 'read, write, remove members and connect as a peer';
   const remedy = given.clusterTokenOptional
     ? `${hasTokens ? 'Remove' : 'Add --auth-tokens and remove'} --cluster-token-optional once all nodes have the token`
-    : 'Add the missing flags';
-  return (
-    `ANYONE who can reach ${listen} can ${what}: it is not protected by TLS or ${missing.join(' or ')}. ` +
-    `${remedy}, or ${trustedNetwork}`
-  );
+    : 'Add the missing flags, or listen on a loopback address';
+  return `ANYONE who can reach ${listen} can ${what}: it is not protected by TLS or ${missing.join(' or ')}. ${remedy}`;
 }
 
 /** Returns a warning if unauthenticated clients can read the --http endpoints, or undefined. They do not use TLS. */
@@ -129,7 +124,7 @@ export function describeHttpExposure({
   insecure,
 }: Pick<AuthOptions, 'authTokens' | 'insecure'> & { readonly http: string | undefined }): string | undefined {
   if (http === undefined || authTokens !== undefined || insecure || isLoopback(http)) return undefined;
-  return `ANYONE who can reach --http ${http} can read the cluster status. Add --auth-tokens, or ${trustedNetwork}`;
+  return `ANYONE who can reach --http ${http} can read the cluster status. Add --auth-tokens, or use a loopback address`;
 }
 
 function isLoopback(address: string): boolean {

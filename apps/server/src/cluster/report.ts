@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path';
 import { commandFor } from '@raft/cli';
 import type { StatusReport } from '@raft/monitor';
+import { shellQuote } from '@raft/cli/internal';
 import { dataFolder } from './layout.js';
 import { tlsArguments } from './node-process.js';
 import type { NodeProcess } from './node-process.js';
@@ -56,10 +57,9 @@ function hints(layout: ClusterState, options: ClusterOptions): string[] {
   // Both commands find a cluster in the default directory without flags.
   const isDefault = options.directory === resolve('.raft-cluster');
   const peers = layout.nodes.map(({ address }) => address).join(',');
-  const where = isDefault
-    ? ''
-    : [` --transport ${layout.transport} --peers ${peers}`, ...tlsArguments(layout.tls)].join(' ');
-  const data = isDefault ? '' : ` --data ${options.directory}`;
+  const flags = ['--transport', layout.transport, '--peers', peers, ...tlsArguments(layout.tls)];
+  const where = isDefault ? '' : ` ${flags.map((flag) => shellQuote(flag)).join(' ')}`;
+  const data = isDefault ? '' : ` --data ${shellQuote(options.directory)}`;
   return [
     `try: ${client} set mykey "hello raft"${where}`,
     `     ${client} get mykey${where}`,

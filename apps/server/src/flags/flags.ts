@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { parseCommandLine } from '@raft/cli/internal';
+import { parseCommandLine, requireUtf8 } from '@raft/cli/internal';
 import type { CommandLine, Environment, Program } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { configFlags, configurableFlags } from './config-file.js';
@@ -16,6 +16,7 @@ export async function readFlags(
 ): Promise<CommandLine | string> {
   const line = await parseCommandLine(program, args, env, version);
   if (typeof line === 'string') return line;
+  requireUtf8(args, env);
   const file = line.file(configFlags.config);
   if (file === undefined) return line;
   const source = `${file.name} ${file.path}`;

@@ -1,6 +1,7 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeStatus } from '@raft/core';
+import { shellQuote } from '@raft/cli/internal';
 import { detectStorage } from '../storages.js';
 import type { ServerOptions } from './options.js';
 import { UsageError } from '../usage-error.js';
@@ -31,7 +32,7 @@ export async function checkEarlierData({ id, clusterId, peers, directory }: Opti
   const members = await readFile(path, 'utf8').catch(() => undefined);
   if (peers !== undefined || members === undefined) return 'some';
   throw new UsageError(
-    `cannot use --join: ${directory} contains the data of node ${id} of cluster ${clusterId}, which was bootstrapped with --peers ${members.trim()}; ` +
+    `cannot use --join: ${directory} contains the data of node ${id} of cluster ${clusterId}, which was bootstrapped with --peers ${shellQuote(members.trim())}; ` +
       'use --peers to resume in that cluster, or an empty directory to join another',
   );
 }

@@ -1,5 +1,6 @@
 import type { Logger } from '@raft/core';
 import { pino } from 'pino';
+import { escapeControls, oneLine } from '@raft/cli/internal';
 import { withStartCommand } from '../flags/start-command.js';
 
 export const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
@@ -35,7 +36,8 @@ export function createLog(
   base: Readonly<Record<string, unknown>>,
   format: LogFormat = 'json',
 ): Log {
-  const render = format === 'json' ? (line: string): string => line : asText;
+  // JSON needs escaping too, because it allows DEL, C1 and bidirectional controls in strings.
+  const render = (line: string): string => `${escapeControls(format === 'json' ? line.trimEnd() : asText(line))}\n`;
   const sink = boundedSink(output, render);
   const log = pino(
     {
@@ -49,7 +51,7 @@ export function createLog(
   );
   return {
     logger: (at, message, fields) => log[at]({ ...fields }, withStartCommand(message)),
-    line: (text) => sink.write(`${withStartCommand(text).replaceAll(/\s*\n\s*/g, ' ')}\n`),
+    line: (text) => sink.write(`${escapeControls(oneLine(withStartCommand(text)))}\n`),
     flush: async (timeoutMs) => sink.flush(timeoutMs),
   };
 }
@@ -63,8 +65,8 @@ function asText(line: string): string {
     const shown = name === 'error' && typeof message === 'string' ? message : value;
     return `${name}=${typeof shown === 'string' && /^[^\s"=]+$/.test(shown) ? shown : JSON.stringify(shown)}`;
   });
-  const text = String(msg).replaceAll(/\s*\n\s*/g, ' ');
-  return `${String(time)} ${String(level).toUpperCase().padEnd(5)} ${[text, rest.join(' ')].join('  ').trimEnd()}\n`;
+  const text = oneLine(String(msg));
+  return `${String(time)} ${String(level).toUpperCase().padEnd(5)} ${[text, rest.join(' ')].join('  ').trimEnd()}`;
 }
 
 interface Sink {

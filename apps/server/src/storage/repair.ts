@@ -1,6 +1,6 @@
 import { decodeConfiguration, EntryType } from '@raft/core';
 import type { Configuration, RecoverPlan, RepairPlan, SnapshotMeta, StorageInspector, StoreIdentity } from '@raft/core';
-import { startCommand } from '@raft/cli/internal';
+import { shellQuote, startCommand } from '@raft/cli/internal';
 import { exitCodes, UsageError } from '../usage-error.js';
 import { describeRange, onlyGroup } from './inspect.js';
 import type { Print, StorageOptions } from './options.js';
@@ -78,7 +78,7 @@ async function membersOf(
 /** Returns the flags for the first start, with a placeholder for unknown addresses. */
 function startFlags({ clusterId }: StoreIdentity, { voters, addresses }: Configuration): string {
   const peers = voters.map((id) => `${id}=${addresses[id] ?? 'HOST:PORT'}`).join(',');
-  return `--cluster-id ${clusterId} --peers ${peers}`;
+  return `--cluster-id ${shellQuote(clusterId)} --peers ${shellQuote(peers)}`;
 }
 
 function describeRecovery(plan: RecoverPlan, configuration: Configuration, options: StorageOptions): string[] {

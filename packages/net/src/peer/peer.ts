@@ -1,4 +1,5 @@
 import type { Address, ChannelFailure, Clock, GroupId, Message, NodeId, Random, Timer } from '@raft/core';
+import { shellWord } from '@raft/core/internal';
 import type { Hello } from '@raft/proto';
 import { Backoff, stableMs } from '../link/backoff.js';
 import { EnvelopeQueue } from './envelope-queue.js';
@@ -271,7 +272,7 @@ export class Peer {
     const failures = [...this.#failed].map(([address, reason]) => `${address} (${reason})`).join(' or at ');
     const warning =
       this.#failed.size > 1
-        ? `cannot reach peer ${this.id} at ${failures}; retrying; if it has moved, update its address (raft-client members move ${this.id}=HOST:PORT)`
+        ? `cannot reach peer ${this.id} at ${failures}; retrying; if it has moved, update its address (raft-client members move ${shellWord(`${this.id}=HOST:PORT`)})`
         : `${what} peer ${this.id} at ${this.#address}: ${end.reason}; retrying`;
     if (warning === this.#lastWarning) return;
     this.#lastWarning = warning;

@@ -1,4 +1,5 @@
 import type { Message, RequestVote, RequestVoteResponse } from '../../messages.js';
+import { shellWord } from '../../shell-word.js';
 import { EntryType } from '../../types.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { encodeConfiguration } from '../configuration.js';
@@ -72,9 +73,10 @@ function describe(state: RaftState, { configuration, established, newcomers, maj
   const { addresses, voters } = configuration;
   const label = (id: NodeId): string => (addresses[id] ? `${id} (${addresses[id]})` : id);
   if (established !== undefined) {
+    const member = shellWord(`${state.id}=${addresses[state.id] ?? 'HOST:PORT'}`);
     return (
       `not bootstrapping a new cluster: node ${label(established)} already belongs to one; waiting for its leader; ` +
-      `if this node is not a member of that cluster, run "members add ${state.id}=${addresses[state.id] ?? 'HOST:PORT'}"`
+      `if this node is not a member of that cluster, run "members add ${member}"`
     );
   }
   const silent = voters.filter((id) => !newcomers.has(id)).map(label);
