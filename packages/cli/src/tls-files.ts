@@ -1,86 +1,109 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
-import { createSecureContext } from 'node:tls';
 import type { Logger } from '@raft/core';
-import { validateCertificate } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
-import type { CertificateNames } from '@raft/net/internal';
+import { expiryOf } from './certificates/chain.js';
+import { loadCredentials, predictRejection } from './certificates/credentials.js';
+import type { Credentials } from './certificates/credentials.js';
 import { describeOpenFile } from './secret-files.js';
-import { tlsContents, tlsParts } from './tls-flags.js';
-import type { NamedFile, TlsFileNames, TlsPart } from './tls-flags.js';
+import { tlsParts } from './tls-flags.js';
+import type { TlsFileNames } from './tls-flags.js';
 import { UsageError } from './usage-error.js';
-
-interface Loaded {
-  readonly ca: Buffer;
-  readonly cert: Buffer;
-  readonly key: Buffer;
-  readonly leaf: X509Certificate;
-}
 
 /** Polling interval for file changes. */
 const pollIntervalMs = 1000;
+/** Files that failed to load are retried after this many polls, because validation takes tens of milliseconds. */
+const retryPolls = 5;
 const dayMs = 86_400_000;
 /** Start logging warnings this many days before a certificate expires. */
 const warnDays = 14;
+const absent = new Uint8Array();
 
 export interface TlsFilesOptions {
   /** The node ID that the certificate must match. Peers must then prove their IDs too. Omit for a client. */
   readonly nodeId?: string;
   readonly optional?: boolean;
+  /** The extended key usages that the certificate must allow. Default: both with `nodeId`, otherwise `clientAuth`. */
+  readonly usages?: readonly ('serverAuth' | 'clientAuth')[];
+  /**
+   * Fails if a peer with the same CA file would reject this server's certificate. Default false: `describeRisks`
+   * reports it, because there may be no peers, or they may trust other CAs.
+   */
+  readonly strict?: boolean;
 }
 
-/** Certificates and a private key loaded from files. Pass it to a transport as its `tls` option. */
+/**
+ * Certificates and a private key loaded from files. Pass it to a transport as its `tls` option. `ca`, `cert` and `key`
+ * are empty if their file was not given.
+ */
 export class TlsFiles implements MutualTls {
   readonly verifyNodeIds: boolean;
   readonly optional: boolean;
-  readonly #names: TlsFileNames;
+  readonly #names: Partial<TlsFileNames>;
+  readonly #paths: readonly string[];
   readonly #nodeId: string | undefined;
-  #loaded: Loaded;
+  readonly #usages: NonNullable<TlsFilesOptions['usages']>;
+  readonly #isStrict: boolean;
+  #loaded: Credentials;
+  /** The reason why peers are expected to reject the loaded certificate. */
+  #rejection: string | undefined;
   /** The version of the loaded files, and the most recently observed version. */
   #version: string;
   #seen: string;
   /** The error already logged for the most recently observed version. */
   #failure: string | undefined;
-  #warned = false;
+  #pollsToSkip = 0;
+  #reported: 'warn' | 'error' | undefined;
 
   /** Throws a {@link UsageError} that names the file and suggests a fix. */
-  constructor(names: TlsFileNames, { nodeId, optional = false }: TlsFilesOptions = {}) {
+  constructor(names: Partial<TlsFileNames>, options: TlsFilesOptions = {}) {
+    const { nodeId, optional = false, strict = false } = options;
     this.verifyNodeIds = nodeId !== undefined;
     this.optional = optional;
     this.#names = names;
+    this.#paths = tlsParts.flatMap((part) => names[part]?.path ?? []);
     this.#nodeId = nodeId;
-    this.#version = tlsParts.map((part) => versionOf(reading(names[part], part, (path) => statSync(path)))).join();
+    this.#usages = options.usages ?? (nodeId === undefined ? ['clientAuth'] : ['serverAuth', 'clientAuth']);
+    this.#isStrict = strict;
+    this.#version = this.#paths.map((path) => versionOf(stateOf(path))).join();
     this.#seen = this.#version;
-    this.#loaded = load(names, nodeId);
+    this.#loaded = loadCredentials(names, nodeId, this.#usages);
   }
 
   get ca(): Uint8Array {
-    return this.#loaded.ca;
+    return this.#loaded.pem.ca ?? absent;
   }
 
   get cert(): Uint8Array {
-    return this.#loaded.cert;
+    return this.#loaded.pem.cert ?? absent;
   }
 
   get key(): Uint8Array {
-    return this.#loaded.key;
+    return this.#loaded.pem.key ?? absent;
+  }
+
+  /** When the certificate, or a CA that it relies on, first expires, in milliseconds since the Unix epoch. */
+  get expiresAt(): number {
+    const { firstToExpire } = this.#loaded;
+    return firstToExpire === undefined ? Infinity : expiryOf(firstToExpire);
+  }
+
+  /** Verifies a server's certificate the way a peer will. `openTlsFiles` calls this. See `strict`. */
+  async verify(): Promise<void> {
+    this.#rejection = await predictRejection(this.#loaded, this.#usages);
+    if (this.#isStrict && this.#rejection !== undefined) throw new UsageError(this.#rejection);
   }
 
   /** Returns warnings about valid but risky files. `host` is the advertised host, if any. */
   describeRisks(host?: string): string[] {
-    const { cert, key } = this.#names;
-    const { leaf } = this.#loaded;
-    const openKey = describeOpenFile(key);
-    const isNamed = host === undefined || (isIP(host) === 0 ? leaf.checkHost(host) : leaf.checkIP(host)) !== undefined;
-    return [
-      ...(openKey === undefined ? [] : [openKey]),
-      ...(isNamed
-        ? []
-        : [`${cert.name} ${cert.path} is not valid for ${host}; clients that connect to that host will reject it`]),
-    ];
+    const { key } = this.#names;
+    const risks = [key && describeOpenFile(key), this.#describeRejection(), ...describeLeafRisks(this.#loaded, host)];
+    return risks.filter((risk) => risk !== undefined);
+  }
+
+  #describeRejection(): string | undefined {
+    return this.#rejection && `peers with the same CA will reject this node: ${this.#rejection}`;
   }
 
   /**
@@ -88,29 +111,33 @@ export class TlsFiles implements MutualTls {
    * error and keeps using the previous ones.
    */
   watch(logger: Logger): () => void {
-    const timer = setInterval(() => void this.#poll(logger), pollIntervalMs).unref();
-    this.#warnOfExpiry(logger);
+    let polling: Promise<void> | undefined;
+    const timer = setInterval(() => {
+      this.#reportExpiry(logger);
+      polling ??= this.#poll(logger).finally(() => (polling = undefined));
+    }, pollIntervalMs).unref();
+    this.#reportExpiry(logger);
     return () => clearInterval(timer);
   }
 
   async #poll(logger: Logger): Promise<void> {
-    this.#warnOfExpiry(logger);
     // `stat` follows symlinks, so retargeting a link, as Kubernetes does, counts as a change.
-    const states = tlsParts.map(async (part) => versionOf(await stat(this.#names[part].path).catch(() => undefined)));
+    const states = this.#paths.map(async (path) => versionOf(await stat(path).catch(() => undefined)));
     const version = (await Promise.all(states)).join();
     // The three files are rarely replaced atomically, so wait until they are unchanged between two polls.
-    const isStable = version === this.#seen;
-    this.#seen = version;
-    if (!isStable) this.#failure = undefined;
-    if (!isStable || version === this.#version) return;
+    if (version !== this.#seen) {
+      this.#seen = version;
+      this.#failure = undefined;
+      this.#pollsToSkip = 0;
+      return;
+    }
+    if (version === this.#version || this.#pollsToSkip-- > 0) return;
     try {
-      this.#loaded = load(this.#names, this.#nodeId);
+      await this.#reload(logger);
       this.#version = version;
-      this.#warned = false;
-      const until = new Date(expiryOf(this.#loaded.leaf)).toISOString();
-      logger('info', 'reloaded TLS certificates for new connections', { until });
     } catch (error) {
-      // Retry on every poll, because the passage of time or a chmod can make the same files usable.
+      // Keep retrying, because the passage of time or a chmod can make the same files usable.
+      this.#pollsToSkip = retryPolls - 1;
       const reason = error instanceof Error ? error.message : String(error);
       if (reason !== this.#failure)
         logger('error', `cannot reload TLS certificates, keeping the previous ones: ${reason}`);
@@ -118,112 +145,59 @@ export class TlsFiles implements MutualTls {
     }
   }
 
-  #warnOfExpiry(logger: Logger): void {
-    const end = expiryOf(this.#loaded.leaf);
-    if (this.#warned || end - Date.now() > warnDays * dayMs) return;
-    this.#warned = true;
-    const { name, path } = this.#names.cert;
-    logger(
-      'warn',
-      `${name} ${path} expires on ${new Date(end).toISOString()}; replace the file and it will be reloaded automatically`,
-    );
+  async #reload(logger: Logger): Promise<void> {
+    const loaded = loadCredentials(this.#names, this.#nodeId, this.#usages);
+    const rejection = await predictRejection(loaded, this.#usages);
+    // A doubtful certificate never replaces a working one, but it is better than an expired one.
+    const isWorking = this.#rejection === undefined && this.expiresAt >= Date.now();
+    if (rejection !== undefined && isWorking) throw new UsageError(rejection);
+    this.#loaded = loaded;
+    this.#rejection = rejection;
+    this.#reported = undefined;
+    logger('info', 'reloaded TLS certificates for new connections', { until: new Date(this.expiresAt).toISOString() });
+    const risk = this.#describeRejection();
+    if (risk !== undefined) logger('warn', risk);
   }
+
+  #reportExpiry(logger: Logger): void {
+    const remainingMs = this.expiresAt - Date.now();
+    const level = remainingMs < 0 ? 'error' : 'warn';
+    if (remainingMs > warnDays * dayMs || this.#reported === level) return;
+    this.#reported = level;
+    const title = this.#loaded.firstToExpire?.title;
+    const date = new Date(this.expiresAt).toISOString();
+    const fix = 'replace the file and it will be reloaded automatically';
+    if (level === 'warn') logger(level, `${title} expires on ${date}; ${fix}`, { event: 'tls_expiring' });
+    else logger(level, `${title} expired on ${date}, so new TLS connections fail; ${fix}`, { event: 'tls_expired' });
+  }
+}
+
+function describeLeafRisks({ chain }: Credentials, host: string | undefined): string[] {
+  if (chain === undefined) return [];
+  const [{ certificate, title }] = chain;
+  const risks: string[] = [];
+  if (
+    host !== undefined &&
+    (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) === undefined
+  ) {
+    risks.push(`${title} is not valid for ${host}; clients that connect to that host will reject it`);
+  }
+  const { modulusLength = Infinity } = certificate.publicKey.asymmetricKeyDetails ?? {};
+  if (modulusLength < 2048) {
+    risks.push(`${title} has a weak ${modulusLength}-bit key, which Node.js 24 rejects; reissue it with 2048 bits`);
+  }
+  return risks;
 }
 
 type FileState = { readonly ino: number; readonly size: number; readonly mtimeMs: number } | undefined;
 
 const versionOf = (state: FileState): string => (state ? `${state.ino} ${state.size} ${state.mtimeMs}` : 'none');
 
-function reading<T>({ name, path }: NamedFile, part: TlsPart, read: (path: string) => T): T {
+function stateOf(path: string): FileState {
   try {
-    return read(path);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    // Include the path only if the file exists. The value may be the key itself, in any encoding or in a bundle.
-    throw new UsageError(
-      existsSync(path)
-        ? `cannot read ${name} ${path} (${code}); specify a file with ${tlsContents[part]}`
-        : `${name} is not the path of a readable file (${code}); specify a file with ${tlsContents[part]}`,
-    );
-  }
-}
-
-function load(names: TlsFileNames, nodeId: string | undefined): Loaded {
-  const ca = reading(names.ca, 'ca', readAll);
-  const cert = reading(names.cert, 'cert', readAll);
-  const key = reading(names.key, 'key', readAll);
-  const [leaf] = parseCertificates(cert, names.cert, 'cert');
-  const { name, path } = names.cert;
-  if (!leaf.checkPrivateKey(parseKey(key, names.key))) {
-    throw new UsageError(
-      `${names.key.name} ${names.key.path} does not match ${name} ${path}; use the private key of that certificate`,
-    );
-  }
-  // During CA rotation, the file still contains the old CA.
-  const authorities = parseCertificates(ca, names.ca, 'ca');
-  checkTimes(
-    authorities.reduce((latest, one) => (expiryOf(one) > expiryOf(latest) ? one : latest)),
-    names.ca,
-  );
-  checkTimes(leaf, names.cert);
-  const reason = nodeId === undefined ? undefined : validateCertificate(namesOf(leaf), nodeId);
-  if (reason !== undefined) {
-    throw new UsageError(`${name} ${path} cannot be used by this node: ${reason.replace('its certificate', 'it')}`);
-  }
-  try {
-    createSecureContext({ ca, cert, key });
-  } catch (error) {
-    // For example, OpenSSL rejects weak keys and hashes.
-    const what = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`cannot use ${name} ${path} with its key and CA: ${what}; generate new certificates`);
-  }
-  return { ca, cert, key, leaf };
-}
-
-const readAll = (path: string): Buffer => readFileSync(path);
-
-const expiryOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
-
-function parseCertificates(
-  pem: Buffer,
-  { name, path }: NamedFile,
-  part: TlsPart,
-): [X509Certificate, ...X509Certificate[]] {
-  const blocks = pem.toString('latin1').match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
-  try {
-    const [first, ...more] = blocks.map((block) => new X509Certificate(block));
-    if (first !== undefined) return [first, ...more];
+    return statSync(path);
   } catch {
-    // Report a corrupt certificate the same way as a missing one.
-  }
-  throw new UsageError(`${name} ${path} does not contain a PEM certificate; specify a file with ${tlsContents[part]}`);
-}
-
-/** Avoids `toLegacyObject`, which in Node.js 20 permanently breaks `node:tls` if that module is loaded later. */
-function namesOf({ subject, subjectAltName, keyUsage }: X509Certificate): CertificateNames {
-  const common = [...subject.matchAll(/^CN=(.*)$/gm)].map(([, name = '']) => name);
-  return { subject: { CN: common }, subjectaltname: subjectAltName, ext_key_usage: keyUsage };
-}
-
-function parseKey(pem: Buffer, { name, path }: NamedFile): KeyObject {
-  try {
-    return createPrivateKey(pem);
-  } catch (error) {
-    const isLocked = (error as NodeJS.ErrnoException).code === 'ERR_MISSING_PASSPHRASE';
-    const what = isLocked
-      ? 'is protected by a passphrase; use an unencrypted key'
-      : `does not contain a PEM key; specify a file with ${tlsContents.key}`;
-    throw new UsageError(`${name} ${path} ${what}`);
-  }
-}
-
-function checkTimes({ validFrom, validTo }: X509Certificate, { name, path }: NamedFile): void {
-  const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
-  if (to < Date.now()) {
-    throw new UsageError(`${name} ${path} expired on ${new Date(to).toISOString()}; renew the certificate`);
-  }
-  if (from > Date.now()) {
-    const when = new Date(from).toISOString();
-    throw new UsageError(`${name} ${path} is not valid before ${when}; check the system clock`);
+    // Reading the file reports the error, without the path, which may be a secret.
+    return undefined;
   }
 }

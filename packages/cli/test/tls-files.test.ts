@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import type { Certificate } from '../../../tests/support/certificates.js';
 
-const authority = makeAuthority('ours');
+const authority = makeAuthority('ours', 365);
 const node = authority.issue('1', ['1', 'host-1']);
 let directory: string;
 
@@ -47,12 +47,12 @@ describe('certificates from files', () => {
     [
       'a key instead of a certificate',
       { cert: node.key },
-      /^--tls-cert \S+cert.pem does not contain a PEM certificate; /,
+      /^--tls-cert \S+cert.pem does not contain a PEM certificate \(it contains a private key\); /,
     ],
     [
       'no key',
       { key: node.cert },
-      /^--tls-key \S+key.pem does not contain a PEM key; specify a file with the private key /,
+      /^--tls-key \S+key.pem does not contain a PEM key \(it contains a certificate\); specify a file with the private key /,
     ],
     ['a mismatched key', { key: authority.issue('1').key }, /^--tls-key \S+ does not match --tls-cert \S+; /],
     [
@@ -63,7 +63,7 @@ describe('certificates from files', () => {
     [
       "another node's certificate",
       authority.issue('2'),
-      /^--tls-cert \S+ cannot be used by this node: it is not valid for node "1" \(names: "2"\)$/,
+      /^--tls-cert \S+ cannot be used by this node: it is not valid for node "1" \(names: "2"\); a node certificate needs /,
     ],
     [
       'a client certificate',

@@ -17,6 +17,7 @@ export type { EnvelopeSource } from './peer/envelope-queue.js';
 export type { LinkEnd, PeerWriter } from './peer/peer.js';
 export { validateReply } from './security/handshake.js';
 export type { VersionedHello } from './security/handshake.js';
+export { readUsages } from './security/certificate-usages.js';
 export { validateCertificate } from './security/tls.js';
 export type { CertificateNames } from './security/tls.js';
 export { TlsIdentity } from './security/tls-identity.js';
