@@ -151,3 +151,15 @@ describe('the log', () => {
     expect(output.lines).toEqual(['raft-server: first second\n']);
   });
 });
+
+it.each(['json', 'text'] as const)(
+  'escapes control characters in the message and the fields of a %s line',
+  (format) => {
+    const lines: string[] = [];
+    const output = { write: (line: string) => lines.push(line) > 0, on: () => {}, writableLength: 0 };
+    const text = 'a\u001b\u007f\u009b\u202eb';
+    createLog('info', output, {}, format).logger('warn', text, { peer: text });
+    expect(lines.join('').split(String.raw`a\u001b\u007f\u009b\u202eb`)).toHaveLength(3);
+    expect(lines).toEqual([expect.stringMatching(/^[ -~]+\n$/)]);
+  },
+);
