@@ -32,3 +32,4 @@ export { escapeControls, oneLine } from './escape.js';
 export { escapedOutputTo } from './output.js';
 export { invalidVariables, requireUtf8 } from './utf8-arguments.js';
 export { shellQuote } from './shell-quote.js';
+export { TextFileDecoder } from './text-decoder.js';

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { TextFileDecoder } from './text-decoder.js';
 import { UsageError } from './usage-error.js';
 
 export interface TextFile {
@@ -17,15 +18,9 @@ const maxBytes = 1024 * 1024;
 export function readTextFile(path: string, source: string): TextFile {
   const bytes = readBounded(path);
   if (bytes === undefined) throw new UsageError(`${source} is larger than 1 MiB; check that it is the right file`);
-  const encoding = detectEncoding(bytes);
-  let text: string;
-  try {
-    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new UsageError(`${source} is not valid ${encoding.toUpperCase()}; save it as UTF-8 text`);
-  }
-  if (text.includes('\0')) throw new UsageError(`${source} contains NUL characters; save it as UTF-8 text`);
-  return { text: text.replaceAll(/\r\n?/g, '\n'), encoding };
+  const decoder = new TextFileDecoder((problem) => new UsageError(`${source} ${problem}`));
+  const text = decoder.decode(bytes) + decoder.end();
+  return { text, encoding: decoder.encoding };
 }
 
 /** Returns undefined if the file is too large. Pipes and devices report no size, so the read is bounded too. */
@@ -43,11 +38,4 @@ function readBounded(path: string): Buffer | undefined {
   } finally {
     closeSync(fd);
   }
-}
-
-/** Without a byte order mark, UTF-16 is recognized by the zero byte of its first ASCII character. */
-function detectEncoding([first, second]: Buffer): TextFile['encoding'] {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return 'utf-8';
 }
