@@ -1,12 +1,13 @@
 #!/usr/bin/env node
 import { progressOn } from '@raft/cli';
-import { escapeControls, escapedOutputTo } from '@raft/cli/internal';
+import { escapeControls, escapedOutputTo, exitOnSignalsAsPidOne } from '@raft/cli/internal';
 import { runClient } from './cli.js';
 import type { ProgramContext } from './cli.js';
 
 // Limit DNS timeouts. Node.js cannot exit during a lookup, which takes 10 seconds or more if a name server is down.
 process.env['RES_OPTIONS'] ??= 'timeout:2 attempts:2';
 
+exitOnSignalsAsPidOne();
 const stdout = escapedOutputTo(process.stdout);
 const progress = progressOn(process.stderr);
 // A broken stderr is ignored: there is nowhere left to report it.

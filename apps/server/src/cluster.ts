@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describeUnknownVariables, OutputError } from '@raft/cli';
-import { escapeControls, escapedOutputTo } from '@raft/cli/internal';
+import { escapeControls, escapedOutputTo, exitOnSignalsAsPidOne } from '@raft/cli/internal';
 import type { CommandLine } from '@raft/cli/internal';
 import { ClusterError } from './cluster/cluster-error.js';
 import { supervisedCommand } from './cluster/node-process.js';
@@ -20,6 +20,7 @@ const output = escapedOutputTo(process.stdout);
 /** Set once stdout cannot be written. The cluster keeps running, and the exit code reports it. */
 let outputError: OutputError | undefined;
 process.stderr.on('error', () => {});
+exitOnSignalsAsPidOne();
 process.exitCode = await main();
 
 async function main(): Promise<number> {

@@ -4,7 +4,7 @@
 import { resolve } from 'node:path';
 import { RaftError } from '@raft/core';
 import { describeUnknownVariables, OutputError, progressOn, showWait } from '@raft/cli';
-import { escapedOutputTo, hasMisspelledVariable, wantsJson } from '@raft/cli/internal';
+import { escapedOutputTo, exitOnSignalsAsPidOne, hasMisspelledVariable, wantsJson } from '@raft/cli/internal';
 import type { CommandLine } from '@raft/cli/internal';
 import { program as token, readTokenOptions, runToken } from './auth/token-command.js';
 import { program as certs, readCertificatesOptions } from './certs/options.js';
@@ -16,7 +16,6 @@ import { createLog } from './node/log.js';
 import { describeRisks, program as server, readOptions } from './node/options.js';
 import { runServer } from './node/run.js';
 import { program as storage, readStorageOptions } from './storage/options.js';
-import { runStorage } from './storage/run.js';
 import { describeError, exitCodes, reportLostOutput, UsageError } from './usage-error.js';
 import { version } from './version.js';
 
@@ -27,6 +26,7 @@ const tools = [
   { program: token, run: async (line: CommandLine) => print(await runToken(readTokenOptions(line))) },
 ];
 
+exitOnSignalsAsPidOne();
 const output = escapedOutputTo(process.stdout);
 const progress = progressOn(process.stderr);
 process.exitCode = await main(process.argv.slice(2));
@@ -84,6 +84,7 @@ async function inspectStorage(line: CommandLine): Promise<number> {
   try {
     const options = readStorageOptions(line, new Date().toISOString().replaceAll(/[:.]/g, '-'));
     const directory = resolve((await settleDirectory(line, hasData))?.directory ?? options.directory);
+    const { runStorage } = await import('./storage/run.js');
     return await runStorage({ ...options, directory }, async (text) => void (await print(text)));
   } finally {
     stopShowing?.();

@@ -27,6 +27,7 @@ export { flagsOf } from './flags/program.js';
 export type { Program, Subcommand } from './flags/program.js';
 export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
 export { startCommand } from './command.js';
+export { exitOnSignalsAsPidOne, forceExit } from './pid-one.js';
 export { hasMisspelledVariable } from './variables.js';
 export { escapeControls, oneLine } from './escape.js';
 export { escapedOutputTo } from './output.js';

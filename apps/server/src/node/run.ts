@@ -1,3 +1,4 @@
+import { forceExit } from '@raft/cli/internal';
 import { describeExposure, describeHttpExposure } from '../auth/options.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
@@ -108,8 +109,7 @@ async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): 
   else if (outcome.kind === 'late') log.line(`raft-server: shutdown timed out after ${stopTimeoutMs} ms; forcing exit`);
   else if (outcome.kind === 'failed') log.line(`raft-server: ${messageOf(outcome.error)}`);
   await log.flush(flushTimeoutMs);
-  // Use SIGKILL because `process.exit` waits for file I/O threads, which a failed disk can block forever.
-  if (outcome.kind === 'late') process.kill(process.pid, 'SIGKILL');
+  if (outcome.kind === 'late') forceExit();
   process.exit(exitCode(ending, outcome));
 }
 
