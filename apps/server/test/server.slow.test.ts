@@ -270,11 +270,10 @@ describe('refuses to start with', () => {
     }
   });
 
-  it('an address that does not belong to this machine', async () => {
-    await expectUsageError(
-      ['--id', '1', '--peers', peers(), '--transport', 'tcp', '--listen', '192.0.2.1:7001'],
-      /^raft-server: --listen: cannot listen on 192\.0\.2\.1:7001: .*EADDRNOTAVAIL.*\n$/,
-    );
+  it('except for an address that this machine does not have, which may appear later', async () => {
+    const { code, stderr } = await run('server', ['--id', '1', '--peers', peers(), '--listen', '192.0.2.1:7001']);
+    expect(stderr).toMatch(/^raft-server: --listen: cannot listen on 192\.0\.2\.1:7001: .*EADDRNOTAVAIL.*\n$/);
+    expect(code).toBe(1);
   });
 
   it('an --http port that is in use', async () => {

@@ -12,6 +12,7 @@ import { maxViewers } from './http-connections.js';
 import { openHttpServer } from './http-server.js';
 import type { HttpServer } from './http-server.js';
 import { logClientLimit } from './limit-options.js';
+import { listenError } from './listen-error.js';
 import type { ServerOptions } from './options.js';
 import { checkSameCluster } from './other-cluster.js';
 import { logStartup } from './startup-log.js';
@@ -218,10 +219,11 @@ export function asUsageError(
     );
   }
   if (error instanceof TransportError) {
-    return new UsageError(
+    return listenError(
       error.code === 'RAFT_ADDRESS_IN_USE'
         ? `--listen ${options.listen} is already in use; stop the process that is listening there, or choose another port`
         : `--listen: ${error.message}`,
+      error.cause,
     );
   }
   if (

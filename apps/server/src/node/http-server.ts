@@ -3,8 +3,8 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { sendFailure } from '@raft/monitor/internal';
 import { parseAddress } from '@raft/cli/internal';
-import { UsageError } from '../usage-error.js';
 import { limitConnections } from './http-connections.js';
+import { listenError } from './listen-error.js';
 
 export interface HttpServer {
   /** `host:port` with the actual port. */
@@ -12,7 +12,7 @@ export interface HttpServer {
   close(): Promise<void>;
 }
 
-/** Port 0 chooses a free one. Throws {@link UsageError} if it cannot listen on the address. */
+/** Port 0 chooses a free one. Throws the result of {@link listenError} if it cannot listen on the address. */
 export async function openHttpServer(
   address: string,
   handler: (request: IncomingMessage, response: ServerResponse) => Promise<void> | void,
@@ -44,7 +44,7 @@ async function listen(server: Server, host: string, port: number, address: strin
     server.once('error', (error: NodeJS.ErrnoException) => {
       const what =
         error.code === 'EADDRINUSE' ? 'is already in use; choose another port' : `cannot be bound: ${error.message}`;
-      reject(new UsageError(`--http ${address} ${what}`));
+      reject(listenError(`--http ${address} ${what}`, error));
     });
     // Without `exclusive`, the workers of node:cluster would share the port, and probes would reach any of them.
     server.listen({ host, port, exclusive: true }, () => {
