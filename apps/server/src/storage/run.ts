@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { RaftError } from '@raft/core';
 import type { StorageInspector } from '@raft/core';
 import { UsageError } from '../usage-error.js';
@@ -6,6 +7,8 @@ import { dump, verify } from './inspect.js';
 import { recover, repair } from './repair.js';
 import { openStorage } from './open.js';
 import type { Print, StorageOptions } from './options.js';
+import { findOtherOwner, restoreOwner } from './ownership.js';
+import type { Owner } from './ownership.js';
 
 /**
  * Runs the command and returns its exit code. Throws {@link UsageError}, and {@link RaftError} for failures of the
@@ -13,9 +16,21 @@ import type { Print, StorageOptions } from './options.js';
  */
 export async function runStorage(options: StorageOptions, print: Print): Promise<number> {
   const opened: StorageInspector[] = [];
+  const owners = new Map<string, Owner>();
+  const restoreOwners = async (): Promise<void> => {
+    for (const [directory, owner] of owners) if (existsSync(directory)) await restoreOwner(directory, owner);
+  };
   const open = async (directory: string): Promise<StorageInspector> => {
+    const owner = await findOtherOwner(directory);
+    if (owner !== undefined) {
+      owners.set(directory, owner);
+      // The server must also be able to open files that are restored from the backup.
+      if (options.apply && !existsSync(options.copyTo)) owners.set(options.copyTo, owner);
+    }
     const inspector = await openStorage(directory, options);
     opened.push(inspector);
+    // Do not wait until the end, which a long dump that is stopped with Ctrl-C never reaches.
+    await restoreOwners();
     return inspector;
   };
   try {
@@ -24,7 +39,11 @@ export async function runStorage(options: StorageOptions, print: Print): Promise
     const isUsage = error instanceof RaftError && error.code === 'RAFT_INVALID_ARGUMENT';
     throw isUsage ? new UsageError(error.message, { cause: error }) : error;
   } finally {
-    for (const inspector of opened) await inspector.close();
+    try {
+      for (const inspector of opened) await inspector.close();
+    } finally {
+      await restoreOwners();
+    }
   }
 }
 

@@ -99,7 +99,8 @@ async function linkOrCopy(source: string, target: string): Promise<void> {
 /** Copies the named files of a data directory durably to a new directory. */
 export async function copyFiles(directory: string, names: readonly string[], copy: string): Promise<void> {
   await withContext(`copy ${directory} to ${copy}`, async () => {
-    await mkdir(copy, { recursive: true });
+    // LevelDB's files are readable by everyone, so only their directory keeps them private.
+    await mkdir(copy, { recursive: true, mode: 0o700 });
     await mkdir(join(copy, databaseName));
     for (const name of names) {
       const [source, target] = [join(directory, name), join(copy, name)];

@@ -1,0 +1,65 @@
+import type { Stats } from 'node:fs';
+import { lchown, lstat, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { StorageError } from '@raft/core';
+
+// A server usually runs as its own user, and `raft-server storage` as root. Every command may create files, if only a
+// lock file, and the server could not open them. Switching to the server's user instead would not work: under systemd,
+// that user can neither reach the data directory from outside the service nor create a backup next to it.
+
+export interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** What the disk backends create in a data directory. Anything else, such as a key or `lost+found`, keeps its owner. */
+const storageName =
+  /^(?:LOCK|db|(?:store|raft-level|change|\d{10}\.(?:log|snapshot))(?:\.tmp)?|(?:inspect|logs)\.tmp-\w+)$/;
+
+/**
+ * Returns the owner of the storage's files, if this process is root and the owner is not. The directory itself is no
+ * guide, because the root of a volume often belongs to root.
+ */
+export async function findOtherOwner(directory: string): Promise<Owner | undefined> {
+  if (process.geteuid?.() !== 0) return undefined;
+  // Opening the storage reports a directory that is missing or unreadable.
+  const names = await readdir(directory).catch(() => []);
+  for (const name of names.filter((each) => storageName.test(each))) {
+    const stats = await statIfExists(join(directory, name));
+    if (stats !== undefined && stats.uid !== 0) return stats;
+  }
+  return undefined;
+}
+
+/**
+ * Gives `owner` the storage files in a directory that belong to root, including those left by an interrupted command.
+ * Throws {@link StorageError}.
+ */
+export async function restoreOwner(directory: string, owner: Owner): Promise<void> {
+  try {
+    for (const name of await readdir(directory)) {
+      if (storageName.test(name)) await changeOwner(join(directory, name), owner);
+    }
+  } catch (cause) {
+    const what = `cannot change the owner of the new files in ${directory} to ${owner.uid}:${owner.gid}`;
+    throw new StorageError('RAFT_STORAGE_IO', `${what}: ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** Does not follow symbolic links, which the server's user could point at any file. */
+async function changeOwner(path: string, owner: Owner): Promise<void> {
+  const stats = await statIfExists(path);
+  if (stats?.isDirectory() === true) {
+    for (const name of await readdir(path)) await changeOwner(join(path, name), owner);
+  }
+  if (stats?.uid === 0) await lchown(path, owner.uid, owner.gid);
+}
+
+async function statIfExists(path: string): Promise<Stats | undefined> {
+  try {
+    return await lstat(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
