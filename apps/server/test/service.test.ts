@@ -14,7 +14,7 @@ test('systemd accepts the unit', (context) => {
   try {
     const file = join(directory, 'raft-server.service');
     // The server may not be installed on this machine.
-    writeFileSync(file, unit.replace('/usr/local/bin/raft-server', '/bin/true'));
+    writeFileSync(file, unit.replace('ExecStart=raft-server', 'ExecStart=true'));
     const verified = spawnSync('systemd-analyze', ['verify', file], { encoding: 'utf8' });
     if (verified.error !== undefined) return context.skip('needs systemd-analyze (Debian package systemd)');
     expect([verified.status, verified.stderr]).toEqual([0, '']);
@@ -29,6 +29,18 @@ test('the unit passes valid flags to the server', async () => {
   const values = await readFlags(program, args, {}, '1');
   if (typeof values === 'string') throw new Error(values);
   expect(readOptions(values)).toMatchObject({ storageName: 'simplefile', directory: '/var/lib/raft' });
+});
+
+test('the unit restarts the server after any failure, without a limit', () => {
+  expect(unit).toMatch(/^Restart=on-failure$/m);
+  expect(unit).toMatch(/^StartLimitIntervalSec=0$/m);
+  expect(unit).not.toContain('RestartPreventExitStatus');
+});
+
+test('every credential of the unit is optional, and its default is not a usable secret', () => {
+  const names = [...unit.matchAll(/^LoadCredential=([^:]+):/gm)].map(([, name]) => name);
+  expect(names).toContain('node.key');
+  expect(unit.match(/^SetCredential=.*$/gm)).toEqual(names.map((name) => `SetCredential=${name}:\\n`));
 });
 
 test('the Compose file passes valid flags to three servers', async () => {
