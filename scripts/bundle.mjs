@@ -32,7 +32,7 @@ const { output } = await bundle.generate({
       { name: 'generated', test: /\/proto\/src\/(generated\/protos\.js|token\.ts)$/, priority: 1 },
       {
         name: 'program',
-        test: /\/(cli\/src\/|server\/src\/(flags\/(?!config-text)|node\/http-connections))/,
+        test: /\/(cli\/src\/|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/,
       },
     ],
   },

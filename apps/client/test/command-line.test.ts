@@ -78,11 +78,11 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   // Quotes and line endings left by .env files and Windows
   [`RAFT_PEERS="'1=ADDRESS'\r" get k`, 0, 'v\n'],
   [`RAFT_TRANSPORT='tcp' get k`, 0, 'v\n'],
-  ['RAFT_PEERS= get k', 2, 'raft-client: RAFT_PEERS is empty; set a value or omit it\n'],
+  ['RAFT_PEERS= get k', 2, 'raft-client: RAFT_PEERS is empty; set a value\n'],
   [
     'RAFT_TIMEOUT=5d get k',
     2,
-    'raft-client: invalid RAFT_TIMEOUT "5d": must be a duration from 1ms to 1h, in ms (the default), s, m or h, such as 30s\n',
+    'raft-client: invalid RAFT_TIMEOUT "5d": must be a duration from 1ms to 1h, in ms (the default), s, m, h or d\n',
   ],
   // Misspelled names
   ['gte k', 2, /^raft-client: unknown command "gte": did you mean get\?\n$/],

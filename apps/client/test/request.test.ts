@@ -71,7 +71,7 @@ describe('a raft-client command', () => {
     ],
     [['get', 'k', '--consistency', 'at-least=7'], { command: 'get', key: bytes('k'), level: { atLeast: 7 } }],
     [
-      ['list', '--consistency', 'bounded-staleness=500', '--limit', '1'],
+      ['list', '--consistency', 'bounded-staleness=0.5s', '--limit', '1'],
       { command: 'list', prefix: bytes(''), limit: 1, after: undefined, level: { boundedStalenessMs: 500 } },
     ],
     [['watch', 'k'], { command: 'watch', select: { key: bytes('k') }, from: undefined, limit: undefined }],
@@ -94,6 +94,18 @@ describe('a raft-client command', () => {
         server: '2',
         changes: { heartbeatIntervalMs: 200, electionTimeoutMs: { min: 1000, max: 2000 } },
       },
+    ],
+    [
+      ['configure', '2', 'heartbeat-interval=0.2s', 'election-timeout=1-2s', 'max-entry-bytes=1MiB'],
+      {
+        command: 'configure',
+        server: '2',
+        changes: { heartbeatIntervalMs: 200, electionTimeoutMs: { min: 1000, max: 2000 }, maxEntryBytes: 2 ** 20 },
+      },
+    ],
+    [
+      ['bench', '--duration', '2m', '--warm-up', '500ms', '--value-size', '1KiB'],
+      { command: 'bench', clients: 64, valueSize: 1024, durationMs: 120_000, warmUpMs: 500, keys: 10_000, reads: 0 },
     ],
     [
       ['configure', '--all', 'snapshot-threshold=0'],
@@ -143,7 +155,7 @@ describe('a raft-client command', () => {
     [['get'], `get needs a key: ${program} get KEY`],
     [
       ['get', 'k', '--consistency', 'at-least'],
-      'invalid --consistency "at-least": must be linearizable, lease, local, at-least=REVISION or bounded-staleness=MS',
+      'invalid --consistency "at-least": must be linearizable, lease, local, at-least=REVISION or bounded-staleness=DURATION',
     ],
     [['watch'], `watch needs either a key or --prefix P: ${program} watch KEY`],
     [['watch', 'k', '--prefix', 'p'], `watch needs either a key or --prefix P: ${program} watch KEY`],
@@ -160,11 +172,12 @@ describe('a raft-client command', () => {
       ['configure', '2', 'hartbeat-interval=5'],
       '"hartbeat-interval" is not a setting that can be changed at run time; did you mean heartbeat-interval?',
     ],
+    [['configure', '2', 'max-entry-bytes=1M'], 'invalid max-entry-bytes "1M": must be a size, such as 64MiB or 64MB'],
     [['configure', '2', 'max-pending=x'], 'invalid max-pending "x": must be an integer'],
     [['configure', '2', 'max-pending=1', 'max-pending=2'], 'max-pending is specified twice'],
     [
       ['configure', '2', 'election-timeout=500'],
-      'invalid election-timeout "500": must be min-max in milliseconds, such as 500-1000',
+      'invalid election-timeout "500": must be min-max, two durations such as 500ms-1s',
     ],
     [['members', 'list', '1'], 'unexpected argument "1"; members list takes no arguments'],
     [['members', 'add', '4'], 'invalid member "4": expected ID=HOST:PORT, such as 4=127.0.0.1:7604'],
@@ -262,13 +275,13 @@ describe('raft-client options', () => {
     [['--peers', '1=h:1,1=h:2'], '--peers lists node 1 twice'],
     [['--peers', 'h:70000'], '--peers: invalid port 70000 in "h:70000": must be 1-65535'],
     [['--peers', '1=h:1,2=h:1'], '--peers lists h:1 twice'],
-    [['--peers', ''], '--peers is empty; set a value or omit it'],
+    [['--peers', ''], '--peers is empty; set a value'],
     [['--transport', 'inmemory'], 'invalid --transport "inmemory": must be grpc or tcp'],
     [['--output', 'xml'], 'invalid --output "xml": must be text, json or raw'],
     [['--encoding', 'hex'], 'invalid --encoding "hex": must be utf8 or base64'],
     [
       ['--timeout', '5d'],
-      'invalid --timeout "5d": must be a duration from 1ms to 1h, in ms (the default), s, m or h, such as 30s',
+      'invalid --timeout "5d": must be a duration from 1ms to 1h, in ms (the default), s, m, h or d',
     ],
   ];
   it.each(bad)('reject %j', async (args, message) => {

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { text } from '@raft/cli/internal';
-import { describeConfig } from '../src/flags/config-file.js';
+import { configurableFlags, describeConfig } from '../src/flags/config-file.js';
 import { readFlags } from '../src/flags/flags.js';
 import type { Environment, CommandLine } from '@raft/cli/internal';
 import { program, readOptions } from '../src/node/options.js';
@@ -11,7 +11,11 @@ import { program, readOptions } from '../src/node/options.js';
 const directory = mkdtempSync(join(tmpdir(), 'raft-config-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-async function read(text: string, args: readonly string[] = [], env: Environment = {}): Promise<CommandLine> {
+async function read(
+  text: string | Uint8Array,
+  args: readonly string[] = [],
+  env: Environment = {},
+): Promise<CommandLine> {
   const file = join(directory, 'raft.yaml');
   writeFileSync(file, text);
   const given = await readFlags(program, ['--config', file, ...args], env, '1.2.3');
@@ -62,7 +66,39 @@ describe('the --config file', () => {
     ['id: [', /raft\.yaml is not valid YAML: .* at line 1/],
     ['just a text', /raft\.yaml must map flag names to values, such as "id: 1"$/],
     ['peers: { 1: { host: a } }', /raft\.yaml: peers is nested too deeply/],
-    ['id: 1\nid: 2', /raft\.yaml is not valid YAML: Map keys must be unique/],
+    ['id: 1\nid: 2', /raft\.yaml has the key id twice/],
+    ['{"id": 1, "id": null}', /has the key id twice/],
+    ['peers: {1: "a:1", "1": "b:1"}', /has the key 1 twice/],
+    ['tls:\n  ca: x', /unknown option tls; options are not nested: set tls-ca, tls-cert, tls-key at the top level$/],
+    ['cluster-token: x', /did you mean cluster-token-file\?$/],
+    ['auth:\n  tokens: x', /did you mean auth-tokens\?$/],
+    ['secure: true', /unknown option secure; see .* --help for the names$/],
+    ['ssl: ~', /unknown option ssl; see .* --help for the names$/],
+    ['__proto__: {id: 1}', /unknown option __proto__/],
+    ['auth-tokens:', /auth-tokens is empty; set a file name$/],
+    ['data: true', /data must be a single value, not the YAML value true/],
+    ['id: .inf', /id must be a single value, not the YAML value \.inf/],
+    ['%YAML 1.1\n---\nid: no', /id must be a single value, not the YAML value no/],
+    ['data: [a, b]', /data must be a single value, not a list/],
+    ['data: {a: b}', /data must be a single value, not a map/],
+    ['data: {{ .Values.data }}', /has a key that is not a name/],
+    ['priority: [1]', /priority must be a single value, not a list/],
+    ['http-hosts: [a, ~]', /http-hosts is missing a value/],
+    ['http-hosts: {a: b}', /http-hosts must be a single value, not a map/],
+    ['http-hosts: |\n  a\n  b', /http-hosts has several lines; it must be a list/],
+    ['tls-key: |\n  BEGIN\n  secret', /tls-key has several lines; it must be one line, such as the name of a file$/],
+    ['peers:\n  1:', /peers: 1 is missing a value/],
+    ['peers: {null: "a:1"}', /has a key that is not a name/],
+    ['peers: {1: "a:1,2=b:1"}', /contains a comma/],
+    ['peers: [{id: 1, host: a, port: 1}]', /peers has an invalid list item/],
+    ['data: !env DATA', /line 1 has an unsupported YAML tag/],
+    ['data: !!binary eA==', /has an unsupported YAML tag/],
+    ['peers: !!set {a}', /has an unsupported YAML tag/],
+    ['priority: !!int much', /has an unsupported YAML tag/],
+    ['id: 1\n---\nid: 2', /has a second YAML document at line 2/],
+    ['http-hosts: *.example', /has an alias without an anchor/],
+    ['<<: text', /has a merge key \(<<\) whose value is not a map/],
+    ['data: |secret', /is not valid YAML: Block scalar header includes extra characters at line 1$/],
   ])('is rejected with the location and a fix: %s', async (text, message) => {
     await expect(read(text)).rejects.toThrow(message);
   });
@@ -70,6 +106,96 @@ describe('the --config file', () => {
   it('is rejected before its depth or length can exhaust the parser', async () => {
     await expect(read(`id: ${'['.repeat(100)}`)).rejects.toThrow(/raft\.yaml is nested too deeply/);
     await expect(read(`id: [${'a,'.repeat(5000)}]`)).rejects.toThrow(/raft\.yaml is too long/);
+  });
+
+  const bomb = Array.from({ length: 30 }, (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]`).join('\n');
+  it.each([
+    ['blanks in a value', `id: 1${' '.repeat(100_000)}x`, /is too long/],
+    ['blank lines', '\n'.repeat(1_000_000), /is too long/],
+    ['brackets', '['.repeat(1_000_000), /is nested too deeply/],
+    ['an alias bomb', `a0: &a0 x\n${bomb}`, /has more than 100 aliases/],
+    ['a circular merge', '&a {<<: *a}', /has more than 100 aliases, or a circular one/],
+    ['aliases of a long value', `id: &a ${'x'.repeat(60_000)}\nhttp-hosts: [*a, *a]`, /is too long/],
+  ])('is rejected if it is oversized: %s', async (_, text, message) => {
+    await expect(read(text)).rejects.toThrow(message);
+  });
+
+  it('is rejected by its size before it is read', async () => {
+    const file = join(directory, 'sparse.yaml');
+    writeFileSync(file, '');
+    truncateSync(file, 2 ** 21);
+    await expect(readFlags(program, ['--config', file], {}, '1')).rejects.toThrow(/sparse\.yaml is larger than 1 MiB/);
+  });
+
+  const accented = `${cluster}storage: level\ndata: m\u00fcller\n`;
+  it.each([
+    ['UTF-8 with a BOM', Buffer.from(`\ufeff${accented}`)],
+    ['UTF-16LE with CRLF', Buffer.from(`\ufeff${accented.replaceAll('\n', '\r\n')}`, 'utf16le')],
+    ['UTF-16BE without a BOM', Buffer.from(accented, 'utf16le').swap16()],
+    ['CR line endings', Buffer.from(accented.replaceAll('\n', '\r'))],
+  ])('may be saved as %s', async (_, bytes) => {
+    expect(readOptions(await read(bytes))).toEqual(readOptions(await read(accented)));
+  });
+
+  it('is rejected if it is not valid UTF-8', async () => {
+    await expect(read(Buffer.from(accented, 'latin1'))).rejects.toThrow(/raft\.yaml is not valid UTF-8/);
+  });
+
+  it.each([
+    ['data: ~\nhttp: null\npriority:\njoin: NULL\nauth-tokens: ~\nhttp-hosts: []', {}],
+    ['{"data": null, "cluster-id": null}', {}],
+    ['---\n# only comments\n...', {}],
+    ['data: "~"\nid: "null"\ncluster-id: !!str true', { data: '~', id: 'null', 'cluster-id': 'true' }],
+    ['id: 0x10\ncluster-id: 1e3\ndata: 12e4567', { id: '0x10', 'cluster-id': '1e3', data: '12e4567' }],
+    ['{"id": 12345678901234567890}', { id: '12345678901234567890' }],
+    ['priority: 0x10\nmax-frame-bytes: 6.7108864e+07', { priority: '16', 'max-frame-bytes': '67108864' }],
+    ['listen: &a h:1\nadvertise: *a', { listen: 'h:1', advertise: 'h:1' }],
+    ['id: 1\n<<: [{id: 2, data: a}, {data: b}]', { id: '1', data: 'a' }],
+    ['peers: {<<: {1: "a:1", 2: "b:1"}, 2: "c:1"}', { peers: '2=c:1,1=a:1' }],
+    ['peers: {007: "a:1", 7: "b:1"}', { peers: '007=a:1,7=b:1' }],
+    ['peers:\n- 1: a:1\n- id: 1.10\n  address: b:1\n- 3=c:1', { peers: '1=a:1,1.10=b:1,3=c:1' }],
+    ['peers: |-\n  1=a:1,\n  2=b:1\ndata: >-\n  a\n  b', { peers: '1=a:1,\n2=b:1', data: 'a b' }],
+  ])('keeps the meaning of %j', async (text, expected) => {
+    const line = await read(text);
+    const given = configurableFlags(program).filter((flag) => line.raw(flag) !== undefined);
+    expect(Object.fromEntries(given.map((flag) => [flag.name, line.raw(flag)]))).toEqual(expected);
+  });
+
+  it('accepts durations and sizes with units', async () => {
+    const units = 'heartbeat-interval: 0.2s\nelection-timeout: 1-2s\nsession-timeout: 1d\nmax-memory: 1 GiB';
+    const line = await read(`${cluster}${units}`, ['--max-value-bytes', '2MB'], { RAFT_PEER_TIMEOUT: '1m' });
+    expect(readOptions(line)).toMatchObject({
+      heartbeatIntervalMs: 200,
+      electionTimeoutMs: { min: 1000, max: 2000 },
+      sessionTimeoutMs: 86_400_000,
+      maxMemoryMiB: 1024,
+      maxValueBytes: 2_000_000,
+      limits: { peerTimeoutMs: 60_000 },
+    });
+    const quantities = configurableFlags(program).filter(({ name }) => /-(timeout|interval|bytes|memory)$/.test(name));
+    expect(quantities.filter(({ type }) => type !== 'duration' && type !== 'size')).toEqual([]);
+  });
+
+  it('cannot set both join and peers', async () => {
+    const line = await read(`${cluster}join: true\nlisten: h:1`);
+    expect(() => readOptions(line)).toThrow('--join cannot be combined with --peers');
+  });
+
+  it.each([
+    ['peers that --join overrides', cluster, ['--join', '--listen', 'h:1'], {}],
+    ["raft-client's peers", 'id: 1\njoin: true\nlisten: h:1', [], { RAFT_PEERS: 'h:2' }],
+    ['YAML keywords', cluster, ['--cluster-id', 'null', '--storage', 'level', '--data', '~'], {}],
+    ['YAML syntax', cluster, ['--storage', 'level', '--data', '*a: #"b\\\n\u0085\u2028c'], {}],
+    ['units and quotes', cluster, ['--max-memory', '1GB'], { RAFT_ELECTION_TIMEOUT: '"1-2s"\r', RAFT_QUIESCE: 'on' }],
+  ])('is printed so that it reads back the same, with %s', async (_, text, args, env) => {
+    const line = await read(text, args, env);
+    expect(readOptions(await read(describeConfig(program, line)))).toEqual(readOptions(line));
+  });
+
+  it('is printed with a reminder of the cluster token, but not the token', async () => {
+    const printed = describeConfig(program, await read(cluster, [], { RAFT_CLUSTER_TOKEN: 'hunter2' }));
+    expect(printed).toContain('# RAFT_CLUSTER_TOKEN is not printed');
+    expect(printed).not.toContain('hunter2');
   });
 
   it('is named in errors about invalid values and read failures', async () => {

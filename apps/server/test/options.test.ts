@@ -144,7 +144,7 @@ describe('the command line of raft-server', () => {
       handshakeTimeoutMs: 5,
       peerTimeoutMs: 6,
     });
-    await expect(parse([...good, '--max-frame-bytes', '1000'])).rejects.toThrow('from 8388608 to 2147483647 bytes');
+    await expect(parse([...good, '--max-frame-bytes', '1000'])).rejects.toThrow('from 8MiB to 2147483647B');
     await expect(parse([...good, '--max-clients', '0'])).rejects.toThrow(
       'invalid --max-clients "0": must be an integer from 1 to 1000000 connections',
     );
@@ -171,7 +171,7 @@ describe('the command line of raft-server', () => {
     [['--id', '1'], '--peers is required: specify "1=host:port,2=host:port", or --join'],
     [['--id', '4', '--peers', three], '--id 4 is not in --peers (IDs: 1, 2, 3); use a listed ID or add this node'],
     [['--id'], '--id needs a value (use = if the value starts with -)'],
-    [['--id='], '--id is empty; set a value or omit it'],
+    [['--id='], '--id is empty; set a value'],
     [[...good, '--id', '2'], '--id was given 2 times; specify it only once'],
     [[...good, '--idd', '2'], 'unknown flag --idd: did you mean --id?'],
     [[...good, 'start'], `unknown argument "start": see ${startCommand('raft-server')} --help`],
@@ -215,28 +215,31 @@ describe('the command line of raft-server', () => {
     [[...good, '--http', '8080'], '--http: invalid address "8080": must be host:port, such as 127.0.0.1:7601'],
     [
       [...good, '--heartbeat-interval', '-1'],
-      'invalid --heartbeat-interval "-1": must be an integer from 1 to 600000 milliseconds',
+      'invalid --heartbeat-interval "-1": must be a duration from 1ms to 10m, in ms (the default), s, m, h or d',
     ],
     [
       [...good, '--heartbeat-interval', '1.5'],
-      'invalid --heartbeat-interval "1.5": must be an integer from 1 to 600000 milliseconds',
+      'invalid --heartbeat-interval "1.5": must be a duration from 1ms to 10m, in ms (the default), s, m, h or d',
     ],
     [
       [...good, '--election-timeout', '500'],
-      'invalid --election-timeout "500": must be min-max, two integers from 1 to 600000 milliseconds with min less than max, such as 500-1000',
+      'invalid --election-timeout "500": must be min-max, two durations from 1ms to 10m with min less than max, such as 500ms-1s',
     ],
     [
       [...good, '--election-timeout', '900-500'],
-      'invalid --election-timeout "900-500": must be min-max, two integers from 1 to 600000 milliseconds with min less than max, such as 500-1000',
+      'invalid --election-timeout "900-500": must be min-max, two durations from 1ms to 10m with min less than max, such as 500ms-1s',
     ],
     [
       [...good, '--heartbeat-interval', '300'],
       'the heartbeat interval of 300 ms is too long for an election timeout of 500-1000 ms: use --heartbeat-interval 250 or less, or --election-timeout 600-1200',
     ],
-    [[...good, '--max-key-bytes', '0'], 'invalid --max-key-bytes "0": must be an integer from 1 to 65536 bytes'],
+    [
+      [...good, '--max-key-bytes', '0'],
+      'invalid --max-key-bytes "0": must be a size from 1B to 64KiB, in bytes (the default), KiB, MiB, GiB, kB, MB or GB',
+    ],
     [
       [...good, '--max-value-bytes', 'big'],
-      'invalid --max-value-bytes "big": must be an integer from 1 to 2097152 bytes',
+      'invalid --max-value-bytes "big": must be a size from 1B to 2MiB, in bytes (the default), KiB, MiB, GiB, kB, MB or GB',
     ],
     [[...good, '--log-level', 'loud'], 'invalid --log-level "loud": must be debug, info, warn, error or silent'],
   ];

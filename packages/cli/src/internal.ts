@@ -13,10 +13,10 @@ export {
   decimal,
   describeDefault,
   duration,
-  formatDuration,
   integer,
   listOf,
   range,
+  size,
   text,
   toggle,
 } from './flags/flag.js';
@@ -26,6 +26,7 @@ export { parseCommandLine } from './flags/parse.js';
 export { flagsOf } from './flags/program.js';
 export type { Program, Subcommand } from './flags/program.js';
 export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
+export { formatDuration, parseDuration, parseDurationRange, parseSize } from './flags/units.js';
 export { startCommand } from './command.js';
 export { exitOnSignalsAsPidOne, forceExit } from './pid-one.js';
 export { hasMisspelledVariable } from './variables.js';

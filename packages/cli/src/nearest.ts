@@ -5,6 +5,8 @@ export function nearest(typed: string, names: readonly string[]): string | undef
   const near = names
     // The length difference is a lower bound on the edit distance, so filtering on it keeps very long input cheap.
     .filter((name) => Math.abs(name.length - plain.length) <= most)
+    // Someone who types `--secure` does not mean `--insecure`.
+    .filter((name) => plainName(name) !== `in${plain}`)
     .map((name) => ({ name, steps: distance(plain, plainName(name)) }))
     .filter(({ steps }) => steps <= most)
     .toSorted((a, b) => a.steps - b.steps);

@@ -12,6 +12,9 @@ export function describeOpenFile({ name, path }: NamedFile): string | undefined 
   return `${name} ${path} is readable by all users; run chmod 600 ${shellQuote(path)}`;
 }
 
+/** Every handshake checks every secret. */
+const maxSecrets = 1000;
+
 /** One long word that starts with `#`: either a generated password, or a secret that was commented out. */
 const ambiguous = /^#(?=.*[\p{L}\p{N}])\S{15,}$/u;
 
@@ -27,6 +30,9 @@ export function parseSecrets(text: string, source: string): string[] {
   const lines = text.split(/\r\n?|\n/).map((line) => line.trim());
   // A line of invisible characters, such as the Ctrl-Z that ends a DOS file, counts as blank.
   const secrets = lines.filter((line) => /[^\p{C}\s]/u.test(line) && (!line.startsWith('#') || ambiguous.test(line)));
+  if (secrets.length > maxSecrets) {
+    throw new UsageError(`${source} has more than ${maxSecrets} secrets; check that it is the right file`);
+  }
   const unclear = lines.findIndex((line) => ambiguous.test(line));
   if (unclear >= 0 && secrets.length > 1) {
     const fix = 'start it with "# " if it is a comment, or with "\\#" if it is a secret';

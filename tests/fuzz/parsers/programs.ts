@@ -1,5 +1,6 @@
 import { UsageError } from '@raft/cli';
 import { readArguments, tidyArguments } from '@raft/cli/compat';
+import { text as textFlag } from '@raft/cli/internal';
 import { parseServers } from '../../../apps/client/src/flags/addresses.js';
 import { readConfigure } from '../../../apps/client/src/flags/configure-request.js';
 import type { ConfigureRequest } from '../../../apps/client/src/flags/configure-request.js';
@@ -89,20 +90,21 @@ const tokens: Parser<ReturnType<typeof parseTokens>> = {
 };
 
 const flagNames = ['id', 'peers', 'http-hosts', 'lease-reads'];
+const configFlags = flagNames.map((flag) => textFlag(flag, ''));
 
 /** Encodes a value as a YAML map, list or plain scalar where possible, so that mutations exercise each syntax. */
-function yamlOf(text: string): string {
+function yamlOf(text: string, isList: boolean): string {
   if (text.length > 100) return JSON.stringify(text);
-  if (/^1=\w+,2=\w+$/.test(text)) return text.replaceAll(/,?(\d)=/g, '\n  $1: ');
-  if (/^\w+(,\w+)+$/.test(text)) return `[${text}]`;
+  if (isList && /^1=\w+,2=\w+$/.test(text)) return text.replaceAll(/,?(\d)=/g, '\n  $1: ');
+  if (isList && /^\w+(,\w+)+$/.test(text)) return `[${text}]`;
   return /^\w+$/.test(text) ? `${text} # note` : JSON.stringify(text);
 }
 
 const config: Parser<ReadonlyMap<string, string>> = {
   name: 'program config',
   make: (rng) => new Map(list(rng, 4, () => [rng.pick(flagNames), rng.pick(['007', 'one,two', '1=a,2=b', name(rng)])])),
-  write: (value) => encode([...value].map(([flag, text]) => `${flag}: ${yamlOf(text)}\n`).join('')),
-  read: (input) => parseConfig(decode(input), 'FILE', flagNames),
+  write: (value) => encode([...value].map(([flag, text]) => `${flag}: ${yamlOf(text, flag === 'peers')}\n`).join('')),
+  read: (input) => parseConfig(decode(input), 'FILE', configFlags),
   isDocumented,
 };
 

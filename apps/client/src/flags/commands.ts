@@ -1,6 +1,16 @@
 import type { ReadLevel } from '@raft/core';
 import { UsageError } from '@raft/cli';
-import { custom, decimal, duration, integer, startCommand, text, toggle } from '@raft/cli/internal';
+import {
+  custom,
+  decimal,
+  duration,
+  integer,
+  parseDuration,
+  size,
+  startCommand,
+  text,
+  toggle,
+} from '@raft/cli/internal';
 import type { CommandLine, Flag, Program, Subcommand } from '@raft/cli/internal';
 import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
@@ -26,7 +36,7 @@ const server = text('server', 'The node', verbatim);
 const all = toggle('all', 'Change the settings of every server');
 const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
 const fromLine = integer('from-line', 'Skip the lines before this one', { ...positive, default: 1 });
-const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=MS';
+const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=DURATION';
 const consistency = custom('consistency', levels, parseConsistency, { defaultDescription: 'linearizable' });
 const ttl = duration('ttl', 'Delete the key after this long, such as 30s, unless it is set again', ttlBounds);
 const ifRevision = integer('if-revision', 'Only if this is the current revision of the key', positive);
@@ -48,9 +58,19 @@ const members = {
 };
 const bench = {
   clients: integer('clients', 'Concurrent callers', { min: 1, max: 100_000, default: 64 }),
-  valueSize: integer('value-size', 'Bytes per value', { min: 0, max: 2 ** 20, default: 256 }),
-  duration: decimal('duration', 'Seconds to measure', { min: 0.1, max: 86_400, default: 10 }),
-  warmUp: decimal('warm-up', 'Seconds to run before measuring', { min: 0, max: 3600, default: 1 }),
+  valueSize: size('value-size', 'Size of each value', { min: 0, max: 2 ** 20, default: 256 }),
+  duration: duration('duration', 'Time to measure; a bare number is seconds', {
+    unit: 's',
+    min: 0.1,
+    max: 86_400,
+    default: 10,
+  }),
+  warmUp: duration('warm-up', 'Time before measuring; a bare number is seconds', {
+    unit: 's',
+    min: 0,
+    max: 3600,
+    default: 1,
+  }),
   keys: integer('keys', 'Distinct keys', { min: 1, max: 10_000_000, default: 10_000 }),
   reads: decimal('reads', 'Fraction of operations that are reads', { min: 0, max: 1, default: 0 }),
 };
@@ -296,8 +316,9 @@ function readExpected(line: CommandLine, bytes: Decode): Expected {
 
 function parseConsistency(given: string): ReadLevel {
   if (given === 'linearizable' || given === 'lease' || given === 'local') return given;
-  const [, name, digits] = /^(at-least|bounded-staleness)=(\d{1,15})$/.exec(given) ?? [];
-  if (name === 'at-least') return { atLeast: Number(digits) };
-  if (name === 'bounded-staleness' && Number(digits) > 0) return { boundedStalenessMs: Number(digits) };
+  const [, name, text = ''] = /^(at-least|bounded-staleness)=(.*)$/.exec(given) ?? [];
+  if (name === 'at-least' && /^\d{1,15}$/.test(text)) return { atLeast: Number(text) };
+  const ms = parseDuration(text);
+  if (name === 'bounded-staleness' && ms > 0 && Number.isSafeInteger(ms)) return { boundedStalenessMs: ms };
   throw new UsageError(`invalid --consistency ${JSON.stringify(given)}: must be ${levels}`);
 }

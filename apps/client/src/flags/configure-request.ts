@@ -1,6 +1,6 @@
 import type { NodeSettings } from '@raft/core';
 import { nearest, UsageError } from '@raft/cli';
-import { findDuplicate, startCommand } from '@raft/cli/internal';
+import { findDuplicate, parseDuration, parseDurationRange, parseSize, startCommand } from '@raft/cli/internal';
 
 /** The request of `configure …`. */
 export interface ConfigureRequest {
@@ -27,6 +27,27 @@ export const settingNames: Readonly<Record<SettingName, keyof NodeSettings>> = {
   'max-uncommitted-bytes': 'maxUncommittedBytes',
 };
 
+type Value = number | { min: number; max: number };
+
+interface Format {
+  /** Returns NaN for invalid text. */
+  readonly parse: (text: string) => Value;
+  readonly wanted: string;
+}
+
+const count: Format = { parse: (text) => (/^\d+$/.test(text) ? Number(text) : NaN), wanted: 'an integer' };
+const bytes: Format = { parse: parseSize, wanted: 'a size, such as 64MiB or 64MB' };
+const formats: Readonly<Record<SettingName, Format>> = {
+  'heartbeat-interval': { parse: parseDuration, wanted: 'a duration, such as 100ms' },
+  'election-timeout': { parse: parseDurationRange, wanted: 'min-max, two durations such as 500ms-1s' },
+  'snapshot-threshold': count,
+  'snapshot-threshold-bytes': bytes,
+  'retained-entries': count,
+  'max-entry-bytes': bytes,
+  'max-pending': count,
+  'max-uncommitted-bytes': bytes,
+};
+
 /** Reads `[ID|ADDRESS] [NAME=VALUE …]`. The server checks the values, like its own flags. Throws {@link UsageError}. */
 export function readConfigure(words: readonly string[], isForAll: boolean): ConfigureRequest {
   const servers = words.filter((word) => !word.includes('='));
@@ -51,7 +72,7 @@ export function readConfigure(words: readonly string[], isForAll: boolean): Conf
   };
 }
 
-function readSetting(word: string): [SettingName, number | { min: number; max: number }] {
+function readSetting(word: string): [SettingName, Value] {
   const at = word.indexOf('=');
   const [name, text] = [word.slice(0, at).replace(/^--/, ''), word.slice(at + 1)];
   const names = Object.keys(settingNames);
@@ -61,13 +82,9 @@ function readSetting(word: string): [SettingName, number | { min: number; max: n
     throw new UsageError(`${JSON.stringify(name)} is not a setting that can be changed at run time; ${hint}`);
   }
   const setting = name as SettingName;
-  const [, min, max] = /^(\d{1,15})-(\d{1,15})$/.exec(text) ?? [];
-  if (setting === 'election-timeout') {
-    if (min !== undefined && max !== undefined) return [setting, { min: Number(min), max: Number(max) }];
-    throw new UsageError(
-      `invalid election-timeout ${JSON.stringify(text)}: must be min-max in milliseconds, such as 500-1000`,
-    );
-  }
-  if (/^\d{1,15}$/.test(text)) return [setting, Number(text)];
-  throw new UsageError(`invalid ${setting} ${JSON.stringify(text)}: must be an integer`);
+  const { parse, wanted } = formats[setting];
+  const value = parse(text.trim());
+  const numbers = typeof value === 'number' ? [value] : [value.min, value.max];
+  if (numbers.every(Number.isSafeInteger)) return [setting, value];
+  throw new UsageError(`invalid ${setting} ${JSON.stringify(text)}: must be ${wanted}`);
 }

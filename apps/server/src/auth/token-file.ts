@@ -78,6 +78,7 @@ export function readSecretFile(path: string, flag: string): TextFile {
       throw new UsageError(`${flag}: file does not exist; pass a file name, not the secret itself`);
     }
     const { code } = error as NodeJS.ErrnoException;
-    throw new UsageError(`cannot read ${flag} ${path} (${code}); check the file's permissions`);
+    const advice = code === 'EISDIR' ? 'pass a file, not a directory' : "check the file's permissions";
+    throw new UsageError(`cannot read ${flag} ${path} (${code}); ${advice}`);
   }
 }

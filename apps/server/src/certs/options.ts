@@ -1,4 +1,4 @@
-import { checkName, integer, parseAddress, text } from '@raft/cli/internal';
+import { checkName, duration, parseAddress, text } from '@raft/cli/internal';
 import type { CommandLine, Program } from '@raft/cli/internal';
 import { parsePeers } from '../flags/addresses.js';
 import { directory } from '../flags/directory.js';
@@ -9,7 +9,12 @@ const flags = {
   peers: text('peers', 'The nodes: "1=host:port,2=host:port"; run the command again to add more'),
   clients: text('clients', 'Names of clients: alice,bob', { default: 'client' }),
   out: directory('out', 'Output directory', 'certs'),
-  days: integer('days', 'Days until the certificates expire', { min: 1, max: 3650, unit: 'days', default: 365 }),
+  days: duration('days', 'Time until the certificates expire; a bare number is days', {
+    min: 1,
+    max: 3650,
+    unit: 'd',
+    default: 365,
+  }),
 };
 
 export const program: Program = {

@@ -28,8 +28,8 @@ const flags = {
 };
 const tls = toggle('tls', 'Encrypt all traffic, with certificates that are created in the directory');
 const forwarded = {
-  heartbeat: text('heartbeat-interval', 'Milliseconds between heartbeats'),
-  election: text('election-timeout', 'Range of the election timeout in milliseconds: min-max'),
+  heartbeat: text('heartbeat-interval', 'Time between heartbeats, such as 100ms'),
+  election: text('election-timeout', 'Range of the election timeout, such as 500ms-1s'),
   logLevel: text('log-level', 'Minimum level to log'),
 };
 

@@ -4,12 +4,18 @@ import { describeDefault, flagsOf, text, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag, Program } from '@raft/cli/internal';
 
 export const configFlags: { readonly config: Flag<string | undefined>; readonly print: Flag<boolean> } = {
-  config: text('config', 'YAML or JSON file with any of these flags: "heartbeat-interval: 200"'),
+  config: text('config', 'YAML or JSON file with any of these flags: "heartbeat-interval: 200ms"'),
   print: toggle('print-config', 'Print the configuration as a file for --config, and exit'),
 };
 
 /** Flags that name a file with a secret, and may have been given the secret itself by mistake. */
-const secretFiles = new Set(['tls-ca', 'tls-cert', 'tls-key', 'auth-tokens', 'cluster-token-file']);
+export const secretFiles: ReadonlySet<string> = new Set([
+  'tls-ca',
+  'tls-cert',
+  'tls-key',
+  'auth-tokens',
+  'cluster-token-file',
+]);
 
 /** Returns the flags that a config file may set. */
 export function configurableFlags(program: Program): Flag[] {
@@ -18,12 +24,20 @@ export function configurableFlags(program: Program): Flag[] {
 
 /** Returns a config file with the given values and their sources. The other flags are comments with their defaults. */
 export function describeConfig(program: Program, line: CommandLine): string {
-  const lines = configurableFlags(program).map((flag) => {
-    const given = line.raw(flag);
+  const flags = configurableFlags(program);
+  // --join overrides peers that were set elsewhere, but one file cannot have both.
+  const isJoining = flags.some((flag) => flag.name === 'join' && line.get(flag) === true);
+  const lines = flags.map((flag) => {
+    const given = isJoining && flag.name === 'peers' ? undefined : line.raw(flag);
     if (given === undefined) return `# ${flag.name}: ${describeDefault(flag) ?? 'none'}`;
     // The flag stays set, so that no server starts from this file without its protection.
     const isHidden = secretFiles.has(flag.name) && !existsSync(plainValue(given));
-    return `${flag.name}: ${JSON.stringify(isHidden ? '(no such file)' : given)} # ${line.source(flag)}`;
+    // The source may contain a path, and a line break in it would end the comment.
+    const source = line.source(flag).replaceAll(/[\r\n]/g, ' ');
+    return `${flag.name}: ${JSON.stringify(isHidden ? '(no such file)' : given)} # ${source}`;
   });
+  if (line.env['RAFT_CLUSTER_TOKEN'] !== undefined) {
+    lines.push('# RAFT_CLUSTER_TOKEN is not printed. Keep it in the environment, or set cluster-token-file.');
+  }
   return lines.join('\n');
 }

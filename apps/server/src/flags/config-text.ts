@@ -1,59 +1,94 @@
 import { nearest } from '@raft/cli';
-import { Lexer, parse, Parser } from 'yaml';
+import { startCommand } from '@raft/cli/internal';
+import type { Flag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
+import { secretFiles } from './config-file.js';
+import { readYaml } from './config-yaml.js';
+import type { YamlMap, YamlScalar, YamlValue } from './config-yaml.js';
 
-/** Limits on the number of YAML tokens (about seven per flag) and on nesting depth. */
-const maxTokens = 5000;
-const maxDepth = 16;
+const peersExample = 'lines such as "1: host:port", or a list of maps with "id" and "address"';
 
-/** Parses a `--config` file, which may set the flags in `names`. Throws {@link UsageError}. */
-export function parseConfig(text: string, source: string, names: readonly string[]): ReadonlyMap<string, string> {
-  checkSize(text, source);
-  let content: unknown;
-  try {
-    // Parse every scalar as a string, to preserve values such as 007 and 1.10. JSON is also valid YAML. Parser warnings
-    // are disabled because they would copy lines of the file to stderr.
-    content = parse(text, { schema: 'failsafe', prettyErrors: true, logLevel: 'error' });
-  } catch (error) {
-    const [reason] = (error as Error).message.split('\n');
-    throw new UsageError(`${source} is not valid YAML: ${reason}`);
+/**
+ * Parses a `--config` file into the text that each flag would have on the command line, so that the flag validates it.
+ * Throws {@link UsageError}, whose message never includes a value, because that may be a misplaced secret.
+ */
+export function parseConfig(text: string, source: string, flags: readonly Flag[]): ReadonlyMap<string, string> {
+  const content = readYaml(text, source);
+  const settings = new Map<string, string>();
+  if (content.kind === 'null') return settings;
+  if (content.kind !== 'map') throw new UsageError(`${source} must map flag names to values, such as "id: 1"`);
+  for (const [name, value] of content.entries) {
+    const flag = flags.find((one) => one.name === name);
+    if (flag === undefined) throw new UsageError(`${source}: unknown option ${name}; ${adviceFor(name, flags)}`);
+    const given = textOf(value, flag, `${source}: ${name}`);
+    if (given !== undefined) settings.set(name, given);
   }
-  if (content === null || content === '') return new Map();
-  if (typeof content !== 'object' || Array.isArray(content)) {
-    throw new UsageError(`${source} must map flag names to values, such as "id: 1"`);
-  }
-  return new Map(
-    Object.entries(content).map(([name, value]) => {
-      if (!names.includes(name)) {
-        const meant = nearest(name, names);
-        const advice = meant === undefined ? 'remove it' : `did you mean ${meant}?`;
-        throw new UsageError(`${source}: unknown option ${name}; ${advice}`);
-      }
-      return [name, textOf(value, `${source}: ${name}`)];
-    }),
-  );
+  return settings;
 }
 
-/** Checks the size without recursion. `parse` recurses per nesting level, and a stack overflow can abort V8. */
-function checkSize(text: string, source: string): void {
-  const parser = new Parser();
-  let tokens = 0;
-  for (const token of new Lexer().lex(text)) {
-    // The parser advances only while its output is consumed.
-    Array.from(parser.next(token));
-    if (parser.stack.length > maxDepth)
-      throw new UsageError(`${source} is nested too deeply; use lines such as "id: 1"`);
-    if (++tokens > maxTokens)
-      throw new UsageError(`${source} is too long; write long lists as one comma-separated string`);
-  }
+/** Never advises removing the option or making a protection optional, because it may be a security setting. */
+function adviceFor(name: string, flags: readonly Flag[]): string {
+  const names = flags.map((flag) => flag.name);
+  const section = names.filter((one) => one.startsWith(`${name.toLowerCase()}-`) && !one.endsWith('-optional'));
+  if (section.length > 1) return `options are not nested: set ${section.join(', ')} at the top level`;
+  const meant = section[0] ?? nearest(name, names);
+  return meant === undefined ? `see ${startCommand('raft-server')} --help for the names` : `did you mean ${meant}?`;
 }
 
-function textOf(value: unknown, name: string): string {
-  if (typeof value === 'string') return value;
-  const parts = Object.entries(value ?? {}).map(([key, part]): string => {
-    if (typeof part !== 'string')
-      throw new UsageError(`${name} is nested too deeply: must be a string, or a list or map of strings`);
-    return Array.isArray(value) ? part : `${key}=${part}`;
-  });
-  return parts.join(',');
+/** Returns undefined if the value means "not set". */
+function textOf(value: YamlValue, flag: Flag, where: string): string | undefined {
+  if (value.kind === 'null') {
+    // A template with an unset variable leaves a blank, which must not turn off TLS or authentication.
+    if (value.text === '' && secretFiles.has(flag.name)) throw new UsageError(`${where} is empty; set a file name`);
+    return undefined;
+  }
+  if (flag.name === 'peers' || flag.name === 'http-hosts') {
+    const items = value.kind === 'list' ? value.items : [value];
+    const texts = items.flatMap((item) =>
+      item.kind === 'map' && flag.name === 'peers'
+        ? peersOf(item, value.kind === 'list', where)
+        : stringOf(item, where, ','),
+    );
+    return texts.length === 0 ? undefined : texts.join(',');
+  }
+  if (flag.type === 'string' || value.kind === 'list' || value.kind === 'map') return stringOf(value, where);
+  // The flags accept only decimal notation, but tools such as Helm write large numbers as 6.7108864e+07.
+  return String(value.value);
+}
+
+function peersOf({ entries }: YamlMap, isInList: boolean, where: string): string[] {
+  const peer = (id: string, address: YamlValue): string => {
+    if (address.kind === 'list' || address.kind === 'map') {
+      throw new UsageError(`${where} is nested too deeply; use ${peersExample}`);
+    }
+    const text = `${id}=${stringOf(address, `${where}: ${id}`)}`;
+    if (text.includes(',')) throw new UsageError(`${where}: an ID or address contains a comma; use ${peersExample}`);
+    return text;
+  };
+  if (!isInList || entries.size === 1) return [...entries].map(([id, address]) => peer(id, address));
+  const [id, address] = [entries.get('id'), entries.get('address')];
+  if (id === undefined || address === undefined || entries.size > 2) {
+    throw new UsageError(`${where} has an invalid list item; use ${peersExample}`);
+  }
+  return [peer(stringOf(id, `${where}: id`), address)];
+}
+
+/** A number keeps its spelling, so that the IDs 007 and 1.10 do not become 7 and 1.1. */
+function stringOf(value: YamlValue, where: string, separator?: string): string {
+  if (value.kind === 'null') throw new UsageError(`${where} is missing a value`);
+  if (value.kind === 'list' || value.kind === 'map' || value.kind === 'special') {
+    const found = value.kind === 'special' ? `the YAML value ${value.text}` : `a ${value.kind}`;
+    throw new UsageError(`${where} must be a single value, not ${found}; put it in quotes if it is text`);
+  }
+  if (hasLineBreak(value, separator)) {
+    const wanted = separator === undefined ? 'one line, such as the name of a file' : 'a list, or separated by commas';
+    throw new UsageError(`${where} has several lines; it must be ${wanted}`);
+  }
+  return value.text;
+}
+
+/** An escaped `\n` is deliberate, but a block scalar with several lines is usually a list or the contents of a file. */
+function hasLineBreak({ text, isEscaped }: YamlScalar, separator: string | undefined): boolean {
+  const parts = separator === undefined ? [text] : text.split(separator);
+  return !isEscaped && parts.some((part) => part.trim().includes('\n'));
 }

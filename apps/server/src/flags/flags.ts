@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readTextFile } from '@raft/cli';
 import { parseCommandLine, requireUtf8 } from '@raft/cli/internal';
 import type { CommandLine, Environment, Program } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
@@ -22,15 +22,17 @@ export async function readFlags(
   const source = `${file.name} ${file.path}`;
   // Loaded on demand, because most servers start without a config file.
   const { parseConfig } = await import('./config-text.js');
-  const names = configurableFlags(program).map(({ name }) => name);
-  const values = [...parseConfig(readConfig(file.path, source), source, names)];
-  return line.withDefaults(values.map(([name, text]) => [name, { text, source: `${source}: ${name}` }]));
+  const values = [...parseConfig(readConfig(file.path, source), source, configurableFlags(program))];
+  return line.withDefaults(
+    values.map(([name, text]) => [name, { text, source: `${source}: ${name}`, origin: 'file' }]),
+  );
 }
 
 function readConfig(path: string, source: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path, source).text;
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     throw new UsageError(`cannot read ${source} (${(error as NodeJS.ErrnoException).code})`);
   }
 }

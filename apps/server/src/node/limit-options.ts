@@ -1,6 +1,6 @@
 import type { Logger } from '@raft/core';
 import { openFileBudget } from '@raft/cli';
-import { integer } from '@raft/cli/internal';
+import { duration, integer, size } from '@raft/cli/internal';
 import type { CommandLine, Flag } from '@raft/cli/internal';
 import type { TcpLimits } from '@raft/transport-tcp';
 
@@ -10,57 +10,80 @@ export type ConnectionLimits = Omit<TcpLimits, 'minBackoffMs' | 'maxBackoffMs'>;
 const defaultMaxClients = 4096;
 const connections = { min: 1, max: 1_000_000, unit: 'connections' };
 const requests = { ...connections, unit: 'requests' };
-const milliseconds = { min: 1, max: 2 ** 31 - 1, unit: 'milliseconds' };
-const bytes = { min: 1024, max: 2 ** 31 - 1, unit: 'bytes' };
+const milliseconds = { min: 1, max: 2 ** 31 - 1 };
+const bytes = { min: 1024, max: 2 ** 31 - 1 };
 /** The largest entry (4 MiB) must fit together with the messages before it, or replication would stall. */
 const messageBytes = { ...bytes, min: 8 * 1024 * 1024 };
 
 /** The transport applies the default, so it is only described here. */
-function limit(name: string, describe: string, bounds: typeof bytes, usual: number | string): Flag<number | undefined> {
-  return integer(name, describe, { ...bounds, defaultDescription: String(usual) });
+function usually<Bounds>(defaultDescription: string, bounds: Bounds): Bounds & { defaultDescription: string } {
+  return { ...bounds, defaultDescription };
 }
 
 /** docs/transports.md explains these limits. */
 export const limitFlags: Readonly<Record<keyof ConnectionLimits, Flag<number | undefined>>> = {
-  maxClients: limit('max-clients', 'Maximum connected clients; more are rejected', connections, defaultMaxClients),
-  maxConnectionsPerAddress: limit(
+  maxClients: integer(
+    'max-clients',
+    'Maximum connected clients; more are rejected',
+    usually(`${defaultMaxClients}`, connections),
+  ),
+  maxConnectionsPerAddress: integer(
     'max-per-address',
     'Maximum peer and client connections per address',
-    connections,
-    'no limit',
+    usually('no limit', connections),
   ),
-  idleTimeoutMs: limit('idle-timeout', 'Maximum idle time in ms once --max-clients is reached', milliseconds, 10_000),
-  silenceTimeoutMs: limit('silence-timeout', 'Maximum time in ms a client may stall in a transfer', milliseconds, 5000),
-  frameTimeoutMs: limit(
+  idleTimeoutMs: duration(
+    'idle-timeout',
+    'Maximum idle time once --max-clients is reached',
+    usually('10s', milliseconds),
+  ),
+  silenceTimeoutMs: duration(
+    'silence-timeout',
+    'Maximum time a client may stall in a transfer',
+    usually('5s', milliseconds),
+  ),
+  frameTimeoutMs: duration(
     'frame-timeout',
-    'Maximum time in ms to transfer a frame or gRPC message',
-    milliseconds,
-    300_000,
+    'Maximum time to transfer a frame or gRPC message',
+    usually('5m', milliseconds),
   ),
-  maxClientRequestBytes: limit(
+  maxClientRequestBytes: size(
     'max-client-request-bytes',
     'Maximum request bytes in flight per client',
-    bytes,
-    2 ** 24,
+    usually('16MiB', bytes),
   ),
-  maxClientRequests: limit('max-client-requests', 'Maximum requests in flight per client', requests, 16_384),
-  maxClientReplyBytes: limit(
+  maxClientRequests: integer(
+    'max-client-requests',
+    'Maximum requests in flight per client',
+    usually('16384', requests),
+  ),
+  maxClientReplyBytes: size(
     'max-client-reply-bytes',
     'Maximum unread response bytes per client',
-    messageBytes,
-    '256 MiB over tcp, 64 MiB over grpc',
+    usually('256MiB over tcp, 64MiB over grpc', messageBytes),
   ),
-  maxQueuedBytes: limit('max-queued-bytes', 'Maximum bytes queued per peer; more are dropped', messageBytes, 2 ** 26),
-  maxFrameBytes: limit('max-frame-bytes', 'Maximum size of a frame or gRPC message', messageBytes, 2 ** 26),
-  maxHeaderBytes: limit(
+  maxQueuedBytes: size(
+    'max-queued-bytes',
+    'Maximum bytes queued per peer; more are dropped',
+    usually('64MiB', messageBytes),
+  ),
+  maxFrameBytes: size('max-frame-bytes', 'Maximum size of a frame or gRPC message', usually('64MiB', messageBytes)),
+  maxHeaderBytes: size(
     'max-header-bytes',
     'Maximum size of a handshake or gRPC headers',
-    { ...bytes, max: 65_535 },
-    '4096 over tcp, 65535 over grpc',
+    usually('4096 over tcp, 65535 over grpc', { ...bytes, max: 65_535 }),
   ),
-  maxHandshakes: limit('max-handshakes', 'Maximum pending handshakes; the oldest is closed first', connections, 1024),
-  handshakeTimeoutMs: limit('handshake-timeout', 'Maximum time in ms to complete a handshake', milliseconds, 3000),
-  peerTimeoutMs: limit('peer-timeout', 'Maximum silence in ms before a peer is unreachable', milliseconds, 3000),
+  maxHandshakes: integer(
+    'max-handshakes',
+    'Maximum pending handshakes; the oldest is closed first',
+    usually('1024', connections),
+  ),
+  handshakeTimeoutMs: duration(
+    'handshake-timeout',
+    'Maximum time to complete a handshake',
+    usually('3s', milliseconds),
+  ),
+  peerTimeoutMs: duration('peer-timeout', 'Maximum silence before a peer is unreachable', usually('3s', milliseconds)),
 };
 
 /** Returns only the limits that were given. Throws a `UsageError`. */

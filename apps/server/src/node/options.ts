@@ -1,5 +1,16 @@
 import { describeOpenFile } from '@raft/cli';
-import { checkName, choice, custom, integer, parseAddress, range, text, toggle } from '@raft/cli/internal';
+import {
+  checkName,
+  choice,
+  custom,
+  duration,
+  integer,
+  parseAddress,
+  range,
+  size,
+  text,
+  toggle,
+} from '@raft/cli/internal';
 import type { CommandLine, Flag, Program } from '@raft/cli/internal';
 import { authFlags, readAuthOptions } from '../auth/options.js';
 import type { AuthOptions } from '../auth/options.js';
@@ -18,9 +29,8 @@ import type { ConnectionLimits } from './limit-options.js';
 import { logFormats, logLevels } from './log.js';
 import type { LogFormat, LogLevelName } from './log.js';
 
-const milliseconds = { min: 1, max: 600_000, unit: 'milliseconds' };
+const milliseconds = { min: 1, max: 600_000 };
 const entries = { min: 0, max: 1_000_000_000_000, unit: 'entries' };
-const bytes = { min: 1, unit: 'bytes' };
 
 // `readOptions` copies these tables into `ServerOptions` under the same keys.
 const cluster = {
@@ -45,11 +55,10 @@ const storage = {
     ...entries,
     defaultDescription: '100000, more for a large store',
   }),
-  snapshotThresholdBytes: integer('snapshot-threshold-bytes', 'Log bytes between snapshots; 0 disables this trigger', {
-    ...bytes,
+  snapshotThresholdBytes: size('snapshot-threshold-bytes', 'Log bytes between snapshots; 0 disables this trigger', {
     min: 0,
     max: 2 ** 49,
-    defaultDescription: '67108864, more for a large store',
+    defaultDescription: '64MiB, more for a large store',
   }),
   retainedEntries: integer('retained-entries', 'Entries kept from before a snapshot, for lagging followers', {
     ...entries,
@@ -58,11 +67,11 @@ const storage = {
 };
 
 const raft = {
-  heartbeatIntervalMs: integer('heartbeat-interval', 'Milliseconds between heartbeats to an idle follower', {
+  heartbeatIntervalMs: duration('heartbeat-interval', 'Time between heartbeats to an idle follower', {
     ...milliseconds,
     default: 100,
   }),
-  electionTimeoutMs: range('election-timeout', 'min-max in milliseconds; min is at least two heartbeat intervals', {
+  electionTimeoutMs: range('election-timeout', 'min-max; min is at least two heartbeat intervals', {
     ...milliseconds,
     default: { min: 500, max: 1000 },
   }),
@@ -90,18 +99,17 @@ const raft = {
 };
 
 const store = {
-  maxKeyBytes: integer('max-key-bytes', 'Largest key', { ...bytes, max: 65_536, default: 4096 }),
-  maxValueBytes: integer('max-value-bytes', 'Largest value', { ...bytes, max: 2 ** 21, default: 2 ** 20 }),
-  sessionTimeoutMs: integer('session-timeout', 'Milliseconds after which an unused client session expires', {
-    ...milliseconds,
+  maxKeyBytes: size('max-key-bytes', 'Largest key', { min: 1, max: 65_536, default: 4096 }),
+  maxValueBytes: size('max-value-bytes', 'Largest value', { min: 1, max: 2 ** 21, default: 2 ** 20 }),
+  sessionTimeoutMs: duration('session-timeout', 'Time after which an unused client session expires', {
     min: 1000,
     max: 31_536_000_000,
     default: 3_600_000,
   }),
-  maxMemoryMiB: integer('max-memory', 'Memory for the key-value store in MiB; writes are rejected at 85%', {
+  maxMemoryMiB: size('max-memory', 'Memory for the store; a bare number is MiB. Writes are rejected at 85%', {
     min: 128,
     max: 2 ** 22,
-    unit: 'mebibytes',
+    unit: 'MiB',
     defaultDescription: 'up to half of the memory',
   }),
 };
@@ -230,8 +238,9 @@ export function describeRisks({ priority, clusterTokenFile }: ServerOptions): st
 /** Returns the members of a new cluster, or undefined for a node that joins an existing one. */
 function readPeers(line: CommandLine, id: string, { listens }: TransportChoice): ServerOptions['peers'] {
   if (line.get(cluster.join)) {
-    // RAFT_PEERS may be set for raft-client.
-    if (!line.hasArgument(cluster.peers)) return undefined;
+    // RAFT_PEERS may be set for raft-client, and a `--join` from outside the file overrides the peers in it.
+    const origin = line.origin(cluster.peers);
+    if (origin !== 'arguments' && (origin !== 'file' || line.origin(cluster.join) !== 'file')) return undefined;
     throw new UsageError(
       '--join cannot be combined with --peers: a joining node learns the membership from the cluster',
     );

@@ -31,5 +31,6 @@ export function splitList(text: string): string[] {
 }
 
 export function findDuplicate(names: readonly string[]): string | undefined {
-  return names.find((name, at) => names.indexOf(name) !== at);
+  const seen = new Set<string>();
+  return names.find((name) => seen.has(name) || !seen.add(name));
 }

@@ -9,6 +9,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export interface Setting {
   readonly text: string;
   readonly source: string;
+  readonly origin: 'arguments' | 'environment' | 'file';
 }
 
 type Values<Table extends FlagTable> = { [Key in keyof Table]: ReturnType<Table[Key]['parse']> };
@@ -40,7 +41,7 @@ export class CommandLine {
     if (given === undefined) return flag.default as T;
     if (flag.verbatim) return flag.parse(given, this.source(flag));
     const text = plainValue(given);
-    if (text === '') throw new UsageError(`${this.source(flag)} is empty; set a value or omit it`);
+    if (text === '') throw new UsageError(`${this.source(flag)} is empty; set a value`);
     return flag.parse(text, this.source(flag));
   }
 
@@ -74,6 +75,10 @@ export class CommandLine {
   /** Whether the flag was given as an argument, rather than in the environment or a file. */
   hasArgument({ name }: Flag): boolean {
     return this.#settings.get(name)?.source === `--${name}`;
+  }
+
+  origin({ name }: Flag): Setting['origin'] | undefined {
+    return this.#settings.get(name)?.origin;
   }
 
   /** Adds settings of lower precedence. */

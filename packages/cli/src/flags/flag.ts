@@ -1,12 +1,23 @@
 import { readSwitch } from '../spellings.js';
 import { UsageError } from '../usage-error.js';
+import {
+  formatDuration,
+  formatSize,
+  isDecimal,
+  parseDuration,
+  parseDurationRange,
+  parseSize,
+  unitsBytes,
+  unitsMs,
+} from './units.js';
+import type { TimeUnit } from './units.js';
 
 /** One setting. Its declaration drives parsing, validation, the environment, the config file, help and completion. */
 export interface Flag<T = unknown> extends FlagOptions<T> {
   /** The name without its leading dashes. */
   readonly name: string;
   readonly describe: string;
-  readonly type: 'string' | 'number' | 'boolean';
+  readonly type: 'string' | 'number' | 'boolean' | 'duration' | 'size';
   readonly choices?: readonly string[];
   /** Parses the flag's text. `source` names where it was set, for the {@link UsageError} thrown if it is invalid. */
   parse(text: string, source: string): T;
@@ -22,10 +33,10 @@ interface FlagOptions<Default> {
   readonly verbatim?: true;
 }
 
-interface Bounds {
+interface Bounds<Unit = string> {
   readonly min: number;
   readonly max: number;
-  readonly unit?: string;
+  readonly unit?: Unit;
 }
 
 export function custom<T, Default extends T | undefined = undefined>(
@@ -83,47 +94,60 @@ export function decimal(name: string, describe: string, options: Bounds & { read
   return { name, describe, type: 'number', parse, ...options };
 }
 
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** A length of time, such as `500ms`, `30s`, `5m` or `1.5h`. A bare number, the bounds and the value are milliseconds. */
+/** A length of time, such as `500ms` or `1.5h`. A bare number, the bounds and the value are in `unit` (default: ms). */
 export function duration<Default extends number | undefined = undefined>(
   name: string,
   describe: string,
-  options: Omit<Bounds, 'unit'> & FlagOptions<Default>,
+  options: Bounds<TimeUnit> & FlagOptions<Default>,
 ): Flag<number | NoInfer<Default>> {
-  const { min, max } = options;
+  const { min, max, unit = 'ms' } = options;
+  const format = (value: number): string => (unit === 'd' ? `${value}d` : formatDuration(value * unitsMs[unit]));
   const parse = (given: string, source: string): number => {
-    const [, whole, fraction = '', unit = 'ms'] = /^(\d+)(?:\.(\d+))?(ms|s|m|h)?$/.exec(given) ?? [];
-    // Divide last, because 1.1 * 3_600_000 is not an integer in floating point.
-    const ms = (Number(`${whole}${fraction}`) * unitsMs[unit]!) / 10 ** fraction.length;
-    if (Number.isInteger(ms) && ms >= min && ms <= max) return ms;
-    const bounds = `from ${formatDuration(min)} to ${formatDuration(max)}`;
-    return reject(given, source, `a duration ${bounds}, in ms (the default), s, m or h, such as 30s`);
+    const value = parseDuration(given, unit);
+    if (value >= min && value <= max) return value;
+    const bounds = `from ${format(min)} to ${format(max)}`;
+    return reject(given, source, `a duration ${bounds}, in ${listUnits(Object.keys(unitsMs), unit)}`);
   };
-  const shown = options.default === undefined ? {} : { defaultDescription: formatDuration(options.default) };
-  return { name, describe, type: 'string', parse, ...shown, ...options };
+  const shown = options.default === undefined ? {} : { defaultDescription: format(options.default) };
+  return { name, describe, type: 'duration', parse, ...shown, ...options };
 }
 
-/** Formats milliseconds in the largest unit that needs no fraction. */
-export function formatDuration(ms: number): string {
-  const [unit, size] = Object.entries(unitsMs).findLast(([, size]) => ms >= size && ms % size === 0) ?? ['ms', 1];
-  return `${ms / size}${unit}`;
-}
-
-/** Two integers, written `min-max`. */
+/** Two durations, written `min-max`. Bare numbers, the bounds and the values are milliseconds. */
 export function range(
   name: string,
   describe: string,
-  options: Bounds & { readonly default: Bounds },
-): Flag<Omit<Bounds, 'unit'>> {
-  const example = `${options.default.min}-${options.default.max}`;
-  const parse = (given: string, source: string): Bounds => {
-    const [, min = '', max = ''] = /^(\d+)-(\d+)$/.exec(given) ?? [];
-    const isValid = isWithin(min, options) && isWithin(max, options) && Number(min) < Number(max);
-    const wanted = `min-max, two integers ${describeBounds(options)} with min less than max, such as ${example}`;
-    return isValid ? { min: Number(min), max: Number(max) } : reject(given, source, wanted);
+  options: Bounds<never> & { readonly default: Bounds<never> },
+): Flag<Bounds<never>> {
+  const example = `${formatDuration(options.default.min)}-${formatDuration(options.default.max)}`;
+  const parse = (given: string, source: string): Bounds<never> => {
+    const { min, max } = parseDurationRange(given);
+    if (min >= options.min && min < max && max <= options.max) return { min, max };
+    const bounds = `from ${formatDuration(options.min)} to ${formatDuration(options.max)}`;
+    return reject(given, source, `min-max, two durations ${bounds} with min less than max, such as ${example}`);
   };
-  return { name, describe, type: 'string', parse, defaultDescription: example, ...options };
+  return { name, describe, type: 'duration', parse, defaultDescription: example, ...options };
+}
+
+/** An amount of data, such as `64MiB` or `1GB`. A bare number, the bounds and the value are in `unit` (default: bytes). */
+export function size<Default extends number | undefined = undefined>(
+  name: string,
+  describe: string,
+  options: Bounds<keyof typeof unitsBytes> & FlagOptions<Default>,
+): Flag<number | NoInfer<Default>> {
+  const { min, max, unit = 'bytes' } = options;
+  const format = (value: number): string => formatSize(value * unitsBytes[unit]);
+  const parse = (given: string, source: string): number => {
+    const value = parseSize(given, unit);
+    if (value >= min && value <= max) return value;
+    const units = listUnits(['bytes', 'KiB', 'MiB', 'GiB', 'kB', 'MB', 'GB'], unit);
+    return reject(given, source, `a size from ${format(min)} to ${format(max)}, in ${units}`);
+  };
+  const shown = options.default === undefined ? {} : { defaultDescription: format(options.default) };
+  return { name, describe, type: 'size', parse, ...shown, ...options };
+}
+
+function listUnits(units: readonly string[], bare: string): string {
+  return listOf(units.map((unit) => (unit === bare ? `${unit} (the default)` : unit)));
 }
 
 export function describeDefault(flag: Flag): string | undefined {
@@ -135,9 +159,8 @@ export function listOf(names: readonly string[]): string {
   return names.join(', ').replace(/, ([^,]*)$/, ' or $1');
 }
 
-/** Only decimal notation counts: `Number` alone would also accept `0x10`, `1e3` and an empty string. */
 function isWithin(given: string, { min, max }: Bounds): boolean {
-  return /^\d+(\.\d+)?$/.test(given) && Number(given) >= min && Number(given) <= max;
+  return isDecimal(given) && Number(given) >= min && Number(given) <= max;
 }
 
 function describeBounds({ min, max, unit }: Bounds): string {

@@ -8,6 +8,11 @@ import type { Program, Subcommand } from './program.js';
 
 export const builtInFlags: readonly Flag[] = [toggle('help', 'Show this help'), toggle('version', 'Show the version')];
 
+const unitNotes = {
+  duration: 'A duration is written 500ms, 5s, 1m30s, 1.5h or 7d. A bare number is milliseconds unless noted.',
+  size: 'A size is written 64MiB or 64Mi (powers of 1024), or 64MB (powers of 1000). A bare number is bytes unless noted.',
+};
+
 const completion: Subcommand = { usage: 'bash|zsh', describe: 'Print a shell completion script', uses: [] };
 
 /** Returns the help of a subcommand, or the general help if there is no such subcommand. */
@@ -22,10 +27,13 @@ export async function helpOf(program: Program, name: string | undefined): Promis
     .help(false)
     .version(false)
     .locale('en')
-    .epilogue(program.epilogue)
     .wrap(120);
+  const notes = new Set<string>();
   const add = (group: string, flags: readonly Flag[]): void => {
-    for (const flag of flags) parser.option(flag.name, { group, ...optionOf(flag) });
+    for (const flag of flags) {
+      parser.option(flag.name, { group, ...optionOf(flag) });
+      if (flag.type === 'duration' || flag.type === 'size') notes.add(unitNotes[flag.type]);
+    }
   };
   if (command === undefined) {
     for (const [name, { usage = '', describe }] of commands) parser.command(`${name} ${usage}`.trim(), describe);
@@ -35,7 +43,7 @@ export async function helpOf(program: Program, name: string | undefined): Promis
   const isUsed = (flag: Flag): boolean => command?.uses?.includes(flag) ?? true;
   for (const [group, table] of Object.entries(program.groups)) add(`${group}:`, Object.values(table).filter(isUsed));
   add('Options:', builtInFlags);
-  return parser.getHelp();
+  return parser.epilogue([...notes, program.epilogue].join('\n')).getHelp();
 }
 
 /** Returns the completions for shells and the interactive prompt. */
@@ -58,7 +66,8 @@ function commandsOf({ name, commands = {}, programs = [] }: Program): Map<string
 }
 
 function optionOf(flag: Flag): Options {
-  const { type, describe, choices } = flag;
+  const { describe, choices } = flag;
+  const type = flag.type === 'duration' || flag.type === 'size' ? 'string' : flag.type;
   return { type, describe, choices, defaultDescription: type === 'boolean' ? undefined : describeDefault(flag) };
 }
 

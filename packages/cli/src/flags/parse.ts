@@ -44,7 +44,7 @@ export async function parseCommandLine(
   for (const flag of program.sharedEnvOnly ? flagsOf(program, []) : accepted) {
     const source = variableOf(program, flag.name);
     const text = env[source];
-    if (text !== undefined) settings.set(flag.name, { text, source });
+    if (text !== undefined) settings.set(flag.name, { text, source, origin: 'environment' });
   }
   for (const flag of flagsOf(program)) {
     const [text] = values.get(flag.name) ?? [];
@@ -53,7 +53,7 @@ export async function parseCommandLine(
     if (!isOff && !accepted.some((one) => one.name === flag.name)) {
       throw new UsageError(`${command} does not accept --${flag.name}`);
     }
-    settings.set(flag.name, { text, source: `--${flag.name}` });
+    settings.set(flag.name, { text, source: `--${flag.name}`, origin: 'arguments' });
   }
   for (const [at, text] of (subcommand?.words ? [] : words).entries()) {
     const operand = subcommand?.operands?.[at]?.name;
@@ -62,7 +62,7 @@ export async function parseCommandLine(
     }
     if (values.has(operand))
       throw new UsageError(`the ${operand} was given both as an argument and as --${operand}; specify it only once`);
-    settings.set(operand, { text, source: operand });
+    settings.set(operand, { text, source: operand, origin: 'arguments' });
   }
   const rest = args.includes('--') ? args.slice(args.indexOf('--') + 1) : [];
   return new CommandLine({ command, words, rest, env }, settings);
