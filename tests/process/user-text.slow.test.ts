@@ -79,6 +79,13 @@ describe('control characters', () => {
     expect(input).toContain(escaped);
     expect(input).not.toContain('\u009b');
   });
+
+  it('are escaped when the prompt echoes pasted text', async (context) => {
+    const terminal = promptOn(context);
+    await terminal.says(/> /);
+    terminal.child.stdin?.write('get a\u009b\u202eb\r');
+    expect((await terminal.says(/get (\S*)\s[^]*not found/))[1]).toBe(String.raw`a\u009b\u202eb`);
+  });
 });
 
 describe('text that is not UTF-8', () => {

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
+import { Writable } from 'node:stream';
 import { describeUnknownVariables, UsageError } from '@raft/cli';
-import { completionsOf } from '@raft/cli/internal';
+import { completionsOf, escapeControls } from '@raft/cli/internal';
 import { runLine } from '../cli.js';
 import type { ProgramContext } from '../cli.js';
 import { Connections } from '../connection/connections.js';
@@ -31,7 +32,8 @@ export async function runPrompt(context: ProgramContext): Promise<number> {
   let interrupt: (() => void) | undefined;
   const terminal = createInterface({
     input: process.stdin,
-    output: process.stdout,
+    output: echoTo(process.stdout),
+    terminal: true,
     prompt: '> ',
     completer: complete,
     history,
@@ -73,6 +75,18 @@ export async function runPrompt(context: ProgramContext): Promise<number> {
   writeHistory(history);
   await connections.close();
   return exitCodes.done;
+}
+
+/** readline echoes pasted C1 and bidirectional controls as they are. Its own cursor movements must get through. */
+function echoTo(screen: NodeJS.WriteStream): Writable {
+  const echo = new Writable({
+    write(chunk: Buffer, _encoding, done) {
+      screen.write(escapeControls(chunk.toString(), '\u001b\r\n\t'));
+      done();
+    },
+  });
+  screen.on('resize', () => echo.emit('resize'));
+  return Object.defineProperty(echo, 'columns', { get: () => screen.columns });
 }
 
 async function run(line: string, connections: Connections, context: ProgramContext): Promise<void> {
