@@ -46,7 +46,7 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
 
   it('plays a scenario to the end with the same event log as the CLI', async () => {
     await visit('#s=commit-figure-8');
-    const printed = execFileSync(process.execPath, ['packages/testkit/dist/scenario/main.js', 'commit-figure-8'], {
+    const printed = execFileSync(process.execPath, ['scripts/scenario.mjs', 'commit-figure-8'], {
       cwd: join(here, '../..'),
       encoding: 'utf8',
     });

@@ -38,7 +38,7 @@ function wordsOf({ frames }: Track): string[] {
 
 describe('every scenario', () => {
   // Run all scenarios in a single CLI process.
-  const program = fileURLToPath(new URL('../../../packages/testkit/dist/scenario/main.js', import.meta.url));
+  const program = fileURLToPath(new URL('../../../scripts/scenario.mjs', import.meta.url));
   const printed = execFileSync(process.execPath, [program, ...Object.keys(scenarios)], { encoding: 'utf8' });
 
   it.each(Object.entries(scenarios))('%s matches the CLI output and explains every event', (_, script) => {

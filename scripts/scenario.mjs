@@ -1,13 +1,17 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+// Runs built-in scenarios or script files and prints their events: pnpm scenario NAME|FILE …
+import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { ScenarioPlayer } from './player.js';
-import { scenarioPurpose } from './run.js';
+import { readTextFile } from '@raft/cli';
+import { ScenarioPlayer, scenarioPurpose } from '@raft/testkit';
 
-const folder = fileURLToPath(new URL('../../scenarios/', import.meta.url));
+const folder = fileURLToPath(new URL('../packages/testkit/scenarios/', import.meta.url));
 const known = readdirSync(folder).map((file) => file.replace(/\.txt$/, ''));
 
-/** Runs built-in scenarios or script files and prints their events. Returns the exit code. */
-function main(names: readonly string[]): number {
+/**
+ * Returns the exit code.
+ * @param {readonly string[]} names
+ */
+function main(names) {
   const paths = names.map((name) => (known.includes(name) ? `${folder}${name}.txt` : name));
   const missing = paths.find((path) => !existsSync(path));
   if (missing !== undefined) console.error(`No such scenario or file: ${missing}`);
@@ -15,12 +19,14 @@ function main(names: readonly string[]): number {
     console.error(`pnpm scenario NAME|FILE …\n${known.map((name) => `  ${name}`).join('\n')}`);
     return missing === undefined ? 0 : 2;
   }
-  return Math.max(...paths.map((path) => print(readFileSync(path, 'utf8'))));
+  return Math.max(...paths.map(play));
 }
 
-function print(script: string): number {
-  console.log(`${scenarioPurpose(script)}\n`);
+/** @param {string} path */
+function play(path) {
   try {
+    const script = readTextFile(path, path).text;
+    console.log(`${scenarioPurpose(script)}\n`);
     const player = new ScenarioPlayer(script);
     for (let step = player.next(); step !== undefined && !player.isFree; step = player.next()) console.log(step.text);
     return 0;
