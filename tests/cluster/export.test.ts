@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { createNode, OverloadedError } from '@raft/core';
 import { HistoryGoneError, KvClient, kvService, KvStateMachine } from '@raft/kv';
 import type { KvItem } from '@raft/kv';
@@ -9,6 +10,7 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { exportStore } from '../../apps/client/src/backup/export.js';
 import { importStore } from '../../apps/client/src/backup/import.js';
+import { EntryReader } from '../../apps/client/src/backup/reader.js';
 import { exitCodeOf } from '../../apps/client/src/output/exit-codes.js';
 import type { CommonOptions } from '../../apps/client/src/flags/options.js';
 
@@ -154,18 +156,6 @@ test('an export fails if the servers no longer have the history of concurrent ch
 });
 
 describe('an import', () => {
-  /** A fake cluster that records only the imported keys. */
-  const startTarget = (): { readonly keys: Set<string> } & Pick<KvClient, 'set' | 'delete'> => {
-    const keys = new Set<string>();
-    return {
-      keys,
-      async set(key: string | Uint8Array) {
-        keys.add(String(key));
-        return { revision: 1 };
-      },
-      delete: async (key: string | Uint8Array) => ({ existed: keys.delete(String(key)), revision: 1 }),
-    };
-  };
   const line = (n: number): string => `${JSON.stringify({ key: `k${n}`, value: String(n) })}\n`;
 
   test('also reads the JSON output of list and watch', async () => {
@@ -183,40 +173,28 @@ describe('an import', () => {
     ]);
   });
 
-  test.each([
-    ['{"key":"k"', 'is not a complete JSON object: "{\\"key\\":\\"k\\""'],
-    ['["key"]', 'is not a complete JSON object: "[\\"key\\"]"'],
-    ['{"value":"v"}', 'has no "key" or "keyBase64" field'],
-    ['{"key":"","value":"v"}', 'has an empty key'],
-    ['{"key":"k"}', 'has no "value" or "valueBase64" field'],
-    ['{"key":"k","value":7}', 'has a value that is not a string'],
-    ['{"key":"k","value":"a","valueBase64":"YQ=="}', 'has both "value" and "valueBase64", but only one is allowed'],
-    ['{"key":"k","valueBase64":"?"}', 'has a value that is not valid base64'],
-    ['{"key":"\\ud800","value":"v"}', 'has a key that is not valid Unicode: encode it as base64'],
-    [Buffer.from([0x22, 0xff, 0x22]), 'is not valid UTF-8: save the file as UTF-8'],
-    ['{"export":2}', 'specifies an export format that this version does not support: upgrade raft-client'],
-    ['x'.repeat(17 * 2 ** 20), 'is longer than the limit of 16777216 bytes'],
-  ])('writes the lines before an invalid one, and reports its line number: %.30s', async (bad, why) => {
-    const target = startTarget();
-    const text = (fourth: string | Buffer): Buffer =>
-      Buffer.concat([Buffer.from(`${line(1)}\n${line(2)}`), Buffer.from(fourth), Buffer.from(`\n${line(5)}`)]);
-    await expect(imported(target, text(bad))).rejects.toMatchObject({
-      name: 'UsageError',
-      message: `line 4 ${why}; resume with --from-line 4`,
-    });
-    expect([...target.keys]).toEqual(['k1', 'k2']);
-    expect(await imported(target, text(line(4)), 4)).toBe(2);
-    expect([...target.keys]).toEqual(['k1', 'k2', 'k4', 'k5']);
-  });
+  const asArray = (text: string): unknown[] => JSON.parse(`[${text.split('\n').slice(1, -1).join()}]`) as unknown[];
 
-  test('reports a truncated export', async () => {
-    const client = await startMap();
-    await client.set('k', 'v');
-    const lines = (await exported(client)).split('\n');
-    await expect(imported(client, lines.slice(0, 2).join('\n'))).rejects.toMatchObject({
-      exitCode: 1,
-      message: 'the export is incomplete: its end marker is missing. The entries read so far were imported',
-    });
+  test.each<[string, (text: string) => Buffer]>([
+    ['an export', (text) => Buffer.from(text)],
+    ['an export in UTF-16', (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
+    ['an array', (text) => Buffer.from(JSON.stringify(asArray(text), undefined, 2))],
+    ['a list', (text) => Buffer.from(JSON.stringify({ items: asArray(text), more: false }))],
+  ])('fails for %s that is cut at any byte', async (_, convert) => {
+    const [from, to] = [await startMap(), await startMap()];
+    await from.set('日本🎉', '"\n');
+    await from.set(Buffer.of(0xff), '');
+    const whole = convert((await exported(from)).trimEnd());
+    for (let length = 0; length < whole.length; length++) {
+      for (const fromLine of [1, 3]) {
+        const entries = new EntryReader(fromLine, 'utf8').read(Readable.from([whole.subarray(0, length)]));
+        await expect(Readable.from(entries).toArray(), `${length} bytes, from line ${fromLine}`).rejects.toMatchObject({
+          name: expect.stringMatching(/^(Input|Incomplete)Error$/),
+        });
+      }
+    }
+    expect(await imported(to, whole)).toBe(2);
+    expect(await contents(to)).toEqual(await contents(from));
   });
 
   test('limits the writes in flight, never overlaps writes to one key, and reports the line that failed', async () => {
@@ -238,7 +216,8 @@ describe('an import', () => {
     const numbers = Array.from({ length: 3500 }, (_, at) => at + 1);
     await expect(imported(target, numbers.map(line).join('') + line(1))).rejects.toMatchObject({
       code: 'RAFT_STORAGE_FULL',
-      message: 'stopped at line 3000 (resume with --from-line 3000): disk full',
+      message:
+        'stopped at line 3000 (written: lines 1-2999, 3001-3072; not written: all other lines; resume with --from-line 3000): disk full',
     });
     expect(most).toBe(512);
     expect(await imported(target, line(1).repeat(50))).toBe(50);

@@ -1,100 +1,139 @@
-import { createReadStream, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { RaftError, TimeoutError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import { UsageError } from '@raft/cli';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
-import { exitCodes, NotDoneError } from '../output/exit-codes.js';
+import { chunksOf } from '../input/file.js';
+import { InputError } from '../input/text.js';
+import { exitCodeOf, exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 import { batchesOf } from './batches.js';
+import { Outcomes } from './outcomes.js';
+import type { Outcome } from './outcomes.js';
+import { EntryReader, IncompleteError } from './reader.js';
 
 /** Default write timeout, long enough for an import to survive an election. */
 const writeTimeoutMs = 60_000;
+/** How long an interrupt waits for the writes in flight. Aborting them immediately would leave their outcome unknown. */
+const interruptGraceMs = 1000;
 
 interface ImportContext {
   /** Ends the import after the writes in flight. */
   interrupted?(): AbortSignal;
   progress?(line: string): void;
+  note?(text: string): void;
 }
 
-/** Imports an export in batches. Errors include the line number to resume from. */
+/** Imports entries in batches. An error says which of them were written, and how to resume. */
 export async function importStore(
   { file, fromLine }: Extract<Request, { command: 'import' }>,
   client: Pick<KvClient, 'set' | 'delete'>,
   options: CommonOptions,
-  { interrupted, progress }: ImportContext,
+  { interrupted, progress, note }: ImportContext,
 ): Promise<Result> {
   const signal = interrupted?.();
-  const input = openInput(file, signal);
-  const callOptions = { timeoutMs: options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs, signal };
+  const input = await openInput(file, signal);
+  const reader = new EntryReader(fromLine, options.encoding);
+  const outcomes = new Outcomes();
+  const writes = new AbortController();
+  signal?.addEventListener('abort', () => void setTimeout(() => writes.abort(), interruptGraceMs).unref());
+  const callOptions = { timeoutMs: options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs, signal: writes.signal };
   let count = 0;
-  let nextLine = fromLine;
+  let omitted = 0;
   const ticker = setInterval(() => progress?.(`${count} entries${input.share()}`), 1000);
   try {
-    for await (const batch of batchesOf(input.chunks, fromLine)) {
-      const writes = batch.map(async ({ key, value }) =>
-        value === undefined ? client.delete(key, callOptions) : client.set(key, value, callOptions),
+    for await (const batch of batchesOf(reader.read(input.chunks))) {
+      const settled = await Promise.allSettled(
+        batch.map(async ({ key, value }) => {
+          if (signal?.aborted === true) throw new NotDoneError('interrupted', exitCodes.failed);
+          return value === undefined ? client.delete(key, callOptions) : client.set(key, value, callOptions);
+        }),
       );
-      const outcomes = await Promise.allSettled(writes);
-      const failed = outcomes.findIndex(({ status }) => status === 'rejected');
-      nextLine = batch.at(failed)?.line ?? nextLine;
-      if (failed >= 0) throw atLine(nextLine, (outcomes[failed] as PromiseRejectedResult).reason);
-      nextLine += 1;
+      batch.forEach((entry, at) => outcomes.add(entry, outcomeOf(settled[at]!)));
+      const failure = settled.find((one) => one.status === 'rejected');
+      if (failure !== undefined) throw failure.reason;
       count += batch.length;
+      omitted += batch.filter(({ isEphemeral }) => isEphemeral).length;
     }
   } catch (error) {
-    if (signal?.aborted !== true) throw error;
-    throw new NotDoneError(`interrupted; resume with --from-line ${nextLine}`, exitCodes.failed);
+    throw explain(error, { reader, outcomes, fromLine, isFile: input.isFile, isInterrupted: signal?.aborted === true });
   } finally {
     clearInterval(ticker);
   }
-  return result(options, `imported ${count} entries\n`, { entries: count });
+  if (omitted > 0) note?.(`entries with a TTL or a lease were imported as deletions: ${omitted}`);
+  return result(options, `imported ${count} entries\n`, { entries: count, omitted: omitted > 0 ? omitted : undefined });
 }
 
-/** Adds the line number to resume from to a write error. */
-function atLine(line: number, error: unknown): unknown {
-  const where = `stopped at line ${line} (resume with --from-line ${line})`;
-  if (error instanceof TimeoutError) {
-    return new TimeoutError(`${where}: ${error.message}`, { cause: error, reason: error.reason });
+function outcomeOf(write: PromiseSettledResult<unknown>): Outcome {
+  if (write.status === 'fulfilled') return 'written';
+  return (exitCodeOf(write.reason) ?? exitCodes.unknown) === exitCodes.unknown ? 'unknown' : 'not written';
+}
+
+interface StoppedImport {
+  readonly reader: EntryReader;
+  readonly outcomes: Outcomes;
+  readonly fromLine: number;
+  readonly isFile: boolean;
+  readonly isInterrupted: boolean;
+}
+
+/** Adds to an error what was written and how to resume. */
+function explain(error: unknown, { reader, outcomes, fromLine, isFile, isInterrupted }: StoppedImport): unknown {
+  const { line, number } = outcomes.firstMissing ?? reader.position;
+  const where = reader.sharesLines ? `entry ${number} on line ${line}` : `line ${line}`;
+  const written = outcomes.describe(reader.sharesLines ? 'number' : 'line', fromLine);
+  // Resuming writes some entries again, which is safe because it keeps their order. A pipe from a new export has
+  // different lines, so skipping any of them would lose keys.
+  const resumeLine = Math.max(line, fromLine);
+  const resume = `resume with --from-line ${resumeLine}${isFile ? '' : ' only if the earlier lines are the same'}`;
+  const report = resumeLine === 1 ? written : `${written}; ${resume}`;
+  const maybeDone = outcomes.hasUnknown;
+  if (isInterrupted) {
+    return new NotDoneError(`interrupted (${report})`, maybeDone ? exitCodes.unknown : exitCodes.failed);
   }
+  if (error instanceof IncompleteError) return new NotDoneError(`${error.message} (${written})`, exitCodes.failed);
+  if (error instanceof InputError) {
+    const advice = resumeLine === 1 ? '' : `; after you fix it, ${resume}`;
+    return new UsageError(`${where} ${error.message} (${written}${advice})`);
+  }
+  if (error instanceof UsageError) return new UsageError(`${error.message} (${written})`);
   if (!(error instanceof RaftError)) return error;
-  return new RaftError(error.code, `${where}: ${error.message}`, { cause: error, maybeDone: error.maybeDone });
+  // The cause comes last, because the caller replaces the reason of a timeout with its own diagnosis.
+  const message = `stopped at ${where} (${report}): ${error.message}`;
+  if (error instanceof TimeoutError && !maybeDone) {
+    return new TimeoutError(message, { cause: error, reason: error.reason ?? error.message });
+  }
+  return new RaftError(error.code, message, { cause: error, maybeDone });
 }
 
 interface Input {
   readonly chunks: AsyncIterable<Uint8Array>;
+  /** Whether the input is a regular file, which a second run reads with the same lines. */
+  readonly isFile: boolean;
   /** Returns how much of the file has been read, for display. */
   share(): string;
 }
 
-function openInput(file: string, signal: AbortSignal | undefined): Input {
+async function openInput(file: string, signal: AbortSignal | undefined): Promise<Input> {
   const isStdin = file === '-';
   if (isStdin && process.stdin.isTTY) {
     throw new UsageError('import needs input: pass a file name, or pipe an export to stdin');
   }
-  const reject = (error: unknown): never => {
-    throw new UsageError(`cannot read ${file} (${(error as NodeJS.ErrnoException).code})`);
-  };
-  let size = 0;
-  try {
-    if (!isStdin) ({ size } = statSync(file));
-  } catch (error) {
-    reject(error);
-  }
-  const stream = isStdin ? process.stdin : createReadStream(file);
-  // Otherwise an interrupt would wait for the next input.
-  signal?.addEventListener('abort', () => stream.destroy());
+  // If this fails, so does the read, which reports the error.
+  const stats = isStdin ? undefined : await stat(file).catch(() => undefined);
+  const size = stats?.size ?? 0;
   let read = 0;
   async function* chunks(): AsyncGenerator<Uint8Array, void, void> {
-    try {
-      for await (const chunk of stream as AsyncIterable<Uint8Array>) {
-        read += chunk.length;
-        yield chunk;
-      }
-    } catch (error) {
-      reject(error);
+    for await (const chunk of chunksOf(file, isStdin ? 'stdin' : file, { signal })) {
+      read += chunk.length;
+      yield chunk;
     }
   }
-  return { chunks: chunks(), share: () => (size === 0 ? '' : `, ${Math.floor((100 * read) / size)} % of the file`) };
+  return {
+    chunks: chunks(),
+    isFile: stats?.isFile() === true,
+    share: () => (size === 0 ? '' : `, ${Math.floor((100 * read) / size)} % of the file`),
+  };
 }

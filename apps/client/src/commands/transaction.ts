@@ -1,18 +1,23 @@
 import { UsageError } from '@raft/cli';
 import type { KvClient, OperationResult } from '@raft/kv';
-import { asUtf8, toBytes } from '../encoding.js';
+import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 import type { CommonOptions } from '../flags/options.js';
+import { chunksOf } from '../input/file.js';
+import { parseValue, Tokenizer, unexpected } from '../input/json.js';
+import type { Parser, Token } from '../input/json.js';
+import { InputError, textOf } from '../input/text.js';
 import { exitCodes } from '../output/exit-codes.js';
 import { itemJson, jsonOf, shown } from '../output/print.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
-import { readInput } from './value.js';
 
 type Transaction = Parameters<KvClient['transaction']>[0];
 
 /** Far more than a log entry holds, even with JSON escapes. */
-const maxInputBytes = 32 * 1024 * 1024;
+const maxBytes = 32 * 1024 * 1024;
+/** Far more than the largest number of operations needs. It bounds the memory for input that has many tiny values. */
+const maxTokens = 100_000;
 
 /** The fields that hold a key, a value or the name of a lock. */
 const byteFields = new Set(['key', 'value', 'lock', 'get', 'set', 'delete', 'deletePrefix', 'increment']);
@@ -23,7 +28,7 @@ export async function transaction(file: string, client: KvClient, options: Commo
     throw new UsageError('transaction needs input: pass a file name, or pipe JSON to stdin');
   }
   const { encoding } = options;
-  const request = parse(await readInput(file, file === '-' ? 'stdin' : file, maxInputBytes), encoding);
+  const request = await readTransaction(file, encoding);
   const { succeeded, revision, results } = await client.transaction(request);
   const operations = (succeeded ? request.success : request.failure) ?? [];
   const described = results.map((one, at) => {
@@ -37,22 +42,52 @@ export async function transaction(file: string, client: KvClient, options: Commo
 }
 
 /** Decodes keys and values. The client library validates the rest. */
-function parse(input: Uint8Array, encoding: Encoding): Transaction {
-  const text = asUtf8(input);
-  if (text === undefined) throw new UsageError('the transaction is not valid UTF-8');
-  let parsed: unknown;
+async function readTransaction(file: string, encoding: Encoding): Promise<Transaction> {
+  const tokenizer = new Tokenizer();
+  const parser = parseDocument();
+  parser.next();
+  let document: unknown;
+  let count = 0;
+  let line: number | undefined;
+  const feed = (tokens: readonly Token[]): void => {
+    for (const token of tokens) {
+      ({ line } = token);
+      if (++count > maxTokens) throw new InputError('has too many values');
+      document = parser.next(token).value;
+    }
+    line = undefined;
+  };
   try {
-    parsed = JSON.parse(text.replace(/^\ufeff/, ''), (name, value: unknown) => {
-      if (value === null) throw new UsageError('the transaction contains null; omit the field instead');
-      if (!byteFields.has(name)) return value;
-      if (typeof value === 'string') return toBytes(value, encoding, `"${name}" field`);
-      throw new UsageError(`the "${name}" field of a transaction must be a string`);
-    });
+    const chunks = chunksOf(file, file === '-' ? 'stdin' : file, { maxBytes });
+    for await (const text of textOf(chunks)) feed(tokenizer.push(text));
+    feed(tokenizer.end());
   } catch (error) {
-    throw error instanceof SyntaxError ? new UsageError(`the transaction is not valid JSON: ${error.message}`) : error;
+    if (!(error instanceof InputError)) throw error;
+    throw new UsageError(`the transaction ${error.message} (line ${line ?? tokenizer.line})`);
   }
-  if (typeof parsed === 'object' && !Array.isArray(parsed)) return parsed as Transaction;
-  throw new UsageError('the transaction must be a JSON object with the fields "compare", "success" and "failure"');
+  return decodeFields(document, '', encoding) as Transaction;
+}
+
+function* parseDocument(): Parser<unknown> {
+  const first = yield;
+  if (first.text !== '{') {
+    throw new InputError('must be a JSON object with the fields "compare", "success" and "failure"');
+  }
+  const document = yield* parseValue(first);
+  const last = yield;
+  if (last.text !== '') throw unexpected(last, 'nothing after the object');
+  return document;
+}
+
+function decodeFields(value: unknown, name: string, encoding: Encoding): unknown {
+  if (value === null) throw new UsageError('the transaction contains null; omit the field instead');
+  if (byteFields.has(name)) {
+    if (typeof value === 'string') return toBytes(value, encoding, `"${name}" field`);
+    throw new UsageError(`the "${name}" field of a transaction must be a string`);
+  }
+  if (typeof value !== 'object') return value;
+  if (Array.isArray(value)) return value.map((item) => decodeFields(item, '', encoding));
+  return Object.fromEntries(Object.entries(value).map(([field, one]) => [field, decodeFields(one, field, encoding)]));
 }
 
 function resultLine(key: Uint8Array, one: OperationResult, encoding: Encoding): string {
