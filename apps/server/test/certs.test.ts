@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openTlsFiles } from '@raft/cli';
@@ -49,6 +49,20 @@ describe('raft-server certs', () => {
       /node-1.pem expired on .*; to generate a new certificate, remove this file and \S+$/,
     );
     vi.restoreAllMocks();
+  });
+
+  test.each<[string, string, (text: string, nodeKey: string) => string | Buffer, RegExp]>([
+    ['ca.pem', 'in UTF-16', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'), /created \S+node-2.pem/],
+    ['ca.key', 'with CR line endings', (text) => text.replaceAll('\n', '\r'), /created \S+node-2.pem/],
+    ['ca.pem', 'that is empty', () => '', /ca.pem does not contain a PEM certificate \(it is empty\)/],
+    ['ca.key', 'that is truncated', (text) => text.slice(0, 99), /ca.key: the private key is truncated/],
+    ['ca.key', 'that is oversized', (text) => text.repeat(9999), /ca.key is larger than 1 MiB/],
+    ['ca.key', 'of another certificate', (_, nodeKey) => nodeKey, /ca.key does not match \S+ca.pem/],
+  ])('uses or explains a %s %s', async (name, _, change, result) => {
+    await make({ 1: 'host-1' });
+    const read = async (file: string): Promise<string> => readFile(join(directory, file), 'utf8');
+    await writeFile(join(directory, name), change(await read(name), await read('node-1.key')));
+    expect(String(await make({ 2: 'host-2' }).catch((error: unknown) => error))).toMatch(result);
   });
 
   test('makes keys readable only by their owner', async () => {

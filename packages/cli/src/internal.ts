@@ -27,6 +27,7 @@ export { flagsOf } from './flags/program.js';
 export type { Program, Subcommand } from './flags/program.js';
 export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
 export { formatDuration, parseDuration, parseDurationRange, parseSize } from './flags/units.js';
+export { readCertificates, readKey } from './certificates/pem.js';
 export { startCommand } from './command.js';
 export { exitOnSignalsAsPidOne, forceExit } from './pid-one.js';
 export { hasMisspelledVariable } from './variables.js';

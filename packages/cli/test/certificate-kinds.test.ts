@@ -155,7 +155,6 @@ describe('files that cannot work are rejected', () => {
     ['a future leaf', filesOf({ days: future }), /^--tls-cert \S+ is not valid before/],
     ['an expired CA', filesOf({}, [authority('a', { days: expired })]), /^--tls-ca \S+ expired on/],
     ['a future CA', filesOf({}, [authority('a', { days: future })]), /^--tls-ca \S+ is not valid before/],
-    ['SHA-1', filesOf({ hash: 'sha1' }), /weak hash, such as SHA-1/],
     ['512-bit RSA', filesOf({ pair: generateKeyPairSync('rsa', { modulusLength: 512 }) }), /too weak/],
     ['clientAuth only', filesOf({ purposes: ['clientAuth'] }), /for clients only.* needs serverAuth/],
     ['a wildcard for the node ID', filesOf({ name: 'a', names: ['DNS:*'] }), /"\*"\); .* an exact DNS name/],
@@ -193,6 +192,11 @@ describe('a certificate that peers will reject is an error if strict, and otherw
     const [risk = ''] = (await open(files, { nodeId: '1' })).describeRisks();
     expect(risk.replace('peers with the same CA will reject this node: ', '')).toMatch(message);
   });
+});
+
+// The Node.js version decides whether this fails when the files are loaded or only in the handshake.
+test('rejects SHA-1', async () => {
+  await expect(open(filesOf({ hash: 'sha1' }))).rejects.toThrow(/weak hash, such as SHA-1/);
 });
 
 test.each<[readonly string[] | undefined, string, boolean]>([
@@ -240,6 +244,14 @@ describe('expiry', () => {
       'the leaf, not a renewed CA',
       { ...good, ca: authority('root', { pair: root.pair, days: [-1, 5] }).cert + root.cert },
       node,
+    ],
+    [
+      'the leaf, not a cross-signed root of a public CA',
+      {
+        key: deep.key,
+        cert: chained.cert + authority('root', { pair: root.pair, issuer: other, days: expired }).cert,
+      },
+      deep,
     ],
     ['the CA of the clients', { ...good, ca: soon.cert }, soon],
   ])('is that of %s', async (_, files, first) => {

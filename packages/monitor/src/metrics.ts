@@ -1,6 +1,7 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
 import type { Instruments } from '@raft/core/internal';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { MonitoredTls } from './readiness.js';
 
 type ObservedNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'on'>;
 
@@ -37,12 +38,13 @@ export class Metrics {
   readonly #proposals: Histogram;
   #proposed = 0;
 
-  constructor(instruments: Instruments, version: string) {
+  constructor(instruments: Instruments, version: string, tls?: MonitoredTls) {
     this.#instruments = instruments;
     this.#node = instruments.host.node;
     const registers = [this.#metrics];
     const gauge = (name: string, help: string, read: (status: NodeStatus) => number) =>
       [new Gauge({ name: `raft_${name}`, help, registers }), read] as const;
+    const expiry = 'Time at which the TLS certificate, or a CA that it relies on, first expires';
     this.#gauges = [
       gauge('term', 'Current term', ({ term }) => term),
       gauge('leader', '1 on the leader, otherwise 0', ({ role }) => Number(role === 'leader')),
@@ -74,6 +76,7 @@ export class Metrics {
       ),
       gauge('disk_full', '1 if the disk is full, otherwise 0', ({ diskFull }) => Number(diskFull)),
       gauge('sync_seconds', 'Weighted moving average of synced write latency', ({ writeMs = 0 }) => writeMs / 1000),
+      ...(tls ? [gauge('tls_certificate_expiry_timestamp_seconds', expiry, () => tls.expiresAt / 1000)] : []),
     ];
     this.#members = new Gauge({ name: 'raft_members', help: 'Members by kind', labelNames: ['kind'], registers });
     const ofPeer = { labelNames: ['peer'] as const, registers };

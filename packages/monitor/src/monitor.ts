@@ -6,6 +6,7 @@ import type { Tokens } from '@raft/service';
 import { memberSource } from './live/member.js';
 import type { Metrics } from './metrics.js';
 import { Readiness } from './readiness.js';
+import type { MonitoredTls } from './readiness.js';
 import { createHandler } from './routes.js';
 
 /** A node that `startNode` or `createNode` returned, with any state machine. */
@@ -26,6 +27,8 @@ export interface MonitorOptions {
   readonly version?: string | undefined;
   /** The maximum number of concurrent `/events` streams. Further requests get status 503. Default: 128. */
   readonly maxViewers?: number | undefined;
+  /** Exports `raft_tls_certificate_expiry_timestamp_seconds`, and fails `/readyz` after that time. Default: none. */
+  readonly tls?: MonitoredTls | undefined;
 }
 
 /** A request listener for `node:http` or `node:https`. It responds to every request and never throws. */
@@ -43,12 +46,12 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
     );
   }
   validateOptions(options);
-  const readiness = new Readiness(node);
+  const readiness = new Readiness(node, options.tls);
   // prom-client is loaded, and measurements start, at the first scrape.
   let metrics: Promise<Metrics> | undefined;
   const loadMetrics = async (): Promise<Metrics> => {
     const { Metrics } = await import('./metrics.js');
-    return new Metrics(instruments, options.version ?? '');
+    return new Metrics(instruments, options.version ?? '', options.tls);
   };
   return createHandler(
     {
@@ -62,7 +65,7 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
   );
 }
 
-function validateOptions({ tokens, hosts = [], maxViewers = 0 }: MonitorOptions): void {
+function validateOptions({ tokens, hosts = [], maxViewers = 0, tls }: MonitorOptions): void {
   if (tokens !== undefined && typeof tokens !== 'function') {
     throw new InvalidArgumentError(
       'invalid tokens option: must be a function that returns the permissions for a token',
@@ -70,6 +73,9 @@ function validateOptions({ tokens, hosts = [], maxViewers = 0 }: MonitorOptions)
   }
   if (!Array.isArray(hosts) || hosts.some((host) => typeof host !== 'string')) {
     throw new InvalidArgumentError('invalid hosts: must be an array of host names');
+  }
+  if (tls !== undefined && typeof tls?.expiresAt !== 'number') {
+    throw new InvalidArgumentError('invalid tls.expiresAt: must be a time in milliseconds since the Unix epoch');
   }
   if (!Number.isInteger(maxViewers) || maxViewers < 0) {
     throw new InvalidArgumentError(`invalid maxViewers ${maxViewers}: must be a non-negative integer`);

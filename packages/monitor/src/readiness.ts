@@ -5,13 +5,23 @@ const readTimeoutMs = 900;
 
 type ReadableNode = Pick<RaftNode<never, unknown, never, unknown>, 'status' | 'barrier'>;
 
+/** The state of a node's TLS certificates. It is read for every request, so getters can follow a renewal. */
+export interface MonitoredTls {
+  /** When the node's certificate, or a CA that it relies on, first expires, in milliseconds since the Unix epoch. */
+  readonly expiresAt: number;
+  /** Whether the node also accepts connections without TLS. It then stays ready after `expiresAt`. */
+  readonly optional?: boolean | undefined;
+}
+
 /** Checks whether a node can serve linearizable reads. After a restart, it must first replay its log. */
 export class Readiness {
   readonly #node: ReadableNode;
+  readonly #tls: MonitoredTls | undefined;
   #check: Promise<string | undefined> | undefined;
 
-  constructor(node: ReadableNode) {
+  constructor(node: ReadableNode, tls?: MonitoredTls) {
     this.#node = node;
+    this.#tls = tls;
   }
 
   /** Resolves with the reason why reads fail, or undefined. Concurrent callers share one read. */
@@ -23,6 +33,10 @@ export class Readiness {
   async #read(): Promise<string | undefined> {
     const { state, leaderId } = this.#node.status();
     if (state !== 'running') return 'the node is stopped';
+    // Open connections outlive the certificate, so reads still succeed here although no client can connect.
+    if (this.#tls !== undefined && this.#tls.optional !== true && this.#tls.expiresAt < Date.now()) {
+      return `the TLS certificate or its CA expired on ${new Date(this.#tls.expiresAt).toISOString()}`;
+    }
     if (leaderId === undefined) return 'no leader is known';
     try {
       await this.#node.barrier({ timeoutMs: readTimeoutMs });

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { TlsIdentity } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
 import { expect, test } from 'vitest';
@@ -37,4 +38,13 @@ test('rotates certificates through getters, and keeps the previous ones if the n
   now = () => renewed;
   expect(identity.material).not.toBe(first);
   expect(identity.material.options.cert).toEqual(Buffer.from(renewed.cert));
+});
+
+test.each([
+  ['node', undefined],
+  ['client', 'its certificate is for clients only, not for node "1"'],
+] as const)('checks the usage of a %s certificate even if the runtime omits it, as Deno does', (kind, reason) => {
+  const credentials = makeAuthority('ours').issue('1', [], { kind });
+  const peer = { subject: { CN: '1' }, raw: new X509Certificate(credentials.cert).raw };
+  expect(new TlsIdentity({ ...credentials, verifyNodeIds: true }, () => {}).validateNode(peer, '1')).toBe(reason);
 });

@@ -1,8 +1,8 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { readCertificates, readKey } from '@raft/cli/internal';
 import { makeDirectory } from '../node/data-directory.js';
 import { UsageError } from '../usage-error.js';
 import { issue } from './x509.js';
@@ -54,7 +54,7 @@ export async function makeCertificates({ directory, nodes, clients, days }: Cert
   ];
   const ca = pairOf(directory, 'ca');
   const lines = [await provide(ca, { kind: 'ca', commonName: caName, days: caDays })];
-  const issuer = await readIssuer(ca);
+  const issuer = readIssuer(ca);
   for (const request of requests) lines.push(await provide(pairOf(directory, request.file), request, issuer));
   return lines;
 }
@@ -67,7 +67,7 @@ async function provide({ cert, key }: Pair, request: CertificateRequest, issuer?
     await writeNew(key, issued.key, 0o600);
     await writeNew(cert, issued.cert, 0o644);
   }
-  const certificate = new X509Certificate(await readFile(cert));
+  const [certificate] = readCertificates({ name: 'existing file', path: cert }, 'cert').certificates;
   const isNamed = (name: string): boolean =>
     (isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name)) !== undefined;
   const missing = request.names?.find((name) => !localNames.includes(name) && !isNamed(name));
@@ -96,12 +96,14 @@ async function writeNew(file: string, text: string, mode: number): Promise<void>
   });
 }
 
-async function readIssuer({ cert, key }: Pair): Promise<Issuer> {
-  const { subject } = new X509Certificate(await readFile(cert));
-  if (subject !== `CN=${caName}`) {
+function readIssuer({ cert, key }: Pair): Issuer {
+  const [certificate] = readCertificates({ name: 'existing file', path: cert }, 'ca').certificates;
+  if (certificate.subject !== `CN=${caName}`) {
     throw new UsageError(
       `${cert} was not created by this command; use the tool that created it, or choose another directory`,
     );
   }
-  return { commonName: caName, key: createPrivateKey(await readFile(key)) };
+  const issuer = { commonName: caName, key: readKey({ name: 'existing file', path: key }).key };
+  if (certificate.checkPrivateKey(issuer.key)) return issuer;
+  throw new UsageError(`${key} does not match ${cert}; restore the key of that CA, or choose another directory`);
 }

@@ -110,7 +110,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     logger,
   });
   served.bind(node);
-  const readiness = new Readiness(node);
+  const readiness = new Readiness(node, certificates);
   node.on('fatal', ({ error }) => options.onFatal(error));
   // The node logs its other important events itself.
   node.on('snapshot', ({ index, source }) => logger('info', `snapshot ${source}`, { event: 'snapshot', index }));
@@ -133,7 +133,7 @@ export async function startServer(options: ComposeOptions): Promise<RunningServe
     if (options.transport.listens) logClientLimit(options.limits, logger);
     if (options.http !== undefined) {
       const hosts = [...[options.http, listen, advertise, peers?.get(id) ?? ''].map(hostOf), ...options.httpHosts];
-      const handler = monitor(node, { tokens, hosts, version, maxViewers: maxViewers() });
+      const handler = monitor(node, { tokens, hosts, version, maxViewers: maxViewers(), tls: certificates });
       http = await openHttpServer(options.http, handler);
     }
     await node.start();

@@ -58,8 +58,9 @@ export function loadCredentials(
     const { code, message } = error as NodeJS.ErrnoException;
     reject(`cannot use ${(cert ?? ca)?.source}: ${failures[code ?? ''] ?? `${message}; generate new certificates`}`);
   }
-  // If the chain does not lead to the CA file, that file still verifies the other side until its last CA expires.
-  const relied = [...(chain ?? []), ...(chain?.some(isAnchor) === true ? [] : authorities.slice(0, 1))];
+  // If the chain does not lead to the CA file, that file still verifies the other side until its last CA expires. Only
+  // the leaf's own issuer counts then: what follows may be a cross-signed root that the other side never uses.
+  const relied = chain?.some(isAnchor) === true ? chain : [...(chain?.slice(0, 2) ?? []), ...authorities.slice(0, 1)];
   return { pem, ca, chain, firstToExpire: relied.toSorted((one, other) => expiryOf(one) - expiryOf(other))[0] };
 }
 
@@ -78,14 +79,23 @@ export async function predictRejection(
   const options: SecureContextOptions = { ...pem, minVersion: 'TLSv1.2' };
   const code = await handshakeWithSelf(options, usages.includes('clientAuth'));
   if (code === undefined) return undefined;
-  const [{ certificate, title }] = chain;
-  const reason = readUsages(certificate.raw).signsData
-    ? (failures[code] ?? 'run "openssl verify" on it for details')
-    : 'its key usage lacks digitalSignature; reissue it with that usage';
-  const roots = ca === undefined ? " with the system's root CAs" : '';
-  return describeChain(chain, ca, usages) ?? `${title} fails verification${roots} (${code}): ${reason}`;
+  const failure = `${chain[0].title} fails verification${ca === undefined ? " with the system's root CAs" : ''}`;
+  return describeChain(chain, ca, usages) ?? `${failure} (${code}): ${explainFailure(chain, code)}`;
 }
 
+function explainFailure(chain: Chain, code: string): string {
+  if (!readUsages(chain[0].certificate.raw).signsData) {
+    return 'its key usage lacks digitalSignature; reissue it with that usage';
+  }
+  // The signature of a root is never checked.
+  const signed = chain.map(({ certificate }) => certificate).filter((certificate) => !isSelfIssued(certificate));
+  if (signed.some(({ raw }) => sha1Signatures.some((oid) => raw.includes(oid, 0, 'hex')))) return weakHash;
+  return failures[code] ?? 'run "openssl verify" on it for details';
+}
+
+/** The encoded OIDs of SHA-1 with RSA and with ECDSA. Node.js 20 does not report a certificate's signature algorithm. */
+const sha1Signatures = ['06092a864886f70d010105', '06072a8648ce3d0401'];
+const weakHash = 'it is signed with a weak hash, such as SHA-1; reissue it with SHA-256';
 const weakKey = 'a key in its chain is too weak; reissue it with ECDSA or at least 2048-bit RSA';
 const unknownIssuer = 'append the intermediate CAs to it, or specify its root CA with --tls-ca';
 
@@ -93,7 +103,7 @@ const unknownIssuer = 'append the intermediate CAs to it, or specify its root CA
 const failures: Readonly<Record<string, string>> = {
   ERR_SSL_EE_KEY_TOO_SMALL: weakKey,
   ERR_SSL_CA_KEY_TOO_SMALL: weakKey,
-  ERR_SSL_CA_MD_TOO_WEAK: 'it is signed with a weak hash, such as SHA-1; reissue it with SHA-256',
+  ERR_SSL_CA_MD_TOO_WEAK: weakHash,
   ERR_SSL_NO_SUITABLE_SIGNATURE_ALGORITHM: 'TLS 1.3 does not support its key type; use ECDSA P-256, Ed25519 or RSA',
   PATH_LENGTH_EXCEEDED: 'its chain has more intermediate CAs than a pathlen constraint allows',
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: unknownIssuer,

@@ -3,6 +3,7 @@ import { checkServerIdentity, createSecureContext } from 'node:tls';
 import type { ConnectionOptions, SecureContext, SecureContextOptions } from 'node:tls';
 import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
+import { readUsages } from './certificate-usages.js';
 import { validateCertificate } from './tls.js';
 import type { CertificateNames, TlsConfig } from './tls.js';
 
@@ -96,7 +97,10 @@ export class TlsIdentity {
    */
   validateNode(certificate: CertificateNames | undefined, nodeId: string): string | undefined {
     const isAnyone = this.#tls.verifyNodeIds !== true || (certificate === undefined && this.isOptional);
-    return isAnyone ? undefined : validateCertificate(certificate, nodeId);
+    if (isAnyone) return undefined;
+    // Deno omits `ext_key_usage`, which would let a client certificate pass as a node.
+    const { raw } = (certificate ?? {}) as { readonly raw?: Uint8Array };
+    return validateCertificate(raw ? { ...certificate, ext_key_usage: readUsages(raw).purposes } : certificate, nodeId);
   }
 }
 
