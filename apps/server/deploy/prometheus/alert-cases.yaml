@@ -36,3 +36,224 @@ tests:
           - { labels: '{alertname="RaftPeerLags", instance="a"}', value: 1 }
           - { labels: '{alertname="RaftLeaderChangesOften", instance="a"}', value: 1 }
           - { labels: '{alertname="RaftSnapshotsFail", instance="a"}', value: 1 }
+  - name: all nodes are down, for longer than any lookback window
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x20 0x290' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x20 stale' }
+      - { series: 'up{job="raft", instance="b"}', values: '1x20 0x290' }
+      - { series: 'raft_term{job="raft", instance="b"}', values: '3x20 stale' }
+    promql_expr_test:
+      - expr: &firing group by (alertname, job, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="a"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="b"}', value: 1 }
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="a"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="b"}', value: 1 }
+  - name: all targets leave service discovery
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x20 stale' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x20 stale' }
+      - { series: 'up{job="raft", instance="b"}', values: '1x20 stale' }
+      - { series: 'raft_term{job="raft", instance="b"}', values: '3x20 stale' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+  - name: no scrape has ever succeeded, because the nodes are down or respond with 401
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '0x20' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="a"}', value: 1 }
+  - name: there has never been a target
+    interval: 15s
+    input_series: []
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+  - name: the targets are not Raft nodes
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x20' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+  - name: the cluster comes back
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '0x20 1x20' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '_x21 3x20' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '_x21 1x20' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 6m, exp_samples: [] }
+  - name: a majority is down
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x20 0x40' }
+      - { series: 'up{job="raft", instance="b"}', values: '1x20 0x40' }
+      - { series: 'raft_term{job="raft", instance="b"}', values: '3x20 stale' }
+      - { series: 'up{job="raft", instance="c"}', values: '1x20 0x40' }
+      - { series: 'raft_term{job="raft", instance="c"}', values: '3x20 stale' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="RaftNoLeader", job="raft"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="b"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="c"}', value: 1 }
+  - name: one node is down
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_members{kind="voter", job="raft", instance="a"}', values: '3x60' }
+      - { series: 'up{job="raft", instance="b"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="b"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="b"}', values: '0x60' }
+      - { series: 'up{job="raft", instance="c"}', values: '1x20 0x40' }
+      - { series: 'raft_term{job="raft", instance="c"}', values: '3x20 stale' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="RaftNodeDown", job="raft", instance="c"}', value: 1 }
+  - name: one node leaves service discovery
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_members{kind="voter", job="raft", instance="a"}', values: '3x60' }
+      - { series: 'up{job="raft", instance="b"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="b"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="b"}', values: '0x60' }
+      - { series: 'up{job="raft", instance="c"}', values: '1x20 stale' }
+      - { series: 'raft_term{job="raft", instance="c"}', values: '3x20 stale' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 9m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="RaftNodeMissing", job="raft"}', value: 1 }
+  - name: the declared one of two clusters leaves service discovery
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x20 stale' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x20 stale' }
+      - { series: 'up{job="second", instance="b"}', values: '1x290' }
+      - { series: 'raft_term{job="second", instance="b"}', values: '3x290' }
+      - { series: 'raft_leader{job="second", instance="b"}', values: '1x290' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="raft"}', value: 1 }
+  - name: the undeclared one of two clusters is down
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x290' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x290' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x290' }
+      - { series: 'up{job="second", instance="b"}', values: '1x20 0x290' }
+      - { series: 'raft_term{job="second", instance="b"}', values: '3x20 stale' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="second"}', value: 1 }
+          - { labels: '{alertname="RaftNodeDown", job="second", instance="b"}', value: 1 }
+  - name: an undeclared cluster is forgotten an hour after its job is removed
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x290' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x290' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x290' }
+      - { series: 'up{job="second", instance="b"}', values: '1x20 stale' }
+      - { series: 'raft_term{job="second", instance="b"}', values: '3x20 stale' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1h
+        exp_samples:
+          - { labels: '{alertname="RaftClusterDown", job="second"}', value: 1 }
+      - { expr: *firing, eval_time: 70m, exp_samples: [] }
+  - name: a rolling restart that moves the leader three times fires no alerts
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x20 0 0 1x137' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x20 stale _ 4x137' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x19 0 stale _ 0x12 1x124' }
+      - { series: 'raft_leader_changes_total{job="raft", instance="a"}', values: '1x19 2 stale _ 1x6 2x7 3x123' }
+      - { series: 'process_start_time_seconds{job="raft", instance="a"}', values: '-9000x20 stale _ 330x137' }
+      - { series: 'up{job="raft", instance="b"}', values: '1x28 0 0 1x129' }
+      - { series: 'raft_term{job="raft", instance="b"}', values: '3x28 stale _ 4x129' }
+      - { series: 'raft_leader{job="raft", instance="b"}', values: '0x19 1x7 0 stale _ 0x129' }
+      - { series: 'raft_leader_changes_total{job="raft", instance="b"}', values: '1x19 2x7 3 stale _ 1x6 2x123' }
+      - { series: 'process_start_time_seconds{job="raft", instance="b"}', values: '-9000x28 stale _ 450x129' }
+      - { series: 'up{job="raft", instance="c"}', values: '1x36 0 0 1x121' }
+      - { series: 'raft_term{job="raft", instance="c"}', values: '3x36 stale _ 4x121' }
+      - { series: 'raft_leader{job="raft", instance="c"}', values: '0x27 1x7 0 stale _ 0x121' }
+      - { series: 'raft_leader_changes_total{job="raft", instance="c"}', values: '1x19 2x7 3x7 4 stale _ 1x123' }
+      - { series: 'process_start_time_seconds{job="raft", instance="c"}', values: '-9000x36 stale _ 570x121' }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', eval_time: 39m, exp_samples: [] }
+  - name: restarts do not hide frequent elections
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_leader_changes_total{job="raft", instance="a"}', values: '0+1x60' }
+      - { series: 'process_start_time_seconds{job="raft", instance="a"}', values: '0x60' }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="RaftLeaderChangesOften", job="raft", instance="a"}', value: 1 }
+  - name: a certificate nears its expiry, expires and is renewed
+    interval: 15s
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - {
+          series: 'raft_tls_certificate_expiry_timestamp_seconds{job="raft", instance="a"}',
+          values: '1300000x10 600x39 9000000x10',
+        }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 2m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="RaftCertificateExpiresSoon", job="raft", instance="a"}', value: 1 }
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - { labels: '{alertname="RaftCertificateExpired", job="raft", instance="a"}', value: 1 }
+      - { expr: *firing, eval_time: 14m, exp_samples: [] }

@@ -1,7 +1,36 @@
 # Prometheus alerts for raft-server; add this file to rule_files. Test with `promtool test rules alert-cases.yaml`.
+#
+# The rules expect one job per cluster, whose targets are the --http addresses of all of its nodes:
+#
+#   global: { evaluation_interval: 15s }
+#   scrape_configs:
+#     - job_name: raft
+#       scrape_interval: 15s
+#       static_configs: [{ targets: ['10.0.0.1:7700', '10.0.0.2:7700', '10.0.0.3:7700'] }]
+#       authorization: { credentials_file: /etc/prometheus/raft.token } # only with --auth-tokens
+#
+# Service discovery must also return the nodes that are not ready.
 groups:
   - name: raft
     rules:
+      # A cluster that is down exports nothing, so declare the clusters that must exist. Repeat this rule for each job.
+      - record: raft:cluster:declared
+        expr: vector(1)
+        labels: { job: raft }
+      # An undeclared cluster is monitored from its first successful scrape until an hour after its job is removed.
+      - record: raft:cluster:expected
+        expr: |
+          group by (job) (
+            raft:cluster:declared
+            or last_over_time(raft_term[1h])
+            or (up and on (job) last_over_time(raft:cluster:expected[1h]))
+          )
+      - alert: RaftClusterDown
+        expr: raft:cluster:expected unless on (job) raft_term
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'No node of {{ $labels.job }} reports metrics. The cluster is down, or Prometheus cannot scrape it: check its targets page.'
       - alert: RaftNoLeader
         expr: max by (job) (raft_leader) == 0
         for: 30s
@@ -9,11 +38,18 @@ groups:
         annotations:
           summary: '{{ $labels.job }} has no leader and cannot accept writes. Start the nodes that are down, and check their logs.'
       - alert: RaftNodeDown
-        expr: up == 0 and on (job) group by (job) (raft_term)
+        expr: up == 0 and on (job) raft:cluster:expected
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} is not responding, so the cluster tolerates fewer failures.'
+      # A node that has left service discovery, such as a pod that cannot be scheduled, has no `up` series.
+      - alert: RaftNodeMissing
+        expr: max by (job) (raft_members{kind="voter"} and on (job, instance) raft_leader == 1) - count by (job) (up) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Prometheus has no target for {{ $value }} of the voters of {{ $labels.job }}. They are down, or missing from its configuration.'
       - alert: RaftUnhealthy
         expr: raft_healthy == 0 or raft_disk_full == 1
         for: 1m
@@ -26,8 +62,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Node {{ $labels.peer }} is {{ $value }} entries behind. It is down, or slower than the other nodes.'
+      # A rolling restart can change the leader once per node, so allow one more change for each node that just started.
       - alert: RaftLeaderChangesOften
-        expr: increase(raft_leader_changes_total[15m]) > 3
+        expr: |
+          increase(raft_leader_changes_total[15m]) > 3
+          unless increase(raft_leader_changes_total[15m])
+            <= on (job) group_left () (3 + count by (job) (time() - process_start_time_seconds < 20 * 60))
         labels: { severity: warning }
         annotations:
           summary: 'The leader changed {{ $value | humanize }} times in 15 minutes. Check for a slow node or network link.'
@@ -36,3 +76,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot take snapshots, so its log keeps growing. See snapshotError in its status.'
+      # If your certificates are renewed with less than 14 days left, lower this threshold.
+      - alert: RaftCertificateExpiresSoon
+        expr: (raft_tls_certificate_expiry_timestamp_seconds - time() > 0) < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: 'A TLS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. Renew it.'
+      - alert: RaftCertificateExpired
+        expr: raft_tls_certificate_expiry_timestamp_seconds <= time()
+        labels: { severity: critical }
+        annotations:
+          summary: 'A TLS certificate of {{ $labels.instance }} has expired, so new connections from clients and peers fail. Renew it.'
