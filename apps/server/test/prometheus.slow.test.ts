@@ -31,7 +31,13 @@ test('Prometheus finds data for every query of the dashboard', async (context) =
   writeFileSync(config, JSON.stringify({ global: { scrape_interval: '1s' }, scrape_configs: [job] }));
   const address = `127.0.0.1:${basePort + 9}`;
   const files = [`--config.file=${config}`, `--storage.tsdb.path=${join(directory, 'tsdb')}`];
-  cluster.startAll();
+  // The certificate panel needs TLS. It is optional here so that the client can do without.
+  const certs = join(directory, 'certs');
+  await run('server', ['certs', '--out', certs, '--peers', cluster.ids.map((id) => `${id}=127.0.0.1:${id}`).join()]);
+  for (const id of cluster.ids) {
+    const own = [`--tls-cert=${certs}/node-${id}.pem`, `--tls-key=${certs}/node-${id}.key`];
+    cluster.start(id, undefined, ['--tls-optional', `--tls-ca=${certs}/ca.pem`, ...own]);
+  }
   const prometheus = launch('prometheus', [...files, `--web.listen-address=${address}`], {});
   try {
     await cluster.leader();

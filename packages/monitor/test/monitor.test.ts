@@ -34,7 +34,7 @@ async function startCluster(transport: MakeTransport, service: Service, addressO
   await nodes[0]!.propose(['add', 1], { timeoutMs: 20_000 });
   const leader = nodes.find(({ id }) => id === nodes[0]!.status().leaderId)!;
   const follower = nodes.find((node) => node !== leader)!;
-  return { leader, follower, address: await listen(monitor(leader)) };
+  return { leader, follower, address: await listen(monitor(leader, { tls: { expiresAt: Date.now() + 3_600_000 } })) };
 }
 
 /** Follows `/events` until a report satisfies `isWanted`. */
