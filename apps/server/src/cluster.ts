@@ -10,6 +10,7 @@ import { program, readClusterOptions } from './cluster/options.js';
 import type { ClusterOptions } from './cluster/options.js';
 import { startCluster } from './cluster/start.js';
 import { stateFile } from './cluster/state.js';
+import { stopSocketVariable } from './cluster/stop-socket.js';
 import { stopCluster } from './cluster/stop.js';
 import { readFlags } from './flags/flags.js';
 import { settleDirectory } from './flags/directory.js';
@@ -24,7 +25,8 @@ exitOnSignalsAsPidOne();
 process.exitCode = await main();
 
 async function main(): Promise<number> {
-  const isNode = process.argv[2] === supervisedCommand && process.send !== undefined;
+  const hasParent = process.send !== undefined || stopSocketVariable in process.env;
+  const isNode = process.argv[2] === supervisedCommand && hasParent;
   try {
     if (isNode) {
       const { runSupervisedNode } = await import('./cluster/supervised-node.js');

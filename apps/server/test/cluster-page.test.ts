@@ -34,6 +34,8 @@ beforeEach(async () => {
         logFile: '',
         ended,
         kill,
+        stop() {},
+        setPaused: (is) => void log.push(`${node.id} paused: ${is}`),
         setIsolated,
         dropped: () => undefined,
         release() {},
@@ -63,7 +65,7 @@ it("allows only the actions that are valid in the node's current state", async (
   for (const action of ['start', 'pause', 'pause', 'resume', 'kill', 'kill', 'start', 'explode'])
     codes.push(await post(`/node?id=1&action=${action}`));
   expect(codes).toEqual([409, 200, 409, 200, 200, 409, 200, 409]);
-  expect(log).toEqual(['1 SIGSTOP', '1 SIGCONT', '1 SIGKILL', '1 restarts']);
+  expect(log).toEqual(['1 paused: true', '1 paused: false', '1 SIGKILL', '1 restarts']);
   expect(await post('/node?id=9&action=kill')).toBe(409);
   expect(await post('/load?writes=1000000')).toBe(400);
   expect(processes.states).toEqual({ '1': 'running', '2': 'running' });

@@ -11,7 +11,7 @@ import type { ClusterState } from './state.js';
 export const clusterId = 'local';
 
 /** The files that a cluster creates in its directory. */
-const ownFile = /^(cluster\.json(\.new)?|node-\d\.log(\.1)?|\d-nodes-\d+|certs)$/;
+const ownFile = /^(cluster\.json(\.new)?|node-\d\.(log(\.1)?|paused)|\d-nodes-\d+|certs)$/;
 
 /**
  * Returns the nodes' data directory. The log records the members and their addresses, so each combination of cluster
@@ -31,8 +31,8 @@ export async function layOut(options: ClusterOptions): Promise<ClusterState> {
     throw new UsageError(`cannot create --data ${directory} (${error.code}); choose another directory`);
   });
   const earlier = await readState(directory);
-  if (earlier !== undefined && runningProcesses(earlier).length > 0) {
-    const pids = runningProcesses(earlier).map(({ pid }) => pid);
+  const pids = earlier === undefined ? [] : (await runningProcesses(earlier)).map(({ pid }) => pid);
+  if (pids.length > 0) {
     throw new UsageError(
       `a cluster is already running in ${directory} (process ${pids.join(', ')}); stop it first, or choose another --data and --base-port`,
     );

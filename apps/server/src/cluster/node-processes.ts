@@ -84,8 +84,8 @@ export class NodeProcesses {
       slot.isIsolated = action === 'isolate';
       process.setIsolated(slot.isIsolated);
     } else {
+      process.setPaused(action === 'pause');
       slot.state = action === 'pause' ? 'paused' : 'running';
-      process.kill(action === 'pause' ? 'SIGSTOP' : 'SIGCONT');
     }
     return true;
   }
@@ -93,8 +93,7 @@ export class NodeProcesses {
   /** Stops all nodes and resolves when they have exited. Kills any that are still running after `timeoutMs`. */
   async stop(timeoutMs: number): Promise<void> {
     const { all } = this;
-    // A paused process handles SIGTERM only after SIGCONT.
-    for (const signal of ['SIGTERM', 'SIGCONT'] as const) for (const process of all) process.kill(signal);
+    for (const process of all) process.stop();
     const timer = setTimeout(() => all.forEach((process) => process.kill('SIGKILL')), timeoutMs);
     await Promise.all(all.map(async ({ ended }) => ended));
     clearTimeout(timer);

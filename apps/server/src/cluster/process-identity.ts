@@ -6,12 +6,21 @@ export interface ProcessIdentity {
   readonly pid: number;
   /** When the process started, in the format of the operating system. */
   readonly started: string;
+  /** Identifies the process where its start time is not available. See `stop-socket.ts`. */
+  readonly socket?: string;
 }
 
-/** Returns undefined if the process is not running. */
+/** Returns undefined if the process is not running, or if the system does not report start times. */
 export function identify(pid: number): ProcessIdentity | undefined {
+  // The `ps` of Git for Windows numbers processes differently.
+  if (process.platform === 'win32') return undefined;
   const started = process.platform === 'linux' ? startedOnLinux(pid) : startedByPs(pid);
   return started === undefined ? undefined : { pid, started };
+}
+
+/** Returns the identity to record for a process that listens on `socket`, if there is one. */
+export function identityOf(pid: number, socket: string | undefined): ProcessIdentity {
+  return socket === undefined ? (identify(pid) ?? { pid, started: '' }) : { pid, started: '', socket };
 }
 
 /** Whether the identified process still runs. */
@@ -23,9 +32,13 @@ export function isRunning({ pid, started }: ProcessIdentity): boolean {
 
 /** Sends a signal to the identified process only. Returns false if it has ended. */
 export function signal(known: ProcessIdentity, name: NodeJS.Signals): boolean {
-  if (!isRunning(known)) return false;
+  return isRunning(known) && sendSignal(known.pid, name);
+}
+
+/** Signals whichever process has this PID. Returns false if there is none. Signal 0 only checks that. */
+export function sendSignal(pid: number, name: NodeJS.Signals | 0): boolean {
   try {
-    return process.kill(known.pid, name);
+    return process.kill(pid, name);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false;
     throw error;

@@ -1,7 +1,8 @@
 import type { HttpServer } from '../node/http-server.js';
 import { certificatesFor } from './certificates.js';
 import { ClusterError } from './cluster-error.js';
-import { identify } from './process-identity.js';
+import { identityOf } from './process-identity.js';
+import type { ProcessIdentity } from './process-identity.js';
 import { waitForLeader } from './leader.js';
 import { layOut } from './layout.js';
 import { lastLine, startNode } from './node-process.js';
@@ -13,6 +14,7 @@ import { describeCluster } from './report.js';
 import type { Started } from './report.js';
 import { withoutProcesses, writeState } from './state.js';
 import type { ClusterState } from './state.js';
+import { listenForStop, newStopSocket } from './stop-socket.js';
 import { stopTimeoutMs } from './stop.js';
 
 /** Time limit from spawning the first process until all nodes agree on a leader. */
@@ -30,6 +32,7 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
   const plain = await layOut(options);
   const certificates = await certificatesFor(options);
   const layout = certificates === undefined ? plain : { ...plain, tls: certificates.client };
+  const supervisor = options.detach ? undefined : await becomeSupervisor();
   const failed = new AbortController();
   const allEnded = new AbortController();
   const cancelled = AbortSignal.any([stop, failed.signal]);
@@ -37,7 +40,7 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
   let saving = Promise.resolve();
   const save = async (): Promise<void> => {
     // Serialize the saves, because each one replaces the file.
-    saving = saving.then(async () => writeState(options.directory, withProcesses(layout, nodes.all, options.detach)));
+    saving = saving.then(async () => writeState(options.directory, withProcesses(layout, nodes.all, supervisor)));
     return saving;
   };
   const nodes = new NodeProcesses({
@@ -87,8 +90,18 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
   await print('stopped');
 }
 
-function withProcesses(layout: ClusterState, nodes: readonly NodeProcess[], detach: boolean): ClusterState {
-  const supervisor = detach ? undefined : identify(process.pid);
+/** Returns the identity by which `raft-cluster stop` reaches this process. */
+async function becomeSupervisor(): Promise<ProcessIdentity> {
+  const socket = newStopSocket();
+  if (socket !== undefined) await listenForStop(socket);
+  return identityOf(process.pid, socket);
+}
+
+function withProcesses(
+  layout: ClusterState,
+  nodes: readonly NodeProcess[],
+  supervisor: ProcessIdentity | undefined,
+): ClusterState {
   return {
     ...layout,
     ...(supervisor === undefined ? {} : { supervisor }),

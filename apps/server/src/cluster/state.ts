@@ -4,6 +4,7 @@ import type { TlsFlag } from '@raft/cli';
 import { UsageError } from '../usage-error.js';
 import { isRunning } from './process-identity.js';
 import type { ProcessIdentity } from './process-identity.js';
+import { contact } from './stop-socket.js';
 
 /** The content of `cluster.json`: the layout of the cluster, and its processes. `raft-client` reads it too. */
 export interface ClusterState {
@@ -68,6 +69,13 @@ export function withoutProcesses(state: ClusterState): ClusterState {
   return { ...rest, nodes: state.nodes.map(({ id, address, http }) => ({ id, address, http })) };
 }
 
-export function runningProcesses(state: ClusterState): ProcessIdentity[] {
-  return state.nodes.flatMap((node) => (node.process !== undefined && isRunning(node.process) ? [node.process] : []));
+export async function runningProcesses(state: ClusterState): Promise<ProcessIdentity[]> {
+  return stillRunning(state.nodes.flatMap((node) => node.process ?? []));
+}
+
+export async function stillRunning(processes: readonly ProcessIdentity[]): Promise<ProcessIdentity[]> {
+  const running = await Promise.all(
+    processes.map(async (known) => (known.socket === undefined ? isRunning(known) : contact(known.socket))),
+  );
+  return processes.filter((_, at) => running[at]);
 }

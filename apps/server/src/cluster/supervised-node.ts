@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import type { Storage, Transport } from '@raft/core';
 import { readFlags } from '../flags/flags.js';
 import type { DroppedEntries } from '@raft/monitor/internal';
@@ -6,9 +7,12 @@ import { runServer } from '../node/run.js';
 import { UsageError } from '../usage-error.js';
 import { version } from '../version.js';
 import { delegate } from './delegate.js';
+import type { NodeMessage } from './node-process.js';
+import { sendSignal } from './process-identity.js';
+import { listenForStop, stopSocketVariable } from './stop-socket.js';
 
 /**
- * Runs a server that its parent can partition from its peers and that reports dropped log entries to the parent. Only
+ * Runs a server that its parent can pause or partition from its peers, and that reports dropped log entries to the parent. Only
  * `raft-cluster` includes this file, so no flag or request can make `raft-server` drop messages. Throws
  * {@link UsageError}.
  */
@@ -19,7 +23,13 @@ export async function runSupervisedNode(args: readonly string[]): Promise<never>
   const options = readOptions(values);
   const { transport, storage } = options;
   let isIsolated = false;
-  process.on('message', (message) => (isIsolated = message === 'isolate'));
+  const parent = process.ppid;
+  process.on('message', (message: NodeMessage) => {
+    if ('isIsolated' in message) ({ isIsolated } = message);
+    else pause(message.pauseWhileExists, parent);
+  });
+  const socket = process.env[stopSocketVariable];
+  if (socket !== undefined) await listenForStop(socket);
   // Ignore send errors: if the parent has exited, stdin closes and this process exits too.
   const report = (dropped: DroppedEntries): void => void process.send?.(dropped, undefined, {}, () => {});
   return runServer(
@@ -30,6 +40,12 @@ export async function runSupervisedNode(args: readonly string[]): Promise<never>
     },
     describeRisks(options),
   );
+}
+
+/** Blocks the event loop until the parent resumes this node or exits. Unlike SIGSTOP, this also works on Windows. */
+function pause(file: string, parent: number): void {
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  while (existsSync(file) && sendSignal(parent, 0)) Atomics.wait(never, 0, 0, 20);
 }
 
 /** Drops Raft messages in both directions. Clients can still connect, as if on the node's side of a partition. */
