@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
@@ -20,11 +20,13 @@ export class ProcessGroup {
   /** Resolves with the command's exit code. Rejects with {@link NotDoneError} if it cannot be started. */
   readonly exited: Promise<number>;
   readonly #pid: number | undefined;
+  readonly #sharesConsole: boolean;
   readonly #watchdog: ChildProcess | undefined;
 
   constructor(program: string, args: readonly string[], env: NodeJS.ProcessEnv, stdin: 'inherit' | 'ignore') {
     const child = spawn(program, args, { env, stdio: [stdin, 'inherit', 'inherit'], detached: !isWindows });
     this.#pid = child.pid;
+    this.#sharesConsole = stdin === 'inherit';
     this.#watchdog = child.pid === undefined || isWindows ? undefined : startWatchdog(child.pid);
     this.exited = once(child, 'exit').then(
       () => child.exitCode ?? exitCodeOfSignal(child.signalCode!),
@@ -38,6 +40,13 @@ export class ProcessGroup {
   /** Returns false if no process received the signal. Signal 0 only checks that. */
   signal(signal: NodeJS.Signals | 0): boolean {
     if (this.#pid === undefined) return false;
+    if (isWindows && signal !== 0) {
+      // The console has already delivered Ctrl-C to the command, which may be cleaning up.
+      if (signal === 'SIGINT' && this.#sharesConsole) return true;
+      // Windows has no other signals, and `process.kill` would leave the children of `cmd /c` running.
+      const args = ['/pid', String(this.#pid), '/t', '/f'];
+      if (spawnSync('taskkill', args, { stdio: 'ignore', windowsHide: true }).status === 0) return true;
+    }
     try {
       return process.kill(isWindows ? this.#pid : -this.#pid, signal);
     } catch (error) {
