@@ -1,6 +1,7 @@
 // Bundles the binaries listed in the current directory's package.json into a few files in dist/. Without bundling,
 // loading hundreds of modules would take longer than most commands. Third-party licenses go into LICENSES.txt.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { basename, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { minifySync } from 'rolldown/utils';
@@ -25,14 +26,16 @@ const bundle = await rolldown({
 const { output } = await bundle.generate({
   format: 'esm',
   chunkFileNames,
+  // Some dependencies import built-in modules without the prefix, which Deno accepts only inside node_modules.
+  paths: (id) => (isBuiltin(id) ? id.replace(/^(node:)?/, 'node:') : id),
   // Merge these small modules, or each set of binaries that shares some would get its own chunk. YAML loads on demand.
   codeSplitting: {
     groups: [
       // token.ts is one small function, which would otherwise get its own chunk.
-      { name: 'generated', test: /\/proto\/src\/(generated\/protos\.js|token\.ts)$/, priority: 1 },
+      { name: 'generated', test: matches(/\/proto\/src\/(generated\/protos\.js|token\.ts)$/), priority: 1 },
       {
         name: 'program',
-        test: /\/(cli\/src\/|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/,
+        test: matches(/\/(cli\/src\/|server\/src\/(flags\/(?!config-(text|yaml))|node\/http-connections))/),
       },
     ],
   },
@@ -56,7 +59,10 @@ for (const file of output) {
   files.set(file.fileName, escapeNonAscii(code));
   files.delete(`${file.fileName}.map`);
 }
-files.set('LICENSES.txt', licenses(output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))));
+files.set(
+  'LICENSES.txt',
+  licenses(output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds.map(withSlashes) : []))),
+);
 files.set(listFile, [...files.keys()].join('\n'));
 mkdirSync('dist', { recursive: true });
 // Do not rewrite unchanged files, because running processes may be loading them.
@@ -66,11 +72,24 @@ for (const [name, text] of files)
 removeStaleChunks('dist');
 
 /**
+ * Module ids are native paths, so they contain backslashes on Windows.
+ * @param {string} id
+ */
+function withSlashes(id) {
+  return id.replaceAll('\\', '/');
+}
+
+/** @type {(pattern: RegExp) => (id: string) => boolean} */
+function matches(pattern) {
+  return (id) => pattern.test(withSlashes(id));
+}
+
+/**
  * Names a lazily loaded chunk, such as a transport or a storage backend, after its package.
  * @param {import('rolldown').PreRenderedChunk} chunk
  */
 function chunkFileNames({ name, facadeModuleId }) {
-  const packageName = /\/(?:packages|apps)\/([\w-]+)\/src\/index/.exec(facadeModuleId ?? '')?.[1];
+  const packageName = /\/(?:packages|apps)\/([\w-]+)\/src\/index/.exec(withSlashes(facadeModuleId ?? ''))?.[1];
   return `${packageName ?? name}-[hash].js`;
 }
 

@@ -35,7 +35,8 @@ function linkPackages() {
     const link = join(root, 'node_modules', manifest.name);
     if (existsSync(link)) continue;
     mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(relative(dirname(link), folder), link);
+    // On Windows, a symlink needs administrator rights and a junction does not. Other systems ignore the type.
+    symlinkSync(relative(dirname(link), folder), link, 'junction');
   }
 }
 

@@ -36,7 +36,10 @@ export const tarballName = ({ name, version }) => `${name.replace('@', '').repla
  */
 export function packAll(folder) {
   const names = packages.flatMap(({ manifest }) => ['--filter', manifest.name]);
-  execFileSync('pnpm', ['--recursive', ...names, 'pack', '--pack-destination', folder], {
+  // On Windows, pnpm is a batch file, which only a shell can run.
+  const shell = process.platform === 'win32';
+  execFileSync('pnpm', ['--recursive', ...names, 'pack', '--pack-destination', shell ? `"${folder}"` : folder], {
+    shell,
     cwd: root,
     stdio: ['ignore', 'ignore', 'inherit'],
   });
