@@ -25,3 +25,22 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: .ci/run
+
+  # Most other tests need POSIX signals, file modes or shells.
+  windows:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24]
+    runs-on: windows-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm install --global pnpm@10.34.9
+      - run: pnpm install --frozen-lockfile
+      - run: pnpm build
+      - run: pnpm test --project quick packages/core packages/storage-memory packages/transport-memory
+      - run: pnpm test tests/platforms/runtimes
