@@ -148,12 +148,13 @@ describe('a client that cannot reach any server', () => {
   });
 
   it.each([
+    ['it is not using TLS', /; the servers do not use TLS: check that --peers is correct, or enable TLS on them/],
     [
-      'error:0A00010B:SSL routines:ssl3_get_record:wrong version number',
-      /; the servers do not use TLS: check that --peers is correct, or enable TLS on them/,
+      'it requires a client certificate, but none was sent',
+      /; the servers use mutual TLS: add --tls-cert and --tls-key$/,
     ],
     [
-      'self-signed certificate in certificate chain',
+      'its certificate is not signed by a trusted CA (self-signed certificate)',
       /; their certificates are signed by a different CA: pass that CA as --tls-ca$/,
     ],
     ["IP: 127.0.0.1 is not in the cert's list: ", /; their certificates are not valid for these hosts: /],

@@ -50,17 +50,29 @@ export const transports: Readonly<Record<TransportName, TransportChoice>> = {
     listens: true,
     make: async ({ limits: { maxFrameBytes, ...shared }, ...options }) => {
       const limits = maxFrameBytes === undefined ? shared : { ...shared, maxMessageBytes: maxFrameBytes };
-      return (await import('@raft/transport-grpc')).grpcTransport({ ...options, limits, reflection: [] });
+      return (await import('@raft/transport-grpc')).grpcTransport({
+        ...withTlsConfig(options),
+        limits,
+        reflection: [],
+      });
     },
-    connector: async (options) => (await import('@raft/transport-grpc')).grpcConnector(options),
+    connector: async (options) => (await import('@raft/transport-grpc')).grpcConnector(withTlsConfig(options)),
   },
   tcp: {
     listens: true,
-    make: async ({ services: _services, ...options }) => (await import('@raft/transport-tcp')).tcpTransport(options),
-    connector: async (options) => (await import('@raft/transport-tcp')).tcpConnector(options),
+    make: async ({ services: _services, ...options }) =>
+      (await import('@raft/transport-tcp')).tcpTransport(withTlsConfig(options)),
+    connector: async (options) => (await import('@raft/transport-tcp')).tcpConnector(withTlsConfig(options)),
   },
   inmemory: {
     listens: false,
     make: async ({ nodeId }) => (await import('@raft/transport-memory')).memoryNetwork().transport({ nodeId }),
   },
 };
+
+function withTlsConfig<Options extends { readonly tls?: TlsFiles }>({
+  tls,
+  ...options
+}: Options): Omit<Options, 'tls'> & { readonly tls?: TlsFiles['config'] } {
+  return { ...options, ...(tls && { tls: tls.config }) };
+}

@@ -91,7 +91,7 @@ describe('raft-cluster', () => {
     const place = ['--transport', 'tcp', '--peers', `127.0.0.1:${basePort}`];
     expect(await client('get', 'mykey', ...place)).toEqual([
       1,
-      `raft-client: 127.0.0.1:${basePort} uses TLS: add --tls-ca, --tls-cert and --tls-key\n`,
+      `raft-client: 127.0.0.1:${basePort} uses TLS: add --tls-ca, or --tls for a public CA\n`,
     ]);
     const file = (name: string): string => join('.raft-cluster', 'certs', name);
     const files = ['--tls-ca', file('ca.pem'), '--tls-cert', file('client.pem'), '--tls-key', file('client.key')];

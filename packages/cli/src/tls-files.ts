@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import type { Logger } from '@raft/core';
-import type { MutualTls } from '@raft/net';
+import type { MutualTls, TlsConfig } from '@raft/net';
 import { expiryOf } from './certificates/chain.js';
 import { loadCredentials, predictRejection } from './certificates/credentials.js';
 import type { Credentials } from './certificates/credentials.js';
@@ -24,6 +24,8 @@ export interface TlsFilesOptions {
   /** The node ID that the certificate must match. Peers must then prove their IDs too. Omit for a client. */
   readonly nodeId?: string;
   readonly optional?: boolean;
+  /** How a server authenticates inbound connections. See `TlsConfig`. */
+  readonly clientAuth?: TlsConfig['clientAuth'];
   /** The extended key usages that the certificate must allow. Default: both with `nodeId`, otherwise `clientAuth`. */
   readonly usages?: readonly ('serverAuth' | 'clientAuth')[];
   /**
@@ -34,12 +36,14 @@ export interface TlsFilesOptions {
 }
 
 /**
- * Certificates and a private key loaded from files. Pass it to a transport as its `tls` option. `ca`, `cert` and `key`
- * are empty if their file was not given.
+ * Certificates and a private key loaded from files. Pass `config` to a transport as its `tls` option. `ca`, `cert` and
+ * `key` are empty if their file was not given.
  */
 export class TlsFiles implements MutualTls {
   readonly verifyNodeIds: boolean;
   readonly optional: boolean;
+  /** Follows reloads. Files that were not given are undefined in it, because an empty `ca` would trust no one. */
+  readonly config: TlsConfig;
   readonly #names: Partial<TlsFileNames>;
   readonly #paths: readonly string[];
   readonly #nodeId: string | undefined;
@@ -69,6 +73,21 @@ export class TlsFiles implements MutualTls {
     this.#version = this.#paths.map((path) => versionOf(stateOf(path))).join();
     this.#seen = this.#version;
     this.#loaded = loadCredentials(names, nodeId, this.#usages);
+    const pem = (): Credentials['pem'] => this.#loaded.pem;
+    this.config = {
+      verifyNodeIds: this.verifyNodeIds,
+      optional,
+      clientAuth: options.clientAuth,
+      get ca() {
+        return pem().ca;
+      },
+      get cert() {
+        return pem().cert;
+      },
+      get key() {
+        return pem().key;
+      },
+    };
   }
 
   get ca(): Uint8Array {

@@ -24,12 +24,25 @@ export type TlsFlag = `tls-${TlsPart}`;
  * {@link UsageError}.
  */
 export function readTlsFlags(file: (flag: TlsFlag) => NamedFile | undefined): TlsFileNames | undefined {
-  const given = { ca: file('tls-ca'), cert: file('tls-cert'), key: file('tls-key') };
-  const { ca, cert, key } = given;
-  if (ca !== undefined && cert !== undefined && key !== undefined) return { ca, cert, key };
+  return readTlsParts(file, tlsParts) as TlsFileNames | undefined;
+}
+
+/** Like {@link readTlsFlags}, but only the `required` files must be set. A certificate always needs its key. */
+export function readTlsParts(
+  file: (flag: TlsFlag) => NamedFile | undefined,
+  required: readonly TlsPart[],
+): Partial<TlsFileNames> | undefined {
+  const given: { [Part in TlsPart]?: NamedFile } = {};
+  for (const part of tlsParts) {
+    const found = file(`tls-${part}`);
+    if (found !== undefined) given[part] = found;
+  }
   const present = tlsParts.flatMap((part) => given[part]?.name ?? []);
   if (present.length === 0) return undefined;
-  const missing = tlsParts.filter((part) => given[part] === undefined);
+  const hasIdentity = given.cert !== undefined || given.key !== undefined;
+  const isNeeded = (part: TlsPart): boolean => required.includes(part) || (hasIdentity && part !== 'ca');
+  const missing = tlsParts.filter((part) => given[part] === undefined && isNeeded(part));
+  if (missing.length === 0) return given;
   const wanted = missing.map((part) => `--tls-${part} with ${tlsContents[part]}`).join(' and ');
   throw new UsageError(`incomplete TLS configuration: got only ${present.join(' and ')}; add ${wanted}`);
 }

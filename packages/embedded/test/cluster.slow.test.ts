@@ -96,6 +96,18 @@ it('checks certificates and the roles of client tokens', async () => {
   await expect(remote(peers, clientTokens.read).get('key')).rejects.toMatchObject({ code: 'RAFT_TIMEOUT' });
 });
 
+it('uses TLS without client certificates only together with a cluster token', async () => {
+  const tls = { ...makeAuthority('test CA').issue('node'), clientAuth: 'token' } as const;
+  const clientTokens = { write: 'a-token-that-may-write' };
+  await expect(start({ id: '1', peers: await freePeers(1), tls, clientTokens })).rejects.toThrow(
+    'tls.clientAuth "token" requires clusterToken',
+  );
+  const { peers } = await startThree({ tls, clusterToken, clientTokens });
+  const options = { tls: { ca: tls.ca } };
+  await remote(peers, clientTokens.write, options).set('key', 'value');
+  await expect(remote(peers, undefined, options).get('key')).rejects.toMatchObject({ code: 'RAFT_UNAUTHENTICATED' });
+});
+
 it('joins a running cluster through raft-client, and appears in the monitor', async () => {
   const admin = 'a-token-for-the-operator';
   const secrets = { clusterToken, clientTokens: { admin } };

@@ -12,19 +12,16 @@ const graceMs = 500;
 const tooSlow = 'connected, but did not respond in time';
 
 /**
- * Text fallback, used only to choose advice: protocol version 1 has no code for a rejected handshake, and grpc-js passes
- * on TLS errors without their codes.
+ * Text fallback, used only to choose advice: channel errors have no codes for rejected handshakes or TLS failures.
  */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [/clients are connected, more/, 'close other clients, or start the servers with a higher --max-clients'],
   [
-    /wrong version number|before secure TLS connection/,
+    /it is not using TLS|before secure TLS connection/,
     'the servers do not use TLS: check that --peers is correct, or enable TLS on them',
   ],
-  [
-    /self-signed certificate|local issuer|unable to verify/,
-    'their certificates are signed by a different CA: pass that CA as --tls-ca',
-  ],
+  [/requires a client certificate/, 'the servers use mutual TLS: add --tls-cert and --tls-key'],
+  [/not signed by a trusted CA/, 'their certificates are signed by a different CA: pass that CA as --tls-ca'],
   [
     /in the cert's (list|altnames)|altnames/,
     'their certificates are not valid for these hosts: connect with a name that the certificates list',
@@ -47,7 +44,7 @@ export function wasStillMoving(error: unknown): boolean {
 }
 
 function adviseToSpeak(spoken: string): string {
-  return spoken === 'TLS' ? 'add --tls-ca, --tls-cert and --tls-key' : `add --transport ${spoken}`;
+  return spoken === 'TLS' ? 'add --tls-ca, or --tls for a public CA' : `add --transport ${spoken}`;
 }
 
 /**

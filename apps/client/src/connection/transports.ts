@@ -16,7 +16,7 @@ export interface Cluster {
 
 /** Loads only the transport in use, which halves the run time of a command. */
 export async function connectorFor({ transport, tls }: Pick<Cluster, 'transport' | 'tls'>): Promise<Connector> {
-  const options = tls === undefined ? {} : { tls };
+  const options = tls === undefined ? {} : { tls: tls.config };
   return transport === 'grpc'
     ? (await import('@raft/transport-grpc')).grpcConnector(options)
     : (await import('@raft/transport-tcp')).tcpConnector(options);

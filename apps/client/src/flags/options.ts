@@ -1,5 +1,5 @@
 import type { NamedFile, TlsFileNames } from '@raft/cli';
-import { choice, custom, duration, readTlsFiles, text, tlsFileFlags } from '@raft/cli/internal';
+import { choice, custom, duration, readTlsFiles, text, tlsFileFlags, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag, Program } from '@raft/cli/internal';
 import type { Cluster } from '../connection/transports.js';
 import type { Encoding } from '../encoding.js';
@@ -19,7 +19,7 @@ export interface CommonOptions extends Cluster {
 /** The options as given. Without `--peers` or `--transport` the client looks for a cluster on this machine. */
 export type GivenOptions = Omit<CommonOptions, keyof Cluster> & {
   readonly [Key in 'addresses' | 'transport']: Cluster[Key] | undefined;
-} & { readonly certificates: TlsFileNames | undefined; readonly tokenFile: NamedFile | undefined };
+} & { readonly certificates: Partial<TlsFileNames> | undefined; readonly tokenFile: NamedFile | undefined };
 
 const connection = {
   addresses: custom('peers', 'Servers: host:port,host:port or "1=host:port,2=host:port"', parseServers, {
@@ -43,11 +43,12 @@ const format = {
   output: outputFlag,
   encoding: choice('encoding', 'Encoding of keys and values', ['utf8', 'base64'], { default: 'utf8' }),
 };
+const tls = toggle('tls', 'Use TLS, and trust the public CAs unless --tls-ca is set');
 const tokenFile = text('token-file', 'File with the access token', { defaultDescription: 'the token in RAFT_TOKEN' });
 
 export const groups: Program['groups'] = {
   Connection: connection,
-  Security: { ...tlsFileFlags, tokenFile },
+  Security: { tls, ...tlsFileFlags, tokenFile },
   Format: format,
 };
 
@@ -56,7 +57,7 @@ export function readCommon(line: CommandLine): GivenOptions {
   return {
     ...line.read({ ...connection, ...format }),
     isTimeoutGiven: line.raw(connection.timeoutMs) !== undefined,
-    certificates: readTlsFiles(line),
+    certificates: line.get(tls) ? (readTlsFiles(line, []) ?? {}) : readTlsFiles(line, ['ca']),
     tokenFile: line.file(tokenFile),
   };
 }

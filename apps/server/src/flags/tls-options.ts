@@ -1,38 +1,87 @@
 import type { Logger } from '@raft/core';
 import { openTlsFiles } from '@raft/cli';
 import type { TlsFileNames, TlsFiles } from '@raft/cli';
-import { parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/cli/internal';
+import { choice, parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/cli/internal';
 import type { CommandLine, FlagTable } from '@raft/cli/internal';
+import { describeExposure, readAuthOptions } from '../auth/options.js';
+import type { Exposure } from '../auth/options.js';
 import { UsageError } from '../usage-error.js';
 
 const tlsOptional = toggle('tls-optional', 'Also accept connections without TLS, while a cluster migrates to TLS');
+const tlsClientAuth = choice(
+  'tls-client-auth',
+  'What clients and peers must present over TLS',
+  ['certificate', 'token'],
+  { default: 'certificate' },
+);
 
-export const tlsFlags: FlagTable = { ...tlsFileFlags, tlsOptional };
+export const tlsFlags: FlagTable = { ...tlsFileFlags, tlsClientAuth, tlsOptional };
 
 export interface TlsOptions {
-  readonly files: TlsFileNames;
+  readonly files: Partial<TlsFileNames>;
+  readonly clientAuth: 'certificate' | 'token';
   readonly optional: boolean;
 }
 
 /** Returns undefined for a server without TLS. Throws {@link UsageError}. */
 export function readTls(line: CommandLine): TlsOptions | undefined {
-  const files = readTlsFiles(line);
+  const clientAuth = line.get(tlsClientAuth);
   const optional = line.get(tlsOptional);
-  if (files !== undefined) return { files, optional };
+  const files = clientAuth === 'token' ? readForTokens(line) : readTlsFiles(line);
+  if (files !== undefined) return { files, clientAuth, optional };
   if (!optional) return undefined;
   throw new UsageError(`${line.source(tlsOptional)} requires certificates; add --tls-ca, --tls-cert and --tls-key`);
 }
 
+/** Without client certificates, anyone can complete the TLS handshake, so tokens must protect the port. */
+function readForTokens(line: CommandLine): Partial<TlsFileNames> {
+  const invalid = (reason: string): Error => new UsageError(`${line.source(tlsClientAuth)} token ${reason}`);
+  const files = readTlsFiles(line, ['cert', 'key']);
+  const { authTokens, clusterToken, clusterTokenOptional } = readAuthOptions(line);
+  if (files === undefined) throw invalid('requires a certificate; add --tls-cert and --tls-key');
+  if (authTokens === undefined) {
+    throw invalid('requires client tokens, or anyone could read and write; add --auth-tokens FILE');
+  }
+  if (clusterToken === undefined) {
+    throw invalid('requires a cluster token, or anyone could connect as a peer; add --cluster-token-file FILE');
+  }
+  if (clusterTokenOptional) {
+    throw invalid('cannot be combined with --cluster-token-optional; finish rolling out the cluster token first');
+  }
+  return files;
+}
+
+interface CertificateOptions extends Omit<Exposure, 'needsTls'> {
+  readonly tls: TlsOptions | undefined;
+  readonly id: string;
+  readonly advertise: string;
+}
+
 /** Reads the files. Returns undefined for a server without TLS. Throws {@link UsageError}. */
-export async function openCertificates(
-  { tls, id, advertise }: { readonly tls: TlsOptions | undefined; readonly id: string; readonly advertise: string },
-  logger: Logger,
-): Promise<TlsFiles | undefined> {
+export async function openCertificates(options: CertificateOptions, logger: Logger): Promise<TlsFiles | undefined> {
+  const { tls, id, advertise } = options;
   if (tls === undefined) return undefined;
-  const files = await openTlsFiles(tls.files, { nodeId: id, optional: tls.optional });
+  const { clientAuth, optional } = tls;
+  // With tokens, the certificate proves only the host name, which is all that a public CA certifies.
+  const purpose = clientAuth === 'token' ? { usages: ['serverAuth' as const] } : { nodeId: id };
+  const files = await openTlsFiles(tls.files, { ...purpose, clientAuth, optional });
   // Peers never connect to a wildcard address.
   const { host } = parseAddress(advertise, '--advertise');
   const isReachable = host !== '0.0.0.0' && host !== '::';
   for (const risk of files.describeRisks(isReachable ? host : undefined)) logger('warn', risk);
+  if (describeExposure({ ...options, needsTls: false }) !== undefined && (await hasPublicRoot(files.ca))) {
+    logger(
+      'warn',
+      `ANYONE with a client certificate from a public CA can connect to ${options.listen}: --tls-ca contains a public CA. ` +
+        'List only your own CA there, or set both --auth-tokens and --cluster-token-file',
+    );
+  }
   return files;
+}
+
+async function hasPublicRoot(ca: Uint8Array): Promise<boolean> {
+  const { rootCertificates } = await import('node:tls');
+  const compact = (pem: string): string => pem.replaceAll(/\s/g, '');
+  const trusted = compact(Buffer.from(ca).toString());
+  return rootCertificates.some((root) => trusted.includes(compact(root)));
 }

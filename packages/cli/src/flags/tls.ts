@@ -1,16 +1,21 @@
-import { readTlsFlags } from '../tls-flags.js';
-import type { TlsFileNames, TlsFlag } from '../tls-flags.js';
+import { readTlsParts, tlsParts } from '../tls-flags.js';
+import type { TlsFileNames, TlsFlag, TlsPart } from '../tls-flags.js';
 import type { CommandLine } from './command-line.js';
 import { text } from './flag.js';
 import type { Flag } from './flag.js';
 
 export const tlsFileFlags: Readonly<Record<TlsFlag, Flag<string | undefined>>> = {
-  'tls-ca': text('tls-ca', 'PEM file with the CA certificate; needs --tls-cert and --tls-key'),
+  'tls-ca': text('tls-ca', 'PEM file with the CA certificate to trust'),
   'tls-cert': text('tls-cert', 'PEM file with the certificate to present'),
   'tls-key': text('tls-key', 'PEM file with the private key of that certificate'),
 };
 
-/** Returns undefined if none of the three flags is given. Throws a `UsageError` if only some are. */
-export function readTlsFiles(line: CommandLine): TlsFileNames | undefined {
-  return readTlsFlags((name) => line.file(tlsFileFlags[name]));
+/** Returns undefined if none of the three flags is given. Throws a `UsageError` if a required one is missing. */
+export function readTlsFiles(line: CommandLine): TlsFileNames | undefined;
+export function readTlsFiles(line: CommandLine, required: readonly TlsPart[]): Partial<TlsFileNames> | undefined;
+export function readTlsFiles(
+  line: CommandLine,
+  required: readonly TlsPart[] = tlsParts,
+): Partial<TlsFileNames> | undefined {
+  return readTlsParts((name) => line.file(tlsFileFlags[name]), required);
 }

@@ -97,7 +97,7 @@ const rejections: Readonly<Record<string, string>> = {
   ERR_SSL_UNSUPPORTED_PROTOCOL: 'it does not support TLS 1.2 or later',
   ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: "it does not trust this server's certificate",
   ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: "it does not trust this server's certificate",
-  ECONNRESET: 'it closed the connection during the handshake',
+  ECONNRESET: "it closed the connection during the handshake; it may not trust this server's certificate",
 };
 
 function describeFailure(error: NodeJS.ErrnoException, { authorizationError }: TLSSocket): string {
