@@ -69,7 +69,10 @@ describe('the --config file', () => {
     ['id: 1\nid: 2', /raft\.yaml has the key id twice/],
     ['{"id": 1, "id": null}', /has the key id twice/],
     ['peers: {1: "a:1", "1": "b:1"}', /has the key 1 twice/],
-    ['tls:\n  ca: x', /unknown option tls; options are not nested: set tls-ca, tls-cert, tls-key at the top level$/],
+    [
+      'tls:\n  ca: x',
+      /unknown option tls; options are not nested: set tls-ca, tls-cert, tls-key, tls-client-auth at the top level$/,
+    ],
     ['cluster-token: x', /did you mean cluster-token-file\?$/],
     ['auth:\n  tokens: x', /did you mean auth-tokens\?$/],
     ['secure: true', /unknown option secure; see .* --help for the names$/],
