@@ -74,7 +74,7 @@ export async function predictRejection(
 ): Promise<string | undefined> {
   // A client's certificate may come from a different CA than the servers', so its own files say nothing about trust.
   if (chain === undefined || !usages.includes('serverAuth')) return undefined;
-  // Bun cannot run the server side of a handshake on a stream.
+  // Bun 1.3 cannot run the server side of a handshake on a stream.
   if (process.versions['bun'] !== undefined) return describeChain(chain, ca, usages);
   const options: SecureContextOptions = { ...pem, minVersion: 'TLSv1.2' };
   const code = await handshakeWithSelf(options, usages.includes('clientAuth'));
@@ -90,7 +90,9 @@ function explainFailure(chain: Chain, code: string): string {
   // The signature of a root is never checked.
   const signed = chain.map(({ certificate }) => certificate).filter((certificate) => !isSelfIssued(certificate));
   if (signed.some(({ raw }) => sha1Signatures.some((oid) => raw.includes(oid, 0, 'hex')))) return weakHash;
-  return failures[code] ?? 'run "openssl verify" on it for details';
+  // Deno reports most failures as an unknown issuer, even if the chain is complete.
+  const known = failures[code] === unknownIssuer && chain.some(isAnchor) ? undefined : failures[code];
+  return known ?? 'run "openssl verify" on it for details';
 }
 
 /** The encoded OIDs of SHA-1 with RSA and with ECDSA. Node.js 20 does not report a certificate's signature algorithm. */
