@@ -1,4 +1,5 @@
-# Drain one machine at a time, so that two of the three nodes keep a quorum.
+# Drain one machine at a time. Three nodes keep a quorum, and five can also survive a failure during the drain.
+# The budget limits only evictions, not rollouts, scaling or `kubectl delete pod`.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -4,6 +4,7 @@ resources:
   - service.yaml
   - stateful-set.yaml
   - disruption-budget.yaml
+  - admin.yaml
 
 images:
   - name: raft-server
@@ -11,19 +12,28 @@ images:
     newTag: latest
 
 secretGenerator:
-  - name: raft
+  # Kubernetes never updates a file that is mounted with subPathExpr, so this secret keeps the hash suffix in its name:
+  # new certificates change the name, which starts a rollout. Delete the previous secret when the rollout is complete.
+  - name: raft-nodes
     files:
-      - secrets/ca.pem
       - secrets/node-raft-0.pem
       - secrets/node-raft-0.key
       - secrets/node-raft-1.pem
       - secrets/node-raft-1.key
       - secrets/node-raft-2.pem
       - secrets/node-raft-2.key
+  # The servers reload ca.pem and clients, so this secret keeps its name. They read cluster.token only at startup:
+  # after each step of its rotation, run `kubectl rollout restart statefulset/raft`.
+  - name: raft-shared
+    options: { disableNameSuffixHash: true }
+    files:
+      - secrets/ca.pem
       - secrets/cluster.token
       - secrets/clients
+  - name: raft-admin
+    options: { disableNameSuffixHash: true }
+    files:
+      - secrets/ca.pem
+      - secrets/client.pem
+      - secrets/client.key
       - secrets/admin.token
-
-generatorOptions:
-  # The servers reload certificates and tokens automatically. A new secret name would restart them unnecessarily.
-  disableNameSuffixHash: true

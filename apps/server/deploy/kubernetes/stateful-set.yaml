@@ -5,6 +5,7 @@ metadata:
   labels: { app: raft }
 spec:
   serviceName: raft
+  # Changing this number does not change the membership. Follow "Scale" in docs/kubernetes.md.
   replicas: 3
   # Start the pods in parallel, because a new cluster bootstraps only when all of its nodes are up.
   podManagementPolicy: Parallel
@@ -27,23 +28,45 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      # One pod per machine. A spread constraint is not enough: with two machines, it puts a majority on one of them.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app: raft }
+      # Zones are only a preference, because many clusters have fewer than three. To guarantee that no zone holds a
+      # majority, use DoNotSchedule and add `minDomains: 3`. Do this before you install: volumes rarely change zones.
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: { app: raft }
       containers:
         - name: raft
           image: raft-server
-          # raft-client uses the same variables to find the cluster: kubectl exec raft-0 -- raft-client status
+          # All pods share this template, so the script chooses between --peers and --join. A pod that is not in
+          # RAFT_PEERS always joins. After the first start, the guide sets RAFT_JOIN for the other pods too, so that
+          # empty volumes cannot bootstrap a second cluster. A volume that bootstrapped this one still needs --peers.
+          command:
+            - sh
+            - -c
+            - |
+              case ",$RAFT_PEERS" in *",$RAFT_ID="*) ;; *) export RAFT_JOIN=true ;; esac
+              if [ -e "$RAFT_DATA/FOUNDED" ]; then export RAFT_JOIN=false; fi
+              exec raft-server "$@"
+            - raft-server
           env:
             - name: RAFT_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            # The initial members. Do not change this list when you scale.
             - name: RAFT_PEERS
               value: raft-0=raft-0.raft:7600,raft-1=raft-1.raft:7600,raft-2=raft-2.raft:7600
             - name: RAFT_LISTEN
               value: 0.0.0.0:7600
+            - name: RAFT_ADVERTISE
+              value: $(RAFT_ID).raft:7600
             - name: RAFT_HTTP
               value: 0.0.0.0:7700
             - name: RAFT_STORAGE
@@ -56,15 +79,13 @@ spec:
             - name: RAFT_TLS_CA
               value: /secrets/ca.pem
             - name: RAFT_TLS_CERT
-              value: /secrets/node-$(RAFT_ID).pem
+              value: /tls/node.pem
             - name: RAFT_TLS_KEY
-              value: /secrets/node-$(RAFT_ID).key
+              value: /tls/node.key
             - name: RAFT_CLUSTER_TOKEN_FILE
               value: /secrets/cluster.token
             - name: RAFT_AUTH_TOKENS
               value: /secrets/clients
-            - name: RAFT_TOKEN_FILE
-              value: /secrets/admin.token
           ports:
             - name: raft
               containerPort: 7600
@@ -93,13 +114,26 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
-            - name: secrets
+            - name: shared
               mountPath: /secrets
               readOnly: true
+            # The container sees only its own certificate and key, although the kubelet fetches the whole secret.
+            - name: nodes
+              mountPath: /tls/node.pem
+              subPathExpr: node-$(RAFT_ID).pem
+              readOnly: true
+            - name: nodes
+              mountPath: /tls/node.key
+              subPathExpr: node-$(RAFT_ID).key
+              readOnly: true
       volumes:
-        - name: secrets
+        - name: shared
           secret:
-            secretName: raft
+            secretName: raft-shared
+            defaultMode: 0440
+        - name: nodes
+          secret:
+            secretName: raft-nodes
             defaultMode: 0440
   volumeClaimTemplates:
     - metadata:
