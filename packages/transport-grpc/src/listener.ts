@@ -74,8 +74,7 @@ export class Listener {
       spareConnections,
       evictIdle: () => this.#evictIdle(),
       admitted: (socket) => this.#onSocket(socket),
-      accepted: (socket) =>
-        afterFirstFrames(socket, () => (this.#isClosed ? socket.destroy() : this.#injector.injectConnection(socket))),
+      accepted: (socket) => afterFirstFrames(socket, () => this.#inject(socket)),
     });
   }
 
@@ -127,6 +126,15 @@ export class Listener {
     const idle = this.#idle.next(this.#clients);
     idle?.fail('evicted while idle to admit another connection');
     return idle !== undefined;
+  }
+
+  /**
+   * A TLS socket that was reset has no remote address, so it matches no connection. It must not get a session, because
+   * `node:http2` throws an uncaught exception if a session is destroyed before it has read the buffered frames.
+   */
+  #inject(socket: Socket): void {
+    if (this.#isClosed || !this.#byName.has(remoteName(socket))) socket.destroy();
+    else this.#injector.injectConnection(socket);
   }
 
   #onSession(session: ServerHttp2Session): void {
