@@ -11,7 +11,7 @@ import { environmentOf, mountedFiles, podOf, read } from './kubernetes-manifests
 import type { Kustomization } from './kubernetes-manifests.js';
 
 // Runs the commands of docs/kubernetes.md. This file plays the part of Kubernetes: each container is a real process with
-// the command, environment and files from the manifests. Only paths, addresses and Raft's timers are replaced.
+// the command, environment and files from the manifests. Only paths and addresses are replaced.
 
 const root = join(import.meta.dirname, '../../..');
 const guide = readFileSync(join(root, 'docs/kubernetes.md'), 'utf8');
@@ -26,7 +26,7 @@ let replicas = 3;
 let kustomization = read('kustomization.yaml') as Kustomization;
 let claimToRecover = 'data-raft-2';
 /** The variables from `kubectl set env`, which `kubectl apply` keeps. */
-const extraEnv: Record<string, string> = { RAFT_HEARTBEAT_INTERVAL: '50', RAFT_ELECTION_TIMEOUT: '250-500' };
+const extraEnv: Record<string, string> = {};
 const pods = new Map<string, RunningProgram>();
 
 beforeAll(async () => {
@@ -79,8 +79,8 @@ async function succeed(program: RunningProgram): Promise<string> {
   return stdout;
 }
 
-const admin = async (...command: string[]): Promise<string> =>
-  succeed(startContainer('admin.yaml', 'raft-admin', command));
+const admin = async (command: string): Promise<string> =>
+  succeed(startContainer('admin.yaml', 'raft-admin', ['sh', '-c', `exec ${command}`]));
 
 async function get(pod: string, path: string): Promise<Response> {
   const token = readFileSync(join(directory, 'secrets/admin.token'), 'utf8').trim();
@@ -93,7 +93,7 @@ async function waitFor(check: () => Promise<void>): Promise<void> {
 
 async function waitUntilReady(names: Iterable<string>): Promise<void> {
   for (const name of names) {
-    await waitFor(async () => expect((await get(name, '/readyz')).status, pods.get(name)?.output()).toBe(200));
+    await waitFor(async () => expect((await get(name, '/readyz')).status, `${name} is ready`).toBe(200));
   }
 }
 
@@ -125,7 +125,8 @@ async function kubectl(args: readonly string[]): Promise<unknown> {
   if (is('apply -k .')) return scale(replicas);
   if (is('scale statefulset raft --replicas')) return scale(Number(last));
   if (is('rollout status')) return waitUntilReady(pods.keys());
-  if (is('exec deploy/raft-admin --')) return admin(...args.slice(3));
+  if (is('exec deploy/raft-admin --')) return admin(args.slice(3).join(' '));
+  if (is('exec -i deploy/raft-admin --')) return admin(args.slice(4).join(' '));
   if (is('create -f recover.yaml')) return succeed(startContainer('recover.yaml', 'job', undefined, claimToRecover));
   // Scaling and the job are synchronous here.
   if (is('wait') || is('delete job')) return undefined;
@@ -176,11 +177,12 @@ async function expectCluster(voters: readonly string[], clusterUuid: string): Pr
   }
 }
 
-test('the guide installs, scales, repairs and recovers a cluster', { timeout: 180_000 }, async (context) => {
+test('the guide installs, scales, repairs and recovers a cluster', { timeout: 300_000 }, async (context) => {
   if (process.platform === 'win32') context.skip('needs a POSIX shell');
   context.onTestFailed(() => pods.forEach((pod, name) => console.error(`${name}:\n${pod.output()}`)));
   await follow('Install');
-  await admin('raft-client', 'set', 'greeting', 'hello');
+  await admin('raft-client set greeting hello');
+  await follow('Back up and restore');
   const { clusterUuid } = await statusOf('raft-0');
   await expectCluster(three, clusterUuid);
 
@@ -212,5 +214,5 @@ test('the guide installs, scales, repairs and recovers a cluster', { timeout: 18
       .replace('members add', 'members add raft-2=raft-2.raft:7600 raft-3=raft-3.raft:7600'),
   );
   await expectCluster(five, (await statusOf('raft-4')).clusterUuid);
-  expect(await admin('raft-client', 'get', 'greeting')).toBe('hello\n');
+  expect(await admin('raft-client get greeting')).toBe('hello\n');
 });
