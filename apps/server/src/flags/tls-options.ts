@@ -1,3 +1,4 @@
+import { readdir } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
 import { openTlsFiles } from '@raft/cli';
 import type { TlsFileNames, TlsFiles } from '@raft/cli';
@@ -5,6 +6,7 @@ import { choice, parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/
 import type { CommandLine, FlagTable } from '@raft/cli/internal';
 import { describeExposure, readAuthOptions } from '../auth/options.js';
 import type { Exposure } from '../auth/options.js';
+import { detectStorage } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 
 const tlsOptional = toggle('tls-optional', 'Also accept connections without TLS, while a cluster migrates to TLS');
@@ -55,6 +57,8 @@ interface CertificateOptions extends Omit<Exposure, 'needsTls'> {
   readonly tls: TlsOptions | undefined;
   readonly id: string;
   readonly advertise: string;
+  readonly peers: ReadonlyMap<string, string> | undefined;
+  readonly directory: string;
 }
 
 /** Reads the files. Returns undefined for a server without TLS. Throws {@link UsageError}. */
@@ -64,7 +68,7 @@ export async function openCertificates(options: CertificateOptions, logger: Logg
   const { clientAuth, optional } = tls;
   // With tokens, the certificate proves only the host name, which is all that a public CA certifies.
   const purpose = clientAuth === 'token' ? { usages: ['serverAuth' as const] } : { nodeId: id };
-  const files = await openTlsFiles(tls.files, { ...purpose, clientAuth, optional });
+  const files = await openTlsFiles(tls.files, { ...purpose, clientAuth, optional, strict: await isNewPeer(options) });
   // Peers never connect to a wildcard address.
   const { host } = parseAddress(advertise, '--advertise');
   const isReachable = host !== '0.0.0.0' && host !== '::';
@@ -77,6 +81,18 @@ export async function openCertificates(options: CertificateOptions, logger: Logg
     );
   }
   return files;
+}
+
+/**
+ * A node can only check its certificate against its own CA file, and that failure is not proof of a mistake: a single
+ * node may use separate CAs for itself and its clients, and during a CA rotation the peers may already trust more. So
+ * it is fatal only on the first start of a node that has peers, and never keeps an existing member from restarting.
+ */
+async function isNewPeer({ id, peers, directory }: CertificateOptions): Promise<boolean> {
+  if (peers?.size === 1 && peers.has(id)) return false;
+  // A directory that cannot be read is reported when the storage backend opens it.
+  const files = await readdir(directory).catch((): string[] => []);
+  return detectStorage(files) === undefined;
 }
 
 async function hasPublicRoot(ca: Uint8Array): Promise<boolean> {

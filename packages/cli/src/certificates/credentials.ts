@@ -74,8 +74,8 @@ export async function predictRejection(
 ): Promise<string | undefined> {
   // A client's certificate may come from a different CA than the servers', so its own files say nothing about trust.
   if (chain === undefined || !usages.includes('serverAuth')) return undefined;
-  // Bun 1.3 cannot run the server side of a handshake on a stream.
-  if (process.versions['bun'] !== undefined) return describeChain(chain, ca, usages);
+  // Before version 1.5, Bun cannot run the server side of a handshake on a stream.
+  if (/^1\.[0-4]\./.test(process.versions['bun'] ?? '')) return describeChain(chain, ca, usages);
   const options: SecureContextOptions = { ...pem, minVersion: 'TLSv1.2' };
   const code = await handshakeWithSelf(options, usages.includes('clientAuth'));
   if (code === undefined) return undefined;
