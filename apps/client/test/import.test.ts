@@ -142,6 +142,7 @@ describe('import rejects', () => {
     ['{"key":"k","value":"v","end":true}', 'has the unknown field "end"'],
     [`{"key":"k","value":"v","items":[${b}]}`, 'has the unknown field "items"'],
     ['{"end":false}', 'has a field "end" that is not true'],
+    ['{"export":null}', 'has a field "export" that is not 1'],
     ['{"key":"k","value":"v","type":"DELETE"}', 'has a field "type" that is not "put" or "delete"'],
     ['{"key":"k","value":"v","type":"delete"}', 'is a deletion, but has a value'],
     ['{"key":"k","value":"v","encoding":"hex"}', 'has a field "encoding" that is not "utf8" or "base64"'],

@@ -1,4 +1,4 @@
-// What the fields of an imported JSON object mean. Every field is either understood or rejected, because an ignored
+// The meaning of the fields of an imported object. Every field is either understood or rejected, because an ignored
 // field such as "ttl" or "flags" would store something other than what the file says.
 import { decode, excerpt } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
@@ -114,7 +114,7 @@ function validate(fields: JsonObject, schema: Schema): void {
       throw new InputError(`has the unknown field ${excerpt(name)}${hint}`);
     }
     const type = schema[name]!;
-    const isAbsent = value === null && name !== 'end';
+    const isAbsent = value === null && name !== 'export' && name !== 'end';
     if (!isAbsent && !type.accepts(value)) throw new InputError(`has a field "${name}" that is not ${type.expected}`);
   }
 }

@@ -150,7 +150,7 @@ export class EntryReader {
   }
 
   #accept(fields: JsonObject, line: number, isItem = false): void {
-    if ('export' in fields && fields['export'] !== 1) {
+    if (typeof fields['export'] === 'number' && fields['export'] > 1) {
       // This is not an InputError, because --from-line must not skip it.
       throw new UsageError(
         `line ${line} specifies an export format that this version does not support: upgrade raft-client`,
