@@ -28,7 +28,7 @@ export const isSelfIssued = ({ subject, issuer }: X509Certificate): boolean => s
 /** Despite its type, an empty subject or issuer is undefined. */
 const quoteName = (name: string | undefined): string => JSON.stringify((name ?? '').replaceAll('\n', ', '));
 
-export function leafOf({ source, certificates }: CertificateFile): Link {
+function leafOf({ source, certificates }: CertificateFile): Link {
   return { certificate: certificates[0], title: source, isTrusted: false };
 }
 
