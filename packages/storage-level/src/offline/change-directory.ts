@@ -1,6 +1,6 @@
 import { link, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { StorageError } from '@raft/core';
+import { StorageError } from '@raft/core';
 import { syncDirectory, syncFile, unfinishedChangeError } from '@raft/storage-common/internal';
 import { withContext } from '../errors.js';
 import { changeName, databaseName } from '../format/layout.js';
@@ -12,6 +12,13 @@ import { finishChange } from '../start/finish-change.js';
  * The caller must hold the database lock, which is not released.
  */
 export async function changeDirectory(path: string, made: string): Promise<void> {
+  // Windows cannot move or remove the lock file while it is held, so a committed change could never be completed.
+  if (process.platform === 'win32') {
+    throw new StorageError(
+      'RAFT_STORAGE_IO',
+      `cannot replace the LevelDB database in ${path} on Windows, so nothing was changed; run this on a copy on Linux or macOS`,
+    );
+  }
   const database = join(made, databaseName);
   await withContext(`sync ${made}`, async () => {
     await rm(join(database, lockName), { force: true });
