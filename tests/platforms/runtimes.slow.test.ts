@@ -113,7 +113,8 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
 
   it('runs an application with each transport and storage backend', async ({ skip }) => {
     const { run, hasTls } = await setUp(skip);
-    const setups = ['tcp/file', 'grpc/level'].map((setup) => (hasTls ? `${setup}/tls` : setup));
+    // Deno 2.8 panics when gRPC, TLS and LevelDB are combined.
+    const setups = ['tcp/level', 'grpc/file'].map((setup) => (hasTls ? `${setup}/tls` : setup));
     const output = await run('tests/platforms/application.mjs', 'memory/memory', ...setups);
     expect(output.split('\n')).toEqual(['memory/memory 3 3', ...setups.map((setup) => `${setup} 3 6`)]);
   });
