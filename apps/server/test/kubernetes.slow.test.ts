@@ -97,10 +97,9 @@ async function waitUntilReady(names: Iterable<string>): Promise<void> {
   }
 }
 
-async function startPod(name: string): Promise<void> {
-  const pod = startContainer('stateful-set.yaml', name);
-  pods.set(name, pod);
-  await pod.says(/"event":"starting"/);
+/** Like kubectl, this does not wait for the server, so the guide's next command must cope with one that is not up. */
+function startPod(name: string): void {
+  pods.set(name, startContainer('stateful-set.yaml', name));
 }
 
 /** The exit code is 0 only if the signal reaches the server, and not just the shell that started it. */
@@ -114,7 +113,7 @@ async function stopPod(name: string): Promise<void> {
 async function scale(count: number): Promise<void> {
   const wanted = five.slice(0, count);
   await Promise.all([...pods.keys()].filter((name) => !wanted.includes(name)).map(stopPod));
-  await Promise.all(wanted.filter((name) => !pods.has(name)).map(startPod));
+  wanted.filter((name) => !pods.has(name)).forEach(startPod);
 }
 
 const deleteClaim = (claim: string): void => rmSync(join(directory, claim), { recursive: true });
@@ -128,7 +127,7 @@ async function kubectl(args: readonly string[]): Promise<unknown> {
   if (is('exec deploy/raft-admin --')) return admin(args.slice(3).join(' '));
   if (is('exec -i deploy/raft-admin --')) return admin(args.slice(4).join(' '));
   if (is('create -f recover.yaml')) return succeed(startContainer('recover.yaml', 'job', undefined, claimToRecover));
-  // Scaling and the job are synchronous here.
+  // Stopping pods and running the job are synchronous here.
   if (is('wait') || is('delete job')) return undefined;
   if (is('delete pod')) return startPod(last);
   if (is('delete pvc -l app=raft --field-selector metadata.name!=')) {
@@ -145,7 +144,7 @@ async function kubectl(args: readonly string[]): Promise<unknown> {
   Object.assign(extraEnv, Object.fromEntries(args.slice(3).map((pair) => pair.split('='))));
   for (const name of [...pods.keys()].toSorted().toReversed()) {
     await stopPod(name);
-    await startPod(name);
+    startPod(name);
     await waitUntilReady([name]);
   }
   return undefined;
@@ -167,7 +166,7 @@ async function follow(heading: string, block = 0, edit = (text: string): string 
 const statusOf = async (pod: string): Promise<NodeStatus> => (await get(pod, '/status')).json() as Promise<NodeStatus>;
 
 /** Expects that exactly these pods run, and that they are the ready voters of one cluster. */
-async function expectCluster(voters: readonly string[], clusterUuid: string): Promise<void> {
+async function expectCluster(voters: readonly string[], clusterUuid: NodeStatus['clusterUuid']): Promise<void> {
   expect([...pods.keys()].toSorted()).toEqual(voters);
   await waitUntilReady(voters);
   for (const pod of voters) {
