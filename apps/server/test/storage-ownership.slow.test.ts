@@ -1,14 +1,21 @@
-import { chownSync, lstatSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, realpathSync } from 'node:fs';
+import { renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { encodeConfiguration, EntryType } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { readFlags } from '../src/flags/flags.js';
 import { program, readStorageOptions } from '../src/storage/options.js';
+import { restoreOwner } from '../src/storage/ownership.js';
 import { runStorage } from '../src/storage/run.js';
+
+vi.mock('node:fs/promises', async (load) => {
+  const actual = await load<{ readdir: typeof readdir }>();
+  return { ...actual, readdir: vi.fn<typeof readdir>(actual.readdir) };
+});
 
 const root = mkdtempSync(join(tmpdir(), 'raft-ownership-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -67,7 +74,7 @@ describe.each([
       const backup = `${directory}-backup`;
       expect(await tool(directory, [...args, '--apply', '--copy-to', backup])).toBe(0);
       expect([...foreignFiles(directory), ...foreignFiles(backup)]).toEqual([]);
-      expect(statSync(backup).mode & 0o777).toBe(0o700);
+      expect([statSync(backup).mode & 0o777, statSync(backup).uid]).toEqual([0o700, uid]);
     },
   );
 
@@ -94,4 +101,24 @@ describe.each([
     await tool(directory, ['verify']);
     expect(foreignFiles(directory)).toEqual([key]);
   });
+});
+
+it('does not follow a link that replaces a directory while its owner is being changed', async (context) => {
+  if (!existsSync('/proc/self/fd')) context.skip('needs /proc');
+  const [directory, outside] = [mkdtempSync(join(root, 'data-')), mkdtempSync(join(root, 'outside-'))];
+  const db = join(realpathSync(directory), 'db');
+  mkdirSync(db);
+  writeFileSync(join(db, 'file'), '');
+  writeFileSync(join(outside, 'file'), '');
+  const replaceThenRead = async (path: string): Promise<string[]> => {
+    if (realpathSync(path) === db) {
+      renameSync(db, `${db}-moved`);
+      symlinkSync(outside, db);
+    }
+    return readdirSync(path);
+  };
+  await vi
+    .mocked(readdir)
+    .withImplementation(replaceThenRead as never, () => restoreOwner(directory, { uid, gid }, false));
+  expect([statSync(join(outside, 'file')).uid, statSync(join(`${db}-moved`, 'file')).uid]).toEqual([0, uid]);
 });

@@ -1,5 +1,6 @@
+import { constants, existsSync } from 'node:fs';
 import type { Stats } from 'node:fs';
-import { lchown, lstat, readdir } from 'node:fs/promises';
+import { lchown, lstat, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 
@@ -33,10 +34,11 @@ export async function findOtherOwner(directory: string): Promise<Owner | undefin
 
 /**
  * Gives `owner` the storage files in a directory that belong to root, including those left by an interrupted command.
- * Throws {@link StorageError}.
+ * A backup is given as a whole, so that it can replace the data directory. Throws {@link StorageError}.
  */
-export async function restoreOwner(directory: string, owner: Owner): Promise<void> {
+export async function restoreOwner(directory: string, owner: Owner, isBackup: boolean): Promise<void> {
   try {
+    if (isBackup) return await changeOwner(directory, owner);
     for (const name of await readdir(directory)) {
       if (storageName.test(name)) await changeOwner(join(directory, name), owner);
     }
@@ -50,7 +52,14 @@ export async function restoreOwner(directory: string, owner: Owner): Promise<voi
 async function changeOwner(path: string, owner: Owner): Promise<void> {
   const stats = await statIfExists(path);
   if (stats?.isDirectory() === true) {
-    for (const name of await readdir(path)) await changeOwner(join(path, name), owner);
+    // That user could also replace the directory with a link meanwhile, so reach its files through a descriptor.
+    const handle = await open(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
+    try {
+      const pinned = existsSync('/proc/self/fd') ? `/proc/self/fd/${handle.fd}` : path;
+      for (const name of await readdir(pinned)) await changeOwner(join(pinned, name), owner);
+    } finally {
+      await handle.close();
+    }
   }
   if (stats?.uid === 0) await lchown(path, owner.uid, owner.gid);
 }

@@ -16,16 +16,19 @@ import type { Owner } from './ownership.js';
  */
 export async function runStorage(options: StorageOptions, print: Print): Promise<number> {
   const opened: StorageInspector[] = [];
+  const backup = options.apply && !existsSync(options.copyTo) ? options.copyTo : undefined;
   const owners = new Map<string, Owner>();
   const restoreOwners = async (): Promise<void> => {
-    for (const [directory, owner] of owners) if (existsSync(directory)) await restoreOwner(directory, owner);
+    for (const [directory, owner] of owners) {
+      if (existsSync(directory)) await restoreOwner(directory, owner, directory === backup);
+    }
   };
   const open = async (directory: string): Promise<StorageInspector> => {
     const owner = await findOtherOwner(directory);
     if (owner !== undefined) {
       owners.set(directory, owner);
       // The server must also be able to open files that are restored from the backup.
-      if (options.apply && !existsSync(options.copyTo)) owners.set(options.copyTo, owner);
+      if (backup !== undefined) owners.set(backup, owner);
     }
     const inspector = await openStorage(directory, options);
     opened.push(inspector);
