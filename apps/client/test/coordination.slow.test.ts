@@ -213,6 +213,16 @@ describe('keys with a TTL or a lease', () => {
     expect(JSON.parse(out.trim().split('\n').at(-1)!)).toMatchObject({ type: 'delete', key: 'g' });
   });
 
+  it('are left alone when the output of list is imported', async () => {
+    const { revision } = await kv.set('listed/ttl', 'v', { ttlMs: 60_000 });
+    const directory = await mkdtemp(join(tmpdir(), 'raft-import-'));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    await writeFile(join(directory, 'list'), (await run('list listed/ --output json'))[1]);
+    const [code, out, err] = await run(`import ${join(directory, 'list')}`);
+    expect([code, out, err]).toEqual([0, 'imported 0 entries\n', expect.stringContaining('left out 1 key with')]);
+    expect(await kv.get('listed/ttl')).toMatchObject({ revision });
+  });
+
   it('do not become permanent when the output of watch is imported', async () => {
     const { revision } = await kv.set('w', 'permanent');
     await kv.set('w', '1', { ttlMs: 60_000 });

@@ -52,11 +52,6 @@ const schemas: Readonly<Record<Kind, Schema>> = {
   },
 };
 
-export interface ImportedEntry extends Entry {
-  /** The key had a TTL or a lease, so it is deleted instead of written. */
-  readonly isEphemeral: boolean;
-}
-
 export function isPageField(name: string): boolean {
   return Object.hasOwn(schemas.page, name);
 }
@@ -73,8 +68,11 @@ export function kindOf(fields: JsonObject): Kind {
   return kind;
 }
 
-/** Reads an entry. `fallback` applies if it does not state its own encoding. Throws {@link InputError}. */
-export function entryOf(fields: JsonObject, fallback: Encoding): ImportedEntry {
+/**
+ * Reads an entry, or returns undefined for a listed key with a TTL or a lease, which must not become permanent.
+ * `fallback` applies if the entry does not state its own encoding. Throws {@link InputError}.
+ */
+export function entryOf(fields: JsonObject, fallback: Encoding): Entry | undefined {
   if ('error' in fields) throw new InputError('is an error message: the command that wrote the input failed');
   if ('flags' in fields) {
     throw new InputError(
@@ -95,12 +93,13 @@ export function entryOf(fields: JsonObject, fallback: Encoding): ImportedEntry {
   const value = bytesOf('value', fields, encoding);
   if (fields['type'] === 'delete') {
     if (value !== undefined && value.length > 0) throw new InputError('is a deletion, but has a value');
-    return { key, value: undefined, isEphemeral: false };
+    return { key, value: undefined };
   }
-  // A key with a TTL or a lease must not become permanent, nor may the value that it replaced remain.
-  const isEphemeral = fields['ephemeral'] === true || Number(fields['lease'] ?? 0) !== 0;
-  if (isEphemeral) return { key, value: undefined, isEphemeral };
-  if (value !== undefined) return { key, value, isEphemeral };
+  if (fields['ephemeral'] === true || Number(fields['lease'] ?? 0) !== 0) {
+    // In the output of `watch`, the change replaced an earlier value, which must not remain.
+    return fields['type'] === 'put' ? { key, value: undefined } : undefined;
+  }
+  if (value !== undefined) return { key, value };
   if (fields['value'] === null) throw new InputError('has a null value: use "" for an empty value, or "type":"delete"');
   const hint = isEtcd ? ': etcd omits it with --keys-only, and for an empty value, which needs "value":""' : '';
   throw new InputError(`has no "value" or "valueBase64" field${hint}`);

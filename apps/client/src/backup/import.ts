@@ -41,7 +41,6 @@ export async function importStore(
   signal?.addEventListener('abort', () => void setTimeout(() => writes.abort(), interruptGraceMs).unref());
   const callOptions = { timeoutMs: options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs, signal: writes.signal };
   let count = 0;
-  let omitted = 0;
   const ticker = setInterval(() => progress?.(`${count} entries${input.share()}`), 1000);
   try {
     for await (const batch of batchesOf(reader.read(input.chunks))) {
@@ -55,14 +54,14 @@ export async function importStore(
       const failure = settled.find((one) => one.status === 'rejected');
       if (failure !== undefined) throw failure.reason;
       count += batch.length;
-      omitted += batch.filter(({ isEphemeral }) => isEphemeral).length;
     }
   } catch (error) {
     throw explain(error, { reader, outcomes, fromLine, isFile: input.isFile, isInterrupted: signal?.aborted === true });
   } finally {
     clearInterval(ticker);
   }
-  if (omitted > 0) note?.(`entries with a TTL or a lease were imported as deletions: ${omitted}`);
+  const { omitted } = reader;
+  if (omitted > 0) note?.(`left out ${omitted} ${omitted === 1 ? 'key' : 'keys'} with a TTL or a lease`);
   return result(options, `imported ${count} entries\n`, { entries: count, omitted: omitted > 0 ? omitted : undefined });
 }
 

@@ -4,7 +4,7 @@ import { parseList, parseObject, parseValue, Tokenizer, unexpected } from '../in
 import type { JsonObject, Parser, Token } from '../input/json.js';
 import { InputError, textOf } from '../input/text.js';
 import { entryOf, isPageField, kindOf } from './fields.js';
-import type { ImportedEntry } from './fields.js';
+import type { Entry } from './record.js';
 
 /** Fits a key and the largest value, allowing six characters of JSON escaping per byte. */
 const maxEntryLength = 16 * 1024 * 1024;
@@ -17,7 +17,7 @@ export interface Position {
   readonly number: number;
 }
 
-export interface NumberedEntry extends ImportedEntry, Position {}
+export interface NumberedEntry extends Entry, Position {}
 
 /** The input is valid, but it is not all of the data. Neither fixing a line nor resuming helps. */
 export class IncompleteError extends Error {
@@ -33,6 +33,8 @@ export class IncompleteError extends Error {
 export class EntryReader {
   /** Whether a line has several entries, so that line numbers alone do not identify them. */
   sharesLines = false;
+  /** The number of entries that were left out because they have a TTL or a lease. */
+  omitted = 0;
   readonly #fromLine: number;
   readonly #encoding: Encoding;
   readonly #tokenizer = new Tokenizer();
@@ -178,7 +180,11 @@ export class EntryReader {
       const position = { line, number: this.#last.number + 1 };
       // An export names its base64 fields, so its other fields are text whatever --encoding says.
       const encoding = this.#headerLine === undefined ? this.#encoding : 'utf8';
-      if (line >= this.#fromLine) this.#found.push({ ...entryOf(fields, encoding), ...position });
+      if (line >= this.#fromLine) {
+        const entry = entryOf(fields, encoding);
+        if (entry === undefined) this.omitted++;
+        else this.#found.push({ ...entry, ...position });
+      }
       this.#last = position;
     }
     this.#beginValue();
