@@ -66,7 +66,11 @@ test.each([
   ['a required cluster token', [...secured, '--cluster-token-optional'], /cannot be combined with --cluster-token-o/],
   ['a certificate', [...ca, ...tokenMode, ...clientTokens, ...clusterToken], /add --tls-cert .* and --tls-key/],
   ['any TLS file', [...tokenMode, ...clientTokens, ...clusterToken], /requires a certificate; add --tls-cert/],
-  ['a CA for mutual TLS', [...identity, ...clientTokens, ...clusterToken], /add --tls-ca/],
+  [
+    'a CA for mutual TLS',
+    [...identity, ...clientTokens, ...clusterToken],
+    /add --tls-ca .* or --tls-client-auth token/,
+  ],
 ])('the server refuses to start without %s', async (_, flags, reason) => {
   await expect(optionsOf([...flags, '--insecure'])).rejects.toThrow(reason);
 });

@@ -29,10 +29,22 @@ export interface TlsOptions {
 export function readTls(line: CommandLine): TlsOptions | undefined {
   const clientAuth = line.get(tlsClientAuth);
   const optional = line.get(tlsOptional);
-  const files = clientAuth === 'token' ? readForTokens(line) : readTlsFiles(line);
+  const files = clientAuth === 'token' ? readForTokens(line) : readForCertificates(line);
   if (files !== undefined) return { files, clientAuth, optional };
   if (!optional) return undefined;
   throw new UsageError(`${line.source(tlsOptional)} requires certificates; add --tls-ca, --tls-cert and --tls-key`);
+}
+
+function readForCertificates(line: CommandLine): TlsFileNames | undefined {
+  const has = (name: keyof typeof tlsFileFlags): boolean => line.file(tlsFileFlags[name]) !== undefined;
+  // Someone who has only a server certificate and tokens would otherwise list a public CA as the CA of the clients.
+  if (has('tls-cert') && has('tls-key') && !has('tls-ca') && readAuthOptions(line).authTokens !== undefined) {
+    throw new UsageError(
+      'incomplete TLS configuration: add --tls-ca with the CA that signs client certificates, ' +
+        'or --tls-client-auth token if clients have only tokens',
+    );
+  }
+  return readTlsFiles(line);
 }
 
 /** Without client certificates, anyone can complete the TLS handshake, so tokens must protect the port. */
