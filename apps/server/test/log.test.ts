@@ -86,7 +86,7 @@ describe('the log', () => {
 
   it('documents exactly the event names that the sources log', () => {
     const sources = repositoryFiles()
-      .filter((path) => /^(packages\/(core|net)|apps\/server)\/src\/.*\.ts$/.test(path))
+      .filter((path) => /^(packages\/(cli|core|net)|apps\/server)\/src\/.*\.ts$/.test(path))
       .map((path) => read(path))
       .join('');
     const logged = [...sources.matchAll(/(?:(?<!on\()\bevent: |#log\('\w+', )'(\w+)'/g)].map(([, name]) => name);

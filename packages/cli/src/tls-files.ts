@@ -185,7 +185,7 @@ export class TlsFiles implements MutualTls {
     this.#reported = level;
     const title = this.#loaded.firstToExpire?.title;
     const date = new Date(this.expiresAt).toISOString();
-    const fix = 'replace the file and it will be reloaded automatically';
+    const fix = 'renew it, and restart the server if the file is a copy that does not update';
     if (level === 'warn') logger(level, `${title} expires on ${date}; ${fix}`, { event: 'tls_expiring' });
     else logger(level, `${title} expired on ${date}, so new TLS connections fail; ${fix}`, { event: 'tls_expired' });
   }

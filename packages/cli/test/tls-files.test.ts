@@ -151,7 +151,7 @@ describe('certificates from files', () => {
     const stop = files.watch((level, message) => void log.push(`${level} ${message}`));
     expect(log).toEqual([
       expect.stringMatching(
-        /^warn --tls-cert \S+ expires on .*; replace the file and it will be reloaded automatically$/,
+        /^warn --tls-cert \S+ expires on .*; renew it, and restart the server if the file is a copy that does not update$/,
       ),
     ]);
     const inUse = (): string => Buffer.from(files.cert).toString();
