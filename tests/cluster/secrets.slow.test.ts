@@ -93,7 +93,8 @@ test('no secret appears in errors when it is passed in the wrong place', async (
   const tls = ['ca', 'cert', 'key'].flatMap((part) => [`--tls-${part}`, file('admin')]);
   const config = ['--config', file('config')];
   const key = `-----BEGIN PRIVATE KEY-----\n${secrets.cluster}\n-----END PRIVATE KEY-----\n`;
-  const pem = { RAFT_TLS_CA: file('admin'), RAFT_TLS_CERT: file('admin') };
+  await run('server', ['certs', '--peers', '1=127.0.0.1:1', '--out', file('certs')]);
+  const pem = { RAFT_TLS_CA: file('certs/ca.pem'), RAFT_TLS_CERT: file('certs/node-1.pem') };
   const written = await Promise.all([
     failure('client', get, /no server is reachable/, { RAFT_TOKEN: secrets.admin }),
     failure('client', [...get, '--token', secrets.admin], /would expose the secret/),
