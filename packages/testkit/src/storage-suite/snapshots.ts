@@ -25,6 +25,15 @@ async function assertCurrentSnapshot(storage: Storage, restored: Restored, allow
   assert.ok(found?.equals(pattern(dataBytes, index)), `snapshot ${index} has the wrong data`);
 }
 
+/** Avoids `deepEqual`, which on Node.js 24 needs gigabytes of memory to describe how two large buffers differ. */
+async function assertData(storage: Storage, expected: Uint8Array): Promise<void> {
+  const found = await currentSnapshot(storage);
+  assert.ok(found !== undefined, 'there is no snapshot');
+  assert.equal(found.length, expected.length, `the snapshot has ${found.length} bytes instead of ${expected.length}`);
+  const at = found.findIndex((byte, index) => byte !== expected[index]);
+  assert.ok(at < 0, `the snapshot differs from the data written at byte ${at}`);
+}
+
 /** Checks the metadata of the reader, which the leader sends to followers. */
 async function assertMeta(storage: Storage, meta: SnapshotMeta): Promise<void> {
   const reader = await storage.openSnapshot();
@@ -69,12 +78,12 @@ export const snapshotCases: readonly StorageCase[] = [
       for (const chunk of chunks) await writer.write(chunk);
       assert.equal(await storage.openSnapshot(), undefined);
       await writer.commit();
-      assert.deepEqual(await currentSnapshot(storage), bytes(...chunks));
+      await assertData(storage, bytes(...chunks));
       await assertMeta(storage, snapshotMeta(7));
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, snapshotMeta(7));
       assert.deepEqual(again.restored.repairs, []);
-      assert.deepEqual(await currentSnapshot(again.storage), bytes(...chunks));
+      await assertData(again.storage, bytes(...chunks));
     },
   },
   {
@@ -96,7 +105,7 @@ export const snapshotCases: readonly StorageCase[] = [
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, meta);
       await assertMeta(again.storage, meta);
-      assert.deepEqual(await currentSnapshot(again.storage), Buffer.alloc(0));
+      await assertData(again.storage, Buffer.alloc(0));
     },
   },
   {
@@ -127,7 +136,7 @@ export const snapshotCases: readonly StorageCase[] = [
       buffer.fill(99);
       await writer.commit();
       const expected = Buffer.concat([0, 1, 2, 3, 4].map((i) => Buffer.alloc(1000, i)));
-      assert.deepEqual(await currentSnapshot(storage), expected);
+      await assertData(storage, expected);
     },
   },
   {
@@ -141,12 +150,12 @@ export const snapshotCases: readonly StorageCase[] = [
       await aborted.abort();
       await assertRejects(aborted.write(pattern(1, 1)), 'RAFT_STORAGE_CLOSED', 'write to an aborted snapshot');
       await assertRejects(aborted.commit(), 'RAFT_STORAGE_CLOSED', 'commit of an aborted snapshot');
-      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(50, 1)));
+      await assertData(storage, pattern(50, 1));
       const unfinished = await storage.createSnapshot(snapshotMeta(5));
       await unfinished.write(pattern(300_000, 3));
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, snapshotMeta(3));
-      assert.deepEqual(await currentSnapshot(again.storage), Buffer.from(pattern(50, 1)));
+      await assertData(again.storage, pattern(50, 1));
       await assertRejects(
         unfinished.write(pattern(1, 1)),
         'RAFT_STORAGE_CLOSED',
@@ -167,7 +176,7 @@ export const snapshotCases: readonly StorageCase[] = [
         await takeSnapshot(storage, 4, [pattern(10, 2)]);
         await takeSnapshot(storage, 5, [pattern(10, 3)]);
       });
-      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(10, 3)));
+      await assertData(storage, pattern(10, 3));
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.snapshot, snapshotMeta(5));
     },
@@ -177,7 +186,7 @@ export const snapshotCases: readonly StorageCase[] = [
     async run(world) {
       const { storage } = await opened(world);
       await assertStaysReadable(storage, () => takeSnapshot(storage, 3, [pattern(10, 9)]));
-      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(10, 9)));
+      await assertData(storage, pattern(10, 9));
     },
   },
   {
@@ -205,7 +214,7 @@ export const snapshotCases: readonly StorageCase[] = [
         'createSnapshot at index 4 when the current snapshot is at 5',
       );
       await takeSnapshot(storage, 5, [pattern(3, 3)]);
-      assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(3, 3)));
+      await assertData(storage, pattern(3, 3));
       await assertRejects(writer.write(pattern(1, 1)), 'RAFT_STORAGE_CLOSED', 'write to a snapshot that was committed');
       await assertRejects(writer.commit(), 'RAFT_STORAGE_CLOSED', 'second commit of a snapshot');
     },
@@ -278,7 +287,7 @@ export const snapshotCases: readonly StorageCase[] = [
         await aborted.write(pattern(600_000, 99));
         await aborted.abort();
         await takeSnapshot(storage, round, [pattern(100_000 * round, round)]);
-        assert.deepEqual(await currentSnapshot(storage), Buffer.from(pattern(100_000 * round, round)));
+        await assertData(storage, pattern(100_000 * round, round));
       }
     },
   },
