@@ -2,7 +2,8 @@
 //
 // Mutation testing: applies one mutant at a time (from tests/mutants/*.json and packages/core/test/mutants/mutants.json)
 // to a copy of the sources, and reports what kills it. The killers are tried in order: the package's quick tests, the
-// cluster simulator (on real files for the file backend), the Raft core simulator, and the slow tests.
+// cluster simulator (on real files for the file backend), the Raft core simulator, and the slow tests. A slow test that
+// the mutant names runs before the simulators.
 //
 //   --seeds  the number of seeds for the cluster simulator (default 80)
 //   --all    run every killer instead of stopping at the first that detects the mutant

@@ -254,7 +254,7 @@ describe('expiry', () => {
       deep,
     ],
     ['the CA of the clients', { ...good, ca: soon.cert }, soon],
-  ])('is that of %s', async (_, files, first) => {
+  ])('comes from %s', async (_, files, first) => {
     expect((await open(files, { nodeId: '1' })).expiresAt).toBe(first.expiresAt);
   });
 
