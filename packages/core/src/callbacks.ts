@@ -1,0 +1,60 @@
+import type { Logger } from './logger.js';
+
+/**
+ * Passes the rejection to `onError` if `result` is a promise. Promises from another realm, as under Jest, and from
+ * libraries count too, although they fail `instanceof Promise`.
+ */
+export function onRejection(result: unknown, onError: (error: unknown) => void): void {
+  if (isThenable(result)) Promise.resolve(result).catch(onError);
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
+}
+
+/** Wraps an application's callback so that whatever it throws or rejects with goes to `onError`, which must not throw. */
+export function guard<Args extends unknown[]>(
+  callback: (...args: Args) => unknown,
+  onError: (error: unknown) => void,
+): (...args: Args) => void {
+  return (...args) => {
+    try {
+      onRejection(callback(...args), onError);
+    } catch (error) {
+      onError(error);
+    }
+  };
+}
+
+/** Returns an `onError` that logs the failure of the callback `name`. `logger` must come from {@link guardLogger}. */
+export function logFailure(logger: Logger, name: string): (error: unknown) => void {
+  return (error) => logger('error', `${name} threw an error`, { event: 'callback_failed', error });
+}
+
+/** Without a logger, a bug in the application's own callback would otherwise leave no trace. */
+const noLogger: Logger = (_level, message, fields) => {
+  if (fields?.['event'] === 'callback_failed') printError(message, fields['error']);
+};
+
+const guardedLoggers = new WeakSet<Logger>([noLogger]);
+
+/**
+ * Returns a logger that never throws or rejects. The first failure of `logger` is printed to the console. Without
+ * `logger`, only failed callbacks are printed. A logger that is already guarded is returned as it is.
+ */
+export function guardLogger(logger: Logger | undefined): Logger {
+  if (!logger) return noLogger;
+  if (guardedLoggers.has(logger)) return logger;
+  let hasFailed = false;
+  const guarded = guard(logger, (error) => {
+    if (!hasFailed) printError('the logger threw an error; its later errors are not reported', error);
+    hasFailed = true;
+  });
+  guardedLoggers.add(guarded);
+  return guarded;
+}
+
+function printError(message: string, error: unknown): void {
+  const { console } = globalThis as unknown as { console: { error(...values: unknown[]): void } };
+  console.error(`raft error: ${message}`, error);
+}
