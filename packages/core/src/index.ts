@@ -70,7 +70,7 @@ export type {
   TransportErrorCode,
 } from './errors.js';
 export { silent } from './logger.js';
-export { warnOfMisspeltOptions } from './misspelled-options.js';
+export { warnOfMisspeltOptions } from './check-options.js';
 export type { Logger, LogLevel } from './logger.js';
 
 // For metrics and traces.

@@ -3,3 +3,15 @@ export { guard, guardLogger, isThenable, logFailure, onRejection } from './callb
 export { instrumentsOf } from './observe/instruments.js';
 export type { Instruments, MachineMetric } from './observe/instruments.js';
 export { shellWord } from './shell-word.js';
+export {
+  checkInteger,
+  checkList,
+  checkObject,
+  checkOptional,
+  checkTimeout,
+  checkType,
+  MAX_TIMER_MS,
+  wrongNumber,
+  wrongType,
+} from './check-arguments.js';
+export { callOptionNames, checkOptions, isSimilar, noOptions } from './check-options.js';

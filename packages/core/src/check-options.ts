@@ -1,0 +1,99 @@
+import { checkObject, isSignal, wrongType } from './check-arguments.js';
+import { InvalidArgumentError } from './errors.js';
+import type { Logger } from './logger.js';
+import type { CallOptions } from './node/api.js';
+
+/** The default for an options parameter, for which {@link checkOptions} has nothing to do. */
+export const noOptions: CallOptions = Object.freeze({});
+
+export const callOptionNames: readonly string[] = ['timeoutMs', 'signal'];
+
+/** Whether ignoring an unknown option would change what the call does. */
+export type IsUnsafe = (name: string, value: unknown) => boolean;
+
+/**
+ * Throws {@link InvalidArgumentError} unless `options` is an object with a valid `signal`, if any, and only `known`
+ * properties. With a `logger`, an unknown property only causes a warning, unless it `isUnsafe`.
+ */
+export function checkOptions(
+  method: string,
+  options: object,
+  known: readonly string[],
+  logger?: Logger,
+  isUnsafe?: IsUnsafe,
+): void {
+  if (options === noOptions) return;
+  checkObject(`options for ${method}`, options);
+  if (isSignal(options)) throw wrongType(`options for ${method}`, 'an object such as { signal }', options);
+  const { signal } = options as CallOptions;
+  if (signal !== undefined && !isSignal(signal) && known.includes('signal')) {
+    throw wrongType('signal', 'an AbortSignal', signal);
+  }
+  for (const name in options) {
+    if (known.includes(name)) continue;
+    const value = (options as Record<string, unknown>)[name];
+    if (value === undefined) continue;
+    if (logger === undefined || isUnsafe?.(name, value)) throw new InvalidArgumentError(describe(method, name, known));
+    if (isFirstWarning(logger, `${method} ${name}`)) {
+      logger('warn', `ignoring ${describe(method, name, known)}`, { event: 'unknown_option', method, name });
+    }
+  }
+}
+
+/**
+ * Warns about properties that look like misspelled options, for callers that are not type-checked. This is not an
+ * error, because callers may add their own properties. Without a logger, the warning goes to the console so that the
+ * option is not silently ignored. `options` lists all valid names.
+ */
+export function warnOfMisspeltOptions<Options extends object>(
+  given: Options & { readonly logger?: Logger | undefined },
+  options: Readonly<Record<keyof Options, true>>,
+): void {
+  checkObject('options', given);
+  const missing = Object.keys(options).filter((name) => !Object.hasOwn(given, name));
+  for (const typed of Object.keys(given).filter((name) => !Object.hasOwn(options, name))) {
+    const meant = intendedName(typed, missing);
+    if (meant === undefined) continue;
+    const message = `ignoring unknown option ${typed}; did you mean ${meant}?`;
+    if (typeof given.logger === 'function') given.logger('warn', message);
+    else (globalThis as unknown as { console: { warn(message: string): void } }).console.warn(message);
+  }
+}
+
+/** Limits the warnings, in case an application passes objects with arbitrary keys. */
+const MAX_WARNINGS = 100;
+
+/** Kept per logger, so that an application that creates many clients is still warned only once. */
+const warned = new WeakMap<Logger, Set<string>>();
+
+function isFirstWarning(logger: Logger, id: string): boolean {
+  const seen = warned.get(logger) ?? new Set();
+  if (seen.has(id) || seen.size === MAX_WARNINGS) return false;
+  warned.set(logger, seen.add(id));
+  return true;
+}
+
+function describe(method: string, name: string, known: readonly string[]): string {
+  const meant = intendedName(name, known);
+  const fix = meant === undefined ? `expected ${known.join(', ')}` : `use ${meant}`;
+  return `unknown option "${name}" for ${method}; ${fix}`;
+}
+
+function intendedName(typed: string, names: readonly string[]): string | undefined {
+  return names.find((name) => isSimilar(typed, name) || name.toLowerCase() === `if${typed.toLowerCase()}`);
+}
+
+/**
+ * Whether `typed` is a prefix of `name` (such as the name without its unit), or differs in at most two adjacent
+ * letters.
+ */
+export function isSimilar(typed: string, name: string): boolean {
+  if (typed.length < 3) return false;
+  const [from, to] = [typed.toLowerCase(), name.toLowerCase()];
+  const shorter = Math.min(from.length, to.length);
+  let start = 0;
+  while (start < shorter && from[start] === to[start]) start++;
+  let end = 0;
+  while (end < shorter - start && from.at(-1 - end) === to.at(-1 - end)) end++;
+  return start === from.length || (shorter > 4 && Math.max(from.length, to.length) - start - end <= 2);
+}
