@@ -1,9 +1,29 @@
-import { vi } from 'vitest';
+import { realTime } from '@raft/core/internal';
+import { onTestFinished, vi } from 'vitest';
 
 const { clearTimeout, setImmediate, setTimeout } = globalThis;
 
 /** A real-time limit that is far longer than any operation takes unless it is waiting for a timer. */
 const guardMs = 20_000;
+
+/**
+ * Puts our packages on the global timers and clocks, so that fake timers control them, until the test ends or the
+ * returned function is called.
+ */
+export function followFakeTimers(): () => void {
+  const real = { ...realTime };
+  realTime.now = () => performance.now();
+  realTime.wallNow = () => Date.now();
+  realTime.setTimeout = (task, delayMs, options) => {
+    const { setTimeout: set, clearTimeout: clear } = globalThis;
+    const timer = set(task, delayMs);
+    if (options?.ref === false) timer.unref();
+    return { cancel: () => clear(timer) };
+  };
+  const restore = (): void => void Object.assign(realTime, real);
+  onTestFinished(restore);
+  return restore;
+}
 
 /**
  * Runs `run` with a fake `setTimeout` and `performance.now` that advance by at most `ms` milliseconds and then freeze.
@@ -14,6 +34,7 @@ export async function withinTimers<T>(ms: number, run: () => Promise<T>): Promis
   // Start from an integer, so that floating-point rounding cannot move a time across a deadline.
   const from = Math.ceil(performance.now());
   let passed = 0;
+  const restore = followFakeTimers();
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const now = vi.spyOn(performance, 'now').mockImplementation(() => from + passed);
   let guard: NodeJS.Timeout | undefined;
@@ -37,5 +58,6 @@ export async function withinTimers<T>(ms: number, run: () => Promise<T>): Promis
     clearTimeout(guard);
     now.mockRestore();
     vi.useRealTimers();
+    restore();
   }
 }

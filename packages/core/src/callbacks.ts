@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from './errors.js';
 import type { Logger } from './logger.js';
 
 /**
@@ -10,6 +11,16 @@ export function onRejection(result: unknown, onError: (error: unknown) => void):
 
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
+}
+
+/**
+ * Returns the result of the callback `name`, which has to be synchronous. Throws {@link InvalidArgumentError} if it is a
+ * promise. That error stands in for any rejection of the promise.
+ */
+export function requireSync<Result>(result: Result, name: string): Result {
+  if (!isThenable(result)) return result;
+  onRejection(result, () => 'reported below');
+  throw new InvalidArgumentError(`${name} returned a promise, but must be synchronous`);
 }
 
 /** Wraps an application's callback so that whatever it throws or rejects with goes to `onError`, which must not throw. */

@@ -1,3 +1,8 @@
+import { realTime } from './real-time.js';
+import type { Timer } from './real-time.js';
+
+export type { Timer };
+
 /** A node's source of time and timers. A simulator provides its own. */
 export interface Clock {
   /** Milliseconds on a monotonic clock. */
@@ -14,50 +19,32 @@ export interface Clock {
   defer(task: () => void): void;
 }
 
-export interface Timer {
-  cancel(): void;
-}
-
 /** A number from [0, 1). */
 export type Random = () => number;
-
-interface Host {
-  setTimeout(task: () => void, delayMs: number): unknown;
-  clearTimeout(timer: unknown): void;
-  setImmediate?: (task: () => void) => unknown;
-  MessageChannel: new () => Record<'port1' | 'port2', { onmessage: unknown; postMessage(message: unknown): void }>;
-  performance: { now(): number };
-}
 
 /** The maximum `setTimeout` delay in milliseconds. Longer delays fire immediately. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
-/** Returns the clock of the process, or of the page in a browser. */
+/** Returns the clock of the process, or of the page in a browser. Fake timers do not affect it. */
 export function systemClock(): Clock {
   return theClock;
 }
 
-const theClock = makeClock();
-
-function makeClock(): Clock {
-  const host = globalThis as unknown as Host;
-  return {
-    now: () => host.performance.now(),
-    wallNow: () => Date.now(),
-    setTimer(at, task) {
-      let timer: unknown;
-      // Timers count whole milliseconds, and may fire a little early.
-      const arm = (): void => {
-        const delayMs = Math.ceil(at - host.performance.now());
-        timer = host.setTimeout(fire, Math.min(Math.max(0, delayMs), MAX_DELAY_MS));
-      };
-      const fire = (): void => (host.performance.now() < at ? arm() : task());
-      arm();
-      return { cancel: () => host.clearTimeout(timer) };
-    },
-    defer,
-  };
-}
+const theClock: Clock = {
+  now: () => realTime.now(),
+  wallNow: () => realTime.wallNow(),
+  setTimer(at, task) {
+    // Timers count whole milliseconds, and may fire a little early.
+    const arm = (): Timer => {
+      const delayMs = Math.ceil(at - realTime.now());
+      return realTime.setTimeout(fire, Math.min(Math.max(0, delayMs), MAX_DELAY_MS));
+    };
+    const fire = (): void => (realTime.now() < at ? void (timer = arm()) : task());
+    let timer = arm();
+    return { cancel: () => timer.cancel() };
+  },
+  defer,
+};
 
 /** Milliseconds for which deferred tasks run before the event loop may handle new input. */
 const SLICE_MS = 10;
@@ -73,30 +60,18 @@ function defer(task: () => void): void {
 
 function scheduleDeferred(): void {
   isScheduled = true;
-  const { setImmediate } = globalThis as unknown as Host;
-  if (setImmediate) setImmediate(runDeferred);
-  else postDeferred();
-}
-
-let channel: InstanceType<Host['MessageChannel']> | undefined;
-
-/** Browser fallback. It avoids timers, which are delayed by milliseconds when nested and by a second in hidden tabs. */
-function postDeferred(): void {
-  channel ??= new (globalThis as unknown as Host).MessageChannel();
-  channel.port1.onmessage = runDeferred;
-  channel.port2.postMessage(undefined);
+  realTime.setImmediate(runDeferred);
 }
 
 function runDeferred(): void {
   const tasks = deferred;
-  const { performance } = globalThis as unknown as Host;
-  const until = performance.now() + SLICE_MS;
+  const until = realTime.now() + SLICE_MS;
   deferred = [];
   isScheduled = false;
   let next = 0;
   try {
     do (tasks[next++] as () => void)();
-    while (next < tasks.length && performance.now() < until);
+    while (next < tasks.length && realTime.now() < until);
   } finally {
     // The other tasks run even if one has thrown.
     if (next < tasks.length) {
