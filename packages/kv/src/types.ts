@@ -33,6 +33,8 @@ export interface KvItem extends KvValue {
   readonly key: Uint8Array;
   /** Present if the key has a TTL or a lease. A backup must not turn such a key into a permanent one. */
   readonly ephemeral?: true;
+  /** The TTL that the key was set with, not the time that is left. An older server does not report it. */
+  readonly ttlMs?: number;
 }
 
 /** One page of a listing, sorted by key in byte order. */

@@ -5201,6 +5201,9 @@ export namespace kv {
             /** KeyValue ephemeral. */
             ephemeral: boolean;
 
+            /** KeyValue ttlMs. */
+            ttlMs: number;
+
             /**
              * Encodes the specified KeyValue message. Does not implicitly {@link kv.v1.KeyValue.verify|verify} messages.
              * @param message KeyValue message or plain object to encode
@@ -5245,6 +5248,9 @@ export namespace kv {
 
                 /** KeyValue ephemeral */
                 ephemeral?: (boolean|null);
+
+                /** KeyValue ttlMs */
+                ttlMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

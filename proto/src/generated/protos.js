@@ -7800,6 +7800,7 @@ export const kv = $root.kv = (() => {
             KeyValue.prototype.version = 0;
             KeyValue.prototype.lease = 0;
             KeyValue.prototype.ephemeral = false;
+            KeyValue.prototype.ttlMs = 0;
 
             KeyValue.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7822,6 +7823,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(48).uint64(message.lease);
                 if (message.ephemeral != null && $Object.hasOwnProperty.call(message, "ephemeral") && message.ephemeral !== false)
                     writer.uint32(56).bool(message.ephemeral);
+                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && (typeof message.ttlMs === "object" ? message.ttlMs.low || message.ttlMs.high : message.ttlMs !== 0))
+                    writer.uint32(64).uint64(message.ttlMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7916,6 +7919,15 @@ export const kv = $root.kv = (() => {
                                 message.ephemeral = value;
                             else
                                 delete message.ephemeral;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.ttlMs = value;
+                            else
+                                delete message.ttlMs;
                             continue;
                         }
                     }

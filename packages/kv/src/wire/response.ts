@@ -348,5 +348,7 @@ function changeFrom(properties: kvV1.Change.$Properties): KvChange {
 }
 
 function itemFrom(item: kvV1.KeyValue.$Properties): KvItem {
-  return { key: item.key ?? nothing, ...valueFrom(item), ...(item.ephemeral === true && { ephemeral: true }) };
+  const found = { key: item.key ?? nothing, ...valueFrom(item) };
+  if (item.ephemeral !== true) return found;
+  return item.ttlMs ? { ...found, ephemeral: true, ttlMs: item.ttlMs } : { ...found, ephemeral: true };
 }
