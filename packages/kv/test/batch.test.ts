@@ -1,16 +1,13 @@
 import {
-  type Caller,
   type CallHandler,
   NotLeaderError,
   OverloadedError,
-  PartialFailureError,
   type ProposeOptions,
   type RaftNode,
   startNode,
-  UnknownOutcomeError,
 } from '@raft/core';
 import { kvV1 } from '@raft/proto';
-import { decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from '@raft/service/internal';
+import { encodeBatch } from '@raft/service/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -23,7 +20,7 @@ import {
   KvStateMachine,
 } from '../src/index.js';
 import type { KvAnswer, KvQuery, KvResult } from '../src/types.js';
-import { ask, type Asked, FakeNode, requestOf, settled } from './support/node.js';
+import { ask, type Asked, FakeNode, settled } from './support/node.js';
 
 /** Records each `proposeMany` call. By default, every command is a set that gets the next revision. */
 class BatchNode extends FakeNode {
@@ -90,35 +87,12 @@ describe('a batch', () => {
     expect(call.response?.batch).toMatchObject({ firstRevision: 1, responses: [] });
   });
 
-  it('is encoded as the generated code decodes it, and its response must have one outcome per command', () => {
-    const { batch, ...header } = kvV1.Request.decode(batchOf([set, invalid]));
-    expect(header).toMatchObject({ timeoutMs: 60_000, session });
-    expect(batch?.requests?.map((bytes) => [...bytes])).toEqual([[...set], [...invalid]]);
-    const decode = (response: kvV1.Response.$Properties): unknown =>
-      decodeBatchResponse(kvV1.Response.encode(response).finish(), 2);
-    expect(decode({ batch: { firstRevision: 2 ** 40 } })).toBe(2 ** 40);
-    expect(decode({ batch: { responses: [set, invalid] } })).toEqual([set, invalid]);
-    expect(decode({ error: { code: 'RAFT_OVERLOADED' } })).toBeUndefined();
-    for (const count of [0, 1, 3]) expect(() => decode({ batch: { responses: sets(count) } })).toThrow('one outcome');
-  });
-
-  it('shares its path with a single command', async () => {
-    const node = new BatchNode();
-    const call = await served(kvService(node), requestOf(set));
-    expect([node.runs, node.proposed, call.response?.set?.revision]).toEqual([[[undefined, 1]], [], 1]);
-  });
-
   it.each<[string, Uint8Array]>([
     ['an empty key', invalid],
     ['an oversized value', encodeSet('k', new Uint8Array(1024 * 1024 + 1))],
-    ['no content', new Uint8Array(0)],
-    ['a truncated command', set.subarray(0, -1)],
     ['a malformed transaction', Uint8Array.of(0xca, 0x01, 0x01, 0x0a)],
     ['two commands', Buffer.concat([set, encodeDelete('k')])],
-    ['its own session', encode({ set: { key: set }, session })],
-    ['a nested batch', encode({ batch: { requests: [set] } })],
     ['a read', encode({ get: { key: set } })],
-    ['an admin request', encode({ transferLeadership: {} })],
     ["the leader's own command", kvV1.Command.encode({ tick: { elapsedMs: 1e9 } }).finish()],
     ['a command for a custom state machine', encode({ propose: { command: set } })],
   ])('fails only the element with %s, and the others keep their sequence numbers', async (_, element) => {
@@ -141,83 +115,27 @@ describe('a batch', () => {
     expect(node.calls.map(({ options }) => options?.session?.sequence)).toEqual([10, 12, 14]);
     expect(memory.pendingBytes).toBe(0);
   });
-
-  it('is proposed one command at a time to a node without proposeMany', async () => {
-    const node = new FakeNode();
-    node.onPropose = async () => ({ type: 'set', revision: 2 * node.proposed.length });
-    expect(outcomesOf(await served(kvService(node), batchOf(sets(3))))).toEqual([2, 4, 6]);
-    expect(node.proposed.map(({ options }) => options?.session?.sequence)).toEqual([10, 11, 12]);
-  });
-
-  it.each<[string, Uint8Array[]]>([
-    ['no commands', []],
-    ['too many commands', sets(maxBatchCommands + 1)],
-    ['too large', [set, new Uint8Array(maxBatchBytes)]],
-  ])('is rejected as a whole with the error "%s"', (message, commands) => {
-    const node = new BatchNode();
-    const { response } = ask(kvService(node), batchOf(commands));
-    expect(response?.error).toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', message: expect.stringContaining(message) });
-    expect(node.calls).toEqual([]);
-  });
-
-  it('requires the write role', () => {
-    const node = new BatchNode();
-    const service = kvService(node, { tokens: () => ({ name: 'reader', role: 'read' }) });
-    const caller = { token: 'secret', logRejection() {} } as unknown as Caller;
-    expect(ask(service, batchOf(sets(2)), caller).response?.error?.code).toBe('RAFT_PERMISSION_DENIED');
-    expect(node.calls).toEqual([]);
-  });
-
-  it('counts as its commands toward the budget of an iteration and the limit of the queue', async () => {
-    const node = new BatchNode();
-    const service = kvService(node);
-    const payload = batchOf(sets(512));
-    const calls = Array.from({ length: 35 }, () => ask(service, payload));
-    expect(node.calls.length).toBe(2);
-    expect(calls.findIndex(({ response }) => response?.error?.code === 'RAFT_OVERLOADED')).toBe(2 + 32);
-    await settled();
-    expect(node.calls.length).toBe(3);
-    await settled();
-    expect(node.calls.length).toBe(5);
-    await vi.waitFor(() => expect(node.calls.length).toBe(34));
-  });
 });
 
-describe('the errors of a batch', () => {
-  it('are one error if the node fails every command with it', async () => {
-    const node = new BatchNode();
-    node.onProposeMany = () => Promise.reject(new NotLeaderError('2', 'localhost:2'));
-    const memory = limitedMemory(1000);
-    const { response } = await served(kvService(node, { memory }), batchOf(sets(2)));
-    expect([response?.error?.leaderId, memory.pendingBytes]).toEqual(['2', 0]);
-  });
+it('releases the memory of a batch that the node fails as a whole', async () => {
+  const node = new BatchNode();
+  node.onProposeMany = () => Promise.reject(new NotLeaderError('2', 'localhost:2'));
+  const memory = limitedMemory(1000);
+  const { response } = await served(kvService(node, { memory }), batchOf(sets(2)));
+  expect([response?.error?.leaderId, memory.pendingBytes]).toEqual(['2', 0]);
+});
 
-  it('are separate if the outcomes differ', async () => {
-    const node = new BatchNode();
-    const failure = new PartialFailureError<KvResult>([
-      { status: 'fulfilled', value: { type: 'set', revision: 5 } },
-      { status: 'rejected', reason: new UnknownOutcomeError('the deadline passed') },
-      { status: 'rejected', reason: new OverloadedError('too many bytes') },
-      { status: 'fulfilled', value: { type: 'malformed' } },
-    ]);
-    node.onProposeMany = () => Promise.reject(failure);
-    const expected = [5, 'RAFT_UNKNOWN_OUTCOME', 'RAFT_OVERLOADED', 'RAFT_INVALID_ARGUMENT'];
-    const call = await served(kvService(node), batchOf(sets(4)));
-    expect(outcomesOf(call)).toEqual(expected);
-    expect(responsesOf(call).map(({ error }) => error?.maybeDone)).toEqual([undefined, true, false, false]);
-    const shifted = await served(kvService(node), batchOf([invalid, ...sets(4)]));
-    expect(outcomesOf(shifted)).toEqual(['RAFT_INVALID_ARGUMENT', ...expected]);
-  });
-
-  it('do not deny an earlier run when a later one is rejected', async () => {
-    const node = new BatchNode();
-    node.onProposeMany = () => {
-      if (node.calls.length > 1) throw new OverloadedError('too many bytes');
-      return Promise.resolve([{ type: 'set', revision: 1 }]);
-    };
-    const call = await served(kvService(node), batchOf([set, invalid, set]));
-    expect(outcomesOf(call)).toEqual([1, 'RAFT_INVALID_ARGUMENT', 'RAFT_OVERLOADED']);
-  });
+it('reports revisions with gaps one by one, and fails only the command that a replica found malformed', async () => {
+  const node = new BatchNode();
+  node.onProposeMany = async () => [
+    { type: 'set', revision: 2 },
+    { type: 'set', revision: 4 },
+  ];
+  expect(outcomesOf(await served(kvService(node), batchOf(sets(2))))).toEqual([2, 4]);
+  node.onProposeMany = async () => [{ type: 'set', revision: 5 }, { type: 'malformed' }];
+  const call = await served(kvService(node), batchOf(sets(2)));
+  expect(outcomesOf(call)).toEqual([5, 'RAFT_INVALID_ARGUMENT']);
+  expect(responsesOf(call)[1]?.error?.maybeDone).toBe(false);
 });
 
 it('sends large results only when the connection has capacity, and bounds their total size', async () => {

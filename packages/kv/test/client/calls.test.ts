@@ -89,6 +89,21 @@ describe('KvClient methods', () => {
     expect(servers.asked).toEqual([]);
   });
 
+  it('need a valid maxKeyBytes', () => {
+    expect(() => world({ maxKeyBytes: 0 })).toThrow(InvalidArgumentError);
+    expect(() => world({ maxKeyBytes: 0 })).toThrow('invalid maxKeyBytes 0');
+  });
+
+  it.each<[string, (client: World['client']) => Promise<unknown>]>([
+    ['set', (client) => client.set('k', 'v')],
+    ['delete', (client) => client.delete('k')],
+    ['compareAndSet', (client) => client.compareAndSet('k', { absent: true }, 'v')],
+  ])('%s is a write, so it is not retried after an unknown outcome without a session', async (_, call) => {
+    const { servers, client } = leader(({ fail }) => fail('RAFT_CHANNEL_LOST', 'maybe'));
+    await expect(call(client)).rejects.toMatchObject({ code: 'RAFT_UNKNOWN_OUTCOME' });
+    expect(servers.order).toBe('a');
+  });
+
   it('do not retain the receive buffer in their results', async () => {
     const frame = new Uint8Array(100_000);
     frame.set([0x12, 5, 0x08, 1, 0x12, 1, 0x78]);

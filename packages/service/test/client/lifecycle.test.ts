@@ -9,28 +9,26 @@ import {
 } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Outcome, watch } from '../support/outcome.js';
-import { type Asked, leads, type Script, silent } from '../support/servers.js';
-import { world } from '../support/world.js';
+import { type Outcome, watch } from '../fakes/outcome.js';
+import { type Asked, leads, queried, type Script, silent } from '../fakes/servers.js';
+import { worlds } from '../fakes/world.js';
 
-describe('close', () => {
+describe.each(worlds)('close (%s)', (_client, world) => {
   it('immediately rejects in-flight writes, reads, calls in backoff and later calls', async () => {
     const { servers, client, clock } = world({ peers: ['a'], backoffMs: { min: 100, max: 100 } });
     servers.on('a', (asked) => (asked.key === 'busy' ? asked.error(new OverloadedError('full')) : undefined));
-    const sent = [client.set('k', 'v'), client.delete('k'), client.compareAndSet('k', { absent: true }, 'v')].map(
-      (call) => watch<unknown>(call),
-    );
-    const reads = [client.get('k'), client.listPage('k')].map((call) => watch<unknown>(call));
-    const pausing = watch(client.set('busy', 'v'));
+    const sent = [client.propose('k'), client.propose('l'), client.propose('m')].map((call) => watch<unknown>(call));
+    const reads = [client.read('k'), client.read('l')].map((call) => watch<unknown>(call));
+    const pausing = watch(client.propose('busy'));
     await clock.settle();
-    const unsent = watch(client.set('late', 'v'));
+    const unsent = watch(client.propose('late'));
     client.close();
     await clock.settle();
     expect(sent.map(({ code }) => code)).toEqual(Array(3).fill('RAFT_UNKNOWN_OUTCOME'));
     expect([...reads, pausing, unsent].map(({ code }) => code)).toEqual(Array(4).fill('RAFT_ABORTED'));
     expect(clock.timers).toBe(0);
 
-    await expect(client.set('k', 'v')).rejects.toBeInstanceOf(AbortedError);
+    await expect(client.propose('k')).rejects.toBeInstanceOf(AbortedError);
     await expect(client.status('a')).rejects.toBeInstanceOf(AbortedError);
     expect(servers.channels.length).toBe(1);
     expect(servers.channels[0]!.closed).toBe(true);
@@ -40,25 +38,25 @@ describe('close', () => {
     const { servers, client } = world();
     client.close();
     client.close();
-    await expect(client.get('k')).rejects.toBeInstanceOf(AbortedError);
+    await expect(client.read('k')).rejects.toBeInstanceOf(AbortedError);
     expect(servers.channels).toEqual([]);
   });
 });
 
-describe('concurrent calls', () => {
+describe.each(worlds)('concurrent calls (%s)', (_client, world) => {
   it('share one channel and each get their own response, in any order', async () => {
     const { servers, client, clock } = world();
     const waiting: Asked[] = [];
     servers.on('a', (asked) => waiting.push(asked));
-    const calls = Array.from({ length: 1000 }, (_, i) => watch(client.get(`key-${i}`)));
+    const calls = Array.from({ length: 1000 }, (_, i) => watch(client.read(`key-${i}`)));
     await clock.settle();
     expect(servers.channels.length).toBe(1);
     expect(waiting.length).toBe(1000);
     for (const { key, answer } of waiting.toReversed()) {
-      answer({ get: { found: true, value: Buffer.from(`of ${key}`), revision: 1 } });
+      answer(queried(`of ${key}`));
     }
     await clock.settle();
-    const values = calls.map(({ value }) => Buffer.from(value!.value).toString());
+    const values = calls.map(({ value }) => value);
     expect(values).toEqual(calls.map((_, i) => `of key-${i}`));
     expect(clock.timers).toBe(0);
   });
@@ -67,30 +65,29 @@ describe('concurrent calls', () => {
     const { servers, client, clock } = world({ maxInFlight: 3 });
     const waiting: Asked[] = [];
     servers.on('a', (asked) => waiting.push(asked));
-    const calls = Array.from({ length: 4 }, (_, i) => watch(client.set(`k${i}`, 'v')));
+    const calls = Array.from({ length: 4 }, (_, i) => watch(client.propose(`k${i}`)));
     await clock.settle();
     expect(calls.map(({ code }) => code)).toEqual(['pending', 'pending', 'pending', 'RAFT_OVERLOADED']);
     expect(waiting.length).toBe(3);
     waiting[1]!.error(new UnknownOutcomeError('lost'));
     await clock.settle();
-    const next = watch(client.set('k', 'v'));
+    const next = watch(client.propose('k'));
     await clock.settle();
     expect(next.code).toBe('pending');
-    expect(watch(client.set('k', 'v')).settled).toBe(false);
+    expect(watch(client.propose('k')).settled).toBe(false);
     for (const asked of waiting) leads(asked);
     await clock.settle();
     expect(next.code).toBe('done');
   });
 });
 
-describe('options', () => {
+describe.each(worlds)('options (%s)', (_client, world) => {
   it.each([
     [{ peers: [] }, 'peers is empty'],
     [{ peers: {} }, 'peers is empty'],
     [{ maxInFlight: 0 }, 'invalid maxInFlight 0'],
     [{ backoffMs: { min: 0, max: 1 } }, 'invalid backoffMs (min 0, max 1)'],
     [{ backoffMs: { min: 2, max: 1 } }, 'invalid backoffMs (min 2, max 1)'],
-    [{ maxKeyBytes: 0 }, 'invalid maxKeyBytes 0'],
   ])('with invalid values are rejected: %o', (options, why) => {
     expect(() => world(options)).toThrow(InvalidArgumentError);
     expect(() => world(options)).toThrow(why);
@@ -127,7 +124,7 @@ const behaviors: Record<string, { readonly applies: boolean; readonly script: Sc
   },
 };
 
-describe('with arbitrary server behavior', () => {
+describe.each(worlds)('with arbitrary server behavior (%s)', (_client, world) => {
   it('every call settles by its deadline with a correct outcome', async () => {
     const names = fc.array(fc.constantFrom(...Object.keys(behaviors)), { minLength: 1, maxLength: 12 });
     const call = fc.record({
@@ -147,7 +144,7 @@ describe('with arbitrary server behavior', () => {
           let turn = 0;
           servers.on(address, (asked) => {
             const { applies, script } = behaviors[plan[turn++ % plan.length]!]!;
-            if (applies && asked.request.set) done.set(asked.key, (done.get(asked.key) ?? 0) + 1);
+            if (applies && asked.request.propose) done.set(asked.key, (done.get(asked.key) ?? 0) + 1);
             script(asked);
           });
         }
@@ -158,7 +155,7 @@ describe('with arbitrary server behavior', () => {
             const abort = new AbortController();
             if (abortMs !== null) clock.setTimer(atMs + abortMs, () => abort.abort());
             const options = { timeoutMs, signal: abort.signal };
-            const promise: Promise<unknown> = change ? client.set(key, 'v', options) : client.get(key, options);
+            const promise: Promise<unknown> = change ? client.propose(key, options) : client.read(key, options);
             const outcome = Object.assign(watch(promise), { change, key, lateMs: 0 });
             const note = (): void => void (outcome.lateMs = clock.now() - (atMs + timeoutMs));
             promise.then(note, note);

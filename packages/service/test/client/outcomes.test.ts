@@ -5,36 +5,35 @@ import {
   NotLeaderError,
   OverloadedError,
   ProposalDroppedError,
-  type RaftError,
   StorageError,
   TimeoutError,
+  TransferError,
   UnknownOutcomeError,
 } from '@raft/core';
 import { describe, expect, it } from 'vitest';
-import { type Asked, leads, type Script, silent } from '../support/servers.js';
-import { watch } from '../support/outcome.js';
-import { world } from '../support/world.js';
+import {
+  type Asked,
+  inSequence,
+  leads,
+  proposed,
+  queried,
+  respondsWith,
+  type Script,
+  silent,
+} from '../fakes/servers.js';
+import { watch } from '../fakes/outcome.js';
+import { worlds } from '../fakes/world.js';
 
-const respondsWith =
-  (error: RaftError): Script =>
-  (asked) =>
-    asked.error(error);
 const follows = (leaderId?: string, leaderAddress?: string): Script =>
   respondsWith(new NotLeaderError(leaderId, leaderAddress));
 
-/** Uses one script per request, in order, and keeps using the last one. */
-function inSequence(...scripts: [Script, ...Script[]]): Script {
-  let asked = 0;
-  return (request) => scripts[Math.min(asked++, scripts.length - 1)]!(request);
-}
-
-describe('leader discovery', () => {
+describe.each(worlds)('leader discovery (%s)', (_client, world) => {
   it('follows the leader address that a follower returns and keeps using it', async () => {
     const { servers, client } = world();
     servers.on('a', follows('3', 'c'));
     servers.on('c', leads);
-    await client.set('k', 'v');
-    await client.get('k');
+    await client.propose('k');
+    await client.read('k');
     expect(servers.order).toBe('a c c');
   });
 
@@ -42,7 +41,7 @@ describe('leader discovery', () => {
     const { servers, client } = world({ peers: { 1: 'a', 2: 'b', 3: 'c' } });
     servers.on('a', follows('3'));
     servers.on('c', leads);
-    await client.set('k', 'v');
+    await client.propose('k');
     expect(servers.order).toBe('a c');
   });
 
@@ -50,9 +49,9 @@ describe('leader discovery', () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     servers.on('a', follows('9', 'new'));
     servers.on('new', leads);
-    const set = watch(client.set('k', 'v'));
+    const write = watch(client.propose('k'));
     await clock.advance(1000);
-    expect(set.code).toBe('done');
+    expect(write.code).toBe('done');
     // The client first probes the new server to check that it is reachable.
     expect(servers.order).toBe('a new new');
   });
@@ -67,9 +66,9 @@ describe('leader discovery', () => {
       servers.on('a', follows('3', 'c'));
       servers.on('c', other);
       servers.on('b', leads);
-      const set = watch(client.set('k', 'v'));
+      const write = watch(client.propose('k'));
       await clock.advance(1000);
-      expect(set.code).toBe('done');
+      expect(write.code).toBe('done');
       expect(servers.order).toBe(order);
     }
   });
@@ -78,9 +77,9 @@ describe('leader discovery', () => {
     const { servers, client, clock } = world();
     servers.on('a', follows('2', 'inside:1'));
     servers.on('b', leads);
-    const set = watch(client.set('k', 'v'));
+    const write = watch(client.propose('k'));
     await clock.advance(1000);
-    expect(set.code).toBe('done');
+    expect(write.code).toBe('done');
     expect(servers.order).toBe('a inside:1 a b');
   });
 
@@ -88,23 +87,23 @@ describe('leader discovery', () => {
     const { servers, client, clock } = world();
     servers.on('a', follows('2', 'b'));
     servers.on('b', inSequence(follows('1', 'a'), follows('1', 'a'), leads));
-    const set = watch(client.set('k', 'v'));
+    const write = watch(client.propose('k'));
     await clock.advance(1000);
-    expect(set.code).toBe('done');
+    expect(write.code).toBe('done');
     expect(servers.asked.length).toBeLessThanOrEqual(6);
   });
 
   it('uses capped exponential backoff while there is no leader', async () => {
     const { servers, client, clock } = world({ backoffMs: { min: 20, max: 200 } });
     for (const address of ['a', 'b', 'c']) servers.on(address, follows());
-    const set = watch(client.set('k', 'v', { timeoutMs: 2000 }));
+    const write = watch(client.propose('k', { timeoutMs: 2000 }));
     await clock.advance(3000);
     const times = servers.asked.map(({ atMs }) => atMs);
     // Each server is tried once without delay. The later delays are half of 20, 40, 80, 160, 200 and 200 ms.
     expect(times.slice(0, 9)).toEqual([0, 0, 0, 10, 30, 70, 150, 250, 350]);
     expect(servers.order.slice(0, 11)).toBe('a b c a b c');
-    expect(set.code).toBe('RAFT_TIMEOUT');
-    expect(set.message).toContain('no leader is known');
+    expect(write.code).toBe('RAFT_TIMEOUT');
+    expect(write.message).toContain('no leader is known');
     expect(clock.timers).toBe(0);
   });
 
@@ -115,7 +114,7 @@ describe('leader discovery', () => {
     const { servers, client } = world();
     servers.on('a', script);
     servers.on('b', leads);
-    await Promise.all(Array.from({ length: 50 }, async (_call, i) => client.set(`k${i}`, 'v')));
+    await Promise.all(Array.from({ length: 50 }, async (_call, i) => client.propose(`k${i}`)));
     expect(servers.asked.filter(({ address }) => address === 'b').length).toBe(50);
     expect(servers.asked.filter(({ address }) => address === 'c').length).toBe(0);
     expect(servers.channels.length).toBe(2);
@@ -124,9 +123,9 @@ describe('leader discovery', () => {
   it('reconnects to a server after its channel closes', async () => {
     const { servers, client } = world({ peers: ['a'] });
     servers.on('a', leads);
-    await client.get('k');
+    await client.read('k');
     servers.channels[0]!.close();
-    await client.get('k');
+    await client.read('k');
     expect(servers.channels.length).toBe(2);
   });
 
@@ -134,9 +133,9 @@ describe('leader discovery', () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     let hints = 0;
     servers.on('a', (asked) => asked.error(new NotLeaderError('9', `hint-${hints++}`)));
-    const set = watch(client.set('k', 'v', { timeoutMs: 4000 }));
+    const write = watch(client.propose('k', { timeoutMs: 4000 }));
     await clock.advance(5000);
-    expect(set.code).toBe('RAFT_TIMEOUT');
+    expect(write.code).toBe('RAFT_TIMEOUT');
     expect(hints).toBeGreaterThan(12);
     expect(servers.channels.filter(({ closed }) => !closed).length).toBeLessThanOrEqual(9);
   });
@@ -144,7 +143,7 @@ describe('leader discovery', () => {
 
 const unreachable: Script = ({ fail }) => fail('RAFT_CHANNEL_LOST', 'no');
 
-describe('a write that was definitely not applied', () => {
+describe.each(worlds)('a write that was definitely not applied (%s)', (_client, world) => {
   it.each<[string, Script, string]>([
     ['overloaded', respondsWith(new OverloadedError('full')), 'a a'],
     ['dropped', respondsWith(new ProposalDroppedError(3)), 'a a'],
@@ -158,19 +157,19 @@ describe('a write that was definitely not applied', () => {
     const { servers, client, clock } = world();
     servers.on('a', inSequence(script, leads));
     servers.on('b', leads);
-    const set = watch(client.set('k', 'v'));
+    const write = watch(client.propose('k'));
     await clock.advance(1000);
-    expect(set.value).toEqual({ revision: 1 });
+    expect(write.value).toBe('applied');
     expect(servers.order).toBe(order);
   });
 
   it('is retried on an overloaded server with backoff until the deadline', async () => {
     const { servers, client, clock } = world();
     servers.on('a', respondsWith(new OverloadedError('full')));
-    const set = watch(client.set('k', 'v', { timeoutMs: 500 }));
+    const write = watch(client.propose('k', { timeoutMs: 500 }));
     await clock.advance(600);
-    expect(set.code).toBe('RAFT_TIMEOUT');
-    expect(set.message).toContain('full');
+    expect(write.code).toBe('RAFT_TIMEOUT');
+    expect(write.message).toContain('full');
     expect(servers.asked.map(({ atMs }) => atMs).slice(0, 4)).toEqual([0, 10, 30, 70]);
     expect(new Set(servers.order.split(' '))).toEqual(new Set(['a']));
   });
@@ -182,17 +181,17 @@ describe('a write that was definitely not applied', () => {
   ])("fails with the server's error if a retry cannot help: %s", async (error) => {
     const { servers, client } = world();
     servers.on('a', respondsWith(error));
-    const set = watch(client.set('k', 'v'));
+    const write = watch(client.propose('k'));
     await new Promise(setImmediate);
-    expect(set.code).toBe(error.code);
-    expect(set.message).toBe(error.message);
+    expect(write.code).toBe(error.code);
+    expect(write.message).toBe(error.message);
     expect(servers.order).toBe('a');
   });
 });
 
 const garbage: Script = ({ raw }) => raw(Uint8Array.of(0x0a, 0x50, 1));
 
-describe('a write with an unknown outcome', () => {
+describe.each(worlds)('a write with an unknown outcome (%s)', (_client, world) => {
   const uncertain: [string, Script][] = [
     ['the node reports it', respondsWith(new UnknownOutcomeError('deadline exceeded'))],
     ['the node stopped during the write', respondsWith(new NodeStoppedError('stopped', { maybeDone: true }))],
@@ -201,24 +200,17 @@ describe('a write with an unknown outcome', () => {
     ['aborted after it was sent', ({ fail }: Asked) => fail('RAFT_ABORTED', 'maybe')],
     ['a malformed response', garbage],
     ['an empty response', ({ raw }: Asked) => raw(new Uint8Array(0))],
-    ['a response of the wrong type', ({ answer }: Asked) => answer({ get: {} })],
+    ['a response of the wrong type', ({ answer }: Asked) => answer(queried('value'))],
   ];
 
   it.each(uncertain)('is never retried: %s', async (_, script) => {
-    for (const change of ['set', 'delete', 'compareAndSet'] as const) {
-      const { servers, client, clock } = world();
-      for (const address of ['a', 'b', 'c']) servers.on(address, script);
-      const call = {
-        set: async () => client.set('k', 'v'),
-        delete: async () => client.delete('k'),
-        compareAndSet: async () => client.compareAndSet('k', { absent: true }, 'v'),
-      }[change];
-      const outcome = watch<unknown>(call());
-      await clock.advance(6000);
-      expect(outcome.error).toBeInstanceOf(UnknownOutcomeError);
-      expect(servers.order).toBe('a');
-      expect(outcome.message.match(/may or may not have been applied/g)).toHaveLength(1);
-    }
+    const { servers, client, clock } = world();
+    for (const address of ['a', 'b', 'c']) servers.on(address, script);
+    const outcome = watch(client.propose('k'));
+    await clock.advance(6000);
+    expect(outcome.error).toBeInstanceOf(UnknownOutcomeError);
+    expect(servers.order).toBe('a');
+    expect(outcome.message.match(/may or may not have been applied/g)).toHaveLength(1);
   });
 
   it.each(uncertain.filter(([why]) => !why.startsWith('aborted')))(
@@ -227,10 +219,10 @@ describe('a write with an unknown outcome', () => {
       const { servers, client, clock } = world();
       servers.on('a', inSequence(script));
       servers.on('b', leads);
-      const get = watch(client.get('k'));
-      if (script === uncertain.at(-1)![1]) servers.on('a', ({ answer }) => answer({ set: { revision: 1 } }));
+      const read = watch(client.read('k'));
+      if (script === uncertain.at(-1)![1]) servers.on('a', ({ answer }) => answer(proposed('applied')));
       await clock.advance(1000);
-      expect(get.value).toEqual({ value: Buffer.alloc(1), revision: 1, createRevision: 1, version: 1 });
+      expect(read.value).toBe('value');
       expect(servers.order).toBe('a b');
     },
   );
@@ -239,15 +231,15 @@ describe('a write with an unknown outcome', () => {
     const { servers, client, clock } = world();
     servers.on('a', follows());
     servers.on('b', respondsWith(new UnknownOutcomeError('the leader is lost')));
-    const set = watch(client.set('k', 'v'));
+    const write = watch(client.propose('k'));
     await clock.advance(1000);
-    expect(set.code).toBe('RAFT_UNKNOWN_OUTCOME');
-    expect(set.message).toMatch(/^the leader is lost; the command may/);
+    expect(write.code).toBe('RAFT_UNKNOWN_OUTCOME');
+    expect(write.message).toMatch(/^the leader is lost; the command may/);
     expect(servers.order).toBe('a b');
   });
 });
 
-describe('a deadline', () => {
+describe.each(worlds)('a deadline (%s)', (_client, world) => {
   it('includes the time to probe a hinted server', async () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     servers.on('a', follows('9', 'new'));
@@ -264,41 +256,41 @@ describe('a deadline', () => {
   it('is sent to the server as the remaining time, rounded up', async () => {
     const { servers, client, clock } = world();
     servers.on('a', inSequence(respondsWith(new OverloadedError('full')), leads));
-    const set = watch(client.set('k', 'v', { timeoutMs: 300.5 }));
+    const write = watch(client.propose('k', { timeoutMs: 300.5 }));
     await clock.advance(1000);
-    expect(set.code).toBe('done');
+    expect(write.code).toBe('done');
     expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([301, 291]);
   });
 
   it('fails an unanswered write with an unknown outcome', async () => {
     const { servers, client, clock } = world();
     servers.on('a', silent);
-    const set = watch(client.set('k', 'v', { timeoutMs: 300 }));
+    const write = watch(client.propose('k', { timeoutMs: 300 }));
     await clock.advance(299);
-    expect(set.code).toBe('pending');
+    expect(write.code).toBe('pending');
     await clock.advance(1);
-    expect(set.code).toBe('RAFT_UNKNOWN_OUTCOME');
+    expect(write.code).toBe('RAFT_UNKNOWN_OUTCOME');
   });
 
   it('leaves time to retry a read on another server', async () => {
     const { servers, client, clock } = world();
     servers.on('a', silent);
     servers.on('b', leads);
-    const get = watch(client.get('k', { timeoutMs: 1000 }));
+    const read = watch(client.read('k', { timeoutMs: 1000 }));
     await clock.advance(500);
-    expect(get.code).toBe('done');
+    expect(read.code).toBe('done');
     expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([1000, 500]);
   });
 
   it('fails an unanswered read with the last error', async () => {
     const { servers, client, clock } = world();
     for (const address of ['a', 'b', 'c']) servers.on(address, silent);
-    const get = watch(client.get('k', { timeoutMs: 1000 }));
+    const read = watch(client.read('k', { timeoutMs: 1000 }));
     await clock.advance(999);
-    expect(get.code).toBe('pending');
+    expect(read.code).toBe('pending');
     await clock.advance(1);
-    expect(get.code).toBe('RAFT_TIMEOUT');
-    expect(get.message).toMatch(/timed out after 1000 ms: RAFT_TIMEOUT at/);
+    expect(read.code).toBe('RAFT_TIMEOUT');
+    expect(read.message).toMatch(/timed out after 1000 ms: RAFT_TIMEOUT at/);
     expect(clock.timers).toBe(0);
   });
 
@@ -309,25 +301,25 @@ describe('a deadline', () => {
     ] as const) {
       const { servers, client } = world(options);
       servers.on('a', leads);
-      await client.get('k');
+      await client.read('k');
       expect(servers.asked[0]!.request.timeoutMs).toBe(timeoutMs);
     }
   });
 
   it.each([0, -1, Number.NaN, Infinity])('of %s ms is rejected', async (timeoutMs) => {
     const { servers, client } = world();
-    await expect(client.get('k', { timeoutMs })).rejects.toBeInstanceOf(InvalidArgumentError);
+    await expect(client.read('k', { timeoutMs })).rejects.toBeInstanceOf(InvalidArgumentError);
     await expect(client.status('a', { timeoutMs })).rejects.toBeInstanceOf(InvalidArgumentError);
     expect(() => world({ timeoutMs })).toThrow(InvalidArgumentError);
     expect(servers.asked).toEqual([]);
   });
 });
 
-describe('an abort', () => {
+describe.each(worlds)('an abort (%s)', (_client, world) => {
   it('before the call sends nothing', async () => {
     const { servers, client } = world();
     const reason = new Error('enough');
-    const error: unknown = await client.set('k', 'v', { signal: AbortSignal.abort(reason) }).catch((e: unknown) => e);
+    const error: unknown = await client.propose('k', { signal: AbortSignal.abort(reason) }).catch((e: unknown) => e);
     expect(error).toBeInstanceOf(AbortedError);
     expect((error as AbortedError).cause).toBe(reason);
     expect(servers.channels).toEqual([]);
@@ -337,12 +329,12 @@ describe('an abort', () => {
     const { servers, client, clock } = world();
     servers.on('a', silent);
     const abort = new AbortController();
-    const set = watch(client.set('k', 'v', abort));
-    const get = watch(client.get('k', abort));
+    const write = watch(client.propose('k', { signal: abort.signal }));
+    const read = watch(client.read('k', { signal: abort.signal }));
     await clock.settle();
     abort.abort();
     await clock.settle();
-    expect([set.code, get.code]).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_ABORTED']);
+    expect([write.code, read.code]).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_ABORTED']);
     expect(clock.timers).toBe(0);
   });
 
@@ -350,10 +342,10 @@ describe('an abort', () => {
     const { client, servers } = world();
     servers.on('a', silent);
     const abort = new AbortController();
-    const set = watch(client.set('k', 'v', abort));
+    const write = watch(client.propose('k', { signal: abort.signal }));
     abort.abort();
     await new Promise(setImmediate);
-    expect(set.code).toBe('RAFT_ABORTED');
+    expect(write.code).toBe('RAFT_ABORTED');
     expect(servers.asked).toEqual([]);
   });
 
@@ -361,12 +353,12 @@ describe('an abort', () => {
     const { servers, client, clock } = world({ backoffMs: { min: 1000, max: 1000 } });
     servers.on('a', respondsWith(new OverloadedError('full')));
     const abort = new AbortController();
-    const set = watch(client.set('k', 'v', abort));
+    const write = watch(client.propose('k', { signal: abort.signal }));
     await clock.settle();
     expect(clock.timers).toBe(1);
     abort.abort();
     await clock.settle();
-    expect(set.code).toBe('RAFT_ABORTED');
+    expect(write.code).toBe('RAFT_ABORTED');
     expect(clock.timers).toBe(0);
   });
 
@@ -377,14 +369,14 @@ describe('an abort', () => {
       asked.error(new OverloadedError('full'));
       abort.abort();
     });
-    const set = watch(client.set('k', 'v', abort));
+    const write = watch(client.propose('k', { signal: abort.signal }));
     await clock.settle();
-    expect(set.code).toBe('RAFT_ABORTED');
+    expect(write.code).toBe('RAFT_ABORTED');
     expect(clock.timers).toBe(0);
   });
 });
 
-describe('a client that cannot reach the leader', () => {
+describe.each(worlds)('a client that cannot reach the leader (%s)', (_client, world) => {
   const forwards: Script = (asked) => {
     if (asked.request.status) {
       asked.answer({
@@ -398,28 +390,46 @@ describe('a client that cannot reach the leader', () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     servers.on('a', forwards);
     servers.on('inside:2', silent);
-    const set = watch(client.set('k', 'v'));
+    const write = watch(client.propose('k'));
     // One second, plus the backoff between attempts.
     await clock.advance(1100);
-    expect(set.code).toBe('done');
-    for (let i = 0; i < 10; i++) await client.set('k', 'v');
-    const writes = servers.asked.filter(({ request }) => request.set);
+    expect(write.code).toBe('done');
+    for (let i = 0; i < 10; i++) await client.propose('k');
+    const writes = servers.asked.filter(({ request }) => request.propose);
     expect(writes.map(({ address }) => address)).toEqual(Array.from({ length: 12 }, () => 'a'));
   });
 
   it('connects to the leader once it is reachable, without delaying a call', async () => {
     const { servers, client, clock } = world({ peers: ['a'] });
     servers.on('a', forwards);
-    const first = watch(client.set('k', 'v'));
+    const first = watch(client.propose('k'));
     await clock.advance(100);
     expect(first.code).toBe('done');
     servers.on('inside:2', leads);
     await clock.advance(1000);
-    await client.set('k', 'v');
+    await client.propose('k');
     await clock.advance(0);
-    await client.set('k', 'v');
-    expect(servers.asked.filter(({ request }) => request.set).map(({ address }) => address)).toEqual([
+    await client.propose('k');
+    expect(servers.asked.filter(({ request }) => request.propose).map(({ address }) => address)).toEqual([
       ...['a', 'a', 'a', 'inside:2'],
     ]);
+  });
+});
+
+describe.each(worlds)('an error for a request that may have taken effect (%s)', (_client, world) => {
+  it('reaches the caller of a leadership transfer with its code, without a retry', async () => {
+    const { servers, client } = world();
+    servers.on('a', (asked) => asked.error(new TransferError('not confirmed', { maybeDone: true })));
+    await expect(client.transferLeadership('2')).rejects.toMatchObject({
+      code: 'RAFT_TRANSFER_FAILED',
+      maybeDone: true,
+    });
+    expect(servers.order).toBe('a');
+  });
+
+  it('has maybeDone set if the response to a settings change is malformed', async () => {
+    const { servers, client } = world({ peers: ['a:1'] });
+    servers.on('a:1', garbage);
+    await expect(client.configure('a:1', { maxPending: 5 })).rejects.toMatchObject({ maybeDone: true });
   });
 });

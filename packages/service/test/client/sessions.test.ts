@@ -8,12 +8,10 @@ import {
 } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { Pauses } from '../../../service/src/client/pauses.js';
-import { type Outcome, watch } from '../support/outcome.js';
-import { type Asked, leads, type Script, silent } from '../support/servers.js';
-import { world, type World } from '../support/world.js';
-
-const inSessions = (options: Parameters<typeof world>[0] = {}): World => world({ sessions: true, ...options });
+import { Pauses } from '../../src/client/pauses.js';
+import { type Outcome, watch } from '../fakes/outcome.js';
+import { type Asked, inSequence, leads, proposed, respondsWith, type Script, silent } from '../fakes/servers.js';
+import { batchingWorld, type World, worlds } from '../fakes/world.js';
 
 /** Opens sessions with ids 100, 200 and so on, and passes non-session requests to `script`. */
 function opens(script: Script): Script {
@@ -26,37 +24,27 @@ function opens(script: Script): Script {
   };
 }
 
-function inSequence(...scripts: [Script, ...Script[]]): Script {
-  let asked = 0;
-  return (request) => scripts[Math.min(asked++, scripts.length - 1)]!(request);
-}
-
-const respondsWith =
-  (error: RaftError): Script =>
-  ({ error: answer }) =>
-    answer(error);
-
 /** Returns `session/sequence/firstUnacknowledged` for each write that was sent. */
 const positions = ({ servers }: World): string[] =>
   servers.asked.flatMap(({ request: { session } }) =>
     session ? [`${session.id}/${session.sequence}/${session.firstUnacknowledged}`] : [],
   );
 
-describe('writes in a session', () => {
+describe.each(worlds)('writes in a session (%s)', (_client, world) => {
   it('share one session, opened by the first write, and get consecutive sequence numbers', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(leads));
-    await Promise.all([made.client.set('k', 'v'), made.client.delete('k')]);
-    await made.client.compareAndSet('k', { absent: true }, 'v');
+    await Promise.all([made.client.propose('k'), made.client.propose('l')]);
+    await made.client.propose('m');
     expect(positions(made)).toEqual(['100/1/1', '100/2/1', '100/3/3']);
     expect(made.servers.asked.filter(({ request }) => request.openSession).length).toBe(1);
     expect(made.client.sessionId).toBe(100);
   });
 
   it('are the only calls that open a session', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(leads));
-    await made.client.get('k');
+    await made.client.read('k');
     expect(made.client.sessionId).toBeUndefined();
     expect(made.servers.asked.length).toBe(1);
   });
@@ -67,95 +55,95 @@ describe('writes in a session', () => {
     ['the response is malformed', ({ raw }) => raw(Uint8Array.of(255))],
     ['the server is silent', silent],
   ])('are retried with the same sequence number until the outcome is known: %s', async (_, script) => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(inSequence(script, script, leads)));
     made.servers.on('b', opens(leads));
-    const set = watch(made.client.set('k', 'v', { timeoutMs: 1000 }));
+    const write = watch(made.client.propose('k', { timeoutMs: 1000 }));
     await made.clock.advance(1000);
-    expect(set.value).toEqual({ revision: 1 });
+    expect(write.value).toBe('applied');
     expect(positions(made)).toEqual(['100/1/1', '100/1/1']);
     expect(made.servers.order).toBe('a a b');
   });
 
   it('accept a late response to a timed-out attempt if it arrives first', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     const late: Asked[] = [];
     const holds = opens((asked) => void late.push(asked));
     for (const address of ['a', 'b', 'c']) made.servers.on(address, holds);
-    const set = watch(made.client.set('k', 'v', { timeoutMs: 1000 }));
+    const write = watch(made.client.propose('k', { timeoutMs: 1000 }));
     await made.clock.advance(600);
-    expect([set.code, late.length]).toEqual(['pending', 2]);
-    late[0]!.answer({ set: { revision: 7 } });
+    expect([write.code, late.length]).toEqual(['pending', 2]);
+    late[0]!.answer(proposed('late'));
     await made.clock.settle();
-    expect(set.value).toEqual({ revision: 7 });
+    expect(write.value).toBe('late');
     await made.clock.advance(1000);
     expect(late.length).toBe(2);
   });
 
   it('fail with UnknownOutcomeError if retries do not resolve the outcome by the deadline', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(silent));
-    const set = watch(made.client.set('k', 'v', { timeoutMs: 1000 }));
+    const write = watch(made.client.propose('k', { timeoutMs: 1000 }));
     await made.clock.advance(999);
-    expect(set.code).toBe('pending');
+    expect(write.code).toBe('pending');
     await made.clock.advance(1);
-    expect(set.error).toBeInstanceOf(UnknownOutcomeError);
+    expect(write.error).toBeInstanceOf(UnknownOutcomeError);
   });
 
   it('report why no session could be opened', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     for (const address of ['a', 'b', 'c']) made.servers.on(address, ({ fail }) => fail('RAFT_CHANNEL_REFUSED', 'no'));
-    const set = watch(made.client.set('k', 'v', { timeoutMs: 1000 }));
+    const write = watch(made.client.propose('k', { timeoutMs: 1000 }));
     await made.clock.advance(1000);
-    expect(set.code).toBe('RAFT_TIMEOUT');
-    expect(set.message).toMatch(/could not open a session: RAFT_CHANNEL_REFUSED at [abc]$/);
+    expect(write.code).toBe('RAFT_TIMEOUT');
+    expect(write.message).toMatch(/could not open a session: RAFT_CHANNEL_REFUSED at [abc]$/);
   });
 
   it.each([new StorageError('RAFT_STORAGE_FULL', 'no space is left'), new SessionExpiredError(100)])(
     'fail with UnknownOutcomeError after an uncertain attempt, whatever the last error is: %s',
     async (error) => {
-      const made = inSessions();
+      const made = world({ sessions: true });
       made.servers.on('a', opens(respondsWith(new UnknownOutcomeError('lost'))));
       made.servers.on('b', opens(respondsWith(error)));
-      const set = watch(made.client.set('k', 'v'));
+      const write = watch(made.client.propose('k'));
       await made.clock.advance(1000);
-      expect(set.error).toBeInstanceOf(UnknownOutcomeError);
-      expect(set.message).toContain(error.message);
+      expect(write.error).toBeInstanceOf(UnknownOutcomeError);
+      expect(write.message).toContain(error.message);
     },
   );
 
   it('are retried in a new session if theirs expired and they were definitely not applied', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(inSequence(leads, respondsWith(new SessionExpiredError(100)), leads)));
-    await made.client.set('k', 'v');
-    await made.client.set('k', 'v');
+    await made.client.propose('k');
+    await made.client.propose('k');
     expect(positions(made)).toEqual(['100/1/1', '100/2/2', '200/1/1']);
     expect(made.client.sessionId).toBe(200);
   });
 
   it('give up if their sessions keep expiring', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(respondsWith(new SessionExpiredError(1))));
-    await expect(made.client.set('k', 'v')).rejects.toMatchObject({ code: 'RAFT_SESSION_EXPIRED' });
+    await expect(made.client.propose('k')).rejects.toMatchObject({ code: 'RAFT_SESSION_EXPIRED' });
     expect(made.servers.asked.filter(({ request }) => request.openSession).length).toBe(3);
   });
 
   it('acknowledge results correctly when they complete out of order', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     const waiting: Asked[] = [];
     made.servers.on(
       'a',
       opens((asked) => waiting.push(asked)),
     );
-    const calls = Array.from({ length: 3 }, (_call, i) => watch(made.client.set(`k${i}`, 'v')));
+    const calls = Array.from({ length: 3 }, (_call, i) => watch(made.client.propose(`k${i}`)));
     await made.clock.settle();
     leads(waiting[1]!);
     await made.clock.settle();
-    const next = watch(made.client.set('k', 'v'));
+    const next = watch(made.client.propose('k'));
     await made.clock.settle();
     leads(waiting[0]!);
     await made.clock.settle();
-    const last = watch(made.client.set('k', 'v'));
+    const last = watch(made.client.propose('k'));
     await made.clock.settle();
     expect(positions(made)).toEqual(['100/1/1', '100/2/1', '100/3/1', '100/4/1', '100/5/3']);
     for (const asked of waiting) leads(asked);
@@ -164,15 +152,15 @@ describe('writes in a session', () => {
   });
 
   it('wait instead of exceeding the number of results that the cluster retains for a session', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     const waiting: Asked[] = [];
     made.servers.on(
       'a',
       opens((asked) => (asked.key === 'first' ? waiting.push(asked) : leads(asked))),
     );
-    const first = watch(made.client.set('first', 'v'));
-    const rest = Array.from({ length: 3000 }, () => watch(made.client.set('k', 'v')));
-    const short = watch(made.client.set('k', 'v', { timeoutMs: 100 }));
+    const first = watch(made.client.propose('first'));
+    const rest = Array.from({ length: 3000 }, () => watch(made.client.propose('k')));
+    const short = watch(made.client.propose('k', { timeoutMs: 100 }));
     await made.clock.advance(100);
     expect(positions(made).at(-1)).toBe('100/1024/1');
     expect(rest.filter(({ code }) => code === 'done').length).toBe(1023);
@@ -187,28 +175,28 @@ describe('writes in a session', () => {
   });
 
   it('that wait for a slot are each woken once, in order', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(leads));
-    await made.client.set('k', 'v');
+    await made.client.propose('k');
     const wait = vi.spyOn(Pauses.prototype, 'wait');
     const keys = Array.from({ length: 4000 }, (_, at) => String(at));
-    await Promise.all(keys.map(async (key) => made.client.set(key, 'v')));
+    await Promise.all(keys.map(async (key) => made.client.propose(key)));
     const waits = wait.mock.calls.length;
     wait.mockRestore();
-    // Commands wait in batches of 64.
-    expect(waits).toBe(Math.ceil((4000 - 1024) / 64));
-    expect(made.servers.asked.filter(({ request }) => request.set).map(({ key }) => key)).toEqual(['k', ...keys]);
+    // Commands that can share a request wait in batches of 64.
+    expect(waits).toBe(Math.ceil((4000 - 1024) / (world === batchingWorld ? 64 : 1)));
+    expect(made.servers.asked.filter(({ request }) => request.propose).map(({ key }) => key)).toEqual(['k', ...keys]);
     made.client.close();
   });
 
   it('that wait for a slot move to a new session if theirs expires, and fail when the client closes', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     const waiting: Asked[] = [];
     made.servers.on(
       'a',
       opens((asked) => waiting.push(asked)),
     );
-    const calls = Array.from({ length: 1030 }, () => watch(made.client.set('k', 'v')));
+    const calls = Array.from({ length: 1030 }, () => watch(made.client.propose('k')));
     await made.clock.settle();
     expect(waiting.length).toBe(1024);
     waiting[0]!.error(new SessionExpiredError(100));
@@ -220,13 +208,13 @@ describe('writes in a session', () => {
   });
 
   it('time out at their own deadlines while no session can be opened', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     for (const address of ['a', 'b', 'c'])
       made.servers.on(address, respondsWith(new NotLeaderError(undefined, undefined)));
-    const short = watch(made.client.set('k', 'v', { timeoutMs: 100 }));
-    const long = watch(made.client.set('k', 'v', { timeoutMs: 12_000 }));
+    const short = watch(made.client.propose('k', { timeoutMs: 100 }));
+    const long = watch(made.client.propose('k', { timeoutMs: 12_000 }));
     const abort = new AbortController();
-    const aborted = watch(made.client.set('k', 'v', { signal: abort.signal }));
+    const aborted = watch(made.client.propose('k', { signal: abort.signal }));
     await made.clock.advance(50);
     abort.abort();
     await made.clock.advance(50);
@@ -238,20 +226,20 @@ describe('writes in a session', () => {
   });
 
   it('fail if opening a session fails with a non-retryable error', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', respondsWith(new StorageError('RAFT_STORAGE_FULL', 'no space is left')));
-    await expect(made.client.set('k', 'v')).rejects.toMatchObject({ code: 'RAFT_STORAGE_FULL' });
+    await expect(made.client.propose('k')).rejects.toMatchObject({ code: 'RAFT_STORAGE_FULL' });
   });
 });
 
-describe('a session', () => {
+describe.each(worlds)('a session (%s)', (_client, world) => {
   it('sends keep-alives only while it is idle', async () => {
-    const made = inSessions({ keepAliveMs: 1000 });
+    const made = world({ sessions: true, keepAliveMs: 1000 });
     made.servers.on('a', opens(leads));
     const kept = (): number => made.servers.asked.filter(({ request }) => request.keepSession).length;
-    await made.client.set('k', 'v');
+    await made.client.propose('k');
     await made.clock.advance(900);
-    await made.client.set('k', 'v');
+    await made.client.propose('k');
     await made.clock.advance(900);
     expect(kept()).toBe(0);
     await made.clock.advance(100);
@@ -263,33 +251,33 @@ describe('a session', () => {
   });
 
   it('is replaced on the next write after it expires', async () => {
-    const made = inSessions({ keepAliveMs: 1000 });
+    const made = world({ sessions: true, keepAliveMs: 1000 });
     made.servers.on('a', opens(leads));
-    await made.client.set('k', 'v');
+    await made.client.propose('k');
     made.servers.on('a', ({ request, error, answer }) => {
       if (request.keepSession) error(new SessionExpiredError(100));
       else if (request.openSession) answer({ openSession: { id: 777 } });
-      else answer({ set: { revision: 2 } });
+      else answer(proposed('second'));
     });
     await made.clock.advance(1000);
     expect(made.client.sessionId).toBeUndefined();
-    expect(await made.client.set('k', 'v')).toEqual({ revision: 2 });
+    expect(await made.client.propose('k')).toBe('second');
     expect(positions(made).at(-1)).toBe('777/1/1');
     made.client.close();
     expect(made.clock.timers).toBe(0);
   });
 
   it('is closed within a second when the client is disposed', async () => {
-    const made = inSessions();
+    const made = world({ sessions: true });
     made.servers.on('a', opens(leads));
-    await made.client.set('k', 'v');
+    await made.client.propose('k');
     await made.client[Symbol.asyncDispose]();
     expect(made.servers.asked.at(-1)?.request.closeSession?.id).toBe(100);
     expect(made.clock.timers).toBe(0);
 
-    const gone = inSessions();
+    const gone = world({ sessions: true });
     gone.servers.on('a', opens(leads));
-    await gone.client.set('k', 'v');
+    await gone.client.propose('k');
     gone.servers.on('a', silent);
     const disposed = watch(gone.client[Symbol.asyncDispose]());
     await gone.clock.advance(1000);
@@ -298,16 +286,16 @@ describe('a session', () => {
   });
 });
 
-describe('a write for which every server names an unreachable leader', () => {
+describe.each(worlds)('a write for which every server names an unreachable leader (%s)', (_client, world) => {
   it('is forwarded by a follower, once each server has been tried', async () => {
     for (const sessions of [true, false]) {
       const made = world({ sessions });
       const script: Script = (asked) =>
         asked.request.forward ? leads(asked) : asked.error(new NotLeaderError('9', 'inside:9'));
       for (const address of ['a', 'b', 'c']) made.servers.on(address, opens(script));
-      const set = watch(made.client.set('k', 'v'));
+      const write = watch(made.client.propose('k'));
       await made.clock.advance(2000);
-      expect(set.code).toBe('done');
+      expect(write.code).toBe('done');
       made.client.close();
     }
   });
@@ -359,7 +347,7 @@ function cluster(made: World, plans: Readonly<Record<string, readonly string[]>>
   return done;
 }
 
-describe('sessions with arbitrary server behavior', () => {
+describe.each(worlds)('sessions with arbitrary server behavior (%s)', (_client, world) => {
   it('every write settles by its deadline with a correct outcome and is applied at most once', async () => {
     const names = fc.array(fc.constantFrom(...Object.keys(behaviors)), { minLength: 1, maxLength: 12 });
     const call = fc.record({
@@ -371,7 +359,7 @@ describe('sessions with arbitrary server behavior', () => {
       fc.record({ a: names, b: names, c: names }),
       fc.array(call, { minLength: 1, maxLength: 8 }),
       async (plans, calls) => {
-        const made = inSessions({ backoffMs: { min: 5, max: 50 } });
+        const made = world({ sessions: true, backoffMs: { min: 5, max: 50 } });
         const { client, clock } = made;
         const done = cluster(made, plans);
         const outcomes: (Outcome<unknown> & { key: string; lateMs: number })[] = [];
@@ -379,7 +367,7 @@ describe('sessions with arbitrary server behavior', () => {
           clock.setTimer(atMs, () => {
             const abort = new AbortController();
             if (abortMs !== null) clock.setTimer(atMs + abortMs, () => abort.abort());
-            const promise = client.set(`key-${i}`, 'v', { timeoutMs, signal: abort.signal });
+            const promise = client.propose(`key-${i}`, { timeoutMs, signal: abort.signal });
             const outcome = Object.assign(watch<unknown>(promise), { key: `key-${i}`, lateMs: 0 });
             const note = (): void => void (outcome.lateMs = clock.now() - (atMs + timeoutMs));
             promise.then(note, note);
