@@ -1,3 +1,4 @@
+import { requireSync } from '../../callbacks.js';
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { Configuration, NodeId } from '../../types.js';
 
@@ -15,7 +16,7 @@ export interface CommandVersions<Command> {
 /** Returns the version of a command. Throws {@link CommandVersionError} if this node does not support it. */
 export function commandVersionOf<Command>(command: Command, versions: CommandVersions<Command> | undefined): number {
   if (versions === undefined) return 0;
-  const version = versions.of(command);
+  const version = requireSync(versions.of(command), 'commandVersions.of');
   if (!Number.isSafeInteger(version) || version < 0) {
     throw new InvalidArgumentError(
       `commandVersions.of must return a non-negative integer (versions start at 0), not ${version}`,

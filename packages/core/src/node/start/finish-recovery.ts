@@ -20,7 +20,7 @@ interface RecoveryOptions<Command, Result> {
   readonly machine: StateMachine<Command, Result, never, unknown>;
   readonly sessions: SessionTable;
   /** Calls {@link StateMachine.recovered}. */
-  recovered(index: LogIndex): void;
+  recovered(index: LogIndex): unknown;
 }
 
 /**
@@ -46,7 +46,7 @@ export async function finishRecovery<Command, Result>(
   }
   const { machine, sessions, logger } = options;
   await applyLog(storage, startup, options);
-  options.recovered(index);
+  await options.recovered(index);
   const { term } = restored.hardState;
   const { configuration } = new ConfigurationLog(initial.configurations).latest;
   const snapshot = { index, term, configuration, configurationIndex: index };

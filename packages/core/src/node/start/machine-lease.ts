@@ -1,3 +1,4 @@
+import { isThenable, onRejection } from '../../callbacks.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
@@ -36,6 +37,8 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly #usage: Usage;
   /** The command version that the current state was told about. */
   #version = 0;
+  /** Receives failures that no caller waits for. */
+  onFailure: (what: string, error: unknown) => void = () => {};
 
   constructor(machine: StateMachine<Command, Result, Query, Answer>, id: NodeId, groupId: GroupId) {
     const key = (machine as { [STATE_TOKEN]?: object })[STATE_TOKEN] ?? machine;
@@ -96,7 +99,9 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
       if (version <= this.#version) return;
       this.#version = version;
       this.#usage.isChanged = true;
-      this.#machine.upgraded?.(version);
+      onRejection(this.#machine.upgraded?.(version), (error) =>
+        this.onFailure('upgrading the state machine failed', error),
+      );
     };
   }
 
@@ -107,7 +112,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   }
 
   query(query: Query): Answer | Promise<Answer> {
-    return query === NO_QUERY ? (undefined as Answer) : this.#machine.query(query);
+    return query === NO_QUERY ? (undefined as Answer) : withNativePromise(this.#machine.query(query));
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
@@ -116,7 +121,8 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
     return this.#machine.snapshot();
   }
 
-  #track<T>(result: T): T {
+  #track<T>(returned: T): T {
+    const result = withNativePromise(returned);
     if (!(result instanceof Promise)) return result;
     const settled = (): void => void this.#usage.pendingCalls--;
     this.#usage.pendingCalls++;
@@ -129,4 +135,9 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
       `cannot start node ${this.#holder.id}: its stateMachine ${reason}; create a new state machine for each node and each start`,
     );
   }
+}
+
+/** Converts a promise from a library or another realm, as under Jest, because callers test for `instanceof Promise`. */
+function withNativePromise<T>(result: T): T {
+  return isThenable(result) ? (Promise.resolve(result) as T) : result;
 }
