@@ -13,7 +13,10 @@ export interface MonitoredTls {
   readonly optional?: boolean | undefined;
 }
 
-/** Checks whether a node can serve linearizable reads. After a restart, it must first replay its log. */
+/**
+ * Checks whether a node can serve linearizable reads. After a restart, it must first replay its log. After a loss of its
+ * storage, its vote must also count again, because a rolling restart stops the next member as soon as this one is ready.
+ */
 export class Readiness {
   readonly #node: ReadableNode;
   readonly #tls: MonitoredTls | undefined;
@@ -24,7 +27,7 @@ export class Readiness {
     this.#tls = tls;
   }
 
-  /** Resolves with the reason why reads fail, or undefined. Concurrent callers share one read. */
+  /** Resolves with the reason why the node is not ready, or undefined. Concurrent callers share one read. */
   check(): Promise<string | undefined> {
     this.#check ??= this.#read().finally(() => (this.#check = undefined));
     return this.#check;
@@ -40,7 +43,9 @@ export class Readiness {
     if (leaderId === undefined) return 'no leader is known';
     try {
       await this.#node.barrier({ timeoutMs: readTimeoutMs });
-      return undefined;
+      // Only a node that has caught up can tell from its log that it once had other storage.
+      const { awaitsReadmission } = this.#node.status();
+      return awaitsReadmission === true ? 'the node has lost its data, and its vote does not count yet' : undefined;
     } catch (error) {
       const { appliedIndex, commitIndex } = this.#node.status();
       if (appliedIndex < commitIndex) return `applying the log: at entry ${appliedIndex} of ${commitIndex}`;

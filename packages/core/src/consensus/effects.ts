@@ -35,6 +35,8 @@ export interface Effects {
   readonly missingVotes: MissingVotes | undefined;
   /** A one-line explanation for the operator of why this node has not bootstrapped a cluster yet. */
   readonly founding: string | undefined;
+  /** This node has written the first entry of a new cluster. */
+  readonly founded?: boolean | undefined;
   /** Members of another cluster whose messages were dropped. */
   readonly strangers: readonly Stranger[];
   /** True when the disk becomes full, false when it has free space again. */

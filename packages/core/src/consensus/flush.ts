@@ -49,6 +49,7 @@ export function flush(state: RaftState): Effects {
     removed: rare.removed,
     missingVotes: rare.missingVotes,
     founding: rare.founding,
+    founded: rare.founded,
     strangers: rare.strangers ?? none,
     diskFull: rare.diskFull,
   };

@@ -3,7 +3,7 @@ import type { ActiveRole } from './effects.js';
 import { isCommandVersionKnown } from './extensions/command-version.js';
 import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
 import { CAMPAIGNS_UNTIL_NOTICE } from './extensions/missing-votes.js';
-import { readmission, wipedMembers } from './extensions/readmission.js';
+import { awaitsReadmission, hasLostVote, readmission, wipedMembers } from './extensions/readmission.js';
 import { hasCaughtUp } from './followers.js';
 import type { Change } from './membership.js';
 import type { ConfigurationAt } from './options.js';
@@ -129,6 +129,16 @@ export class RaftStatus {
   /** Leader only: members whose storage was replaced after they joined. */
   get wipedMembers(): readonly NodeId[] {
     return this.state.isLeader() ? wipedMembers(this.state) : [];
+  }
+
+  /** Whether this node is a voter whose storage was replaced. */
+  get hasLostVote(): boolean {
+    return hasLostVote(this.state);
+  }
+
+  /** Like `hasLostVote`, but also true while this node is a learner on its way back to being a voter. */
+  get awaitsReadmission(): boolean {
+    return awaitsReadmission(this.state);
   }
 
   /** The next change that readmits wiped members, if any. Pass it to `changeMembership`. */

@@ -396,6 +396,8 @@ export interface NodeStatus {
   readonly diskFull: boolean;
   /** Whether a committed change has removed this node from the cluster. It may be stopped then. */
   readonly removed: boolean;
+  /** Whether this node is a voter that has lost its storage, and whose vote does not count again yet. */
+  readonly awaitsReadmission?: boolean | undefined;
   /** The other members as the leader sees them; empty on other nodes. */
   readonly peers: readonly PeerStatus[];
 }
@@ -421,6 +423,11 @@ export interface PeerStatus {
 }
 
 export interface NodeEvents {
+  /**
+   * This node has formed a new cluster with `voters`, because none of them had any data. It is not emitted on a restart
+   * or by a node that receives its log from a leader.
+   */
+  readonly bootstrap: { readonly voters: readonly NodeId[] };
   /** This node has taken a snapshot, or installed one from the leader. */
   readonly snapshot: SnapshotInfo & { readonly source: 'taken' | 'installed' };
   /** A snapshot failed because the state machine threw or the disk is full. The log grows until a retry succeeds. */

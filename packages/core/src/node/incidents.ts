@@ -44,12 +44,13 @@ export class Incidents {
 
   /** Reports the incidents of one step of the Raft core. */
   report(
-    { wiped, removed, missingVotes, diskFull, founding, strangers, laggards }: Effects,
-    raft: Pick<Raft, 'clusterUuid' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
+    { wiped, removed, missingVotes, diskFull, founding, founded, strangers, laggards }: Effects,
+    raft: Pick<Raft, 'clusterUuid' | 'configuration' | 'leaderId' | 'stretchedTimeoutMs' | 'writeMs'>,
   ): void {
     if (raft.leaderId !== undefined) this.#noLeaderReason = undefined;
     this.#reportDiskSpeed(raft);
     if (founding !== undefined) this.#logger('warn', (this.#noLeaderReason = founding));
+    if (founded === true) this.#events.emit('bootstrap', { voters: raft.configuration.voters });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
     for (const laggard of laggards) this.#reportLaggard(laggard);

@@ -47,6 +47,7 @@ export function statusOf(source: Source): NodeStatus {
     writeMs: raft?.writeMs,
     diskFull: incidents.isDiskFull,
     removed: incidents.isRemoved,
+    awaitsReadmission: raft !== undefined && (options.readmitWiped ? raft.awaitsReadmission : raft.hasLostVote),
     peers: isRunning ? peersOf(raft, snapshots) : [],
   };
 }

@@ -66,6 +66,7 @@ function found(state: RaftState): void {
   const { configuration } = state;
   if (state.currentTerm === 0) state.setTermAndVote(1, undefined);
   state.appendToLog({ index: 1, term: 1, type: EntryType.configuration, data: encodeConfiguration(configuration) });
+  state.rareEffects.founded = true;
   state.drawElectionTimeout();
 }
 

@@ -4,10 +4,10 @@ import { encodeConfiguration, isVoter, membersOf } from '../configuration.js';
 import { hasCaughtUp } from '../followers.js';
 import { appendEntry } from '../leader.js';
 import type { Change } from '../membership.js';
-import type { Leader } from '../state.js';
+import type { Leader, RaftState } from '../state.js';
 import { newUuid } from './cluster-uuid.js';
 import { withCommonCommandVersion } from './command-version.js';
-import { isUnrecorded, storeOf, withStores } from './store-identity.js';
+import { hasLostStorage, isUnrecorded, storeOf, withStores } from './store-identity.js';
 
 /**
  * Adds missing store IDs and the cluster UUID to the configuration. Waits up to one election timeout for all store IDs
@@ -69,6 +69,19 @@ export function readmission(state: Leader): Change | undefined {
   if (wiped.length > 0 && wiped.length < voters.length) return { learners: wiped };
   const restored = state.configuration.returning.filter((id) => hasCaughtUp(state, id));
   return restored.length > 0 ? { add: restored } : undefined;
+}
+
+export const hasLostVote = (state: RaftState): boolean => state.isVoter && hasLostStorage(state);
+
+/**
+ * Whether this node has lost its storage and is not a full voter again. The joint phase of its promotion still counts,
+ * because an election then needs a majority of the old voters, which do not include this node.
+ */
+export function awaitsReadmission(state: RaftState): boolean {
+  const { configuration, configurationIndex, configurations, id } = state;
+  if (hasLostVote(state) || configuration.returning.includes(id)) return true;
+  if (configuration.outgoing.length === 0) return false;
+  return configurations.at(configurationIndex - 1).configuration.returning.includes(id);
 }
 
 /** Whether the leader has committed an entry in its own term and no configuration change is in progress. */
