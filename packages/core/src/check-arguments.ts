@@ -37,6 +37,19 @@ export function checkOptional(name: string, value: unknown, type: 'boolean' | 'f
   if (value !== undefined) checkType(name, value, type);
 }
 
+/** Returns `fallback` for undefined and null. Rejects a value such as 'false', which is truthy but means the opposite. */
+export function checkFlag(name: string, value: unknown, fallback: boolean): boolean {
+  const flag = value ?? fallback;
+  if (flag === true || flag === 1 || flag === 'true') return true;
+  if (flag === false || flag === 0) return false;
+  throw wrongType(name, 'a boolean', value);
+}
+
+/** Converts a decimal string, for the few arguments that have always worked with one. Other values are unchanged. */
+export function fromDecimal<Value>(value: Value): Value | number {
+  return typeof value === 'string' && /^\d+(\.\d+)?$/.test(value) ? Number(value) : value;
+}
+
 export function checkList<Item>(name: string, list: readonly Item[]): readonly Item[] {
   if (!Array.isArray(list)) throw wrongType(name, 'an array', list);
   return list as readonly Item[];

@@ -1,4 +1,5 @@
-import { checkObject, isSignal, wrongType } from './check-arguments.js';
+import { guardLogger } from './callbacks.js';
+import { checkObject, isSignal, wrongNumber, wrongType } from './check-arguments.js';
 import { InvalidArgumentError } from './errors.js';
 import type { Logger } from './logger.js';
 import type { CallOptions } from './node/api.js';
@@ -9,7 +10,30 @@ export const noOptions: CallOptions = Object.freeze({});
 export const callOptionNames: readonly string[] = ['timeoutMs', 'signal'];
 
 /** Whether ignoring an unknown option would change what the call does. */
-export type IsUnsafe = (name: string, value: unknown) => boolean;
+export type IsUnsafe = (name: string, value: unknown, options: object) => boolean;
+
+/**
+ * Checks the types of `timeoutMs` and `signal`, and returns the options with undefined in place of a null for either.
+ * Throws {@link InvalidArgumentError}.
+ */
+export function checkCallOptions<Options extends CallOptions>(options: Options): Options {
+  if (options === noOptions) return options;
+  checkShape('options', options);
+  const { timeoutMs, signal } = options;
+  if (!Number.isFinite(timeoutMs ?? 0)) throw wrongNumber('timeoutMs', 'a finite number of milliseconds', timeoutMs);
+  checkSignal(signal ?? undefined);
+  if (timeoutMs !== null && signal !== null) return options;
+  return { ...options, timeoutMs: timeoutMs ?? undefined, signal: signal ?? undefined };
+}
+
+function checkShape(name: string, options: unknown): void {
+  checkObject(name, options);
+  if (isSignal(options)) throw wrongType(name, 'an object such as { signal }', options);
+}
+
+function checkSignal(signal: unknown): void {
+  if (signal !== undefined && !isSignal(signal)) throw wrongType('signal', 'an AbortSignal', signal);
+}
 
 /**
  * Throws {@link InvalidArgumentError} unless `options` is an object with a valid `signal`, if any, and only `known`
@@ -23,17 +47,14 @@ export function checkOptions(
   isUnsafe?: IsUnsafe,
 ): void {
   if (options === noOptions) return;
-  checkObject(`options for ${method}`, options);
-  if (isSignal(options)) throw wrongType(`options for ${method}`, 'an object such as { signal }', options);
-  const { signal } = options as CallOptions;
-  if (signal !== undefined && !isSignal(signal) && known.includes('signal')) {
-    throw wrongType('signal', 'an AbortSignal', signal);
-  }
+  checkShape('options', options);
+  if (known.includes('signal')) checkSignal((options as CallOptions).signal);
   for (const name in options) {
     if (known.includes(name)) continue;
     const value = (options as Record<string, unknown>)[name];
     if (value === undefined) continue;
-    if (logger === undefined || isUnsafe?.(name, value)) throw new InvalidArgumentError(describe(method, name, known));
+    if (logger === undefined || isUnsafe?.(name, value, options))
+      throw new InvalidArgumentError(describe(method, name, known));
     if (isFirstWarning(logger, `${method} ${name}`)) {
       logger('warn', `ignoring ${describe(method, name, known)}`, { event: 'unknown_option', method, name });
     }
@@ -55,7 +76,7 @@ export function warnOfMisspeltOptions<Options extends object>(
     const meant = intendedName(typed, missing);
     if (meant === undefined) continue;
     const message = `ignoring unknown option ${typed}; did you mean ${meant}?`;
-    if (typeof given.logger === 'function') given.logger('warn', message);
+    if (typeof given.logger === 'function') guardLogger(given.logger)('warn', message);
     else (globalThis as unknown as { console: { warn(message: string): void } }).console.warn(message);
   }
 }
@@ -87,7 +108,7 @@ function intendedName(typed: string, names: readonly string[]): string | undefin
  * Whether `typed` is a prefix of `name` (such as the name without its unit), or differs in at most two adjacent
  * letters.
  */
-export function isSimilar(typed: string, name: string): boolean {
+function isSimilar(typed: string, name: string): boolean {
   if (typed.length < 3) return false;
   const [from, to] = [typed.toLowerCase(), name.toLowerCase()];
   const shorter = Math.min(from.length, to.length);

@@ -5,14 +5,21 @@ export type { Instruments, MachineMetric } from './observe/instruments.js';
 export { realTime } from './real-time.js';
 export { shellWord } from './shell-word.js';
 export {
+  checkFlag,
   checkInteger,
   checkList,
   checkObject,
   checkOptional,
   checkTimeout,
   checkType,
+  fromDecimal,
   MAX_TIMER_MS,
   wrongNumber,
   wrongType,
 } from './check-arguments.js';
-export { callOptionNames, checkOptions, isSimilar, noOptions } from './check-options.js';
+export { callOptionNames, checkCallOptions, checkOptions, noOptions } from './check-options.js';
+export type { IsUnsafe } from './check-options.js';
+export { checkChange, checkMembershipOptions } from './node/membership/validate-change.js';
+export { checkLevelFields } from './node/options/read-level.js';
+export { checkSettingName } from './node/options/settings.js';
+export { escapeControls } from './escape-controls.js';

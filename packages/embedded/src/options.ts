@@ -1,19 +1,31 @@
+import { inspect } from 'node:util';
 import { InvalidArgumentError } from '@raft/core';
 import type { Address, Logger, NodeId, RaftError } from '@raft/core';
-import { rejectUnknownOptions } from '@raft/service/internal';
+import {
+  checkInteger,
+  checkObject,
+  checkOptional,
+  checkOptions,
+  checkType,
+  escapeControls,
+  guardLogger,
+  MAX_TIMER_MS,
+  wrongNumber,
+} from '@raft/core/internal';
 import type { TcpTransportOptions } from '@raft/transport-tcp';
 import { parseTokens } from './client-tokens.js';
 import type { ClientTokens } from './client-tokens.js';
+import { expandDirectory } from './directory.js';
 
 export interface JoinOptions {
-  /** This instance's key in `peers`. Optional without `peers`. */
-  readonly id?: NodeId | undefined;
+  /** This instance's key in `peers`. A number is converted to a string. Optional without `peers`. */
+  readonly id?: NodeId | number | undefined;
   /**
    * All members, including this one, as `'1=a:7001,2=b:7001,3=c:7001'` or as addresses by id. Must be the same on every
    * instance. Default: a single node that opens no port.
    */
   readonly peers?: string | Readonly<Record<NodeId, Address>> | undefined;
-  /** Where this instance stores its log and snapshots. It is created if necessary, and must survive restarts. */
+  /** Where this instance stores its log and snapshots. It is created if necessary, and must survive restarts. A leading `~` is the home directory. */
   readonly directory: string;
   /** Waits to be added to a running cluster, instead of forming a new one with `peers`. Default false. */
   readonly join?: boolean | undefined;
@@ -23,7 +35,7 @@ export interface JoinOptions {
   readonly clusterId?: string | undefined;
   /**
    * TLS for both peers and remote clients. It is mutual unless `clientAuth` is `token`, which requires `clusterToken`.
-   * Default: none.
+   * Default: false.
    */
   readonly tls?: TcpTransportOptions['tls'] | undefined;
   /**
@@ -78,6 +90,9 @@ export const singleNodeClusterId = 'single-node';
 export interface ResolvedOptions {
   readonly id: NodeId;
   readonly clusterId: string;
+  readonly directory: string;
+  readonly listen: Address | undefined;
+  readonly tls: TcpTransportOptions['tls'] | undefined;
   /** Undefined for a single node. */
   readonly network: { readonly peers: Readonly<Record<NodeId, Address>>; readonly address: Address } | undefined;
   readonly clusterTokens: readonly string[] | undefined;
@@ -87,11 +102,15 @@ export interface ResolvedOptions {
 /** Throws {@link InvalidArgumentError}. The node and the transport validate the options that are passed on to them. */
 export function resolveOptions(options: JoinOptions): ResolvedOptions {
   checkShape(options);
-  const { id, clusterId = 'raft', clusterToken, logger = logToStderr } = options;
+  const { clusterId = 'raft', clusterToken, listen } = options;
+  const logger = guardLogger(options.logger ?? logToStderr);
+  const id = typeof options.id === 'number' ? String(options.id) : options.id;
+  const tls = (options.tls as unknown) === false ? undefined : options.tls;
   const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
+  const common = { directory: expandDirectory(options.directory, logger), listen, tls, clusterTokens, logger };
   if (options.peers === undefined) {
     if (options.join === true) throw new InvalidArgumentError('cannot join a cluster without peers');
-    return { id: id ?? '1', clusterId: singleNodeClusterId, network: undefined, clusterTokens, logger };
+    return { ...common, id: id ?? '1', clusterId: singleNodeClusterId, network: undefined };
   }
   const peers = parsePeers(options.peers);
   const address = id !== undefined && Object.hasOwn(peers, id) ? peers[id] : undefined;
@@ -102,42 +121,43 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   if (clusterId === singleNodeClusterId) {
     throw new InvalidArgumentError(`invalid clusterId "${clusterId}": reserved for nodes without peers`);
   }
-  if (options.tls?.clientAuth === 'token' && clusterTokens === undefined) {
+  if (tls !== undefined) checkObject('tls', tls);
+  if (listen !== undefined && !isAddress(listen))
+    throw new InvalidArgumentError('invalid listen: must be host:port, not a URL or a port alone');
+  if (tls?.clientAuth === 'token' && clusterTokens === undefined) {
     throw new InvalidArgumentError(
       'tls.clientAuth "token" requires clusterToken: otherwise anyone can connect as a peer',
     );
   }
-  if (options.clientTokens !== undefined && clusterTokens === undefined && options.tls === undefined) {
+  if (options.clientTokens !== undefined && clusterTokens === undefined && tls === undefined) {
     throw new InvalidArgumentError('clientTokens requires clusterToken or tls: otherwise anyone can connect as a peer');
   }
-  return { id, clusterId, network: { peers, address }, clusterTokens, logger };
+  return { ...common, id, clusterId, network: { peers, address } };
 }
 
-const maxTimerMs = 2 ** 31 - 1;
 /** A lower limit is probably given in the wrong unit. */
 const minMemoryBytes = 8 * 1024 * 1024;
 
 function checkShape(options: JoinOptions): void {
-  rejectUnknownOptions('joinCluster', options, Object.keys(optionNames));
-  if (typeof options.directory !== 'string' || options.directory === '') {
-    throw new InvalidArgumentError('invalid directory: must be the path where this instance stores its data');
-  }
-  const { closeGraceMs = 0 } = options;
-  if (!Number.isInteger(closeGraceMs) || closeGraceMs < 0 || closeGraceMs > maxTimerMs) {
-    throw new InvalidArgumentError(`invalid closeGraceMs ${closeGraceMs}: must be an integer from 0 to ${maxTimerMs}`);
-  }
-  const { maxMemoryBytes = minMemoryBytes } = options;
+  checkOptions('joinCluster', options, Object.keys(optionNames));
+  const { id, directory, closeGraceMs = 0, maxMemoryBytes = minMemoryBytes } = options;
+  checkType('directory', directory, 'string');
+  if (directory === '') throw new InvalidArgumentError('invalid directory: must not be empty');
+  if (typeof (id ?? '') !== 'string' && !Number.isSafeInteger(id))
+    throw wrongNumber('id', 'a string or an integer', id);
+  checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);
   if (!Number.isSafeInteger(maxMemoryBytes) || maxMemoryBytes < minMemoryBytes) {
-    throw new InvalidArgumentError(
-      `invalid maxMemoryBytes ${maxMemoryBytes}: must be an integer of at least ${minMemoryBytes} (8 MiB)`,
-    );
+    throw wrongNumber('maxMemoryBytes', `an integer of at least ${minMemoryBytes} (8 MiB)`, maxMemoryBytes);
   }
-  const types = { join: 'boolean', logger: 'function', onFatal: 'function' } as const;
-  for (const name of ['join', 'logger', 'onFatal'] as const) {
-    if (options[name] !== undefined && typeof options[name] !== types[name]) {
-      throw new InvalidArgumentError(`invalid ${name}: must be a ${types[name]}`);
-    }
-  }
+  if (options.tls) checkObject('tls', options.tls);
+  checkOptional('join', options.join, 'boolean');
+  checkOptional('logger', options.logger, 'function');
+  checkOptional('onFatal', options.onFatal, 'function');
+}
+
+function isAddress(address: unknown): address is Address {
+  const [, port] = (typeof address === 'string' && /^(?:\[[^\][\s/]+\]|[^:[\]\s/]+):(\d{1,5})$/.exec(address)) || [];
+  return Number(port) <= 65_535;
 }
 
 function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Address> {
@@ -148,12 +168,17 @@ function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Ad
   }
   const entries =
     typeof given === 'string'
-      ? given.split(',').map((entry) => entry.split('=').map((part) => part.trim()))
+      ? given
+          .replace(/,\s*$/, '')
+          .split(',')
+          .map((entry) => entry.split('=').map((part) => part.trim()))
       : Object.entries(given);
   const peers = new Map<NodeId, Address>();
   for (const entry of entries) {
     const [id, address] = entry;
-    if (entry.length !== 2 || !id || typeof address !== 'string' || !/:\d+$/.test(address)) {
+    // The message omits the URL, which may contain a password.
+    if (entry.join().includes('://') && !isAddress(address)) throw invalid('an address must be host:port, not a URL');
+    if (entry.length !== 2 || !id || !isAddress(address)) {
       throw invalid(`${JSON.stringify(entry.join('='))} is not id=host:port`);
     }
     if (peers.has(id)) throw invalid(`id ${id} is listed twice`);
@@ -167,5 +192,7 @@ function parsePeers(given: NonNullable<JoinOptions['peers']>): Record<NodeId, Ad
 const logToStderr: Logger = (level, message, fields) => {
   if (level !== 'warn' && level !== 'error') return;
   const error = fields?.['error'];
-  console.error(`raft ${level}: ${message}`, ...(error === undefined ? [] : [error]));
+  // Messages can contain text from the network. Indenting the error keeps its lines from passing for log entries.
+  const details = error === undefined ? '' : ` ${escapeControls(inspect(error), '\n').replaceAll('\n', '\n  ')}`;
+  console.error(`raft ${level}: ${escapeControls(message)}${details}`);
 };

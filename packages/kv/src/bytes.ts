@@ -1,9 +1,25 @@
 // Conversions between bytes, UTF-8 text and binary strings (latin1, one character per byte), which sort in byte order.
+import { wrongType } from '@raft/core/internal';
 
 /** Bytes, or a string that is taken as UTF-8. */
 export type Bytes = Uint8Array | string;
 
 const encoder = new TextEncoder();
+
+/** Throws {@link InvalidArgumentError} unless `value` is a string or holds nothing but bytes. */
+export function checkBytes(name: string, value: unknown): Bytes {
+  if (typeof value === 'string' || value instanceof Uint8Array) return value;
+  // This includes a Uint8Array from another realm, such as Jest's.
+  if (ArrayBuffer.isView(value) && 'BYTES_PER_ELEMENT' in value && value.BYTES_PER_ELEMENT === 1) {
+    return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  }
+  if (Array.isArray(value) && value.findIndex((byte) => !isByte(byte)) === -1) return Uint8Array.from(value);
+  throw wrongType(name, 'a string or a Uint8Array', value);
+}
+
+function isByte(value: unknown): boolean {
+  return typeof value === 'number' && (value & 0xff) === value;
+}
 
 export function toBytes(value: Bytes): Uint8Array {
   return typeof value === 'string' ? encoder.encode(value) : value;

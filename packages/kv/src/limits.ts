@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
+import { wrongNumber } from '@raft/core/internal';
 
 /** Size limits for keys and values. The service rejects oversized writes before appending them to the log. */
 export interface KvLimits {
@@ -9,6 +10,9 @@ export interface KvLimits {
 }
 
 export const defaultLimits: KvLimits = { maxKeyBytes: 4096, maxValueBytes: 1024 * 1024 };
+
+/** The maximum length of each list in a transaction, and of the keys of a `getMany`. */
+export const maxListItems = 128;
 
 /** Missing limits take their defaults. */
 export type KvLimitOptions = { readonly [Name in keyof KvLimits]?: KvLimits[Name] | undefined };
@@ -21,7 +25,7 @@ export function resolveLimits(options: KvLimitOptions): KvLimits {
   };
   for (const [name, value] of Object.entries(limits)) {
     if (!Number.isSafeInteger(value) || value < 1) {
-      throw new InvalidArgumentError(`invalid ${name} ${value}: must be a positive integer`);
+      throw wrongNumber(name, 'a positive integer', value);
     }
   }
   return limits;

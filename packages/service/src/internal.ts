@@ -5,7 +5,7 @@ export type { Command } from './client/batch.js';
 export { ClusterClient } from './client/cluster-client.js';
 export { Dispatcher } from './client/dispatcher.js';
 export type { KnownHistory, Scope } from './client/known-history.js';
-export { clientOptionNames } from './client/options.js';
+export { checkCall, clientOptionNames } from './client/options.js';
 export type { Answer, PreparedRequest, Protocol } from './client/request.js';
 export { callOptionNames, noOptions, rejectUnknownOptions } from './client/unknown-options.js';
 export { detached } from './detached.js';

@@ -1,3 +1,5 @@
+import { requireSync } from '../callbacks.js';
+import { checkObject } from '../check-arguments.js';
 import { CommandRejectedError, InvalidArgumentError } from '../errors.js';
 import { joined } from '../node/snapshots/chunks.js';
 import { STATE_TOKEN } from '../node/start/machine-lease.js';
@@ -87,6 +89,7 @@ export function defineStateMachine<
   Commands extends StateFunctions<State>,
   Queries extends StateFunctions<State>,
 >(definition: StateMachineDefinition<State, Commands, Queries>): () => FunctionsStateMachine<Commands, Queries> {
+  checkObject('definition', definition);
   const format = formatOf(definition.codec);
   const initial = format.encodeInitial(definition.initial);
   for (const [kind, functions] of Object.entries({ commands: definition.commands, queries: definition.queries })) {
@@ -120,7 +123,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
     // would make this replica diverge from the others.
     const command = functionOf(commands, name);
     try {
-      return format.copy(command(state, ...args), `the result of ${String(name)}`);
+      return format.copy(requireSync(command(state, ...args), String(name)), `the result of ${String(name)}`);
     } catch (error) {
       return Object.assign(new CommandRejectedError(error), { cause: copyThrown(error) });
     }
@@ -129,7 +132,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
   function runQuery([name, ...args]: readonly unknown[]): unknown {
     const query = functionOf(queries, name);
     try {
-      const result = format.runQuery(state, (view) => query(view, ...args));
+      const result = format.runQuery(state, (view) => requireSync(query(view, ...args), String(name)));
       return format.copy(result, `the result of ${String(name)}`);
     } catch (error) {
       // Rethrow a flat error unchanged, because a copy would lose its identity and its private fields.
@@ -197,7 +200,7 @@ function makeStateMachine<State, Commands extends StateFunctions<State>, Queries
 /** Bytes are copied, because they may be part of the state, which changes while they are hashed. */
 function digestOf<State>(format: Format, state: State, digest: (state: State) => unknown): string | Uint8Array {
   const result = format.runQuery(state, (view) => {
-    const value = digest(view);
+    const value = requireSync(digest(view), 'digest');
     if (value instanceof Uint8Array) return Uint8Array.from(value);
     if (typeof value === 'string') return value;
     throw new InvalidArgumentError(`digest must return a string or a Uint8Array, not ${typeof value}`);

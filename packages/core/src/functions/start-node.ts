@@ -1,7 +1,8 @@
+import { guardLogger } from '../callbacks.js';
+import { checkObject, checkOptional, wrongType } from '../check-arguments.js';
 import type { Clock, Random } from '../clock.js';
 import { systemClock } from '../clock.js';
 import { InvalidArgumentError } from '../errors.js';
-import { silent } from '../logger.js';
 import type { Logger } from '../logger.js';
 import type { CallOptions, NodeFor, ProposeOptions, RaftNode, ReadOptions, Session } from '../node/api.js';
 import { createNode } from '../node/start/create-node.js';
@@ -99,6 +100,11 @@ export function startNode<Command, Result, Query, Answer, Machine = StateMachine
 export async function startNode<Command, Result, Query, Answer>(
   options: StartNodeOptions<Command, Result, Query, Answer>,
 ): Promise<RaftNode<Command, Result, Query, Answer>> {
+  checkObject('options', options);
+  checkOptional('service', options.service ?? undefined, 'function');
+  checkOptional('listen', options.listen, 'string');
+  checkOptional('logger', options.logger ?? undefined, 'function');
+  const logger = guardLogger(options.logger);
   // Bind the handler late, because the service needs the node and the node needs the transport. This is safe because no
   // call arrives before the transport has started.
   let handler: CallHandler | undefined;
@@ -113,7 +119,7 @@ export async function startNode<Command, Result, Query, Answer>(
     }
   };
   const closeTransport = (): Promise<void> =>
-    transport.close().catch((error: unknown) => options.logger?.('error', 'closing the transport failed', { error }));
+    transport.close().catch((error: unknown) => logger('error', 'closing the transport failed', { error }));
   // Close the transport after a fatal error, so that it does not keep the process alive.
   node.on('fatal', () => void closeTransport());
   try {
@@ -132,6 +138,7 @@ function transportOf<Command, Result, Query, Answer>(
   onCall: CallHandler | undefined,
 ): Transport {
   const { transport: given } = options;
+  if (!given) throw wrongType('transport', 'a transport or a function that creates one', given);
   if (onCall === undefined) return typeof given === 'function' ? given(forTransport(options)) : given;
   if (typeof given !== 'function' && given.serve === undefined) {
     throw new InvalidArgumentError(
@@ -152,6 +159,6 @@ function forTransport<Command, Result, Query, Answer>(
     throw new InvalidArgumentError(
       `no listen address for node ${id}: set the listen option, or add the node's address to bootstrap`,
     );
-  const { logger = silent, clock = systemClock(), random = Math.random } = options;
-  return { nodeId: id, clusterId, listen, logger, clock, random };
+  const { clock = systemClock(), random = Math.random } = options;
+  return { nodeId: id, clusterId, listen, logger: guardLogger(options.logger), clock, random };
 }

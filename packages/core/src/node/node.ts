@@ -1,4 +1,9 @@
-import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError, RaftError } from '../errors.js';
+import { guard, isThenable, onRejection } from '../callbacks.js';
+import { checkList, checkOptional, checkType } from '../check-arguments.js';
+import { checkCallOptions, noOptions } from '../check-options.js';
+import { AbortedError, InvalidArgumentError, NodeStoppedError, OverloadedError } from '../errors.js';
+import type { RaftError } from '../errors.js';
+import { silent } from '../logger.js';
 import type { JobContext } from '../job.js';
 import { Instruments } from '../observe/instruments.js';
 import type { StateMachine, StateMachineCodecs } from '../state-machine.js';
@@ -31,6 +36,9 @@ import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
 import { LeaderJobs } from './jobs/leader-jobs.js';
+import { checkChange, checkMembershipOptions } from './membership/validate-change.js';
+import { checkEventName, checkProposeOptions } from './options/call-arguments.js';
+import { checkLevelFields } from './options/read-level.js';
 import type { NodeSettings, RaftNodeOptions } from './options/options.js';
 import { Subscription } from './reads/subscription.js';
 import { validateLevel } from './reads/validate-level.js';
@@ -58,9 +66,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #lease: MachineLease<Command, Result, Query, Answer>;
   /** `#lease` typed as a state machine, so that every apply, query and restore goes through the lease. */
   readonly #machine: StateMachine<Command, Result, Query, Answer>;
-  readonly #recovered: (index: LogIndex) => void;
+  readonly #recovered: (index: LogIndex) => unknown;
   readonly #commandVersions: CommandVersions<Command> | undefined;
-  readonly #attach: () => (() => void) | undefined;
+  readonly #attach: () => unknown;
   readonly #events: EventEmitter;
   readonly #incidents: Incidents;
   readonly #instruments: Instruments;
@@ -82,7 +90,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #restored: Restored | undefined;
   #driver: Driver<Command, Result, Query, Answer> | undefined;
   /** Ends the work that {@link StateMachine.attach} started. */
-  #detach: (() => void) | undefined;
+  #detach: (() => unknown) | undefined;
 
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
     // `validateParts` reports a missing state machine.
@@ -147,6 +155,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#startup = this.#prepare();
     try {
       this.#run(await this.#startup);
+      if (this.#failure !== undefined) throw this.#failure;
     } catch (error) {
       await this.#closeQuietly();
       throw error;
@@ -167,7 +176,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   #run(startup: Startup): void {
-    if (this.#state !== 'starting') throw new NodeStoppedError(`node ${this.id} was stopped during startup`);
+    if (this.#state !== 'starting')
+      throw this.#failure ?? new NodeStoppedError(`node ${this.id} was stopped during startup`);
     this.#restored = startup.restored;
     this.#driver = new Driver(
       {
@@ -189,9 +199,19 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     );
     this.#driver.attach(startup.restored.storeId);
     this.#state = 'running';
-    this.#detach = this.#attach();
+    this.#attachMachine();
     for (const subscription of this.#subscriptions) subscription.start();
     this.#driver.step();
+  }
+
+  #attachMachine(): void {
+    const keep = (detach: unknown): void => {
+      if (typeof detach === 'function') this.#detach = detach as () => unknown;
+      if (this.#state === 'stopped') this.#detachMachine();
+    };
+    const result = this.#attach();
+    if (!isThenable(result)) return keep(result);
+    onRejection(result.then(keep), (error) => this.#fail('attaching the state machine failed', error));
   }
 
   async stop(): Promise<void> {
@@ -253,11 +273,11 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   #detachMachine(): void {
     const detach = this.#detach;
     this.#detach = undefined;
-    try {
-      detach?.();
-    } catch (error) {
-      this.#options.logger('error', 'detaching the state machine failed', { error });
-    }
+    if (detach === undefined) return;
+    const fields = { event: 'callback_failed' };
+    guard(detach, (error) =>
+      this.#options.logger('error', 'detaching the state machine failed', { ...fields, error }),
+    )();
   }
 
   /** Leaves the storage alone if opening it failed, because it may belong to another node. */
@@ -284,18 +304,17 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 
   // Calls
 
-  propose(command: Command, options: ProposeOptions = {}): Promise<Result> {
+  propose(command: Command, options: ProposeOptions = noOptions): Promise<Result> {
     return this.#propose([command], options, false) as Promise<Result>;
   }
 
-  proposeMany(commands: readonly Command[], options: ProposeOptions = {}): Promise<Result[]> {
-    if (Array.isArray(commands)) return this.#propose(commands, options, true) as Promise<Result[]>;
-    return Promise.reject(new InvalidArgumentError('cannot run proposeMany: commands is not an array'));
+  proposeMany(commands: readonly Command[], options: ProposeOptions = noOptions): Promise<Result[]> {
+    return this.#propose(commands, options, true) as Promise<Result[]>;
   }
 
   #propose(commands: readonly Command[], options: ProposeOptions, wantsArray: boolean): Promise<unknown> {
     const result = this.#submit(options, wantsArray, () => {
-      const payload = this.#encode(commands);
+      const payload = this.#encode(checkList('commands', commands));
       return options.session === undefined ? payload : this.#sessionCalls.entryOf(payload, options.session);
     });
     this.#instruments.proposed(result);
@@ -303,10 +322,10 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   /** `make` builds the entries or throws. It is called only if the node accepts the call. */
-  #submit(options: ProposeOptions, wantsArray: boolean, make: () => Payload): Promise<unknown> {
+  #submit(given: ProposeOptions, wantsArray: boolean, make: () => Payload): Promise<unknown> {
     return new Promise((resolve, reject) => {
+      const options = checkProposeOptions(given, this.#options.logger);
       const driver = this.#accept(options);
-      if (!(driver instanceof Driver)) return reject(driver);
       driver.proposals.add(make(), options, { resolve, reject, wantsArray });
       driver.steps.schedule();
     });
@@ -316,27 +335,28 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return encodeCommands(commands, this.#machine.codec, this.#commandVersions, this.#options.maxEntryBytes);
   }
 
-  openSession(options: CallOptions = {}): Promise<Session<Command, Result>> {
-    return this.#sessionCalls.open(options);
+  async openSession(options: CallOptions = noOptions): Promise<Session<Command, Result>> {
+    return this.#sessionCalls.open(checkCallOptions(options));
   }
 
-  registerSession(options: CallOptions = {}): Promise<LogIndex> {
+  registerSession(options: CallOptions = noOptions): Promise<LogIndex> {
     return this.#sessionCalls.register(options);
   }
 
-  keepSession(id: LogIndex, options: KeepSessionOptions = {}): Promise<void> {
-    return this.#sessionCalls.keep(id, options);
+  async keepSession(id: LogIndex, options: KeepSessionOptions = noOptions): Promise<void> {
+    return this.#sessionCalls.keep(id, checkCallOptions(options));
   }
 
-  closeSession(id: LogIndex, options: CallOptions = {}): Promise<void> {
+  closeSession(id: LogIndex, options: CallOptions = noOptions): Promise<void> {
     return this.#sessionCalls.close(id, options);
   }
 
-  read(query: Query, options: ReadOptions = {}): Promise<Answer> {
+  read(query: Query, given: ReadOptions = noOptions): Promise<Answer> {
     return new Promise((resolve, reject) => {
+      const options = checkCallOptions(given);
       const { level = 'linearizable' } = options;
+      checkLevelFields(level);
       const driver = this.#accept(options);
-      if (driver instanceof RaftError) return reject(driver);
       const invalid = validateLevel(level);
       if (invalid !== undefined) return reject(invalid);
       driver.reads.add(query, level, options, { resolve, reject });
@@ -344,12 +364,12 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     });
   }
 
-  async barrier(options: ReadOptions = {}): Promise<void> {
+  async barrier(options: ReadOptions = noOptions): Promise<void> {
     await this.read(NO_QUERY as Query, options);
   }
 
   subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void {
-    if (typeof listener !== 'function') throw new InvalidArgumentError('cannot subscribe: listener is not a function');
+    checkType('listener', listener, 'function');
     if (this.#state === 'stopped') throw this.#stoppedError(false);
     const { clock, logger } = this.#options;
     const subscription = new Subscription<Answer>({
@@ -368,7 +388,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   whileLeader(job: (context: JobContext) => unknown, ...extra: unknown[]): () => Promise<void> {
-    if (typeof job !== 'function') throw new InvalidArgumentError('cannot run whileLeader: job is not a function');
+    checkType('job', job, 'function');
     // `KvClient.whileLeader` takes options, and a `signal` that is ignored here would leave the job running.
     if (extra.some((argument) => argument !== undefined))
       throw new InvalidArgumentError('cannot run whileLeader: it takes no options; call the returned function to stop');
@@ -378,41 +398,45 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return this.#jobs.add(job);
   }
 
-  changeMembership(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
+  changeMembership(change: MembershipChange, given: MembershipOptions = noOptions): Promise<Membership> {
     return new Promise((resolve, reject) => {
+      checkChange(change, this.#options.logger);
+      // The service passes on options that are not meant for the node, so harmless ones are not logged.
+      const options = checkMembershipOptions('changeMembership', given, silent);
       const driver = this.#accept(options);
-      if (driver instanceof RaftError) return reject(driver);
       driver.admin.changeMembership(change, options, { resolve, reject });
       driver.steps.schedule();
     });
   }
 
   previewMembership(change: MembershipChange, options: Pick<MembershipOptions, 'expected'> = {}): MembershipPreview {
+    checkChange(change, this.#options.logger);
+    const { expected } = checkMembershipOptions('previewMembership', options, silent);
     if (this.#state !== 'running' || this.#driver === undefined) throw this.#stoppedError(false);
-    return this.#driver.changes.preview(this.#driver.raft, change, options.expected);
+    return this.#driver.changes.preview(this.#driver.raft, change, expected);
   }
 
-  transferLeadership(target?: NodeId, options: CallOptions = {}): Promise<void> {
+  transferLeadership(target?: NodeId, given: CallOptions = noOptions): Promise<void> {
     return new Promise((resolve, reject) => {
+      checkOptional('target', target ?? undefined, 'string');
+      const options = checkCallOptions(given);
       const driver = this.#accept(options);
-      if (driver instanceof RaftError) return reject(driver);
-      driver.admin.transferLeadership(target, options, { resolve, reject });
+      driver.admin.transferLeadership(target ?? undefined, options, { resolve, reject });
       driver.steps.schedule();
     });
   }
 
-  snapshot(options: CallOptions = {}): Promise<SnapshotInfo> {
+  snapshot(given: CallOptions = noOptions): Promise<SnapshotInfo> {
     return new Promise((resolve, reject) => {
+      const options = checkCallOptions(given);
       const driver = this.#accept(options);
-      if (driver instanceof RaftError) return reject(driver);
       driver.snapshots.request(options, { resolve, reject });
     });
   }
 
-  async check(options: CallOptions = {}): Promise<CheckResult> {
-    const driver = this.#accept(options);
-    if (driver instanceof RaftError) throw driver;
-    return driver.admin.check(options);
+  async check(given: CallOptions = noOptions): Promise<CheckResult> {
+    const options = checkCallOptions(given);
+    return this.#accept(options).admin.check(options);
   }
 
   configure(changes: Partial<NodeSettings> = {}): NodeSettings {
@@ -430,17 +454,15 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return settings;
   }
 
-  #accept(options: CallOptions): Driver<Command, Result, Query, Answer> | RaftError {
-    if (this.#state !== 'running' || this.#driver === undefined) return this.#stoppedError(false);
+  /** Throws if the node cannot take a call now. */
+  #accept(options: CallOptions): Driver<Command, Result, Query, Answer> {
+    if (this.#state !== 'running' || this.#driver === undefined) throw this.#stoppedError(false);
     if (options.signal?.aborted === true) {
-      return new AbortedError('the signal was already aborted', { cause: options.signal.reason });
-    }
-    if (!Number.isFinite(options.timeoutMs ?? 0)) {
-      return new InvalidArgumentError(`timeoutMs must be a finite number of milliseconds, not ${options.timeoutMs}`);
+      throw new AbortedError('the signal was already aborted', { cause: options.signal.reason });
     }
     const { size } = this.#calls;
     if (size < this.#options.maxPending) return this.#driver;
-    return new OverloadedError(
+    throw new OverloadedError(
       `too many pending calls: ${size} (maxPending is ${this.#options.maxPending}); try again later`,
     );
   }
@@ -459,6 +481,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   }
 
   on<Name extends keyof NodeEvents>(event: Name, listener: (event: NodeEvents[Name]) => void): () => void {
+    checkEventName(event, this.#options.logger);
+    checkType('listener', listener, 'function');
     return this.#events.on(event, listener);
   }
 }

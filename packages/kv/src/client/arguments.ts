@@ -1,9 +1,14 @@
 import { InvalidArgumentError } from '@raft/core';
-import { type Bytes, toBytes } from '../bytes.js';
-import { checkKeyBytes, checkValueBytes, type KvLimits } from '../limits.js';
+import { checkList, checkObject } from '@raft/core/internal';
+import { type Bytes, checkBytes, toBytes } from '../bytes.js';
+import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems } from '../limits.js';
+import type { KvSelection } from '../types.js';
+import { changesRead } from '../unsafe-options.js';
 import { asciiOrBytes } from './key-request.js';
 
-/** Converts keys and values to bytes and checks their sizes. All methods throw {@link InvalidArgumentError}. */
+export { checkInteger } from '@raft/core/internal';
+
+/** Converts keys and values to bytes and checks their types and sizes. All methods throw {@link InvalidArgumentError}. */
 export class Arguments {
   readonly #limits: KvLimits;
 
@@ -11,41 +16,48 @@ export class Arguments {
     this.#limits = limits;
   }
 
-  key(key: Bytes): Uint8Array {
-    const bytes = toBytes(key);
+  key(key: Bytes, name: string = 'key'): Uint8Array {
+    const bytes = toBytes(checkBytes(name, key));
     checkKeyBytes(bytes.length, this.#limits);
     return bytes;
   }
 
   /** Like {@link key}, but may return a string; see {@link asciiOrBytes}. */
   wireKey(key: Bytes): Bytes {
-    const checked = asciiOrBytes(key);
+    const checked = asciiOrBytes(checkBytes('key', key));
     checkKeyBytes(checked.length, this.#limits);
     return checked;
   }
 
   /** Like {@link value}, but may return a string; see {@link asciiOrBytes}. */
   wireValue(value: Bytes): Bytes {
-    const checked = asciiOrBytes(value);
+    const checked = asciiOrBytes(checkBytes('value', value));
     checkValueBytes(checked.length, this.#limits);
     return checked;
   }
 
   /** The key at which a listing starts, or an empty one for the beginning. */
-  start(key: Bytes): Uint8Array {
-    return key.length === 0 ? toBytes(key) : this.key(key);
+  start(key: Bytes, name: string = 'prefix'): Uint8Array {
+    const bytes = toBytes(checkBytes(name, key));
+    return bytes.length === 0 ? bytes : this.key(bytes);
+  }
+
+  /** The keys that a watch selects. */
+  selection(select: object): KvSelection {
+    checkObject('selection', select);
+    const { key, prefix, ...others } = select as Record<string, unknown>;
+    const ignored = Object.keys(others).find((name) => name !== 'revision' && changesRead(name, others[name]));
+    if (ignored !== undefined) throw new InvalidArgumentError(`invalid selection: unknown field "${ignored}"`);
+    if (key === undefined && prefix !== undefined) return { prefix: this.start(prefix as Bytes) };
+    if (key !== undefined && (prefix ?? false) === false) return { key: this.key(key as Bytes) };
+    throw new InvalidArgumentError('invalid selection: must have exactly one of key, prefix');
   }
 
   value(value: Bytes): Uint8Array {
-    const bytes = toBytes(value);
+    const bytes = toBytes(checkBytes('value', value));
     checkValueBytes(bytes.length, this.#limits);
     return bytes;
   }
-}
-
-export function checkBytes(name: string, bytes: unknown): Bytes {
-  if (typeof bytes === 'string' || ArrayBuffer.isView(bytes)) return bytes as Bytes;
-  throw new InvalidArgumentError(`invalid ${name}: must be a string or a Uint8Array`);
 }
 
 /** Checks a key that must not be empty, such as the name of a lock. */
@@ -55,14 +67,11 @@ export function checkName(name: string, bytes: unknown): Bytes {
   return checked;
 }
 
-export function checkInteger(name: string, value: unknown, min: number): number {
-  if (Number.isSafeInteger(value) && (value as number) >= min) return value as number;
-  throw new InvalidArgumentError(`invalid ${name} ${String(value)}: must be an integer of at least ${min}`);
-}
-
-export function checkList<Item>(name: string, list: readonly Item[]): readonly Item[] {
-  if (!Array.isArray(list)) throw new InvalidArgumentError(`invalid ${name}: must be an array`);
-  return list as readonly Item[];
+/** Checks the keys of a `getMany` or a list in a transaction. Holes in a sparse array become undefined. */
+export function checkItems<Item>(name: string, list: readonly Item[]): Item[] {
+  const { length } = checkList(name, list);
+  if (length <= maxListItems) return [...list];
+  throw new InvalidArgumentError(`too many items in ${name}: ${length} (the limit is ${maxListItems})`);
 }
 
 /** For a field whose absence removes a safeguard. Undefined usually comes from a failed lookup, as in `found?.revision`. */

@@ -1,18 +1,17 @@
-import { type CallOptions, InvalidArgumentError, type LogIndex, type ReadOptions } from '@raft/core';
+import { type CallOptions, type Logger, type LogIndex, type ReadOptions } from '@raft/core';
+import { callOptionNames, checkLevelFields, checkOptions, noOptions, wrongNumber } from '@raft/core/internal';
 import type { ClientOptions } from '@raft/service';
 import {
   type Answer,
-  callOptionNames,
+  checkCall,
   clientOptionNames,
   ClusterClient,
   detached,
   Dispatcher,
-  noOptions,
   type PreparedRequest,
   protoCommand,
   protoRequest,
   readLevelToProto,
-  rejectUnknownOptions,
 } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import { type KvLimitOptions, resolveLimits } from '../limits.js';
@@ -28,9 +27,10 @@ import type {
   SetResult,
   TransactionResult,
 } from '../types.js';
+import { changesDelete, changesRead, changesSet } from '../unsafe-options.js';
 import { compareAndSetRequest, type Expected } from '../wire/command.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { Arguments, checkList, rejectUndefined } from './arguments.js';
+import { Arguments, checkItems, rejectUndefined } from './arguments.js';
 import { type ElectionOptions, whileLeader } from './election.js';
 import { DeleteCommand, GetRequest, SetCommand } from './key-request.js';
 import type { Lease } from './lease.js';
@@ -51,6 +51,7 @@ import {
   type IncrementResult,
   needsTransaction,
   onlyResult,
+  rejectLease,
   type SetCondition,
   setInTransaction,
   type SetOptions,
@@ -78,6 +79,7 @@ const deleteOptionNames = [...callOptionNames, 'ifRevision'];
  */
 export class KvClient extends ClusterClient {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #logger: Logger;
   readonly #arguments: Arguments;
   readonly #transactions: Transactions;
   readonly #leases: Leases;
@@ -88,11 +90,12 @@ export class KvClient extends ClusterClient {
     const dispatcher = new Dispatcher(options, kvProtocol);
     super(dispatcher);
     this.#dispatcher = dispatcher;
+    this.#logger = dispatcher.options.logger;
     this.#arguments = new Arguments(resolveLimits(options));
     this.#transactions = new Transactions(dispatcher, this.#arguments);
     this.#leases = new Leases(dispatcher);
     this.#locks = new Locks(dispatcher, this.#leases, this.#arguments);
-    dispatcher.checkOptions('KvClient', options, constructorOptionNames);
+    checkOptions('KvClient', options, constructorOptionNames, this.#logger);
   }
 
   /**
@@ -100,7 +103,8 @@ export class KvClient extends ClusterClient {
    * acknowledged before the call.
    */
   async get(key: Bytes, options: ReadOptions = noOptions): Promise<KvValue | undefined> {
-    this.#dispatcher.checkOptions('get', options, readOptionNames);
+    options = checkCall('get', options, readOptionNames, this.#logger, changesRead);
+    checkLevelFields(options.level);
     const level = readLevelToProto(options.level);
     let request: PreparedRequest<'get'>;
     if (level === undefined) {
@@ -116,8 +120,9 @@ export class KvClient extends ClusterClient {
 
   /** Reads up to 128 keys at one revision. */
   async getMany(keys: readonly Bytes[], options: ReadOptions = noOptions): Promise<GetManyResult> {
-    rejectUnknownOptions('getMany', options, readOptionNames);
-    const scopes = checkList('keys', keys).map((key) => this.#arguments.key(key));
+    options = checkCall('getMany', options, readOptionNames);
+    checkLevelFields(options.level);
+    const scopes = checkItems('keys', keys).map((key) => this.#arguments.key(key));
     const encode = protoRequest({ getMany: { keys: scopes, level: readLevelToProto(options.level) ?? null } });
     const epoch = this.#dispatcher.history.epochOfLevel(options.level);
     const request = { type: 'getMany', encode, kind: 'read', scopes, epoch, needsUpgrade: true } as const;
@@ -140,7 +145,8 @@ export class KvClient extends ClusterClient {
   set(key: Bytes, value: Bytes, options: AnySetOptions = noOptions): Promise<SetResult | ConditionalSetResult> {
     try {
       if (options !== noOptions) {
-        this.#dispatcher.checkOptions('set', options, setOptionNames);
+        rejectLease(options);
+        options = checkCall('set', options, setOptionNames, this.#logger, changesSet);
         rejectUndefined(options, 'ifRevision');
         rejectUndefined(options, 'lease');
         if (needsTransaction(options)) return setInTransaction(this.#transactions, key, value, options);
@@ -161,7 +167,7 @@ export class KvClient extends ClusterClient {
   delete(key: Bytes, options: CallOptions & Partial<DeleteCondition> = noOptions): Promise<DeleteResult> {
     try {
       if (options !== noOptions) {
-        this.#dispatcher.checkOptions('delete', options, deleteOptionNames);
+        options = checkCall('delete', options, deleteOptionNames, this.#logger, changesDelete);
         rejectUndefined(options, 'ifRevision');
         if (options.ifRevision !== undefined)
           return deleteIfRevision(this.#transactions, key, options.ifRevision, options);
@@ -174,7 +180,7 @@ export class KvClient extends ClusterClient {
 
   /** Atomically deletes all keys that start with `prefix`, which must not be empty. */
   async deletePrefix(prefix: Bytes, options: CallOptions = noOptions): Promise<DeletePrefixResult> {
-    rejectUnknownOptions('deletePrefix', options, callOptionNames);
+    options = checkCall('deletePrefix', options, callOptionNames);
     const { results, revision } = await this.#transactions.run({ success: [{ deletePrefix: prefix }] }, options);
     return { deleted: onlyResult(results, 'deletePrefix').deleted, revision };
   }
@@ -184,7 +190,7 @@ export class KvClient extends ClusterClient {
    * with `RAFT_INVALID_ARGUMENT` if the value is not an integer or the sum is not a safe integer.
    */
   async increment(key: Bytes, by: number = 1, options: CallOptions = noOptions): Promise<IncrementResult> {
-    rejectUnknownOptions('increment', options, callOptionNames);
+    options = checkCall('increment', options, callOptionNames);
     const { results, revision } = await this.#transactions.run({ success: [{ increment: key, by }] }, options);
     return { value: onlyResult(results, 'increment').value, revision };
   }
@@ -194,7 +200,7 @@ export class KvClient extends ClusterClient {
    * call rejects and nothing changes.
    */
   async transaction(transaction: Transaction, options: CallOptions = noOptions): Promise<TransactionResult> {
-    rejectUnknownOptions('transaction', options, callOptionNames);
+    options = checkCall('transaction', options, callOptionNames);
     return this.#transactions.run(transaction, options);
   }
 
@@ -205,11 +211,11 @@ export class KvClient extends ClusterClient {
     value: Bytes,
     options: CallOptions = noOptions,
   ): Promise<CompareAndSetResult> {
-    this.#dispatcher.checkOptions('compareAndSet', options);
-    if ('value' in expected) this.#arguments.value(expected.value);
+    options = checkCall('compareAndSet', options, callOptionNames, this.#logger, changesSet);
     const bytes = this.#arguments.key(key);
-    const epoch = 'revision' in expected ? this.#dispatcher.history.epochOf(expected.revision, bytes) : undefined;
     const compareAndSet = compareAndSetRequest(bytes, expected, this.#arguments.value(value));
+    if (compareAndSet.expectedValue) this.#arguments.value(compareAndSet.expectedValue);
+    const epoch = 'revision' in expected ? this.#dispatcher.history.epochOf(expected.revision, bytes) : undefined;
     const { length, write } = protoCommand({ compareAndSet });
     const result = compareAndSetResult;
     const command = { type: 'compareAndSet', length, hasSmallResult: false, write, result, scope: bytes, epoch };
@@ -221,7 +227,8 @@ export class KvClient extends ClusterClient {
    * them page by page: each page is consistent, the whole listing is not. The timeout applies to each page.
    */
   async *list(prefix: Bytes, options: ListOptions = {}): AsyncGenerator<KvItem, void, void> {
-    this.#dispatcher.checkOptions('list', options, listOptionNames);
+    options = checkCall('list', options, listOptionNames, this.#logger, changesRead);
+    checkLevelFields(options.level);
     let { after, limit = Number.POSITIVE_INFINITY } = options;
     checkLimit(limit);
     // Pages from two histories must not be joined into one listing.
@@ -242,7 +249,8 @@ export class KvClient extends ClusterClient {
    * limit.
    */
   async listPage(prefix: Bytes, options: ListOptions = {}): Promise<KvPage> {
-    this.#dispatcher.checkOptions('listPage', options, listOptionNames);
+    options = checkCall('listPage', options, listOptionNames, this.#logger, changesRead);
+    checkLevelFields(options.level);
     return this.#listPage(prefix, options, this.#dispatcher.history.epochOfLevel(options.level));
   }
 
@@ -251,7 +259,7 @@ export class KvClient extends ClusterClient {
     checkLimit(limit);
     const list = {
       prefix: this.#arguments.start(prefix),
-      after: this.#arguments.start(after),
+      after: this.#arguments.start(after, 'after'),
       limit: Math.min(limit, maxPageItems),
       level: readLevelToProto(options.level) ?? null,
     };
@@ -273,14 +281,12 @@ export class KvClient extends ClusterClient {
    * resume from `next`.
    */
   watch(select: WatchSelection, options: WatchOptions = {}): KvWatch {
-    this.#dispatcher.checkOptions('watch', options, watchOptionNames);
+    options = checkCall('watch', options, watchOptionNames, this.#logger, changesRead);
     return this.#watch(select, options);
   }
 
   #watch(select: WatchSelection, options: WatchOptions): Watch {
-    const selection =
-      'key' in select ? { key: this.#arguments.key(select.key) } : { prefix: this.#arguments.start(select.prefix) };
-    return new Watch(this.#dispatcher, selection, options);
+    return new Watch(this.#dispatcher, this.#arguments.selection(select), options);
   }
 
   /**
@@ -289,7 +295,7 @@ export class KvClient extends ClusterClient {
    * Rejects with the same errors as {@link watch}.
    */
   async changes(select: WatchSelection, from: LogIndex, options: CallOptions = {}): Promise<KvChanges> {
-    this.#dispatcher.checkOptions('changes', options);
+    options = checkCall('changes', options, callOptionNames, this.#logger, changesRead);
     const { timeoutMs = this.#dispatcher.options.timeoutMs, signal } = options;
     return this.#watch(select, { from, timeoutMs, signal }).present(options);
   }
@@ -330,7 +336,7 @@ export class KvClient extends ClusterClient {
    * job ended.
    */
   async withLock<Result>(name: Bytes, job: Job<Result>, options: LockOptions = noOptions): Promise<Result> {
-    rejectUnknownOptions('withLock', options, lockOptionNames);
+    checkOptions('withLock', options, lockOptionNames);
     return this.#locks.run(this.#locks.prepare(name, job, options), job);
   }
 
@@ -340,7 +346,7 @@ export class KvClient extends ClusterClient {
     job: Job<Result>,
     options: LockOptions = noOptions,
   ): Promise<TryLockResult<Result>> {
-    rejectUnknownOptions('tryWithLock', options, lockOptionNames);
+    checkOptions('tryWithLock', options, lockOptionNames);
     return this.#locks.tryRun(this.#locks.prepare(name, job, options), job);
   }
 
@@ -375,7 +381,7 @@ export class KvClient extends ClusterClient {
    * accessible, and leases are still renewed. Later calls share the grace period of the first.
    */
   async drain(options: { readonly graceMs?: number | undefined } = {}): Promise<void> {
-    rejectUnknownOptions('drain', options, ['graceMs']);
+    checkOptions('drain', options, ['graceMs']);
     await this.#leases.drain(options.graceMs);
   }
 
@@ -399,6 +405,6 @@ const maxPageItems = 1000;
 
 /** Throws {@link InvalidArgumentError}. */
 function checkLimit(limit: number): void {
-  if (limit >= 0 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY)) return;
-  throw new InvalidArgumentError(`invalid limit ${limit}: must be a non-negative integer`);
+  if ((Number.isSafeInteger(limit) && limit >= 0) || limit === Number.POSITIVE_INFINITY) return;
+  throw wrongNumber('limit', 'a non-negative integer', limit);
 }

@@ -1,17 +1,11 @@
 import { type CallOptions, InvalidArgumentError, type LogIndex } from '@raft/core';
+import { checkInteger, checkObject, checkOptions, checkType } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
-import {
-  detached,
-  type Dispatcher,
-  type KnownHistory,
-  type Answer,
-  protoCommand,
-  rejectUnknownOptions,
-} from '@raft/service/internal';
-import type { Bytes } from '../bytes.js';
+import { detached, type Dispatcher, type KnownHistory, type Answer, protoCommand } from '@raft/service/internal';
+import { type Bytes, checkBytes } from '../bytes.js';
 import type { KvValue, TransactionResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { type Arguments, checkBytes, checkInteger, checkList, checkName, rejectUndefined } from './arguments.js';
+import { type Arguments, checkItems, checkName, rejectUndefined } from './arguments.js';
 import { HeldLease, type Lease } from './lease.js';
 import { leaseScope } from './protocol.js';
 
@@ -58,13 +52,14 @@ export class Transactions {
   }
 
   async run(transaction: Transaction, options: CallOptions): Promise<TransactionResult> {
-    rejectUnknownOptions('a transaction', transaction, ['compare', 'success', 'failure']);
+    checkObject('transaction', transaction);
+    checkOptions('a transaction', transaction, ['compare', 'success', 'failure']);
     const { compare = [], success = [], failure = [] } = transaction;
     const builder = new RequestBuilder(this.#arguments, this.#dispatcher.history);
     const body = {
-      compare: checkList('compare', compare).map((comparison) => builder.comparison(comparison)),
-      success: checkList('success', success).map((operation) => builder.operation(operation)),
-      failure: checkList('failure', failure).map((operation) => builder.operation(operation)),
+      compare: checkItems('compare', compare).map((comparison) => builder.comparison(comparison)),
+      success: checkItems('success', success).map((operation) => builder.operation(operation)),
+      failure: checkItems('failure', failure).map((operation) => builder.operation(operation)),
     };
     const { epoch, keys: scopes } = builder;
     const { length, write } = protoCommand({ transaction: body });
@@ -134,8 +129,8 @@ class RequestBuilder {
     if (kind === 'version') return { key, version: checkInteger(kind, expected, 0) };
     if (kind === 'token') return { key, token: this.#index(checkInteger(kind, expected, 1), leaseScope) };
     if (kind !== 'absent') return { key, [kind]: this.#index(checkInteger(kind, expected, 0), key) };
-    if (typeof expected !== 'boolean') throw new InvalidArgumentError('invalid absent: must be true or false');
-    return { key, absent: expected };
+    checkType('absent', expected, 'boolean');
+    return { key, absent: expected as boolean };
   }
 
   operation(fields: Fields | Operation): kvV1.Operation.$Properties {
@@ -182,6 +177,6 @@ function kindOf<Kind extends string>(what: string, fields: object, kinds: Record
   if (kind === undefined || other !== undefined) {
     throw new InvalidArgumentError(`invalid ${what}: must have exactly one of ${names.join(', ')}`);
   }
-  rejectUnknownOptions(`the ${kind} ${what}`, fields, kinds[kind]);
+  checkOptions(`the ${kind} ${what}`, fields, kinds[kind]);
   return kind;
 }

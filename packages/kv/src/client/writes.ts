@@ -1,11 +1,15 @@
 // Conditional writes and TTLs are sent as transactions. An older server rejects those, whereas it would silently ignore
 // a new field of a set or delete request.
 import { type CallOptions, InvalidArgumentError, type LogIndex, RaftError } from '@raft/core';
+import { checkInteger, checkType } from '@raft/core/internal';
 import type { Bytes } from '../bytes.js';
 import type { DeleteResult, KvValue, OperationResult, SetResult } from '../types.js';
 import type { Comparison, KeyLifetime, Transactions } from './transactions.js';
 
-export interface SetOptions extends CallOptions, KeyLifetime {}
+export interface SetOptions extends CallOptions, KeyLifetime {
+  /** Makes it a type error to pass a lease as the options. Pass `{ lease }` instead. */
+  readonly revoke?: never;
+}
 
 /** Requires the key to have this revision, or to be absent. */
 export type SetCondition = { readonly ifRevision: LogIndex } | { readonly ifAbsent: true };
@@ -41,6 +45,12 @@ export interface IncrementResult {
   readonly revision: LogIndex;
 }
 
+/** A lease has a `ttlMs` and a `signal`, so it would pass for options that set a TTL. */
+export function rejectLease(options: SetOptions | null): void {
+  if (typeof options?.revoke !== 'function') return;
+  throw new InvalidArgumentError('invalid options: got a lease; pass { lease } to attach the key to it');
+}
+
 export function needsTransaction({ ttlMs, lease, ifRevision, ifAbsent = false }: AnySetOptions): boolean {
   return ttlMs !== undefined || lease !== undefined || ifRevision !== undefined || ifAbsent;
 }
@@ -56,8 +66,10 @@ export async function setInTransaction(
   if (ifRevision === undefined && !ifAbsent) {
     return { revision: (await transactions.run({ success }, options)).revision };
   }
+  if (ifAbsent) checkType('ifAbsent', ifAbsent, 'boolean');
   if (ifRevision !== undefined && ifAbsent) throw new InvalidArgumentError('cannot set both ifRevision and ifAbsent');
-  const condition: Comparison = ifRevision === undefined ? { key, absent: ifAbsent } : { key, revision: ifRevision };
+  const condition: Comparison =
+    ifRevision === undefined ? { key, absent: ifAbsent } : { key, revision: checkInteger('ifRevision', ifRevision, 0) };
   const { succeeded, revision, results } = await transactions.run(
     { compare: [condition], success, failure: [{ get: key }] },
     options,
@@ -72,7 +84,11 @@ export async function deleteIfRevision(
   options: CallOptions,
 ): Promise<ConditionalDeleteResult> {
   const { succeeded, revision, results } = await transactions.run(
-    { compare: [{ key, revision: ifRevision }], success: [{ delete: key }], failure: [{ get: key }] },
+    {
+      compare: [{ key, revision: checkInteger('ifRevision', ifRevision, 0) }],
+      success: [{ delete: key }],
+      failure: [{ get: key }],
+    },
     options,
   );
   const existed = succeeded ? onlyResult(results, 'delete').existed : onlyResult(results, 'get').found !== undefined;

@@ -1,7 +1,9 @@
 import { InvalidArgumentError } from '@raft/core';
+import { checkFlag, checkObject, wrongNumber } from '@raft/core/internal';
 import { DecodeError, kvV1 } from '@raft/proto';
 import { bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/wire';
-import { type Bytes, toBytes } from '../bytes.js';
+import { type Bytes, checkBytes, toBytes } from '../bytes.js';
+import { changesSet } from '../unsafe-options.js';
 
 /** The condition of a compare-and-set. A string is taken as UTF-8. */
 export type Expected =
@@ -37,31 +39,57 @@ const Tag = {
 } as const;
 
 export function encodeSet(key: Bytes, value: Bytes): Uint8Array {
-  return encodeKeyValue(BodyTag.set, toBytes(key), toBytes(value));
+  return encodeKeyValue(BodyTag.set, bytesOf('key', key), bytesOf('value', value));
 }
 
 export function encodeDelete(key: Bytes): Uint8Array {
-  return encodeKeyValue(BodyTag.delete, toBytes(key), undefined);
+  return encodeKeyValue(BodyTag.delete, bytesOf('key', key), undefined);
 }
 
 export function encodeCompareAndSet(key: Bytes, expected: Expected, value: Bytes): Uint8Array {
   return kvV1.Command.encode({ compareAndSet: compareAndSetRequest(key, expected, value) }).finish();
 }
 
-/** Throws {@link InvalidArgumentError} if the expected revision is not a log index. */
+/** Throws {@link InvalidArgumentError}. */
 export function compareAndSetRequest(
   key: Bytes,
   expected: Expected,
   value: Bytes,
 ): kvV1.CompareAndSetRequest.$Properties {
-  const fields = { key: toBytes(key), value: toBytes(value) };
-  if ('absent' in expected) return { ...fields, absent: true };
-  if ('value' in expected) return { ...fields, expectedValue: toBytes(expected.value) };
-  const { revision } = expected;
-  if (!Number.isSafeInteger(revision) || revision < 0) {
-    throw new InvalidArgumentError(`invalid expected revision ${revision}: must be the log index of a write`);
+  const fields = { key: bytesOf('key', key), value: bytesOf('value', value) };
+  const condition = conditionOf(expected);
+  const { [condition]: given } = expected as Record<string, unknown>;
+  if (condition === 'value') return { ...fields, expectedValue: bytesOf('expected value', given) };
+  if (condition === 'absent') {
+    if (checkFlag('expected absent', given, false)) return { ...fields, absent: true };
+    throw new InvalidArgumentError('invalid expected absent: must be true; compare the value or the revision instead');
   }
-  return { ...fields, expectedRevision: revision };
+  if (Number.isSafeInteger(given) && (given as number) >= 0) return { ...fields, expectedRevision: given as number };
+  throw wrongNumber('expected revision', 'the log index of a write', given);
+}
+
+const conditions = ['absent', 'value', 'revision'] as const;
+
+function conditionOf(expected: object): (typeof conditions)[number] {
+  checkObject('expected', expected);
+  const fields = expected as Record<string, unknown>;
+  const [condition, other] = conditions.filter((name) => fields[name] !== undefined);
+  // An entry that was read has both a value and a revision, and is compared by its value.
+  if (condition === 'value' && other === 'revision' && ('createRevision' in fields || 'key' in fields))
+    return condition;
+  if (condition === undefined || other !== undefined) {
+    throw new InvalidArgumentError(`invalid expected: must have exactly one of ${conditions.join(', ')}`);
+  }
+  for (const name in fields) {
+    if (name !== condition && fields[name] !== undefined && changesSet(name, fields[name], fields)) {
+      throw new InvalidArgumentError(`invalid expected: unknown field "${name}"`);
+    }
+  }
+  return condition;
+}
+
+function bytesOf(name: string, value: unknown): Uint8Array {
+  return toBytes(checkBytes(name, value));
 }
 
 /** Encodes the body of a set or delete as the field `tag`. */

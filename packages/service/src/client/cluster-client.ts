@@ -11,18 +11,19 @@ import {
   RaftError,
   type SnapshotInfo,
 } from '@raft/core';
+import { callOptionNames, checkMembershipOptions, checkOptional, checkType } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
 import { changeToProto } from '../wire/membership.js';
 import { type EncodeRequest, protoRequest } from '../wire/request.js';
 import type { ClusterResponse } from '../wire/response.js';
 import { settingsToProto } from '../wire/settings.js';
+import { normalizeChange, normalizeSettings } from './admin-arguments.js';
 import { runCheck } from './check.js';
 import type { Dispatcher } from './dispatcher.js';
+import { checkCall } from './options.js';
 import { statusRequest } from './request.js';
-import { callOptionNames } from './unknown-options.js';
 
 const endSessionTimeoutMs = 1000;
-const membershipOptionNames = [...callOptionNames, 'expected', 'failIfBehind', 'allowUnreachable'];
 
 /**
  * Methods shared by all clients, regardless of the state machine. A client discovers and follows the leader, and
@@ -54,12 +55,8 @@ export class ClusterClient {
    * it can also reject with `RAFT_CHANNEL_LOST` or `RAFT_CHANNEL_REFUSED`.
    */
   async status(server: NodeId, options: CallOptions = {}): Promise<ServerStatus> {
-    this.#dispatcher.checkOptions('status', options);
-    const { status } = await this.#dispatcher.callServer(
-      this.#dispatcher.servers.resolve(server),
-      statusRequest,
-      options,
-    );
+    options = this.#checkOptions('status', options);
+    const { status } = await this.#dispatcher.callServer(this.#addressOf(server), statusRequest, options);
     this.#dispatcher.servers.learn(status.membership);
     return status;
   }
@@ -69,13 +66,9 @@ export class ClusterClient {
    * timeout.
    */
   async snapshot(server: NodeId, options: CallOptions = {}): Promise<SnapshotInfo> {
-    this.#dispatcher.checkOptions('snapshot', options);
+    options = this.#checkOptions('snapshot', options);
     const request = { type: 'snapshot', encode: protoRequest({ snapshot: {} }), kind: 'read' } as const;
-    const { index, term } = await this.#dispatcher.callServer(
-      this.#dispatcher.servers.resolve(server),
-      request,
-      options,
-    );
+    const { index, term } = await this.#dispatcher.callServer(this.#addressOf(server), request, options);
     return { index, term };
   }
 
@@ -88,15 +81,15 @@ export class ClusterClient {
     changes: Partial<NodeSettings> = {},
     options: CallOptions = {},
   ): Promise<NodeSettings> {
-    this.#dispatcher.checkOptions('configure', options);
-    const encode = protoRequest({ configure: { changes: settingsToProto(changes) } });
+    options = this.#checkOptions('configure', options);
+    const encode = protoRequest({ configure: { changes: settingsToProto(normalizeSettings(changes)) } });
     const request = { type: 'configure', encode, kind: 'read' } as const;
-    return (await this.#dispatcher.callServer(this.#dispatcher.servers.resolve(server), request, options)).settings;
+    return (await this.#dispatcher.callServer(this.#addressOf(server), request, options)).settings;
   }
 
   /** Fetches the current members from the leader. */
   async members(options: CallOptions = {}): Promise<Membership> {
-    this.#dispatcher.checkOptions('members', options);
+    options = this.#checkOptions('members', options);
     const { membership } = await this.#call('read', 'members', protoRequest({ members: {} }), options);
     this.#dispatcher.servers.learn(membership);
     return membership;
@@ -107,8 +100,9 @@ export class ClusterClient {
     change: MembershipChange,
     options: CallOptions & Pick<MembershipOptions, 'expected'> = {},
   ): Promise<MembershipPreview> {
-    this.#dispatcher.checkOptions('previewMembers', options, membershipOptionNames);
-    const body = { change: changeToProto(change), expectedIndex: options.expected ?? null };
+    const { logger } = this.#dispatcher.options;
+    options = checkMembershipOptions('previewMembers', options, logger);
+    const body = { change: changeToProto(normalizeChange(change, logger)), expectedIndex: options.expected ?? null };
     const epoch = this.#dispatcher.history.epochOf(options.expected);
     return (await this.#call('read', 'previewMembers', protoRequest({ previewMembers: body }), options, epoch)).preview;
   }
@@ -119,9 +113,10 @@ export class ClusterClient {
    * `RAFT_CHANGE_IN_PROGRESS`, `RAFT_CONFIGURATION_CONFLICT`, `RAFT_LEARNER_BEHIND` or `RAFT_MEMBER_UNREACHABLE`.
    */
   async changeMembers(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
-    this.#dispatcher.checkOptions('changeMembers', options, membershipOptionNames);
+    const { logger } = this.#dispatcher.options;
+    options = checkMembershipOptions('changeMembers', options, logger);
     const body = {
-      change: changeToProto(change),
+      change: changeToProto(normalizeChange(change, logger)),
       expectedIndex: options.expected ?? null,
       failIfBehind: options.failIfBehind ?? false,
       allowUnreachable: options.allowUnreachable ?? false,
@@ -142,7 +137,8 @@ export class ClusterClient {
    * Transfers leadership to `target`, or to the voter with the longest log. May reject with `RAFT_TRANSFER_FAILED`.
    */
   async transferLeadership(target?: NodeId, options: CallOptions = {}): Promise<void> {
-    this.#dispatcher.checkOptions('transferLeadership', options);
+    options = this.#checkOptions('transferLeadership', options);
+    checkOptional('target', target ?? undefined, 'string');
     const transferLeadership = { target: target ?? '' };
     await this.#call('change', 'transferLeadership', protoRequest({ transferLeadership }), options);
   }
@@ -153,7 +149,7 @@ export class ClusterClient {
    * another check, and with `RAFT_CHANNEL_REFUSED` if no server's version can run it.
    */
   async check(options: CallOptions = {}): Promise<CheckResult> {
-    this.#dispatcher.checkOptions('check', options);
+    options = this.#checkOptions('check', options);
     return runCheck(this.#dispatcher, options);
   }
 
@@ -179,6 +175,15 @@ export class ClusterClient {
     } finally {
       this.close();
     }
+  }
+
+  #checkOptions(method: string, options: CallOptions): CallOptions {
+    return checkCall(method, options, callOptionNames, this.#dispatcher.options.logger);
+  }
+
+  #addressOf(server: NodeId): string {
+    checkType('server', server, 'string');
+    return this.#dispatcher.servers.resolve(server);
   }
 
   #call<Type extends ClusterResponse['type']>(

@@ -10,6 +10,7 @@ import {
   type StateMachine,
   type StateMachineCodecs,
 } from '@raft/core';
+import { callOptionNames, checkLevelFields, checkObject, checkOptions, noOptions } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { bytesFieldBytes, varintBytes, writeVarint } from '@raft/proto/wire';
 import { resultLost } from '../errors.js';
@@ -20,9 +21,8 @@ import { valueFormats } from '../wire/values.js';
 import type { Command } from './batch.js';
 import { ClusterClient } from './cluster-client.js';
 import { Dispatcher } from './dispatcher.js';
-import { clientOptionNames, type ClientOptions } from './options.js';
+import { checkCall, clientOptionNames, type ClientOptions } from './options.js';
 import type { Answer as Response, Protocol } from './request.js';
-import { callOptionNames, noOptions } from './unknown-options.js';
 
 const readOptionNames = [...callOptionNames, 'level'];
 
@@ -78,6 +78,7 @@ export function connect<
   >,
 ): Client<Command, Result, Query, Answer>;
 export function connect(options: StateMachineClientOptions<object>): ClusterClient {
+  checkObject('options', options);
   const { stateMachine } = options;
   const codecs: unknown = typeof stateMachine === 'function' ? stateMachine() : stateMachine;
   if (typeof codecs !== 'object' || codecs === null) {
@@ -86,7 +87,7 @@ export function connect(options: StateMachineClientOptions<object>): ClusterClie
     );
   }
   const dispatcher = new Dispatcher(options, protocol);
-  dispatcher.checkOptions('connect', options, [...clientOptionNames, 'stateMachine']);
+  checkOptions('connect', options, [...clientOptionNames, 'stateMachine'], dispatcher.options.logger);
   return new StateMachineClient(dispatcher, codecs);
 }
 
@@ -151,7 +152,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
 
   propose(command: unknown, options: CallOptions = noOptions): Promise<unknown> {
     try {
-      this.#dispatcher.checkOptions('propose', options);
+      options = checkCall('propose', options, callOptionNames, this.#dispatcher.options.logger);
       return this.#dispatcher.submit(new Proposal(this.#formats.command.encode(command), this.#resultOf), options);
     } catch (error) {
       return Promise.reject(error);
@@ -172,7 +173,8 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
   };
 
   async read(query: unknown, options: ReadOptions = noOptions): Promise<unknown> {
-    this.#dispatcher.checkOptions('read', options, readOptionNames);
+    options = checkCall('read', options, readOptionNames, this.#dispatcher.options.logger);
+    checkLevelFields(options.level);
     const read = { query: this.#formats.query.encode(query), level: readLevelToProto(options.level) ?? null };
     const epoch = this.#dispatcher.history.epochOfLevel(options.level);
     const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', epoch } as const;

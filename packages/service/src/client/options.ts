@@ -1,6 +1,27 @@
-import { type Clock, type Connector, InvalidArgumentError, type Logger, type Random, systemClock } from '@raft/core';
+import {
+  type CallOptions,
+  type Clock,
+  type Connector,
+  InvalidArgumentError,
+  type Logger,
+  type Random,
+  systemClock,
+} from '@raft/core';
+import {
+  checkCallOptions,
+  checkFlag,
+  checkObject,
+  checkOptions,
+  checkTimeout,
+  checkType,
+  fromDecimal,
+  guardLogger,
+  type IsUnsafe,
+  noOptions,
+  wrongNumber,
+  wrongType,
+} from '@raft/core/internal';
 import { isToken } from '@raft/proto';
-import { checkTimeout } from '../check-timeout.js';
 import type { Peers } from './servers.js';
 
 export interface ClientOptions {
@@ -61,11 +82,11 @@ export const clientOptionNames: readonly (keyof ClientOptions)[] = [
   'logger',
 ];
 
-const emitWarning: Logger = (_level, message) => {
+const emitWarning = guardLogger((_level, message) => {
   const { process, console } = globalThis;
   if (typeof process?.emitWarning === 'function') process.emitWarning(message, 'RaftWarning');
   else console.warn(message);
-};
+});
 
 export interface ResolvedClientOptions {
   readonly timeoutMs: number;
@@ -83,27 +104,58 @@ export interface ResolvedClientOptions {
 
 /** Throws {@link InvalidArgumentError}. */
 export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
-  const { timeoutMs = 5000, maxInFlight = 10_000, backoffMs = { min: 20, max: 200 } } = options;
+  checkObject('options', options);
+  checkPeers(options.peers);
+  const { timeoutMs = 5000, maxInFlight = 10_000, backoffMs: backoff = { min: 20, max: 200 } } = options;
   checkTimeout(timeoutMs);
   if (typeof options.connector?.connect !== 'function') {
     throw new InvalidArgumentError('invalid connector: pass the result of a call such as tcpConnector()');
   }
   if (!Number.isSafeInteger(maxInFlight) || maxInFlight < 1) {
-    throw new InvalidArgumentError(`invalid maxInFlight ${maxInFlight}: must be a positive integer`);
+    throw wrongNumber('maxInFlight', 'a positive integer', maxInFlight);
   }
+  checkObject('backoffMs', backoff);
+  const backoffMs = { min: fromDecimal(backoff.min), max: fromDecimal(backoff.max) };
   if (!(backoffMs.min > 0 && backoffMs.max >= backoffMs.min)) {
     throw new InvalidArgumentError(
       `invalid backoffMs (min ${backoffMs.min}, max ${backoffMs.max}): must satisfy 0 < min <= max`,
     );
   }
   const { token } = options;
-  if (token !== undefined && !isToken(token)) {
+  if (token !== undefined && (typeof token !== 'string' || !isToken(token))) {
     throw new InvalidArgumentError('invalid token: must be 1-1024 printable ASCII characters without spaces');
   }
-  const { sessions = true, keepAliveMs = 300_000, refreshMs = 5000 } = options;
+  const sessions = checkFlag('sessions', options.sessions, true);
+  const { keepAliveMs = 300_000, refreshMs = 5000 } = options;
   checkTimeout(keepAliveMs, 'keepAliveMs');
   if (refreshMs !== 0) checkTimeout(refreshMs, 'refreshMs');
-  const { random = Math.random, clock = systemClock(), logger = emitWarning } = options;
+  const { random = Math.random, clock = systemClock() } = options;
+  const logger = options.logger ?? emitWarning;
+  checkType('random', random, 'function');
+  checkType('clock.now', clock?.now, 'function');
+  checkType('logger', logger, 'function');
   const times = { timeoutMs, movingTimeoutMs: options.timeoutMs ?? 60_000, backoffMs, keepAliveMs, refreshMs };
-  return { ...times, maxInFlight, sessions, random, clock, logger };
+  return { ...times, maxInFlight, sessions, random, clock, logger: guardLogger(logger) };
+}
+
+function checkPeers(peers: unknown): void {
+  if (typeof peers !== 'object' || peers === null || (Symbol.iterator in peers && !Array.isArray(peers))) {
+    throw wrongType('peers', 'an array of addresses or an object of addresses by id', peers);
+  }
+  for (const [at, address] of Object.entries(peers)) checkType(`peers[${at}]`, address, 'string');
+}
+
+/** Checks the options of a client's call as {@link checkOptions} does, and returns them normalized. */
+export function checkCall<Options extends CallOptions>(
+  method: string,
+  given: Options,
+  known: readonly string[],
+  logger?: Logger,
+  isUnsafe?: IsUnsafe,
+): Options {
+  if (given === noOptions) return given;
+  const options = checkCallOptions(given);
+  if (options.timeoutMs !== undefined) checkTimeout(options.timeoutMs);
+  checkOptions(method, options, known, logger, isUnsafe);
+  return options;
 }

@@ -1,8 +1,9 @@
+import { guardLogger } from '../../callbacks.js';
+import { checkFlag, checkObject, checkOptional, checkType, wrongType } from '../../check-arguments.js';
 import { systemClock } from '../../clock.js';
 import type { Clock, Random } from '../../clock.js';
 import type { RaftOptions } from '../../consensus/options.js';
 import { InvalidArgumentError } from '../../errors.js';
-import { silent } from '../../logger.js';
 import type { Logger } from '../../logger.js';
 import type { Address, NodeId } from '../../types.js';
 import type { RaftNodeOptions } from './options.js';
@@ -57,10 +58,14 @@ export function validateParts({
 export function resolveOptions(
   options: Omit<RaftNodeOptions<never, never, never, never>, 'stateMachine'>,
 ): ResolvedOptions {
-  if (options.commandVersions !== undefined && typeof options.commandVersions.of !== 'function') {
+  if (options.commandVersions !== undefined && typeof options.commandVersions?.of !== 'function') {
     throw new InvalidArgumentError('commandVersions.of must be a function that returns the version of a command');
   }
+  checkOptional('logger', options.logger ?? undefined, 'function');
+  const clock = options.clock ?? systemClock();
+  checkType('clock.now', clock.now, 'function');
   const random = options.random ?? Math.random;
+  checkType('random', random, 'function');
   const heartbeatIntervalMs = positive('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 100);
   const electionTimeoutMs = electionTimeout(options.electionTimeoutMs ?? { min: 500, max: 1000 }, heartbeatIntervalMs);
   return {
@@ -69,19 +74,19 @@ export function resolveOptions(
     bootstrap: bootstrapOf(options.bootstrap, name('id', options.id)),
     maxEntryBytes: count('maxEntryBytes', options.maxEntryBytes ?? 4 * MiB),
     maxPending: count('maxPending', options.maxPending ?? 100_000),
-    forward: options.forward ?? true,
+    forward: checkFlag('forward', options.forward, true),
     maxSessions: count('maxSessions', options.maxSessions ?? 10_000),
     sessionTimeoutMs: positive('sessionTimeoutMs', options.sessionTimeoutMs ?? 3_600_000),
-    readmitWiped: options.readmitWiped ?? true,
-    clock: options.clock ?? systemClock(),
+    readmitWiped: checkFlag('readmitWiped', options.readmitWiped, true),
+    clock,
     random,
-    logger: options.logger ?? silent,
+    logger: guardLogger(options.logger),
     raft: {
       id: options.id,
       heartbeatIntervalMs,
       electionTimeoutMs,
-      preVote: options.preVote ?? true,
-      checkQuorum: options.checkQuorum ?? true,
+      preVote: checkFlag('preVote', options.preVote, true),
+      checkQuorum: checkFlag('checkQuorum', options.checkQuorum, true),
       commitNoticeDelayMs: heartbeatIntervalMs / 20,
       maxMessageBytes: count('maxMessageBytes', options.maxMessageBytes ?? MiB),
       maxInflightMessages: count('maxInflightMessages', options.maxInflightMessages ?? 256),
@@ -93,7 +98,7 @@ export function resolveOptions(
       maxClockDrift: fraction('maxClockDrift', options.maxClockDrift ?? 0.1),
       priority: wholeNumber('priority', options.priority ?? 1),
       commandVersion: wholeNumber('commandVersions.latest', options.commandVersions?.latest ?? 0),
-      quiesce: options.quiesce ?? false,
+      quiesce: checkFlag('quiesce', options.quiesce, false),
       diskRetryMs: 500,
       // Filled in once the storage is open.
       storeId: '',
@@ -126,6 +131,7 @@ function bootstrapOf(
   id: NodeId,
 ): Readonly<Record<NodeId, Address>> | undefined {
   if (members === undefined) return undefined;
+  checkObject('bootstrap', members);
   for (const [member, address] of Object.entries(members)) {
     name('bootstrap', member);
     if (typeof address !== 'string') {
@@ -144,7 +150,12 @@ function name(option: string, value: string): string {
   return value;
 }
 
+function checkNumber(option: string, value: unknown): void {
+  if (typeof value !== 'number') throw wrongType(option, 'a number', value);
+}
+
 function count(option: string, value: number): number {
+  checkNumber(option, value);
   if (!Number.isSafeInteger(value) || value < 1) {
     throw new InvalidArgumentError(`${option} must be a positive integer, not ${value}`);
   }
@@ -152,6 +163,7 @@ function count(option: string, value: number): number {
 }
 
 function wholeNumber(option: string, value: number): number {
+  checkNumber(option, value);
   if (!Number.isSafeInteger(value) || value < 0) {
     throw new InvalidArgumentError(`${option} must be a non-negative integer, not ${value}`);
   }
@@ -159,6 +171,7 @@ function wholeNumber(option: string, value: number): number {
 }
 
 function fraction(option: string, value: number): number {
+  checkNumber(option, value);
   if (!(value >= 0 && value < 1)) {
     throw new InvalidArgumentError(`${option} must be at least 0 and less than 1, not ${value}`);
   }
@@ -166,6 +179,7 @@ function fraction(option: string, value: number): number {
 }
 
 function positive(option: string, value: number): number {
+  checkNumber(option, value);
   if (!(value > 0 && value < Number.POSITIVE_INFINITY)) {
     throw new InvalidArgumentError(`${option} must be a positive number of milliseconds, not ${value}`);
   }
@@ -176,6 +190,7 @@ function electionTimeout(
   timeout: { min: number; max: number },
   heartbeatIntervalMs: number,
 ): { min: number; max: number } {
+  if (typeof timeout !== 'object') throw wrongType('electionTimeoutMs', 'an object such as { min, max }', timeout);
   const { min, max } = timeout;
   positive('electionTimeoutMs.min', min);
   positive('electionTimeoutMs.max', max);

@@ -1,3 +1,4 @@
+import { checkObject } from '../../check-arguments.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { NodeSettings } from './options.js';
 import { resolveOptions } from './resolve-options.js';
@@ -28,17 +29,22 @@ const ranges: Readonly<Record<keyof NodeSettings, readonly [min: number, max: nu
  * any.
  */
 export function checkSettings(current: NodeSettings, changes: Partial<NodeSettings>): void {
+  checkObject('current', current);
+  checkObject('changes', changes);
   const given = givenOf(changes);
   for (const [name, value] of Object.entries(given)) {
-    if (!Object.hasOwn(ranges, name)) {
-      const names = Object.keys(ranges).join(', ');
-      throw new InvalidArgumentError(`${name} cannot be changed at runtime; the runtime settings are ${names}`);
-    }
+    checkSettingName(name);
     // Skip unchanged values, because a startup option may be outside the runtime range.
     if (JSON.stringify(value) !== JSON.stringify(current[name as keyof NodeSettings])) checkRange(name, value);
   }
   const [storage, transport] = [{}, {}] as [Options['storage'], Options['transport']];
   resolveOptions({ id: 'any', storage, transport, ...current, ...given });
+}
+
+export function checkSettingName(name: string): void {
+  if (Object.hasOwn(ranges, name)) return;
+  const names = Object.keys(ranges).join(', ');
+  throw new InvalidArgumentError(`${name} cannot be changed at runtime; the runtime settings are ${names}`);
 }
 
 function checkRange(name: string, value: unknown): void {
