@@ -114,6 +114,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#storage = this.#instruments.observer.storage(options.storage);
     this.#transport = options.transport;
     this.#lease = new MachineLease(options.stateMachine, this.id, this.#options.groupId);
+    this.#lease.onFailure = (what, error) => this.#fail(what, error);
     this.#machine = this.#lease as StateMachine<Command, Result, Query, Answer>;
     this.#recovered = (index) => options.stateMachine.recovered?.(index);
     this.#attach = () => options.stateMachine.attach?.({ node: this, clock, logger });

@@ -22,6 +22,7 @@ export function checkProposeOptions(given: ProposeOptions, logger: Logger): Prop
 }
 
 const eventNames: Readonly<Record<keyof NodeEvents, true>> = {
+  bootstrap: true,
   role: true,
   commit: true,
   applied: true,
