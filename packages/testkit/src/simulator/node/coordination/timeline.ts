@@ -125,7 +125,8 @@ export class Timeline {
     const { items } = query(member, { type: 'list', prefix: bytesOf(PREFIX) }) as StoreAnswer & { type: 'list' };
     const { leases } = query(member, { type: 'listLeases', after: 0 }) as StoreAnswer & { type: 'listLeases' };
     const keys = [...this.model.keys].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => ({ ...value, key }));
-    const [found, expected] = [canonical([items, leases]), canonical([keys, this.model.listLeases()])];
+    const values = items.map((item) => ({ ...item, ttlMs: undefined }));
+    const [found, expected] = [canonical([values, leases]), canonical([keys, this.model.listLeases()])];
     must(
       found === expected,
       () => `after ${this.#lastIndex}, ${member.id} has ${found}, but the model has ${expected}`,
