@@ -7,7 +7,8 @@ export { KvClient } from './client/client.js';
 export type { KvClientOptions, ListOptions } from './client/client.js';
 export type { ElectionOptions } from './client/election.js';
 export type { Lease } from './client/lease.js';
-export type { LeaseOptions, RevokeLeaseResult } from './client/leases.js';
+export type { RevokeLeaseResult } from './client/lease-admin.js';
+export type { LeaseOptions } from './client/leases.js';
 export type { Job, LockOptions, TryLockResult } from './client/locks.js';
 export type { OnceOptions, OnceResult } from './client/once.js';
 export type { Comparison, KeyLifetime, Operation, Transaction } from './client/transactions.js';
@@ -20,7 +21,8 @@ export type {
   SetCondition,
   SetOptions,
 } from './client/writes.js';
-export type { KvMirror, MirrorItem, MirrorOptions } from './client/mirror.js';
+export type { MirrorItem } from './client/mirror-items.js';
+export type { KvMirror, MirrorOptions } from './client/mirror.js';
 export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
 export { HistoryGoneError, LeaseLostError, LeaseNotFoundError } from './errors.js';
 export type { Peers, ServerStatus as KvStatus } from '@raft/service';

@@ -1,6 +1,7 @@
 import { type Call, NodeStoppedError } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { followFakeTimers } from '../../../tests/support/timers.js';
 import { encodeDelete, encodeSet, HistoryGoneError, kvService, KvStateMachine } from '../src/index.js';
 import { resultCodec } from '../src/state-machine/result-codec.js';
 import { protoRequest } from '@raft/service/internal';
@@ -358,7 +359,8 @@ describe('a server-side watch', () => {
       },
     ],
   ])('completes in batches across event-loop iterations when thousands %s', async (_, waitMs, code, cause) => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    followFakeTimers();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const node = new LiveNode({ maxHistoryChanges: 1 });
     const watches = new Watches(node, 10_000);
@@ -386,6 +388,7 @@ describe('a server-side watch', () => {
     const aborts = vi.spyOn(AbortController.prototype, 'abort');
     onTestFinished(() => aborts.mockRestore());
     // Freeze the clock, so that no call expires in the queue on a slow machine.
+    followFakeTimers();
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const handler = kvService(new LiveNode());
@@ -400,7 +403,8 @@ describe('a server-side watch', () => {
   });
 
   it('does not skip a change made while its empty response is queued', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    followFakeTimers();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const node = new LiveNode();
     const watches = new Watches(node, 10_000);
@@ -415,7 +419,8 @@ describe('a server-side watch', () => {
   });
 
   it('loses no change when its wait ends between two parts of a scan', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    followFakeTimers();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const node = new LiveNode();
     const outcome = wait(node, key('k'), 1);

@@ -7,7 +7,6 @@ import {
   clientOptionNames,
   ClusterClient,
   detached,
-  Dispatcher,
   type PreparedRequest,
   protoCommand,
   protoRequest,
@@ -29,17 +28,20 @@ import type {
 } from '../types.js';
 import { changesDelete, changesRead, changesSet } from '../unsafe-options.js';
 import { compareAndSetRequest, type Expected } from '../wire/command.js';
-import type { KeyValueResponse } from '../wire/response.js';
 import { Arguments, checkItems, rejectUndefined } from './arguments.js';
 import { type ElectionOptions, whileLeader } from './election.js';
 import { DeleteCommand, GetRequest, SetCommand } from './key-request.js';
+import { KvDispatcher } from './kv-dispatcher.js';
+import { listLeases, revokeLease, type RevokeLeaseResult } from './lease-admin.js';
 import type { Lease } from './lease.js';
-import { type LeaseOptions, Leases, type RevokeLeaseResult } from './leases.js';
+import { type LeaseOptions, Leases } from './leases.js';
 import { type Job, type LockOptions, lockOptionNames, Locks, type TryLockResult } from './locks.js';
 import { type KvMirror, Mirror, type MirrorOptions } from './mirror.js';
 import { once, type OnceOptions, type OnceResult } from './once.js';
-import { kvProtocol } from './protocol.js';
+import { Shutdown } from './shutdown.js';
+import { stoppable, type UnlessStopped } from './stoppable.js';
 import { detachedValue, type Transaction, Transactions } from './transactions.js';
+import { WatchCursor } from './watch-cursor.js';
 import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './watch.js';
 import {
   type AnySetOptions,
@@ -78,23 +80,25 @@ const deleteOptionNames = [...callOptionNames, 'ifRevision'];
  * Strings are encoded as UTF-8. See {@link ClusterClient} for retries, sessions and errors.
  */
 export class KvClient extends ClusterClient {
-  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #dispatcher: KvDispatcher;
   readonly #logger: Logger;
   readonly #arguments: Arguments;
   readonly #transactions: Transactions;
+  readonly #shutdown: Shutdown;
   readonly #leases: Leases;
   readonly #locks: Locks;
 
   /** Connects lazily on the first call. Throws `RAFT_INVALID_ARGUMENT` for invalid options. */
   constructor(options: KvClientOptions) {
-    const dispatcher = new Dispatcher(options, kvProtocol);
+    const dispatcher = new KvDispatcher(options);
     super(dispatcher);
     this.#dispatcher = dispatcher;
     this.#logger = dispatcher.options.logger;
     this.#arguments = new Arguments(resolveLimits(options));
     this.#transactions = new Transactions(dispatcher, this.#arguments);
-    this.#leases = new Leases(dispatcher);
-    this.#locks = new Locks(dispatcher, this.#leases, this.#arguments);
+    this.#shutdown = new Shutdown(dispatcher);
+    this.#leases = new Leases(dispatcher, this.#shutdown);
+    this.#locks = new Locks(dispatcher, this.#leases, this.#shutdown, this.#arguments);
     checkOptions('KvClient', options, constructorOptionNames, this.#logger);
   }
 
@@ -226,7 +230,11 @@ export class KvClient extends ClusterClient {
    * Yields the keys that start with `prefix` (all keys for an empty one), in the order of their bytes. The client reads
    * them page by page: each page is consistent, the whole listing is not. The timeout applies to each page.
    */
-  async *list(prefix: Bytes, options: ListOptions = {}): AsyncGenerator<KvItem, void, void> {
+  list(prefix: Bytes, options: ListOptions = {}): AsyncGenerator<KvItem, void, void> {
+    return stoppable((unlessStopped) => this.#list(prefix, options, unlessStopped));
+  }
+
+  async *#list(prefix: Bytes, options: ListOptions, unlessStopped: UnlessStopped): AsyncGenerator<KvItem, void, void> {
     options = checkCall('list', options, listOptionNames, this.#logger, changesRead);
     checkLevelFields(options.level);
     let { after, limit = Number.POSITIVE_INFINITY } = options;
@@ -234,7 +242,11 @@ export class KvClient extends ClusterClient {
     // Pages from two histories must not be joined into one listing.
     let epoch = this.#dispatcher.history.epochOfLevel(options.level);
     while (limit > 0) {
-      const page = await this.#listPage(prefix, { ...options, after, limit: Math.min(limit, maxPageItems) }, epoch);
+      const paging = { ...options, after, limit: Math.min(limit, maxPageItems) };
+      const page = await unlessStopped(options.signal, (signal) =>
+        this.#listPage(prefix, { ...paging, signal }, epoch),
+      );
+      if (page === undefined) return;
       epoch ??= this.#dispatcher.history.epoch;
       yield* page.items;
       const last = page.items.at(-1);
@@ -273,8 +285,8 @@ export class KvClient extends ClusterClient {
   }
 
   /**
-   * Yields the changes to a key or prefix, in order and without gaps, starting at a given revision or now. A watch
-   * fails over to another server automatically.
+   * Yields the changes to a key or prefix, in order and without gaps, starting at a given revision or now. It sees
+   * every write that this client makes after the call, and fails over to another server automatically.
    *
    * It fails with `RAFT_HISTORY_GONE` ({@link HistoryGoneError}) if no server still has the next changes, with
    * `RAFT_ABORTED`, or with `RAFT_TIMEOUT` if no server responds for `timeoutMs`. After a timeout, a new watch can
@@ -282,10 +294,6 @@ export class KvClient extends ClusterClient {
    */
   watch(select: WatchSelection, options: WatchOptions = {}): KvWatch {
     options = checkCall('watch', options, watchOptionNames, this.#logger, changesRead);
-    return this.#watch(select, options);
-  }
-
-  #watch(select: WatchSelection, options: WatchOptions): Watch {
     return new Watch(this.#dispatcher, this.#arguments.selection(select), options);
   }
 
@@ -296,8 +304,8 @@ export class KvClient extends ClusterClient {
    */
   async changes(select: WatchSelection, from: LogIndex, options: CallOptions = {}): Promise<KvChanges> {
     options = checkCall('changes', options, callOptionNames, this.#logger, changesRead);
-    const { timeoutMs = this.#dispatcher.options.timeoutMs, signal } = options;
-    return this.#watch(select, { from, timeoutMs, signal }).present(options);
+    const { timeoutMs = this.#dispatcher.options.timeoutMs } = options;
+    return new WatchCursor(this.#dispatcher, this.#arguments.selection(select), from, timeoutMs).fetch(options);
   }
 
   /**
@@ -319,7 +327,7 @@ export class KvClient extends ClusterClient {
 
   /** Yields the leases of all clients in the order of their ids. The timeout applies to each page. */
   leases(options: CallOptions = noOptions): AsyncGenerator<LeaseInfo, void, void> {
-    return this.#leases.list(options);
+    return listLeases(this.#dispatcher, options);
   }
 
   /**
@@ -327,7 +335,7 @@ export class KvClient extends ClusterClient {
    * so its job can still be running when the next one starts.
    */
   async revokeLease(id: LogIndex, options: CallOptions = noOptions): Promise<RevokeLeaseResult> {
-    return this.#leases.revoke(id, options);
+    return revokeLease(this.#dispatcher, id, options);
   }
 
   /**
@@ -366,12 +374,13 @@ export class KvClient extends ClusterClient {
    * {@link OnceOptions.ifInterrupted} chooses between at least once and at most once.
    */
   async once<Result>(name: Bytes, job: Job<Result>, options: OnceOptions = noOptions): Promise<OnceResult<Result>> {
-    return once(this, this.#locks, name, job, options);
+    return once(this.#dispatcher, this.#locks, name, job, options);
   }
 
   /** Also aborts the signals of this client's leases and locks, which the cluster keeps until their TTLs expire. */
   override close(): void {
-    this.#leases.close();
+    this.#leases.endAll();
+    this.#shutdown.close();
     super.close();
   }
 
@@ -382,7 +391,7 @@ export class KvClient extends ClusterClient {
    */
   async drain(options: { readonly graceMs?: number | undefined } = {}): Promise<void> {
     checkOptions('drain', options, ['graceMs']);
-    await this.#leases.drain(options.graceMs);
+    await this.#shutdown.drain(options.graceMs);
   }
 
   /**
@@ -390,6 +399,7 @@ export class KvClient extends ClusterClient {
    * It waits at most two seconds for the cleanup, then ends the session and closes the client.
    */
   override async [Symbol.asyncDispose](): Promise<void> {
+    await this.#shutdown.drain();
     await this.#leases.releaseAll();
     await super[Symbol.asyncDispose]();
   }

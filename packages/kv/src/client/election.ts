@@ -1,9 +1,12 @@
-import { AbortedError, InvalidArgumentError, type JobContext } from '@raft/core';
-import { type Dispatcher, rejectUnknownOptions } from '@raft/service/internal';
+import { AbortedError, type JobContext } from '@raft/core';
+import { checkOptional, checkOptions } from '@raft/core/internal';
+import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import type { Job, LockRequest, Locks } from './locks.js';
+import type { LockRequest } from './lock-queue.js';
+import type { Job, Locks } from './locks.js';
+import { errorReporter } from './report-errors.js';
 import { LinkedController, whenAborted } from './signals.js';
 
 export interface ElectionOptions {
@@ -26,12 +29,10 @@ export function whileLeader(
   job: Job<unknown>,
   options: ElectionOptions,
 ): () => Promise<void> {
-  rejectUnknownOptions('whileLeader', options, ['ttlMs', 'signal', 'onError']);
+  checkOptions('whileLeader', options, ['ttlMs', 'signal', 'onError']);
   const { clock, logger } = dispatcher.options;
-  const warn = (error: unknown): void =>
-    logger('warn', `whileLeader failed: ${String(error)}`, { event: 'job_failed', error });
-  const { onError = warn } = options;
-  if (typeof onError !== 'function') throw new InvalidArgumentError('invalid onError: must be a function');
+  checkOptional('onError', options.onError, 'function');
+  const report = errorReporter(options.onError, logger, 'whileLeader failed', 'job_failed');
   const prepared = locks.prepare(name, job, options);
   const stopping = new LinkedController(options.signal, locks.closing);
   const request: LockRequest = { ...prepared, signal: stopping.signal };
@@ -39,11 +40,7 @@ export function whileLeader(
   let retriedAt = Number.NEGATIVE_INFINITY;
 
   async function reportAndBackOff(error: unknown, signal: AbortSignal): Promise<void> {
-    try {
-      onError(error);
-    } catch (handlerError) {
-      warn(handlerError);
-    }
+    report(error);
     delayMs = clock.now() - retriedAt > backoffMs.max ? backoffMs.min : Math.min(2 * delayMs, backoffMs.max);
     await dispatcher.pause(delayMs, signal);
     retriedAt = clock.now();

@@ -1,10 +1,14 @@
-import { AbortedError, type CallOptions, type LogIndex, RaftError, TimeoutError } from '@raft/core';
-import { callOptionNames, type Dispatcher, rejectUnknownOptions } from '@raft/service/internal';
-import { type Bytes, toBinary, toBytes } from '../bytes.js';
-import type { KvChange, KvPage } from '../types.js';
+import { AbortedError, type LogIndex, RaftError } from '@raft/core';
+import { callOptionNames, checkOptional, checkOptions, guard } from '@raft/core/internal';
+import type { Dispatcher } from '@raft/service/internal';
+import { type Bytes, checkBytes, toBinary, toBytes } from '../bytes.js';
+import type { KvChange } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
+import { applyChange, difference, type Items, type MirrorItem } from './mirror-items.js';
+import { isGap, type ListPage, MirrorLoader } from './mirror-loader.js';
+import { errorReporter } from './report-errors.js';
 import { LinkedController } from './signals.js';
-import { Watch } from './watch.js';
+import type { WatchCursor } from './watch-cursor.js';
 
 export interface MirrorOptions {
   /**
@@ -12,19 +16,12 @@ export interface MirrorOptions {
    * to list the keys again, one call reports the difference between the old and the new contents.
    */
   readonly onChange?: ((changes: readonly KvChange[]) => void) | undefined;
-  /** Called when the mirror fails to update, or `onChange` throws. Default: a warning to the client's `logger`. */
+  /** Called when the mirror fails to update, or `onChange` throws or rejects. Default: a warning to the client's `logger`. */
   readonly onError?: ((error: unknown) => void) | undefined;
   /** An update fails if no server responds for this many milliseconds. Default 60,000. */
   readonly timeoutMs?: number | undefined;
   /** Closes the mirror. */
   readonly signal?: AbortSignal | undefined;
-}
-
-/** A key in a mirror. Its bytes are shared with the mirror and must not be modified. */
-export interface MirrorItem {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  readonly revision: LogIndex;
 }
 
 /** A local copy of the keys with a prefix. It always equals the store at {@link revision}. Iterates in key order. */
@@ -39,30 +36,19 @@ export interface KvMirror extends Iterable<MirrorItem> {
   close(): void;
 }
 
-/** Reads a page of a mirror's prefix linearizably. */
-type ListPage = (options: CallOptions & { readonly after: Uint8Array | undefined }) => Promise<KvPage>;
-
-/** Items by their key as a binary string. */
-type Items = Map<string, MirrorItem>;
-
 /** Errors after which the same watch can continue. */
 const transientCodes = new Set(['RAFT_TIMEOUT', 'RAFT_OVERLOADED']);
-/** Errors after which the keys must be listed again. */
-const gapCodes = new Set(['RAFT_HISTORY_GONE', 'RAFT_HISTORY_CHANGED']);
 
 const optionNames = [...callOptionNames, 'onChange', 'onError'];
 
 const retryPauseMs = 1000;
-/** How often a listing is attempted before a gap is reported as an error. */
-const maxListings = 3;
-/** How long each request waits for a server that has not applied the revision of a page yet. */
-const lagWaitMs = 50;
 
+/** Keeps a copy of a prefix current, through outages and gaps in the history. */
 export class Mirror implements KvMirror {
   readonly #dispatcher: Dispatcher<KeyValueResponse>;
-  readonly #prefix: Uint8Array;
-  readonly #listPage: ListPage;
-  readonly #options: MirrorOptions;
+  readonly #loader: MirrorLoader;
+  readonly #notify: (changes: readonly KvChange[]) => void;
+  readonly #report: (error: unknown) => void;
   readonly #stop: LinkedController;
   #items: Items = new Map();
   #revision: LogIndex = 0;
@@ -73,18 +59,26 @@ export class Mirror implements KvMirror {
     listPage: ListPage,
     options: MirrorOptions,
   ) {
-    rejectUnknownOptions('mirror', options, optionNames);
+    checkOptions('mirror', options, optionNames);
+    const { onChange, onError, timeoutMs, signal } = options;
+    checkOptional('onChange', onChange, 'function');
+    checkOptional('onError', onError, 'function');
     this.#dispatcher = dispatcher;
-    this.#prefix = prefix;
-    this.#listPage = listPage;
-    this.#options = options;
-    this.#stop = new LinkedController(options.signal);
+    this.#report = errorReporter(
+      onError?.bind(options),
+      dispatcher.options.logger,
+      'error in a mirror',
+      'mirror_failed',
+    );
+    this.#notify = guard((changes) => onChange?.call(options, changes), this.#report);
+    this.#stop = new LinkedController(signal);
+    this.#loader = new MirrorLoader(dispatcher, prefix, listPage, timeoutMs, this.signal);
   }
 
   /** Resolves once the copy is complete. */
   async open(): Promise<KvMirror> {
     try {
-      const { items, watch } = await this.#load();
+      const { items, watch } = await this.#loader.load();
       this.#items = items;
       this.#revision = watch.next - 1;
       void this.#follow(watch).finally(() => this.#stop.unlink());
@@ -108,7 +102,7 @@ export class Mirror implements KvMirror {
   }
 
   get(key: Bytes): MirrorItem | undefined {
-    return this.#items.get(toBinary(toBytes(key)));
+    return this.#items.get(toBinary(toBytes(checkBytes('key', key))));
   }
 
   /** Iterates over the contents as of this call, so a loop that awaits still sees a single revision. */
@@ -121,65 +115,16 @@ export class Mirror implements KvMirror {
     this.#stop.abort(new AbortedError('the mirror was closed'));
   }
 
-  async #load(): Promise<{ items: Items; watch: Watch }> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await this.#list();
-      } catch (error) {
-        if (attempt === maxListings || !hasCode(error, gapCodes)) throw error;
-      }
-    }
-  }
-
-  /**
-   * Each page is read at a different revision. Replaying every change from before the first page until after the last
-   * one makes the copy consistent: a key that changed ends up with its last change, and any other key was the same at
-   * every revision. The changes are fetched after each page, so that a long listing does not outlast the history.
-   */
-  async #list(): Promise<{ items: Items; watch: Watch }> {
-    const items: Items = new Map();
-    const watch = await this.#watchFromNow();
-    let after: Uint8Array | undefined;
-    for (;;) {
-      const page = await this.#listPage({ after, signal: this.signal, timeoutMs: watch.timeoutMs });
-      for (const { key, value, revision } of page.items) items.set(toBinary(key), { key, value, revision });
-      // An older server does not report the revision of a page, but the current revision is an upper bound.
-      await this.#catchUp(items, watch, page.revision || (await this.#watchFromNow()).next - 1);
-      if (!page.more) return { items, watch };
-      after = page.items.at(-1)?.key;
-    }
-  }
-
-  async #watchFromNow(): Promise<Watch> {
-    const { timeoutMs } = this.#options;
-    const watch = new Watch(this.#dispatcher, { prefix: this.#prefix }, { timeoutMs, signal: this.signal });
-    await watch.advance(0);
-    return watch;
-  }
-
-  /** Makes at least one request, which fails if the page came from another history than the watch. */
-  async #catchUp(items: Items, watch: Watch, revision: LogIndex): Promise<void> {
-    let stalls = 0;
-    do {
-      if (stalls * lagWaitMs > watch.timeoutMs)
-        throw new TimeoutError(`the server has not applied revision ${revision}`);
-      const { next } = watch;
-      for (const change of await watch.advance(stalls === 0 ? 0 : lagWaitMs)) applyChange(items, change);
-      stalls = watch.next === next ? stalls + 1 : 0;
-    } while (watch.next <= revision);
-  }
-
-  async #follow(first: Watch): Promise<void> {
-    let watch: Watch | undefined = first;
+  async #follow(first: WatchCursor): Promise<void> {
+    let watch: WatchCursor | undefined = first;
     while (!this.signal.aborted) {
       try {
         watch ??= await this.#reload();
-        this.#apply(await watch.advance(), watch.next - 1);
+        this.#apply(await watch.advance(this.signal), watch.next - 1);
       } catch (error) {
         if (this.signal.aborted) return;
-        const isGap = hasCode(error, gapCodes);
-        if (isGap && watch !== undefined) watch = undefined;
-        else if (isGap || hasCode(error, transientCodes)) {
+        if (isGap(error) && watch !== undefined) watch = undefined;
+        else if (isGap(error) || (error instanceof RaftError && transientCodes.has(error.code))) {
           this.#report(error);
           await this.#dispatcher.pause(retryPauseMs, this.signal);
         } else {
@@ -206,8 +151,8 @@ export class Mirror implements KvMirror {
   }
 
   /** Replaces the contents in one step. The old ones remain readable until then. */
-  async #reload(): Promise<Watch> {
-    const { items, watch } = await this.#load();
+  async #reload(): Promise<WatchCursor> {
+    const { items, watch } = await this.#loader.load();
     this.signal.throwIfAborted();
     this.#revision = watch.next - 1;
     const changes = difference(this.#items, items, this.#revision);
@@ -215,40 +160,4 @@ export class Mirror implements KvMirror {
     if (changes.length > 0) this.#notify(changes);
     return watch;
   }
-
-  #notify(changes: readonly KvChange[]): void {
-    try {
-      this.#options.onChange?.(changes);
-    } catch (error) {
-      this.#report(error);
-    }
-  }
-
-  #report(error: unknown): void {
-    if (this.#options.onError !== undefined) return this.#options.onError(error);
-    this.#dispatcher.options.logger('warn', `error in a mirror: ${String(error)}`, { event: 'mirror_failed', error });
-  }
-}
-
-function hasCode(error: unknown, codes: ReadonlySet<string>): boolean {
-  return error instanceof RaftError && codes.has(error.code);
-}
-
-function applyChange(items: Items, change: KvChange): void {
-  const { key, revision } = change;
-  if (change.type === 'delete') items.delete(toBinary(key));
-  else items.set(toBinary(key), { key, value: change.value, revision });
-}
-
-/** The changes that turn `before` into `after`. The real revision of a deletion is unknown, so it gets `revision`. */
-function difference(before: Items, after: Items, revision: LogIndex): KvChange[] {
-  const changes: KvChange[] = [];
-  for (const [name, item] of after) {
-    const old = before.get(name);
-    // After a restore from backup, the same revision can have another value.
-    const isSame = old?.revision === item.revision && toBinary(old.value) === toBinary(item.value);
-    if (!isSame) changes.push({ type: 'put', ...item });
-  }
-  for (const [name, { key }] of before) if (!after.has(name)) changes.push({ type: 'delete', key, revision });
-  return changes;
 }

@@ -1,12 +1,14 @@
 import { InvalidArgumentError, type JobContext } from '@raft/core';
-import { rejectUnknownOptions } from '@raft/service/internal';
+import { checkInteger, checkOptions, checkType } from '@raft/core/internal';
+import type { Dispatcher } from '@raft/service/internal';
 import { type Bytes, concat, toBytes } from '../bytes.js';
 import { LeaseLostError } from '../errors.js';
-import type { TransactionResult } from '../types.js';
-import { checkInteger, checkName } from './arguments.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import { checkName } from './arguments.js';
+import { transactWhileHeld } from './lease-requests.js';
+import type { HeldLease } from './lease.js';
 import { type Job, type LockOptions, lockOptionNames, type Locks } from './locks.js';
 import { abortedError } from './signals.js';
-import type { Transaction } from './transactions.js';
 import { onlyResult } from './writes.js';
 
 export interface OnceOptions extends LockOptions {
@@ -24,10 +26,6 @@ export interface OnceOptions extends LockOptions {
 
 export type OnceResult<Result> = { readonly ran: true; readonly result: Result } | { readonly ran: false };
 
-interface MarkerStore {
-  transaction(transaction: Transaction): Promise<TransactionResult>;
-}
-
 /** Precedes the job's name in its lock and in its marker key. Changing it would run every remembered job again. */
 const markerPrefix = '__once/';
 
@@ -35,48 +33,52 @@ const weekMs = 7 * 24 * 60 * 60 * 1000;
 
 /** Implements `KvClient.once` with a lock, and a marker key that only the lock's holder can write. */
 export async function once<Result>(
-  store: MarkerStore,
+  dispatcher: Dispatcher<KeyValueResponse>,
   locks: Locks,
   name: Bytes,
   job: Job<Result>,
   options: OnceOptions,
 ): Promise<OnceResult<Result>> {
-  rejectUnknownOptions('once', options, [...lockOptionNames, 'ifInterrupted', 'rememberMs']);
+  checkOptions('once', options, [...lockOptionNames, 'ifInterrupted', 'rememberMs']);
   const { ifInterrupted = 'retry', rememberMs = weekMs } = options;
+  checkType('ifInterrupted', ifInterrupted, 'string');
   if (ifInterrupted !== 'retry' && ifInterrupted !== 'skip') {
     throw new InvalidArgumentError(`invalid ifInterrupted "${String(ifInterrupted)}": must be "retry" or "skip"`);
   }
   checkInteger('rememberMs', rememberMs, 1);
   const request = locks.prepare(concat([toBytes(markerPrefix), toBytes(checkName('name', name))]), job, options);
   const key = request.lock;
-  const mark = (value: string) => ({ set: key, value, ttlMs: rememberMs });
+  const mark = (value: string) => ({ set: { key, value: toBytes(value), ttlMs: rememberMs } });
   let outcome: OnceResult<Result> | undefined;
 
-  async function runUnlessMarked(context: JobContext): Promise<OnceResult<Result>> {
-    const holdsLock = { lock: key, token: context.token };
+  async function runUnlessMarked(context: JobContext, lease: HeldLease): Promise<OnceResult<Result>> {
     const checkHeld = (): void => {
       if (!context.isHeld()) throw abortedError(context.signal);
     };
-    const start = await store.transaction({
-      compare: [holdsLock, { key, absent: true }],
-      success: ifInterrupted === 'skip' ? [mark('started')] : [],
-      failure: [{ get: key }],
-    });
-    if (!start.succeeded) {
-      if (onlyResult(start.results, 'get').found !== undefined) return { ran: false };
-      throw new LeaseLostError('the lock was lost before the job started');
+    const compare = [{ key, token: lease.id }];
+    // Reading and writing the marker are separate steps, so that each is idempotent. The lock makes them atomic.
+    const read = { compare, success: [{ get: key }], failure: [{ get: key }] };
+    let start = await transactWhileHeld(dispatcher, lease, read, context.signal);
+    if (onlyResult(start.results, 'get').found !== undefined) return { ran: false };
+    if (start.succeeded && ifInterrupted === 'skip') {
+      start = await transactWhileHeld(dispatcher, lease, { compare, success: [mark('started')] }, context.signal);
     }
+    if (!start.succeeded) throw new LeaseLostError('the lock was lost before the job started');
     checkHeld();
     const result = await job(context);
     // A job that returns after its signal has aborted may have stopped halfway.
     checkHeld();
-    const end = await store.transaction({ compare: [holdsLock], success: [mark('done')] });
+    // The job has finished, so the caller's signal no longer cancels anything.
+    const end = await transactWhileHeld(dispatcher, lease, { compare, success: [mark('done')] });
     if (!end.succeeded) throw new LeaseLostError('the lock was lost before the run was recorded');
     return { ran: true, result };
   }
 
   try {
-    return await locks.run(request, async (context) => (outcome = await runUnlessMarked(context)));
+    return await locks.runWithLease(
+      request,
+      async (context, lease) => (outcome = await runUnlessMarked(context, lease)),
+    );
   } catch (error) {
     // Losing the lock no longer matters once the marker has decided the outcome.
     if (outcome !== undefined && error instanceof LeaseLostError) return outcome;

@@ -1,20 +1,14 @@
 import type { LogIndex, Timer } from '@raft/core';
-import { type Dispatcher, protoRequest } from '@raft/service/internal';
+import { MAX_TIMER_MS } from '@raft/core/internal';
+import type { Dispatcher } from '@raft/service/internal';
 import { LeaseLostError } from '../errors.js';
 import type { KeyValueResponse } from '../wire/response.js';
 import { DueQueue } from '../due-queue.js';
+import { attemptMsFor, idempotentWrite } from './lease-requests.js';
 import type { HeldLease } from './lease.js';
 
 /** The limit of `RenewLeasesRequest`. */
 const maxBatchSize = 1000;
-
-/**
- * How long to wait for one server. A paused leader keeps its connections open, so only a timeout reveals it, and there
- * must be time left to try the others.
- */
-export function attemptMsFor(ttlMs: number): number {
-  return Math.min(ttlMs / 10, 1000);
-}
 
 /**
  * Renews all leases of a client with one timer. A lease is queued for its next renewal, or while that is in flight, for
@@ -45,12 +39,11 @@ export class Renewer {
     if (this.#queue.first === undefined) this.#updateTimer();
   }
 
-  /** Sends one renewal, and resolves with the ids that the cluster no longer has. */
-  async send(ids: LogIndex[], epoch: number, shortestTtlMs: number, timeoutMs: number): Promise<readonly LogIndex[]> {
-    const encode = protoRequest({ renewLeases: { ids } });
-    const attemptMs = attemptMsFor(shortestTtlMs);
-    // A renewal is idempotent. Without a session, it never waits behind the application's writes.
-    const request = { type: 'renewLeases', encode, kind: 'read', epoch, attemptMs, needsLeader: true } as const;
+  /** Sends one renewal, and resolves with the ids that the cluster no longer has. `ttlMs` is the shortest TTL. */
+  async send(ids: LogIndex[], epoch: number, ttlMs: number): Promise<readonly LogIndex[]> {
+    // The client's timeout may be shorter than a commit that is still fast enough to keep the lease.
+    const timeoutMs = Math.min(Math.max(this.#dispatcher.options.timeoutMs, ttlMs / 2), ttlMs, MAX_TIMER_MS);
+    const request = idempotentWrite('renewLeases', { ids }, { epoch, ttlMs });
     return (await this.#dispatcher.call(request, { timeoutMs }, 'own')).missing;
   }
 
@@ -83,14 +76,12 @@ export class Renewer {
   }
 
   async #renew(leases: readonly HeldLease[]): Promise<void> {
-    const { clock, timeoutMs } = this.#dispatcher.options;
+    const { clock } = this.#dispatcher.options;
     const sentAt = clock.now();
     const shortestTtlMs = Math.min(...leases.map(({ ttlMs }) => ttlMs));
     try {
       const ids = leases.map(({ id }) => id);
-      const missing = new Set(
-        await this.send(ids, leases[0]!.epoch, shortestTtlMs, Math.min(timeoutMs, shortestTtlMs)),
-      );
+      const missing = new Set(await this.send(ids, leases[0]!.epoch, shortestTtlMs));
       for (const lease of leases) {
         if (lease.endReason !== undefined) continue;
         if (missing.has(lease.id)) {

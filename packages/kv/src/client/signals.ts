@@ -34,10 +34,11 @@ export function whenAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => (signal.aborted ? resolve() : void onAbort(signal, resolve)));
 }
 
-/** Settles like `promise`, but rejects with `RAFT_ABORTED` as soon as the signal aborts. It must not be aborted yet. */
+/** Settles like `promise`, but rejects with `RAFT_ABORTED` as soon as the signal aborts. */
 export function unlessAborted<Value>(promise: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
   if (signal === undefined) return promise;
   return new Promise((resolve, reject) => {
+    if (signal.aborted) reject(abortedError(signal));
     const stopListening = onAbort(signal, () => reject(abortedError(signal)));
     void promise.then(resolve, reject).then(stopListening);
   });

@@ -1,0 +1,48 @@
+// Lists and revokes leases by id, whichever client holds them.
+import type { CallOptions, LogIndex } from '@raft/core';
+import { callOptionNames, checkInteger, checkOptions } from '@raft/core/internal';
+import { detached, type Dispatcher, protoRequest } from '@raft/service/internal';
+import type { LeaseInfo } from '../types.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import { revokeRequest } from './lease-requests.js';
+import { leaseScope } from './protocol.js';
+import { stoppable } from './stoppable.js';
+
+export interface RevokeLeaseResult {
+  readonly existed: boolean;
+  /** The revision at which the lease's keys were deleted. */
+  readonly revision: LogIndex;
+}
+
+export async function revokeLease(
+  dispatcher: Dispatcher<KeyValueResponse>,
+  id: LogIndex,
+  options: CallOptions,
+): Promise<RevokeLeaseResult> {
+  checkOptions('revokeLease', options, callOptionNames);
+  const epoch = dispatcher.history.epochOf(checkInteger('lease id', id, 1), leaseScope);
+  const { existed, revision } = await dispatcher.call(revokeRequest(id, epoch), options);
+  return { existed, revision };
+}
+
+export function listLeases(
+  dispatcher: Dispatcher<KeyValueResponse>,
+  options: CallOptions,
+): AsyncGenerator<LeaseInfo, void, void> {
+  return stoppable(async function* (unlessStopped) {
+    checkOptions('leases', options, callOptionNames);
+    const { timeoutMs } = options;
+    let epoch: number | undefined;
+    for (let after = 0; ;) {
+      const encode = protoRequest({ listLeases: { after } });
+      const request = { type: 'listLeases', encode, kind: 'read', epoch, needsUpgrade: true } as const;
+      const page = await unlessStopped(options.signal, (signal) => dispatcher.call(request, { timeoutMs, signal }));
+      if (page === undefined) return;
+      epoch ??= dispatcher.history.epoch;
+      for (const lease of page.leases) yield { ...lease, lock: lease.lock && detached(lease.lock) };
+      const last = page.leases.at(-1);
+      if (!page.more || last === undefined) return;
+      after = last.id;
+    }
+  });
+}

@@ -1,0 +1,56 @@
+import { type LogIndex, TimeoutError } from '@raft/core';
+import { MAX_TIMER_MS } from '@raft/core/internal';
+import type { kvV1 } from '@raft/proto';
+import { type Dispatcher, type PreparedRequest, protoRequest } from '@raft/service/internal';
+import type { TransactionResult } from '../types.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import type { HeldLease } from './lease.js';
+
+// The calls that a lease depends on take their time limits from its TTL. The client's timeout, its `maxInFlight` and
+// its session are meant for the application's calls, and must not cost a holder its lock or the result of its job.
+
+/**
+ * How long to wait for one server. A paused leader keeps its connections open, so only a timeout reveals it, and there
+ * must be time left to try the others.
+ */
+export function attemptMsFor(ttlMs: number): number {
+  return Math.min(ttlMs / 10, 1000);
+}
+
+/**
+ * Prepares a write that is safe to apply twice. It is sent without a session, so it neither waits behind the
+ * application's writes nor fails when the session expires.
+ */
+export function idempotentWrite<Type extends 'renewLeases' | 'revokeLease' | 'transaction'>(
+  type: Type,
+  body: NonNullable<kvV1.Request.$Properties[Type]>,
+  { epoch, ttlMs }: Pick<HeldLease, 'epoch' | 'ttlMs'>,
+): PreparedRequest<Type> {
+  const encode = protoRequest({ [type]: body });
+  return { type, encode, kind: 'read', epoch, attemptMs: attemptMsFor(ttlMs), needsLeader: true };
+}
+
+/** A revocation in the client's session. It follows the client's earlier writes, and reports `existed` exactly. */
+export function revokeRequest(id: LogIndex, epoch: number | undefined): PreparedRequest<'revokeLease'> {
+  const encode = protoRequest({ revokeLease: { id } });
+  return { type: 'revokeLease', encode, kind: 'command', epoch, needsUpgrade: true };
+}
+
+/** Runs an idempotent transaction, and retries it for as long as the lease is held. */
+export async function transactWhileHeld(
+  dispatcher: Dispatcher<KeyValueResponse>,
+  lease: HeldLease,
+  transaction: NonNullable<kvV1.Request.$Properties['transaction']>,
+  signal?: AbortSignal,
+): Promise<TransactionResult> {
+  const { clock, timeoutMs: minMs } = dispatcher.options;
+  const request = idempotentWrite('transaction', transaction, lease);
+  for (;;) {
+    const timeoutMs = Math.min(Math.max(minMs, lease.deadline - clock.now()), MAX_TIMER_MS);
+    try {
+      return await dispatcher.call(request, { timeoutMs, signal }, 'own');
+    } catch (error) {
+      if (!(error instanceof TimeoutError && lease.isHeld())) throw error;
+    }
+  }
+}

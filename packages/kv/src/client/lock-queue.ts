@@ -1,0 +1,117 @@
+import { RaftError, TimeoutError } from '@raft/core';
+import { type Dispatcher, protoRequest } from '@raft/service/internal';
+import type { KeyValueResponse } from '../wire/response.js';
+import { attemptMsFor } from './lease-requests.js';
+import type { HeldLease } from './lease.js';
+import type { Leases } from './leases.js';
+import { abortedError, LinkedController } from './signals.js';
+
+/** The validated arguments of a call. */
+export interface LockRequest {
+  readonly lock: Uint8Array;
+  readonly ttlMs: number;
+  readonly timeoutMs: number | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** After these errors, a waiter joins the queue again with a new lease. */
+const transientCodes: ReadonlySet<string> = new Set([
+  'RAFT_TIMEOUT',
+  'RAFT_UNKNOWN_OUTCOME',
+  'RAFT_LEASE_LOST',
+  'RAFT_LEASE_NOT_FOUND',
+  'RAFT_HISTORY_CHANGED',
+]);
+
+const maxPollMs = 10_000;
+const maxGrantMs = 60_000;
+
+/** Waits for locks. A lock is a queue of leases in the cluster, and the first lease holds it. */
+export class LockQueue {
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #leases: Leases;
+  readonly #closing: AbortSignal;
+
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, leases: Leases, closing: AbortSignal) {
+    this.#dispatcher = dispatcher;
+    this.#leases = leases;
+    this.#closing = closing;
+  }
+
+  /** Resolves with a lease that holds the lock, or with undefined if `ifFree` is set and the lock is taken. */
+  async acquire(request: LockRequest, ifFree: boolean): Promise<HeldLease | undefined> {
+    const { clock, backoffMs, logger } = this.#dispatcher.options;
+    const { timeoutMs } = request;
+    const waiting = new LinkedController(request.signal, this.#closing);
+    let lastError: RaftError | undefined;
+    let timeout: TimeoutError | undefined;
+    const expire = (): void => {
+      if (waiting.signal.aborted) return;
+      const message = `timed out after ${timeoutMs} ms while waiting for the lock`;
+      waiting.abort((timeout = new TimeoutError(message, { cause: lastError })));
+    };
+    const timer = timeoutMs === undefined ? undefined : clock.setTimer(clock.now() + timeoutMs, expire);
+    try {
+      for (;;) {
+        try {
+          return await this.#queue(request, ifFree, waiting.signal);
+        } catch (error) {
+          if (waiting.signal.aborted) throw timeout ?? abortedError(waiting.signal);
+          if (!(error instanceof RaftError)) throw error;
+          // `maxInFlight` rejects new calls. It must not end one that is already waiting.
+          const isCrowdedOut = lastError !== undefined && error.code === 'RAFT_OVERLOADED';
+          if (!isCrowdedOut && !transientCodes.has(error.code)) throw error;
+          if (lastError === undefined) {
+            logger('warn', `could not acquire a lock; retrying: ${error.message}`, { event: 'lock_retry', error });
+          }
+          lastError = error;
+        }
+        await this.#dispatcher.pause(backoffMs.max, waiting.signal);
+      }
+    } finally {
+      timer?.cancel();
+      waiting.unlink();
+    }
+  }
+
+  /** Joins the queue once, and leaves it again on any failure. */
+  async #queue({ lock, ttlMs }: LockRequest, ifFree: boolean, signal: AbortSignal): Promise<HeldLease | undefined> {
+    // A grant with an unknown outcome would block the queue for its TTL, so it is worth retrying for that long.
+    const timeoutMs = Math.max(this.#dispatcher.options.timeoutMs, Math.min(ttlMs, maxGrantMs));
+    const granted = await this.#leases.grant({ ttlMs, lock, ifFree }, { timeoutMs, signal });
+    if (granted === undefined) return undefined;
+    const { lease, holdsLock } = granted;
+    try {
+      if (!holdsLock) await this.#waitForLock(lease, signal);
+      if (!lease.isHeld()) throw lease.endReason!;
+      return lease;
+    } catch (error) {
+      const failure = lease.endReason ?? error;
+      await this.#leases.revoker.waitBriefly(this.#leases.revoker.release(lease));
+      throw failure;
+    }
+  }
+
+  async #waitForLock(lease: HeldLease, signal: AbortSignal): Promise<void> {
+    // The server responds as soon as the lock is free. The poll is limited only to notice a server that has hung.
+    const waitMs = Math.floor(Math.min(lease.ttlMs / 2, maxPollMs));
+    const attemptMs = waitMs + Math.max(100, attemptMsFor(lease.ttlMs));
+    const encode = protoRequest({ waitForLock: { lease: lease.id, waitMs } });
+    const request = { type: 'waitForLock', encode, kind: 'read', epoch: lease.epoch, attemptMs } as const;
+    const polling = new LinkedController(signal, lease.signal);
+    try {
+      for (;;) {
+        try {
+          // Waiters are exempt from `maxInFlight`, or they could starve the holder that they are waiting for.
+          const options = { timeoutMs: 4 * attemptMs, signal: polling.signal };
+          if ((await this.#dispatcher.call(request, options, 'own')).holdsLock) return;
+        } catch (error) {
+          // The waiter keeps its position for as long as its lease is renewed.
+          if (!(error instanceof TimeoutError)) throw error;
+        }
+      }
+    } finally {
+      polling.unlink();
+    }
+  }
+}

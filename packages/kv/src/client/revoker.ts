@@ -1,0 +1,76 @@
+import { TimeoutError, UnknownOutcomeError } from '@raft/core';
+import { MAX_TIMER_MS } from '@raft/core/internal';
+import type { Dispatcher } from '@raft/service/internal';
+import { LeaseLostError } from '../errors.js';
+import type { KeyValueResponse } from '../wire/response.js';
+import { attemptMsFor, idempotentWrite, revokeRequest } from './lease-requests.js';
+import type { HeldLease } from './lease.js';
+import type { Shutdown } from './shutdown.js';
+
+/** How long a canceled call waits for its cleanup, which then continues in the background. */
+const cleanupWaitMs = 250;
+
+/** Revokes the client's own leases. */
+export class Revoker {
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #shutdown: Shutdown;
+  readonly #revocations = new WeakMap<HeldLease, Promise<boolean>>();
+  readonly #retried = new WeakSet<HeldLease>();
+
+  constructor(dispatcher: Dispatcher<KeyValueResponse>, shutdown: Shutdown) {
+    this.#dispatcher = dispatcher;
+    this.#shutdown = shutdown;
+  }
+
+  /** Resolves with whether the lease still existed. After a timeout it rejects, and keeps trying in the background. */
+  revoke(lease: HeldLease): Promise<boolean> {
+    if (lease.endReason === undefined) lease.end(new LeaseLostError(`lease ${lease.id} was revoked`));
+    let revocation = this.#revocations.get(lease);
+    if (revocation === undefined) {
+      const request = { ...revokeRequest(lease.id, lease.epoch), attemptMs: attemptMsFor(lease.ttlMs) };
+      revocation = this.#dispatcher.call(request, {}, 'own').then(
+        ({ existed }) => existed,
+        (error: unknown) => {
+          // The id means nothing in the new history, and a restored copy of the lease expires by its TTL.
+          if (lease.epoch !== this.#dispatcher.history.epoch) return false;
+          this.#revocations.delete(lease);
+          if (error instanceof TimeoutError || error instanceof UnknownOutcomeError) this.#retryUntilExpiry(lease);
+          throw error;
+        },
+      );
+      this.#revocations.set(lease, this.#shutdown.track(revocation));
+    }
+    return revocation;
+  }
+
+  /** Like {@link revoke}, but logs a failure and resolves with undefined, because the lease expires anyway. */
+  async release(lease: HeldLease): Promise<boolean | undefined> {
+    try {
+      return await this.revoke(lease);
+    } catch (error) {
+      this.warn(error);
+      return undefined;
+    }
+  }
+
+  /** Lets a cleanup finish if the cluster is responsive, without holding up the caller if it is not. */
+  waitBriefly(cleanup: Promise<unknown>): Promise<void> {
+    return this.#dispatcher.pause(cleanupWaitMs, undefined, cleanup);
+  }
+
+  warn(error: unknown): void {
+    if (this.#shutdown.isClosed) return;
+    const message = `could not revoke a lease, so it may remain until its TTL ends: ${String(error)}`;
+    this.#dispatcher.options.logger('warn', message, { event: 'lease_not_revoked', error });
+  }
+
+  /** Without this, a short outage would keep a released lock from its waiters for a whole TTL. */
+  #retryUntilExpiry(lease: HeldLease): void {
+    const timeoutMs = Math.min(lease.sentAt + lease.ttlMs - this.#dispatcher.options.clock.now(), MAX_TIMER_MS);
+    if (timeoutMs <= 0 || this.#retried.has(lease)) return;
+    this.#retried.add(lease);
+    const request = idempotentWrite('revokeLease', { id: lease.id }, lease);
+    // The caller has already been told that the lease may remain, so another failure is not reported.
+    void this.#shutdown.track(this.#dispatcher.call(request, { timeoutMs }, 'own'));
+  }
+}

@@ -1,0 +1,121 @@
+import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
+import { checkInteger, checkTimeout } from '@raft/core/internal';
+import {
+  detached,
+  type Dispatcher,
+  HistoryChangedError,
+  type PreparedRequest,
+  protoRequest,
+} from '@raft/service/internal';
+import { HistoryGoneError } from '../errors.js';
+import type { KvChange, KvChanges, KvSelection } from '../types.js';
+import type { KeyValueResponse } from '../wire/response.js';
+
+/**
+ * How long a server waits for a change before sending an empty response, in milliseconds. Reduced for short timeouts.
+ */
+const waitMs = 10_000;
+
+/** A position in the changes to a selection. It fetches the following ones from any server that has them. */
+export class WatchCursor {
+  /** The first revision to fetch, or 0 to ask for the current position. */
+  next: LogIndex;
+  readonly timeoutMs: number;
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  readonly #select: KvSelection;
+  /**
+   * Identifies the cluster history that `next` refers to. Restoring a backup starts a new history, in which earlier
+   * revisions are meaningless. Undefined until the watch has a revision.
+   */
+  #epoch: number | undefined;
+
+  constructor(
+    dispatcher: Dispatcher<KeyValueResponse>,
+    select: KvSelection,
+    from: LogIndex = 0,
+    timeoutMs: number = 60_000,
+  ) {
+    checkTimeout(timeoutMs);
+    this.#dispatcher = dispatcher;
+    this.#select = select;
+    this.timeoutMs = timeoutMs;
+    this.next = checkInteger('from', from, 0);
+    this.#epoch = from === 0 ? undefined : dispatcher.history.epochOfStart(from);
+  }
+
+  /** Fetches the available changes without waiting for new ones. It counts toward `maxInFlight`. */
+  fetch(options: CallOptions): Promise<KvChanges> {
+    return this.#poll(0, options, 'user');
+  }
+
+  /**
+   * Waits for the next changes, which are whole revisions. There may be none. Polls are exempt from `maxInFlight`:
+   * otherwise a burst of calls would end a running watch, and idle watches would block other calls.
+   */
+  poll(signal: AbortSignal, maxWaitMs: number = waitMs): Promise<KvChanges> {
+    // Reads fail over to another server after half their timeout, so the long poll must end before then.
+    const waitMs = Math.floor(Math.min(maxWaitMs, this.timeoutMs / 4));
+    return this.#poll(waitMs, { timeoutMs: this.timeoutMs, signal }, 'own');
+  }
+
+  /** Like {@link poll}, and moves `next` past the changes. */
+  async advance(signal: AbortSignal, maxWaitMs?: number): Promise<readonly KvChange[]> {
+    const { changes, next } = await this.poll(signal, maxWaitMs);
+    this.next = Math.max(this.next, next);
+    return changes;
+  }
+
+  async #poll(waitMs: number, options: CallOptions, origin: 'user' | 'own'): Promise<KvChanges> {
+    const request = this.#request(waitMs);
+    const asked = this.#dispatcher.servers.target;
+    try {
+      const found = await this.#dispatcher.call(request, options, origin);
+      this.#epoch ??= this.#dispatcher.history.epoch;
+      return detachedChanges(found);
+    } catch (error) {
+      if (error instanceof HistoryChangedError) throw await this.#goneWithHistory(options);
+      if (error instanceof HistoryGoneError)
+        return detachedChanges(await this.#pollElsewhere(asked, error, options.signal));
+      throw error;
+    }
+  }
+
+  /** Reports a history change as an ordinary gap, which applications already handle by listing the keys again. */
+  async #goneWithHistory(options: CallOptions): Promise<HistoryGoneError> {
+    const encode = protoRequest({ watch: { ...this.#select, fromRevision: 0 } });
+    const { next } = await this.#dispatcher.call({ type: 'watch', encode, kind: 'read' }, options, 'own');
+    return new HistoryGoneError(this.next, next);
+  }
+
+  /** Tries the other servers. One that has restarted may have lost changes that another still has. */
+  async #pollElsewhere(asked: string, gone: HistoryGoneError, signal: AbortSignal | undefined): Promise<KvChanges> {
+    let best = gone;
+    const request = this.#request(0);
+    for (const address of this.#dispatcher.servers.addresses.filter((address) => address !== asked)) {
+      try {
+        return await this.#dispatcher.callServer(address, request, { timeoutMs: this.timeoutMs / 4, signal });
+      } catch (error) {
+        if (error instanceof HistoryGoneError && error.oldest < best.oldest) best = error;
+        if (!(error instanceof RaftError) || error.code === 'RAFT_ABORTED') throw error;
+      }
+    }
+    // The error names a revision from which a new watch may start.
+    const { history } = this.#dispatcher;
+    if (this.#epoch === history.epoch) history.note(history.epoch, best.oldest - 1);
+    throw best;
+  }
+
+  #request(waitMs: number): PreparedRequest<'watch'> {
+    const watch = { ...this.#select, fromRevision: this.next, waitMs };
+    return { type: 'watch', encode: protoRequest({ watch }), kind: 'read', epoch: this.#epoch };
+  }
+}
+
+function detachedChanges({ changes, next }: KvChanges): KvChanges {
+  return { changes: changes.map(detachedChange), next };
+}
+
+function detachedChange(change: KvChange): KvChange {
+  const key = detached(change.key);
+  return change.type === 'delete' ? { ...change, key } : { ...change, key, value: detached(change.value) };
+}

@@ -1,0 +1,60 @@
+import type { Call, LogIndex } from '@raft/core';
+import { ResponseThrottle } from '@raft/service/internal';
+import { changeOf } from '../state-machine/history.js';
+import type { KvChanges } from '../types.js';
+import type { PendingWatch } from './change-scan.js';
+
+/** Response bytes built per event-loop iteration, and the overhead charged per response and per change. */
+const responseBytesPerIteration = 512 * 1024;
+const responseOverheadBytes = 4096;
+const changeOverheadBytes = 256;
+
+/** Maximum key and value bytes in the responses that wait for their connections. They are copies of the history. */
+const maxQueuedBytes = 64 * 1024 * 1024;
+
+export interface RespondingWatch extends PendingWatch {
+  readonly call: Call | undefined;
+  /** The watch's part of `#queuedBytes`. */
+  queuedBytes: number;
+  /** The connection has reserved space for the response, so it will be sent without a long wait. */
+  hasRoom: boolean;
+  hasEnded: boolean;
+  readonly resolve: (answer: KvChanges) => void;
+}
+
+/** Sends the changes that watches have found, as fast as their connections take them and in bounded memory. */
+export class WatchResponses {
+  readonly #throttle = new ResponseThrottle(responseBytesPerIteration);
+  #queuedBytes = 0;
+
+  /**
+   * Builds the response only once it can be sent, because it uses far more memory than the matched changes. Calls
+   * `rescan` instead if it had to drop them.
+   */
+  send(watch: RespondingWatch, next: LogIndex, rescan: () => void): void {
+    const { call, found, bytes, resolve } = watch;
+    if (watch.hasEnded) return;
+    const weight = responseOverheadBytes + found.length * changeOverheadBytes + bytes;
+    if (watch.hasRoom || this.#queuedBytes < maxQueuedBytes) {
+      watch.queuedBytes = bytes;
+      this.#queuedBytes += bytes;
+      this.#throttle.schedule(call, weight, () => resolve({ changes: found.map(changeOf), next }));
+      return;
+    }
+    // Clients that do not read their responses must not fill the heap. Drop the copies, and read the changes again when
+    // the connection can send. If the history has evicted them by then, the watch ends like any that lags too far.
+    watch.from = found[0]!.revision;
+    watch.bytes = found.length = 0;
+    this.#throttle.schedule(call, weight, () => {
+      if (watch.hasEnded) return;
+      watch.hasRoom = true;
+      rescan();
+    });
+  }
+
+  /** Call this once when the watch has ended, in any way. */
+  release(watch: RespondingWatch): void {
+    this.#queuedBytes -= watch.queuedBytes;
+    watch.hasEnded = true;
+  }
+}
