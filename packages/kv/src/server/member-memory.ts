@@ -1,4 +1,5 @@
 import type { Address, Connector } from '@raft/core';
+import { checkType } from '@raft/core/internal';
 import { protoRequest } from '@raft/service/internal';
 import type { KvMemory } from '../state-machine/memory.js';
 import { decodeResponse } from '../wire/response.js';
@@ -17,6 +18,9 @@ const minPauseMs = 100;
  * membership changes. Returns a function that stops polling.
  */
 export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory): () => void {
+  checkType('node.status', node?.status, 'function');
+  checkType('connector.connect', connector?.connect, 'function');
+  checkType('memory.others', memory?.others, 'function');
   const limits = new Map<string, number>();
   /** Addresses with a request in flight. */
   const inFlight = new Set<Address>();

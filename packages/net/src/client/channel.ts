@@ -85,7 +85,7 @@ export class NetworkChannel implements Channel {
     const maxBytes = limits.maxEnvelopeBytes - callOverheadBytes;
     if (payload.length > maxBytes) {
       const message = `a request of ${payload.length} bytes is too large: ${limits.maxEnvelopeName} allows ${maxBytes}`;
-      return new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no');
+      return new ChannelError('RAFT_CHANNEL_REFUSED', message, 'no', { failure: 'tooLarge' });
     }
     const { queuedBytes, size } = this.#requests;
     const unsentBytes = queuedBytes + (this.#open?.writer.unsentBytes ?? 0);
