@@ -1,6 +1,10 @@
-import type { Call, Channel } from '@raft/core';
 import { kvV1 } from '@raft/proto';
+import { channelSuite } from '@raft/testkit';
+import { testSuite } from '@raft/testkit/vitest';
 import { expect, it, vi } from 'vitest';
+import { virtualClock } from '../../kv/test/support/clock.js';
+import { watch } from '../../kv/test/support/outcome.js';
+import { LocalChannel } from '../src/local-channel.js';
 import { localAddress, localConnector } from '../src/local-connector.js';
 
 const status = kvV1.Request.encode({ timeoutMs: 7, status: {} }).finish();
@@ -19,17 +23,15 @@ it("refuses another member's address, instead of responding in its place", async
   await expect(channel.request(status)).rejects.toMatchObject({ code: 'RAFT_CHANNEL_REFUSED', delivered: 'no' });
 });
 
-it.each<[string, (channel: Channel, controller: AbortController) => void]>([
-  ['RAFT_TIMEOUT', () => {}],
-  ['RAFT_ABORTED', (_, controller) => controller.abort()],
-  ['RAFT_CHANNEL_LOST', (channel) => channel.close()],
-])('cancels the call and reports that it may have been delivered after %s', async (code, interrupt) => {
+it('cancels a call whose late response does not arrive within receivingTimeoutMs', async () => {
+  const clock = virtualClock();
   const oncancel = vi.fn();
-  const channel = localConnector((call: Call) => (call.oncancel = oncancel)).connect(localAddress);
-  const controller = new AbortController();
-  const response = channel.request(status, { timeoutMs: 1, signal: controller.signal });
-  interrupt(channel, controller);
-  await expect(response).rejects.toMatchObject({ code, delivered: 'maybe' });
-  channel.close();
-  expect(oncancel).toHaveBeenCalledOnce();
+  const channel = new LocalChannel((call) => (call.oncancel = oncancel), undefined, clock);
+  const response = watch(channel.request(status, { timeoutMs: 10, receivingTimeoutMs: 50, onLateAnswer() {} }));
+  await clock.advance(49);
+  expect([response.code, oncancel.mock.calls.length]).toEqual(['RAFT_TIMEOUT', 0]);
+  await clock.advance(1);
+  expect([oncancel.mock.calls.length, clock.timers]).toEqual([1, 0]);
 });
+
+testSuite(channelSuite({ name: 'in-process', open: async (onCall) => ({ channel: new LocalChannel(onCall) }) }));

@@ -10,8 +10,8 @@ export type {
   StorageWorld,
   StorageWorldFactory,
 } from './storage-suite/world.js';
-export { transportSuite } from './transport-suite/index.js';
-export type { TransportSuiteOptions } from './transport-suite/index.js';
+export { channelSuite, transportSuite } from './transport-suite/index.js';
+export type { ChannelSuiteOptions, TransportSuiteOptions } from './transport-suite/index.js';
 export type {
   NodeOptions,
   StartedNode,

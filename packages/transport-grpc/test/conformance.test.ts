@@ -1,4 +1,4 @@
-import { transportSuite } from '@raft/testkit';
+import { channelSuite, transportSuite } from '@raft/testkit';
 import type { TransportWorld } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
@@ -37,3 +37,13 @@ function open(): TransportWorld {
 }
 
 testSuite(transportSuite({ name: 'transport-grpc', open }));
+testSuite(
+  channelSuite({
+    name: 'transport-grpc',
+    async open(onCall) {
+      const world = open();
+      const { address } = await world.start({ nodeId: '1', onCall });
+      return { channel: world.connector!().connect(address), dispose: () => world.dispose() };
+    },
+  }),
+);

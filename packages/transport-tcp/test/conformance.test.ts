@@ -1,4 +1,4 @@
-import { transportSuite } from '@raft/testkit';
+import { channelSuite, transportSuite } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { tcpWorld } from './support/world.js';
 
@@ -8,3 +8,13 @@ function open(): ReturnType<typeof tcpWorld> {
 }
 
 testSuite(transportSuite({ name: 'transport-tcp', open }));
+testSuite(
+  channelSuite({
+    name: 'transport-tcp',
+    async open(onCall) {
+      const world = open();
+      const { address } = await world.start({ nodeId: '1', onCall });
+      return { channel: world.connector().connect(address), dispose: () => world.dispose() };
+    },
+  }),
+);

@@ -1,5 +1,5 @@
 import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
-import { checkInteger, checkTimeout } from '@raft/core/internal';
+import { checkInteger, checkTimeout, fromDecimal } from '@raft/core/internal';
 import {
   detached,
   type Dispatcher,
@@ -32,15 +32,16 @@ export class WatchCursor {
   constructor(
     dispatcher: Dispatcher<KeyValueResponse>,
     select: KvSelection,
-    from: LogIndex = 0,
+    from: LogIndex | undefined,
     timeoutMs: number = 60_000,
   ) {
     checkTimeout(timeoutMs);
     this.#dispatcher = dispatcher;
     this.#select = select;
     this.timeoutMs = timeoutMs;
-    this.next = checkInteger('from', from, 0);
-    this.#epoch = from === 0 ? undefined : dispatcher.history.epochOfStart(from);
+    // A revision often arrives as a string, such as in a Last-Event-ID header.
+    this.next = checkInteger('from', fromDecimal(from ?? 0), 0);
+    this.#epoch = this.next === 0 ? undefined : dispatcher.history.epochOfStart(this.next);
   }
 
   /** Fetches the available changes without waiting for new ones. It counts toward `maxInFlight`. */

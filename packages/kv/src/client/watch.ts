@@ -38,7 +38,7 @@ export class Watch implements KvWatch {
 
   constructor(dispatcher: KvDispatcher, select: KvSelection, { from, timeoutMs, signal }: WatchOptions) {
     this.#dispatcher = dispatcher;
-    this.#cursor = new WatchCursor(dispatcher, select, from ?? 0, timeoutMs);
+    this.#cursor = new WatchCursor(dispatcher, select, from, timeoutMs);
     this.#signal = signal;
     if (this.next === 0) this.#start = this.#begin();
   }

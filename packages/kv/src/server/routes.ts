@@ -1,3 +1,4 @@
+import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { clusterRoutes, type Route, type RouteOptions, type Routes, ServiceContext } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
@@ -23,7 +24,13 @@ export function kvRoutes(
   node: StoreNode,
   options: KvServiceOptions,
 ): { context: ServiceContext; routes: Routes; batch: Route } {
-  const { memory, maxWatches = 10_000 } = options;
+  checkObject('options', options);
+  const { memory } = options;
+  const maxWatches = fromDecimal(options.maxWatches ?? 10_000);
+  if (typeof maxWatches !== 'number' || !(maxWatches >= 0)) {
+    throw wrongNumber('maxWatches', 'a non-negative number', maxWatches);
+  }
+  if (memory) checkType('memory.hold', memory.hold, 'function');
   const limits = resolveLimits(options);
   const context = new ServiceContext(node, options, {
     barrier: (readOptions) => node.read(nextRevision, readOptions),

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import type { Connector } from '@raft/core';
+import type { CallHandler, Channel, Connector } from '@raft/core';
 import type { Suite, SuiteCase } from '../suite.js';
 import { callCases } from './calls.js';
+import { channelCases, clientCases } from './channels.js';
 import { memoryCases } from './memory.js';
 import { messageCases } from './messages.js';
 import { peerCases } from './peers.js';
@@ -42,6 +43,32 @@ export function transportSuite(options: TransportSuiteOptions): Suite {
   return { name: `${options.name}: transport suite`, cases: cases.map((each) => prepared(each, options)) };
 }
 
+export interface ChannelSuiteOptions extends Pick<TransportSuiteOptions, 'name' | 'patienceMs'> {
+  /** Starts a server with this handler and opens a channel to it. The case closes the channel, then calls `dispose`. */
+  readonly open: (onCall: CallHandler) => Promise<{ readonly channel: Channel; dispose?(): Promise<void> }>;
+}
+
+/** Returns test cases for a `Channel`, which needs no transport. Unlike {@link transportSuite}, it requires `onLateAnswer`. */
+export function channelSuite({ name, open, patienceMs = 10_000 }: ChannelSuiteOptions): Suite {
+  const cases = [...channelCases, ...clientCases].map((each): SuiteCase => ({
+    name: each.name,
+    timeoutMs: 6 * patienceMs,
+    async run() {
+      let opened: Awaited<ReturnType<typeof open>> | undefined;
+      try {
+        await each.run({
+          until: (condition, what) => until(condition, what, patienceMs),
+          connect: async (onCall) => observedChannel((opened = await open(onCall)).channel),
+        });
+      } finally {
+        opened?.channel.close();
+        await opened?.dispose?.();
+      }
+    },
+  }));
+  return { name: `${name}: channel suite`, cases };
+}
+
 function prepared({ name, needs, run }: TransportCase, options: TransportSuiteOptions): SuiteCase {
   const { open, supports = {}, patienceMs = 10_000 } = options;
   const missing = needs !== undefined && supports[needs] === false;
@@ -63,17 +90,16 @@ function prepared({ name, needs, run }: TransportCase, options: TransportSuiteOp
 function connectorOf(world: TransportWorld): Connector {
   const connector =
     world.connector?.() ?? assert.fail('the world has no connector method; add one or set supports.clients to false');
+  return { connect: (address) => observedChannel(connector.connect(address)) };
+}
+
+function observedChannel(channel: Channel): Channel {
   return {
-    connect(address) {
-      const channel = connector.connect(address);
-      return {
-        request: (payload, options) => observed(channel.request(payload, options)),
-        get closed() {
-          return channel.closed;
-        },
-        close: () => channel.close(),
-      };
+    request: (payload, options) => observed(channel.request(payload, options)),
+    get closed() {
+      return channel.closed;
     },
+    close: () => channel.close(),
   };
 }
 

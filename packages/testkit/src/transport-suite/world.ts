@@ -83,7 +83,11 @@ export async function until(condition: () => boolean, what: string | (() => stri
 const DUPLICATE_WAIT_ITERATIONS = 10;
 
 /** Waits until all sent messages have arrived. Fails with the count if any are missing or duplicated. */
-export async function allArrive(stage: TransportStage, arrived: readonly unknown[], sent: number): Promise<void> {
+export async function allArrive(
+  stage: Pick<TransportStage, 'until'>,
+  arrived: readonly unknown[],
+  sent: number,
+): Promise<void> {
   await stage.until(
     () => arrived.length >= sent,
     () => `all messages arrive (received ${arrived.length} of ${sent})`,
