@@ -7,7 +7,8 @@ import type { LockRequest } from '../flags/lock-request.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { shown } from '../output/print.js';
 import type { Result } from '../output/result.js';
-import { exitCodeOfSignal, ProcessGroup } from './process-group.js';
+import { CommandProcesses } from './command-processes.js';
+import { exitCodeOfSignal } from './spawn-command.js';
 
 export interface LockContext {
   readonly env: Environment;
@@ -20,24 +21,44 @@ export interface LockContext {
 const forwardedSignals: readonly NodeJS.Signals[] =
   process.platform === 'win32' ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'];
 
+/** How long processes may outlive the command before the user is told why `lock` does not exit. */
+const reminderMs = 2000;
+
 /** Runs a command while holding a lock. Passes through the command's output and exit code. */
 export async function lock(request: LockRequest, client: KvClient, context: LockContext): Promise<Result> {
   // Node.js cannot pass the original bytes on. This is not an error, because the command may not use the variable.
   for (const name of invalidVariables(context.env)) {
     context.note(`warning: ${name} is not valid UTF-8, so the command receives it with U+FFFD for the invalid bytes`);
   }
+  const ignore = (): void => {};
   const waiting = new AbortController();
-  let group: ProcessGroup | undefined;
+  let starting: Promise<CommandProcesses> | undefined;
   // Once the command runs, it decides how to react to a signal, and keeps the lock while it cleans up.
   const onSignal = (signal: NodeJS.Signals): void => {
-    if (group !== undefined) group.signal(signal);
-    else waiting.abort(new NotDoneError('interrupted while waiting for the lock', exitCodeOfSignal(signal)));
+    if (starting === undefined) {
+      waiting.abort(new NotDoneError('interrupted while waiting for the lock', exitCodeOfSignal(signal)));
+    } else {
+      // The job reports a failure to start.
+      starting.then((processes) => processes.signal(signal), ignore);
+    }
   };
   const job = async (held: JobContext): Promise<number> => {
     held.signal.throwIfAborted();
     const env = { ...context.env, RAFT_FENCING_TOKEN: String(held.token) };
-    group = new ProcessGroup(request.program, request.args, env, context.isPrompt === true ? 'ignore' : 'inherit');
-    return supervise(group, held.signal, request.killAfterMs);
+    const { program, args, killAfterMs } = request;
+    // Ctrl-Z would suspend the renewals, but not the command, which is outside the terminal's process group.
+    process.on('SIGTSTP', ignore);
+    try {
+      starting = CommandProcesses.start({
+        program,
+        args,
+        env,
+        stdin: context.isPrompt === true ? 'ignore' : 'inherit',
+      });
+      return await supervise(await starting, held.signal, killAfterMs, context);
+    } finally {
+      process.off('SIGTSTP', ignore);
+    }
   };
   for (const signal of forwardedSignals) process.on(signal, onSignal);
   // At the prompt, Ctrl-C is a key press instead of a signal.
@@ -72,19 +93,32 @@ async function acquire(
   }
 }
 
-/** Resolves with the command's exit code. If the lock is lost, stops the whole group first. */
-async function supervise(group: ProcessGroup, lost: AbortSignal, killAfterMs: number): Promise<number> {
+/** Resolves with the command's exit code once all of its processes have ended. If the lock is lost, stops them. */
+async function supervise(
+  processes: CommandProcesses,
+  lost: AbortSignal,
+  killAfterMs: number,
+  context: LockContext,
+): Promise<number> {
   let stopping: Promise<void> | undefined;
-  const stopListening = onAbort(lost, () => void (stopping = group.stop(killAfterMs)));
-  // Ctrl-Z would suspend the renewals, but not the command, which is outside the terminal's process group.
-  const ignore = (): void => {};
-  process.on('SIGTSTP', ignore);
+  const stop = (): void => void (stopping = processes.stop(killAfterMs).finally(() => processes.release()));
+  const stopListening = onAbort(lost, stop);
+  if (lost.aborted) stop();
+  const explainWait = (): void => {
+    if (lost.aborted) return;
+    const pids = processes.pids.length === 0 ? '' : ` (PID ${processes.pids.slice(0, 10).join(', ')})`;
+    context.note(`the command has exited; holding the lock until the processes that it started have ended${pids}`);
+  };
+  let reminder: NodeJS.Timeout | undefined;
   try {
-    return await group.exited;
+    const exitCode = await processes.exited;
+    reminder = setTimeout(explainWait, reminderMs);
+    await processes.ended();
+    return exitCode;
   } finally {
+    clearTimeout(reminder);
     stopListening();
     await stopping;
-    group.release();
-    process.off('SIGTSTP', ignore);
+    processes.release();
   }
 }

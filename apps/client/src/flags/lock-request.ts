@@ -47,7 +47,7 @@ export const lockFlags: {
 
 export const lockDetails: string =
   'The command gets the fencing token in RAFT_FENCING_TOKEN, and its exit code becomes that of raft-client.\n' +
-  'If the lock is lost, the command and its children are stopped.';
+  'The lock is held until the command and the processes that it started have ended. If it is lost, they are stopped.';
 
 export const leaseActions: readonly string[] = ['list', 'revoke'];
 
