@@ -11,7 +11,7 @@ import { Connections } from './connection/connections.js';
 import type { Connection } from './connection/connections.js';
 import { outputFlag, readCommon } from './flags/options.js';
 import type { GivenOptions } from './flags/options.js';
-import { noSession, program, readRequest } from './flags/commands.js';
+import { noSession, program, readRequest, warningsOf } from './flags/commands.js';
 import type { Request } from './flags/request.js';
 import { readToken } from './flags/token.js';
 import type { Result } from './output/result.js';
@@ -69,8 +69,10 @@ export async function runLine(
       return exitCodes.done;
     }
     requireUtf8(args, context.env, line.command === 'lock' ? `${useBase64}; ${useScript}` : useBase64);
-    const { output, exitCode } = await run(line, context, connections);
+    const warnings: string[] = [];
+    const { output, exitCode } = await run(line, context, connections, warnings);
     await context.stdout(output);
+    if (warnings.length > 0) context.stderr(`${JSON.stringify({ warnings })}\n`);
     return exitCode;
   } catch (error) {
     const exitCode = exitCodeOf(error);
@@ -82,7 +84,13 @@ export async function runLine(
   }
 }
 
-async function run(line: CommandLine, context: ProgramContext, connections: Connections): Promise<Result> {
+/** With JSON output, adds warnings to `warnings` instead of printing them, because an error would replace them. */
+async function run(
+  line: CommandLine,
+  context: ProgramContext,
+  connections: Connections,
+  warnings: string[],
+): Promise<Result> {
   const given = readCommon(line);
   const request = readRequest(line, given.encoding);
   if (given.output === 'raw' && request.command !== 'get') {
@@ -95,6 +103,8 @@ async function run(line: CommandLine, context: ProgramContext, connections: Conn
   // With JSON output, stderr contains at most one JSON object, so notices are suppressed.
   const note = (text: string): void =>
     given.output === 'json' ? undefined : context.stderr(`raft-client: ${oneLine(text)}\n`);
+  const warn = (text: string): void => (given.output === 'json' ? void warnings.push(text) : note(`warning: ${text}`));
+  for (const warning of warningsOf(line)) warn(warning);
   const unknown = describeUnknownVariables(context.env);
   if (unknown !== undefined) note(unknown);
   const token = readToken(given.tokenFile, context.env);
@@ -110,7 +120,7 @@ async function run(line: CommandLine, context: ProgramContext, connections: Conn
       note,
     });
     if (showsItself.has(request.command)) stopShowing?.();
-    return await perform(request, given, connection, { ...context, note });
+    return await perform(request, given, connection, { ...context, note, warn });
   } finally {
     stopShowing?.();
   }

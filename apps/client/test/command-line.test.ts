@@ -99,7 +99,7 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   ['members plan add 4=127.0.0.1:4,5=127.0.0.1:5', 0, /^after +2 +3: 1, 4, 5 /m],
   ['members plan add 4=127.0.0.1:4 4=127.0.0.1:5', 2, 'raft-client: member 4 is listed twice\n'],
   ['members plan add 4=host', 2, /^raft-client: members: invalid address "host": must be host:port, /],
-  ['members plan add ?=127.0.0.1:4', 2, /^raft-client: members: invalid name "\?": /],
+  ['members plan add web:4=127.0.0.1:4', 0, /2: 1, web:4/],
   ['members plan move 1=127.0.0.1:9', 0, /^after +1 +1: 1 /m],
   [
     'members plan move 7=127.0.0.1:9',

@@ -236,6 +236,101 @@ describe('keys with a TTL or a lease', () => {
   });
 });
 
+describe('a backup', () => {
+  const itemAt = async (key: string) => (await kv.listPage(key)).items[0];
+
+  it.each(['export __once/a/', 'list __once/a/ --output json'])(
+    'from %s keeps once records and their TTLs',
+    async (line) => {
+      await kv.once('a/invoice', () => {}, { rememberMs: Number.MAX_SAFE_INTEGER });
+      const [, out, err] = await run(line);
+      await kv.deletePrefix('__once/a/');
+      expect([err, await start(['import'], out).ended]).toEqual(['', [0, 'imported 1 entries\n', '']]);
+      expect(await kv.once('a/invoice', () => {})).toEqual({ ran: false });
+      expect(await itemAt('__once/a/')).toMatchObject({ ttlMs: Number.MAX_SAFE_INTEGER });
+    },
+  );
+
+  async function exportOnce(prefix: string, listPage: KvClient['listPage']) {
+    let out = '';
+    const warn = vi.fn<(text: string) => void>();
+    const client: Pick<KvClient, 'listPage' | 'changes'> = { changes: (...args) => kv.changes(...args), listPage };
+    const request = { command: 'export', prefix: Buffer.from(`__once/${prefix}`) } as const;
+    await exportStore(request, client, { encoding: 'utf8' }, { stdout: (text) => void (out += text), warn });
+    return { last: JSON.parse(out.trim().split('\n').at(-1)!) as unknown, warn };
+  }
+
+  it('keeps a once record that is written during the export', async () => {
+    const { last } = await exportOnce('b/', async (...args) => {
+      const page = await kv.listPage(...args);
+      await kv.once('b/late', () => {}, { rememberMs: 90_000 });
+      return page;
+    });
+    expect(last).toMatchObject({ key: '__once/b/late', value: 'done', ttlMs: 90_000 });
+  });
+
+  it('keeps once records for the default time, with a warning, if the server reports no TTLs', async () => {
+    await kv.once('c/old', () => {}, { rememberMs: 90_000 });
+    const { last, warn } = await exportOnce('c/', async (...args) => {
+      const page = await kv.listPage(...args);
+      return { ...page, items: page.items.map(({ ttlMs: _ttlMs, ...item }) => item) };
+    });
+    expect(last).toMatchObject({ key: '__once/c/old', ttlMs: 604_800_000 });
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('7 days'));
+  });
+
+  it('from get keeps the TTL of the key', async () => {
+    await kv.set('got/ttl', 'v', { ttlMs: 60_000 });
+    expect(await json('get got/')).toMatchObject({ found: false });
+    const [, out] = await run('get got/ttl --output json');
+    await kv.delete('got/ttl');
+    expect((await start(['import'], out).ended)[0]).toBe(0);
+    expect(await itemAt('got/ttl')).toMatchObject({ ephemeral: true, ttlMs: 60_000 });
+  });
+
+  it('fails to import if any line is missing, unless it is from an earlier release', async () => {
+    for (const key of ['m/1', 'm/2', 'm/3']) await kv.set(key, 'v');
+    const lines = (await run('export m/'))[1].trim().split('\n');
+    const directory = await mkdtemp(join(tmpdir(), 'raft-import-'));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    const load = async (input: readonly string[], flags = ''): Promise<Outcome> => {
+      await writeFile(join(directory, 'export'), input.join('\n'));
+      return run(`import ${join(directory, 'export')}${flags}`);
+    };
+    for (const at of lines.keys()) {
+      expect(await load(lines.toSpliced(at, 1))).toEqual([1, '', expect.stringContaining('export is incomplete')]);
+    }
+    expect((await load([...lines, ...lines.toSpliced(2, 1)]))[2]).toContain('2 of its 3 entries');
+    expect((await load(lines.with(1, '{"key":}'), ' --from-line 3'))[0]).toBe(0);
+    expect((await load([...lines.slice(0, -1), '{"end":true,"revision":9}']))[0]).toBe(0);
+  });
+});
+
+describe('a duration without a unit', () => {
+  it.each([
+    ['set u v --ttl 60', '--ttl 60 means 60 milliseconds; write "60s"'],
+    ['set u v --ttl 86400', '--ttl 86400 means'],
+    ['lock u --wait 3600 -- ./missing', '--wait 3600 means'],
+    ['get u --consistency bounded-staleness=5 --timeout 100ms', 'bounded-staleness 5 means'],
+    ['get u --timeout 30', '--timeout 30 means'],
+    ['configure 9 election-timeout=1-2', 'election-timeout 1-2 means'],
+  ])('gets a warning in %s', async (line, warning) => {
+    expect((await run(line))[2]).toContain(warning);
+  });
+
+  it('gets a warning that is one JSON object with JSON output', async () => {
+    const [, , err] = await run('set u v --ttl 60 --output json');
+    expect(JSON.parse(err)).toEqual({ warnings: [expect.stringContaining('--ttl 60 means')] });
+  });
+
+  it('gets a warning in a transaction, which accepts a unit too', async () => {
+    const success = [60, 60, '1m', 60_000].map((ttlMs, at) => ({ set: `unit/${at}`, value: 'v', ttlMs }));
+    const [code, , err] = await start(['transaction'], JSON.stringify({ success })).ended;
+    expect([code, err]).toEqual([0, expect.stringMatching(/^raft-client: warning: "ttlMs" 60 means .*\n$/)]);
+    expect((await kv.listPage('unit/2')).items).toMatchObject([{ ttlMs: 60_000 }]);
+  });
+});
+
 describe.skipIf(process.platform === 'win32')('lock', () => {
   const locked = (name: string, script: string, ...flags: string[]): Started =>
     start(['lock', name, ...flags, '--', 'sh', '-c', script]);
@@ -253,6 +348,76 @@ describe.skipIf(process.platform === 'win32')('lock', () => {
     expect(await run('lock b -- ./missing')).toEqual([127, '', 'raft-client: command not found: ./missing\n']);
     expect(await leasesOf('b')).toEqual([]);
   });
+
+  it.each([
+    ['a directory', ['/'], 126],
+    ['a file that is not executable', [fileURLToPath(import.meta.url)], 126],
+    ['a path through a file', [`${program}/x`], 126],
+    ['a name that is too long', [`./${'x'.repeat(5000)}`], 126],
+    ['arguments that are too long', ['true', 'x'.repeat(4 * 2 ** 20)], 126],
+    ['SIGKILL', ['sh', '-c', 'kill -s KILL $$'], 137],
+    ...(process.platform === 'linux' ? [['a real-time signal', ['sh', '-c', 'kill -40 $$'], 168] as const] : []),
+  ] as const)('exits like a shell for %s', async (_name, command, exitCode) => {
+    const context = { env, directory: '.', isPrompt: true, stdout() {}, stderr() {} };
+    expect(await runClient(['lock', 'code', '--', ...command], context)).toBe(exitCode);
+    expect(await leasesOf('code')).toEqual([]);
+  });
+
+  /** A worker that outlives its script, and then reports the leases that remain. */
+  const worker = (before: string): string =>
+    `${before}; while kill -0 $1 2>/dev/null; do sleep 0.05; done; "${process.execPath}" "${program}" lease list`;
+
+  it('holds the lock after a signal until the worker of a script has ended', async () => {
+    const script = `sh -c '${worker('trap "" TERM; echo ready')}' worker $$; echo finished`;
+    const { child, ended, printed } = locked('signaled', script);
+    await printed('ready');
+    child.kill('SIGTERM');
+    expect([await ended, await leasesOf('signaled')]).toEqual([
+      [143, expect.stringContaining('holds signaled'), expect.anything()],
+      [],
+    ]);
+  });
+
+  it('holds the lock after a normal exit until a background process has ended', async () => {
+    const { ended } = locked('behind', `sh -c '${worker(':')}' worker $$ & exit 3`);
+    expect([await ended, await leasesOf('behind')]).toEqual([
+      [3, expect.stringContaining('holds behind'), expect.anything()],
+      [],
+    ]);
+  });
+
+  it('holds the lock after Ctrl-C in a terminal until the worker has ended', async (context) => {
+    if (process.platform !== 'linux') context.skip('needs script from util-linux');
+    const job = `sh -c '${worker('trap "" INT; echo ready')}' worker $$ & exec sleep 100`;
+    const line = `exec "${process.execPath}" "${program}" lock tty -- sh -c "$JOB"`;
+    const child = spawn('script', ['-qec', line, '/dev/null'], { env: { ...env, JOB: job } });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    let out = '';
+    child.stdout.on('data', (data) => (out += data));
+    await vi.waitFor(() => expect(out).toContain('ready'), 30_000);
+    child.stdin.write('\x03');
+    await once(child, 'close');
+    expect([child.exitCode, out]).toEqual([130, expect.stringContaining('holds tty')]);
+  });
+
+  it.for(['SIGTERM', 'SIGKILL', 'a lost lock'] as const)(
+    'ends a worker in another process group after %s',
+    async (cause, context) => {
+      if (process.platform !== 'linux') context.skip('only Linux lists the processes of a session');
+      // timeout(1) creates a process group.
+      const name = `group ${cause}`;
+      const { child, ended, printed } = locked(
+        name,
+        'timeout 100 sh -c "echo ready; exec sleep 100" & exit',
+        '--ttl',
+        '3s',
+      );
+      await printed('ready');
+      if (cause === 'a lost lock') await kv.revokeLease((await leasesOf(name))[0]!);
+      else child.kill(cause);
+      expect((await ended)[0]).toBe({ SIGTERM: 0, SIGKILL: null, 'a lost lock': 125 }[cause]);
+    },
+  );
 
   it('waits for the holder, unless it is told to give up or is interrupted', async () => {
     const { waiter } = await kv.withLock('c', async ({ token }) => {

@@ -47,6 +47,7 @@ async function resolveOptions(values: CommandLine): Promise<ClusterOptions> {
   const unknown = describeUnknownVariables(process.env);
   if (unknown !== undefined) report(unknown);
   const options = readClusterOptions(values);
+  if (options.command === 'start') for (const warning of values.warnings()) report(`warning: ${warning}`);
   const settled = await settleDirectory(values, async (path) => existsSync(stateFile(path)));
   if (settled?.note !== undefined) report(settled.note);
   return { ...options, directory: resolve(settled?.directory ?? options.directory) };

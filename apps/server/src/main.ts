@@ -4,7 +4,13 @@
 import { resolve } from 'node:path';
 import { RaftError } from '@raft/core';
 import { describeUnknownVariables, OutputError, progressOn, showWait } from '@raft/cli';
-import { escapedOutputTo, exitOnSignalsAsPidOne, hasMisspelledVariable, wantsJson } from '@raft/cli/internal';
+import {
+  escapeControls,
+  escapedOutputTo,
+  exitOnSignalsAsPidOne,
+  hasMisspelledVariable,
+  wantsJson,
+} from '@raft/cli/internal';
 import type { CommandLine } from '@raft/cli/internal';
 import { program as token, readTokenOptions, runToken } from './auth/token-command.js';
 import { program as certs, readCertificatesOptions } from './certs/options.js';
@@ -68,10 +74,13 @@ async function serve(line: CommandLine): Promise<number> {
     if (line.get(configFlags.print)) {
       // Reject a secret that was given instead of its file name, rather than print it.
       options.clusterToken?.();
+      for (const warning of line.warnings()) process.stderr.write(`raft-server: warning: ${escapeControls(warning)}\n`);
       return await print(describeConfig(server, line));
     }
     const settled = await settleDirectory(line, hasData);
-    const notes = [unknown, settled?.note, ...describeRisks(options)].filter((note) => note !== undefined);
+    const notes = [unknown, settled?.note, ...line.warnings(), ...describeRisks(options)].filter(
+      (note) => note !== undefined,
+    );
     return await runServer({ ...options, directory: settled?.directory ?? '' }, notes);
   } catch (error) {
     // The missing value may be in a variable whose name is misspelled.

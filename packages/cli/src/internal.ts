@@ -22,6 +22,7 @@ export {
 } from './flags/flag.js';
 export type { Flag, FlagTable } from './flags/flag.js';
 export { completionsOf } from './flags/help.js';
+export { describeMissingUnit, plausibleSeconds } from './flags/missing-unit.js';
 export { parseCommandLine } from './flags/parse.js';
 export { flagsOf } from './flags/program.js';
 export type { Program, Subcommand } from './flags/program.js';

@@ -1,18 +1,23 @@
 import { RaftError } from '@raft/core';
 import { HistoryGoneError } from '@raft/kv';
 import type { KvChange, KvClient } from '@raft/kv';
-import type { Encoding } from '../encoding.js';
+import { itemOf } from '../commands/item.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { exitCodes } from '../output/exit-codes.js';
 import type { Result } from '../output/result.js';
-import { entryLine, firstLine, lastLine } from './record.js';
+import { entryLine, firstLine, isOnceRecord, lastLine } from './record.js';
+import type { Entry } from './record.js';
+
+/** The default of `once`, for a record whose TTL is unknown: its server is older, or it has just expired. */
+const defaultRememberMs = 7 * 24 * 60 * 60 * 1000;
 
 interface ExportContext {
   /** Resolves when the output has been written. */
   stdout(output: string): void | Promise<void>;
   progress?(line: string): void;
   note?(text: string): void;
+  warn?(text: string): void;
 }
 
 /**
@@ -22,19 +27,26 @@ interface ExportContext {
  *
  * Keys with a TTL or a lease are left out. A lease belongs to a live client of this cluster, and the time that a TTL has
  * left is meaningless when the export is imported. A key that gains either during the export is printed as deleted.
+ * The records of `once` are the exception: they keep their full TTL, because remembering a run for longer is safe.
  */
 export async function exportStore(
   { prefix }: Extract<Request, { command: 'export' }>,
   client: Pick<KvClient, 'listPage' | 'changes'>,
   { encoding }: Pick<CommonOptions, 'encoding'>,
-  { stdout, progress, note }: ExportContext,
+  { stdout, progress, note, warn }: ExportContext,
 ): Promise<Result> {
   const select = { prefix };
   let { next } = await client.changes(select, 0);
   let text = `${firstLine}\n`;
   let after: Uint8Array | undefined;
   let count = 0;
+  let entries = 0;
   let omitted = 0;
+  let hasUnknownTtls = false;
+  const print = (entry: Entry, revision: number): void => {
+    entries++;
+    text += `${entryLine(entry, revision, encoding)}\n`;
+  };
   const ticker = setInterval(() => progress?.(`${count} keys`), 1000);
   try {
     for (let hasMore = true; hasMore;) {
@@ -43,15 +55,20 @@ export async function exportStore(
       after = items.at(-1)?.key ?? after;
       count += items.length;
       for (const item of items) {
-        if (item.ephemeral) omitted++;
-        else text += `${entryLine(item, item.revision, encoding)}\n`;
+        if (item.ephemeral && item.lease === undefined && isOnceRecord(item.key)) {
+          hasUnknownTtls ||= item.ttlMs === undefined;
+          print({ ...item, ttlMs: item.ttlMs ?? defaultRememberMs }, item.revision);
+        } else if (item.ephemeral) omitted++;
+        else print(item, item.revision);
       }
       // An upper bound on the revision of the page.
       const last = (await client.changes(select, 0)).next;
       do {
         const found = await client.changes(select, next);
         ({ next } = found);
-        text += linesOfChanges(found.changes, more ? after : undefined, encoding);
+        const changes = found.changes.filter(({ key }) => !more || Buffer.compare(key, after!) <= 0);
+        const changed = await Promise.all(changes.map(async (change) => entryOfChange(change, client)));
+        changed.forEach((entry, at) => print(entry, changes[at]!.revision));
         await stdout(text);
         text = '';
       } while (next < last);
@@ -64,16 +81,17 @@ export async function exportStore(
     clearInterval(ticker);
   }
   if (omitted > 0) note?.(`left out ${omitted} ${omitted === 1 ? 'key' : 'keys'} with a TTL or a lease`);
-  return { output: `${lastLine(next - 1, omitted)}\n`, exitCode: exitCodes.done };
+  if (hasUnknownTtls) {
+    warn?.('the server is too old to report TTLs, so once records were exported with the default of 7 days');
+  }
+  return { output: `${lastLine(next - 1, entries, omitted)}\n`, exitCode: exitCodes.done };
 }
 
-/** Formats the changes to keys up to and including `last`, or to all keys if it is undefined. */
-function linesOfChanges(changes: readonly KvChange[], last: Uint8Array | undefined, encoding: Encoding): string {
-  return changes
-    .filter(({ key }) => last === undefined || Buffer.compare(key, last) <= 0)
-    .map((change) => {
-      const value = change.type === 'put' && !change.ephemeral ? change.value : undefined;
-      return `${entryLine({ key: change.key, value }, change.revision, encoding)}\n`;
-    })
-    .join('');
+/** Changes do not include TTLs, so this looks up the TTL of a `once` record. */
+async function entryOfChange(change: KvChange, client: Pick<KvClient, 'listPage'>): Promise<Entry> {
+  const { key } = change;
+  if (change.type === 'delete') return { key, value: undefined };
+  if (!change.ephemeral) return { key, value: change.value };
+  if (!isOnceRecord(key)) return { key, value: undefined };
+  return { key, value: change.value, ttlMs: (await itemOf(key, client))?.ttlMs ?? defaultRememberMs };
 }

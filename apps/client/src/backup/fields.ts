@@ -4,6 +4,7 @@ import { decode, excerpt } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 import type { JsonObject } from '../input/json.js';
 import { InputError } from '../input/text.js';
+import { isOnceRecord } from './record.js';
 import type { Entry } from './record.js';
 
 interface FieldType {
@@ -27,11 +28,15 @@ const integer: FieldType = {
   expected: 'an integer',
   accepts: (value) => Number.isInteger(value) || (typeof value === 'string' && /^-?\d{1,20}$/.test(value)),
 };
+const atLeast = (min: number): FieldType => ({
+  expected: `an integer of at least ${min}`,
+  accepts: (value) => Number.isSafeInteger(value) && (value as number) >= min,
+});
 
 /** The fields of each kind of object. Revisions and versions are accepted but not restored: the cluster assigns them. */
 const schemas: Readonly<Record<Kind, Schema>> = {
   header: { export: oneOf(1) },
-  end: { end: oneOf(true), revision: integer, omitted: integer },
+  end: { end: oneOf(true), revision: integer, entries: atLeast(0), omitted: integer },
   /** The output of `list`, or of `etcdctl get`. */
   page: { items: array, more: boolean, header: object, kvs: array, count: integer },
   entry: {
@@ -43,6 +48,7 @@ const schemas: Readonly<Record<Kind, Schema>> = {
     type: oneOf('put', 'delete'),
     found: boolean,
     ephemeral: boolean,
+    ttlMs: atLeast(1),
     lease: integer,
     revision: integer,
     createRevision: integer,
@@ -95,11 +101,14 @@ export function entryOf(fields: JsonObject, fallback: Encoding): Entry | undefin
     if (value !== undefined && value.length > 0) throw new InputError('is a deletion, but has a value');
     return { key, value: undefined };
   }
-  if (fields['ephemeral'] === true || Number(fields['lease'] ?? 0) !== 0) {
+  const ttlMs = (fields['ttlMs'] ?? undefined) as number | undefined;
+  // A list is imported like an export. The output of `get` is a key that the user asked for by name.
+  const keepsTtl = ttlMs !== undefined && (fields['found'] === true || isOnceRecord(key));
+  if ((fields['ephemeral'] === true && !keepsTtl) || Number(fields['lease'] ?? 0) !== 0) {
     // In the output of `watch`, the change replaced an earlier value, which must not remain.
     return fields['type'] === 'put' ? { key, value: undefined } : undefined;
   }
-  if (value !== undefined) return { key, value };
+  if (value !== undefined) return ttlMs === undefined ? { key, value } : { key, value, ttlMs };
   if (fields['value'] === null) throw new InputError('has a null value: use "" for an empty value, or "type":"delete"');
   const hint = isEtcd ? ': etcd omits it with --keys-only, and for an empty value, which needs "value":""' : '';
   throw new InputError(`has no "value" or "valueBase64" field${hint}`);

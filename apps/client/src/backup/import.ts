@@ -45,9 +45,10 @@ export async function importStore(
   try {
     for await (const batch of batchesOf(reader.read(input.chunks))) {
       const settled = await Promise.allSettled(
-        batch.map(async ({ key, value }) => {
+        batch.map(async ({ key, value, ttlMs }) => {
           if (signal?.aborted === true) throw new NotDoneError('interrupted', exitCodes.failed);
-          return value === undefined ? client.delete(key, callOptions) : client.set(key, value, callOptions);
+          if (value === undefined) return client.delete(key, callOptions);
+          return client.set(key, value, ttlMs === undefined ? callOptions : { ...callOptions, ttlMs });
         }),
       );
       batch.forEach((entry, at) => outcomes.add(entry, outcomeOf(settled[at]!)));

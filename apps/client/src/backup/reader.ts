@@ -49,6 +49,8 @@ export class EntryReader {
   #last: Position = { line: 0, number: 0 };
   /** The line of the header of the export that has not ended yet. */
   #headerLine: number | undefined;
+  /** The number of entries since that header, including invalid lines that `fromLine` skips. */
+  #entries = 0;
   #isInArray = false;
   #isEmpty = true;
   /** The last invalid line that `fromLine` skips. */
@@ -106,6 +108,7 @@ export class EntryReader {
       // `--from-line` can skip an invalid line. The parser may have taken later lines for its continuation.
       const tokens = this.#tokens;
       this.#ignoredLine = line;
+      this.#entries++;
       this.#parser = undefined;
       this.#beginValue();
       for (const one of tokens) this.#feed(one);
@@ -170,9 +173,18 @@ export class EntryReader {
         );
       }
       this.#headerLine = line;
+      this.#entries = 0;
     } else if (kind === 'end') {
       if (this.#headerLine === undefined) {
         throw new IncompleteError(`the export is incomplete: the end marker on line ${line} has no header before it`);
+      }
+      // Exports from earlier releases have no count.
+      const expected = (fields['entries'] ?? 0) as number;
+      if (this.#entries < expected) {
+        throw new IncompleteError(
+          `the export is incomplete: it has ${this.#entries} of its ${expected} entries; ` +
+            `if you removed lines on purpose, also remove "entries" from line ${line}`,
+        );
       }
       this.#headerLine = undefined;
     } else if (kind === 'entry') {
@@ -186,6 +198,7 @@ export class EntryReader {
         else this.#found.push({ ...entry, ...position });
       }
       this.#last = position;
+      this.#entries++;
     }
     this.#beginValue();
   }

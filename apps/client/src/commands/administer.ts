@@ -144,15 +144,16 @@ export async function addressesOf(
   client: AdministeredCluster,
   options: CommonOptions,
 ): Promise<readonly string[]> {
-  if (server?.includes(':') === true) return [server];
+  if (server !== undefined && options.addresses.includes(server)) return [server];
   const responses = await fetchStatuses(options.addresses, client);
   if (server === undefined) return responses.map(({ address }) => address);
   const responded = responses.flatMap((response) => ('status' in response ? [response] : []));
   const itself = responded.find((response) => response.status.id === server)?.address;
   const inMembership = responded
-    .map((response) => response.status.membership.addresses[server])
-    .find((address) => address !== undefined);
-  const address = itself ?? inMembership;
+    .map((response) => response.status.membership.addresses)
+    .find((addresses) => Object.hasOwn(addresses, server))?.[server];
+  // An ID such as web:1 looks like an address, so the members take precedence.
+  const address = itself ?? inMembership ?? (server.includes(':') ? server : undefined);
   if (address === undefined) {
     throw new UsageError(
       `no reachable server knows the address of node ${server}; use an ID from "members list", or a host:port`,

@@ -20,6 +20,8 @@ import type { StreamContext } from './watch.js';
 export interface CommandContext extends StreamContext, LockContext {
   /** Prints a human-readable notice to stderr. */
   note(text: string): void;
+  /** Like `note`, but also reported with JSON output. */
+  warn(text: string): void;
   progress?(line: string): void;
 }
 
@@ -40,7 +42,7 @@ export async function execute(
     case 'increment':
       return increment(request, client, options);
     case 'transaction':
-      return transaction(request.file, client, options);
+      return transaction(request.file, client, options, context.warn);
     case 'lease':
       return lease(request, client, options, context.note);
     case 'lock':

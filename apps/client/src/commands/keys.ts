@@ -5,12 +5,15 @@ import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { itemJson, jsonOf, rawOf, shown } from '../output/print.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
+import { itemOf } from './item.js';
 import { readValue } from './value.js';
 
 type RequestOf<Command> = Extract<Request, { command: Command }>;
 
 export async function get({ key, level }: RequestOf<'get'>, client: KvClient, options: CommonOptions): Promise<Result> {
-  const found = await client.get(key, { level });
+  // Only `get` rejects an empty key.
+  const needsTtl = options.output === 'json' && key.length > 0;
+  const found = await (needsTtl ? itemOf(key, client, level) : client.get(key, { level }));
   if (found === undefined) return absent(key, options);
   if (options.output === 'raw') return { output: found.value, exitCode: exitCodes.done };
   const json = { found: true, ...itemJson({ key, ...found }, options.encoding) };

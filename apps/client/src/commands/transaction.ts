@@ -1,4 +1,5 @@
 import { UsageError } from '@raft/cli';
+import { describeMissingUnit, parseDuration } from '@raft/cli/internal';
 import type { KvClient, OperationResult } from '@raft/kv';
 import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
@@ -23,12 +24,19 @@ const maxTokens = 100_000;
 const byteFields = new Set(['key', 'value', 'lock', 'get', 'set', 'delete', 'deletePrefix', 'increment']);
 
 /** Runs a transaction, whose JSON has the same shape as the argument of `KvClient.transaction`. */
-export async function transaction(file: string, client: KvClient, options: CommonOptions): Promise<Result> {
+export async function transaction(
+  file: string,
+  client: KvClient,
+  options: CommonOptions,
+  warn?: (text: string) => void,
+): Promise<Result> {
   if (file === '-' && process.stdin.isTTY) {
     throw new UsageError('transaction needs input: pass a file name, or pipe JSON to stdin');
   }
   const { encoding } = options;
-  const request = await readTransaction(file, encoding);
+  const warnings = new Set<string>();
+  const request = decodeFields(await readDocument(file), '', encoding, warnings) as Transaction;
+  for (const warning of warnings) warn?.(warning);
   const { succeeded, revision, results } = await client.transaction(request);
   const operations = (succeeded ? request.success : request.failure) ?? [];
   const described = results.map((one, at) => {
@@ -41,8 +49,7 @@ export async function transaction(file: string, client: KvClient, options: Commo
   return result(options, `${lines.join('\n')}\n`, json, succeeded ? exitCodes.done : exitCodes.comparisonFailed);
 }
 
-/** Decodes keys and values. The client library validates the rest. */
-async function readTransaction(file: string, encoding: Encoding): Promise<Transaction> {
+async function readDocument(file: string): Promise<unknown> {
   const tokenizer = new Tokenizer();
   const parser = parseDocument();
   parser.next();
@@ -65,7 +72,7 @@ async function readTransaction(file: string, encoding: Encoding): Promise<Transa
     if (!(error instanceof InputError)) throw error;
     throw new UsageError(`the transaction ${error.message} (line ${line ?? tokenizer.line})`);
   }
-  return decodeFields(document, '', encoding) as Transaction;
+  return document;
 }
 
 function* parseDocument(): Parser<unknown> {
@@ -79,15 +86,29 @@ function* parseDocument(): Parser<unknown> {
   return document;
 }
 
-function decodeFields(value: unknown, name: string, encoding: Encoding): unknown {
+/** Decodes keys, values and durations. The client library validates the rest. */
+function decodeFields(value: unknown, name: string, encoding: Encoding, warnings: Set<string>): unknown {
   if (value === null) throw new UsageError('the transaction contains null; omit the field instead');
   if (byteFields.has(name)) {
     if (typeof value === 'string') return toBytes(value, encoding, `"${name}" field`);
     throw new UsageError(`the "${name}" field of a transaction must be a string`);
   }
+  if (name === 'ttlMs' && (typeof value === 'number' || typeof value === 'string')) return decodeTtl(value, warnings);
   if (typeof value !== 'object') return value;
-  if (Array.isArray(value)) return value.map((item) => decodeFields(item, '', encoding));
-  return Object.fromEntries(Object.entries(value).map(([field, one]) => [field, decodeFields(one, field, encoding)]));
+  if (Array.isArray(value)) return value.map((item) => decodeFields(item, '', encoding, warnings));
+  return Object.fromEntries(
+    Object.entries(value).map(([field, one]) => [field, decodeFields(one, field, encoding, warnings)]),
+  );
+}
+
+function decodeTtl(value: number | string, warnings: Set<string>): number {
+  const ms = typeof value === 'number' ? value : parseDuration(value);
+  if (Number.isNaN(ms)) {
+    throw new UsageError(`invalid "ttlMs" ${JSON.stringify(value)}: must be milliseconds, or a duration such as "30s"`);
+  }
+  const warning = describeMissingUnit(String(value), '"ttlMs"', Infinity);
+  if (warning !== undefined) warnings.add(warning);
+  return ms;
 }
 
 function resultLine(key: Uint8Array, one: OperationResult, encoding: Encoding): string {

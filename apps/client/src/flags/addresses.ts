@@ -1,11 +1,13 @@
 import { UsageError } from '@raft/cli';
-import { checkName, findDuplicate, parseAddress, splitList } from '@raft/cli/internal';
+import { findDuplicate, parseAddress } from '@raft/cli/internal';
 
 /** Parses `host:port,host:port` or `1=host:port,2=host:port`. Throws a {@link UsageError} that names `source`. */
 export function parseServers(text: string, source = '--peers'): readonly string[] {
-  const items = splitList(text);
-  const ids = items.flatMap((item) => (item.includes('=') ? checkName(item.slice(0, item.indexOf('=')), source) : []));
-  const addresses = items.map((item) => item.slice(item.indexOf('=') + 1));
+  const items = splitMembers(text);
+  const ids = items.flatMap((item) =>
+    item.includes('=') ? parseId(item.slice(0, item.lastIndexOf('=')), source) : [],
+  );
+  const addresses = items.map((item) => item.slice(item.lastIndexOf('=') + 1).trim());
   for (const address of addresses) parseAddress(address, source);
   const twice = findDuplicate([...ids.map((id) => `node ${id}`), ...addresses.map((one) => one.toLowerCase())]);
   if (twice !== undefined) throw new UsageError(`${source} lists ${twice} twice`);
@@ -14,11 +16,36 @@ export function parseServers(text: string, source = '--peers'): readonly string[
 
 /** Parses `ID=HOST:PORT`. Throws {@link UsageError}. */
 export function parseMember(text: string): { readonly id: string; readonly address: string } {
-  const [, id, address] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
+  const [, id, address] = /^(.+)=([^=]+)$/s.exec(text) ?? [];
   if (id === undefined || address === undefined) {
     throw new UsageError(`invalid member ${JSON.stringify(text)}: expected ID=HOST:PORT, such as 4=127.0.0.1:7604`);
   }
-  checkName(id, 'members');
-  parseAddress(address, 'members');
-  return { id, address };
+  parseAddress(address.trim(), 'members');
+  return { id: parseId(id, 'members'), address: address.trim() };
+}
+
+/** Splits a list at commas, except at `\,`. A trailing comma is ignored, because scripts often generate one. */
+export function splitMembers(text: string): string[] {
+  const items = text.replace(/(?<!\\),\s*$/, '').split(/(?<!\\),/);
+  return items.map((item) => item.trim());
+}
+
+/** An application can give its nodes any ID, so this rejects only what must be a mistake. Throws {@link UsageError}. */
+export function parseId(text: string, source: string): string {
+  const id = text.trim();
+  const invalid = (reason: string): Error =>
+    new UsageError(`${source}: invalid node ID ${JSON.stringify(text)}: ${reason}`);
+  if (id === '') throw invalid('must not be empty');
+  if (hasAddress(id)) throw invalid('it contains an address; separate nodes with commas');
+  return unescapeId(id);
+}
+
+/** Whether the text contains `=HOST:PORT`. */
+export function hasAddress(text: string): boolean {
+  return /(?<!\\)=[^=]*:\d/.test(text);
+}
+
+/** In an ID, `\,` and `\=` stand for the characters that would otherwise separate nodes or settings. */
+export function unescapeId(text: string): string {
+  return text.replaceAll(/\\([,=])/g, '$1');
 }

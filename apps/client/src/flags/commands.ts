@@ -3,6 +3,7 @@ import { UsageError } from '@raft/cli';
 import {
   custom,
   decimal,
+  describeMissingUnit,
   duration,
   integer,
   parseDuration,
@@ -14,7 +15,8 @@ import {
 import type { CommandLine, Flag, Program, Subcommand } from '@raft/cli/internal';
 import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
-import { readConfigure, settingNames } from './configure-request.js';
+import { unescapeId } from './addresses.js';
+import { readConfigure, settingNames, settingWarnings } from './configure-request.js';
 import { leaseActions, lockDetails, lockFlags, readLease, readLock, ttlBounds } from './lock-request.js';
 import { memberActions, membersUsage, readMembers } from './members-request.js';
 import { groups } from './options.js';
@@ -32,12 +34,18 @@ const valueFile = text('value-file', 'Read the value from this file, or from std
 const prefix = text('prefix', 'Select the keys that start with this prefix', verbatim);
 const after = text('after', 'Start after this key', verbatim);
 const file = text('file', 'The file to read, or - for stdin', { ...verbatim, default: '-' });
-const server = text('server', 'The node', verbatim);
+const server = custom('server', 'The node', unescapeId, verbatim);
 const all = toggle('all', 'Change the settings of every server');
 const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
 const fromLine = integer('from-line', 'Skip the lines before this one', { ...positive, default: 1 });
 const levels = 'linearizable, lease, local, at-least=REVISION or bounded-staleness=DURATION';
-const consistency = custom('consistency', levels, parseConsistency, { defaultDescription: 'linearizable' });
+const consistency = custom('consistency', levels, parseConsistency, {
+  defaultDescription: 'linearizable',
+  warn(given, source) {
+    const [, staleness] = /^bounded-staleness=(.*)$/.exec(given) ?? [];
+    return staleness === undefined ? undefined : describeMissingUnit(staleness, `${source} bounded-staleness`, 60);
+  },
+});
 const ttl = duration('ttl', 'Delete the key after this long, such as 30s, unless it is set again', ttlBounds);
 const ifRevision = integer('if-revision', 'Only if this is the current revision of the key', positive);
 const ifAbsent = toggle('if-absent', 'Only if the key does not exist');
@@ -174,7 +182,8 @@ const commands: Readonly<Record<Request['command'], ClientCommand>> = {
   },
   export: {
     usage: '[PREFIX]',
-    describe: 'Print the keys at one revision as a backup, except those with a TTL or a lease',
+    describe: 'Print the keys at one revision as a backup',
+    details: 'Keys with a TTL or a lease are left out, except for the records of jobs that ran with once.',
     operands: [prefix],
     read: (_line, bytes) => ({ command: 'export', prefix: bytes(prefix) ?? Buffer.alloc(0) }),
   },
@@ -243,6 +252,11 @@ export const program: Program = {
     '5 the history that a watch needs is no longer available, 6 the output could not be written,\n' +
     '7 the comparisons of a transaction failed, 124 the lock was not acquired, 125 the lock was lost.',
 };
+
+/** Returns warnings about a valid command line that may not mean what the user expects. */
+export function warningsOf(line: CommandLine): string[] {
+  return [...line.warnings(), ...(line.command === 'configure' ? settingWarnings(line.words) : [])];
+}
 
 /** Throws {@link UsageError}. */
 export function readRequest(line: CommandLine, encoding: Encoding): Request {

@@ -1,6 +1,15 @@
 import type { NodeSettings } from '@raft/core';
 import { nearest, UsageError } from '@raft/cli';
-import { findDuplicate, parseDuration, parseDurationRange, parseSize, startCommand } from '@raft/cli/internal';
+import {
+  describeMissingUnit,
+  findDuplicate,
+  parseDuration,
+  parseDurationRange,
+  parseSize,
+  plausibleSeconds,
+  startCommand,
+} from '@raft/cli/internal';
+import { unescapeId } from './addresses.js';
 
 /** The request of `configure …`. */
 export interface ConfigureRequest {
@@ -33,13 +42,23 @@ interface Format {
   /** Returns NaN for invalid text. */
   readonly parse: (text: string) => Value;
   readonly wanted: string;
+  /** For a duration, the most seconds that a number without a unit could plausibly mean. */
+  readonly maxSeconds?: number;
 }
 
 const count: Format = { parse: (text) => (/^\d+$/.test(text) ? Number(text) : NaN), wanted: 'an integer' };
 const bytes: Format = { parse: parseSize, wanted: 'a size, such as 64MiB or 64MB' };
 const formats: Readonly<Record<SettingName, Format>> = {
-  'heartbeat-interval': { parse: parseDuration, wanted: 'a duration, such as 100ms' },
-  'election-timeout': { parse: parseDurationRange, wanted: 'min-max, two durations such as 500ms-1s' },
+  'heartbeat-interval': {
+    parse: parseDuration,
+    wanted: 'a duration, such as 100ms',
+    maxSeconds: plausibleSeconds.heartbeat,
+  },
+  'election-timeout': {
+    parse: parseDurationRange,
+    wanted: 'min-max, two durations such as 500ms-1s',
+    maxSeconds: plausibleSeconds.election,
+  },
   'snapshot-threshold': count,
   'snapshot-threshold-bytes': bytes,
   'retained-entries': count,
@@ -50,14 +69,14 @@ const formats: Readonly<Record<SettingName, Format>> = {
 
 /** Reads `[ID|ADDRESS] [NAME=VALUE …]`. The server checks the values, like its own flags. Throws {@link UsageError}. */
 export function readConfigure(words: readonly string[], isForAll: boolean): ConfigureRequest {
-  const servers = words.filter((word) => !word.includes('='));
+  const servers = words.filter((word) => !isSetting(word)).map(unescapeId);
   const [server, another] = servers;
   if (another !== undefined) {
     throw new UsageError(
       `unexpected argument ${JSON.stringify(another)}; configure takes one server or --all, and settings as NAME=VALUE`,
     );
   }
-  const given = words.filter((word) => word.includes('=')).map(readSetting);
+  const given = words.filter(isSetting).map(readSetting);
   const twice = findDuplicate(given.map(([name]) => name));
   if (twice !== undefined) throw new UsageError(`${twice} is specified twice`);
   if (server !== undefined && isForAll) throw new UsageError(`cannot use both a server (${server}) and --all`);
@@ -72,9 +91,26 @@ export function readConfigure(words: readonly string[], isForAll: boolean): Conf
   };
 }
 
-function readSetting(word: string): [SettingName, Value] {
+/** Takes words that {@link readConfigure} has accepted. */
+export function settingWarnings(words: readonly string[]): string[] {
+  return words.filter(isSetting).flatMap((word) => {
+    const [name, text] = splitSetting(word);
+    const { maxSeconds = 0 } = formats[name as SettingName];
+    return describeMissingUnit(text.trim(), name, maxSeconds) ?? [];
+  });
+}
+
+function isSetting(word: string): boolean {
+  return /(?<!\\)=/.test(word);
+}
+
+function splitSetting(word: string): [name: string, text: string] {
   const at = word.indexOf('=');
-  const [name, text] = [word.slice(0, at).replace(/^--/, ''), word.slice(at + 1)];
+  return [word.slice(0, at).replace(/^--/, ''), word.slice(at + 1)];
+}
+
+function readSetting(word: string): [SettingName, Value] {
+  const [name, text] = splitSetting(word);
   const names = Object.keys(settingNames);
   if (!Object.hasOwn(settingNames, name)) {
     const meant = nearest(name, names);

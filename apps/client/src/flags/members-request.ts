@@ -1,7 +1,7 @@
 import type { MembershipChange } from '@raft/core';
 import { UsageError } from '@raft/cli';
-import { checkName, findDuplicate, shellQuote, splitList } from '@raft/cli/internal';
-import { parseMember } from './addresses.js';
+import { findDuplicate, shellQuote } from '@raft/cli/internal';
+import { hasAddress, parseId, parseMember, splitMembers } from './addresses.js';
 
 /** The request of `members …`. */
 export type MembersRequest =
@@ -37,7 +37,7 @@ function readChange([action, ...words]: readonly string[]): MembershipChange {
   if (!changes.some((change) => change === action)) {
     throw new UsageError(`unknown command: members ${action}; usage: ${membersUsage}`);
   }
-  const members = words.flatMap(splitList);
+  const members = words.flatMap(splitMembers);
   if (action === 'replace') return readReplacement(members);
   if (members.length === 0) throw new UsageError(`members ${action} needs a member: ${membersUsage}`);
   if (action === 'promote') return { add: readIds(members) };
@@ -58,7 +58,7 @@ function readReplacement(members: readonly string[]): MembershipChange {
     throw new UsageError('members replace needs the old node and the new one: members replace OLD NEW=HOST:PORT');
   }
   const { id, address } = parseMember(replacement);
-  if (id === old) {
+  if (id === parseId(old, 'members')) {
     throw new UsageError(
       `cannot replace node ${old} with itself; give the new node an unused ID, or run members move ${shellQuote(`${old}=HOST:PORT`)}`,
     );
@@ -67,10 +67,12 @@ function readReplacement(members: readonly string[]): MembershipChange {
 }
 
 function readIds(members: readonly string[]): readonly string[] {
-  checkUnique(members);
-  const invalid = members.find((text) => text.includes('='));
-  if (invalid === undefined) return members.map((text) => checkName(text, 'members'));
-  throw new UsageError(`invalid node ID ${JSON.stringify(invalid)}: pass only the ID, such as 4`);
+  const member = members.find(hasAddress);
+  if (member !== undefined)
+    throw new UsageError(`invalid node ID ${JSON.stringify(member)}: pass only the ID, such as 4`);
+  const ids = members.map((text) => parseId(text, 'members'));
+  checkUnique(ids);
+  return ids;
 }
 
 function checkUnique(ids: readonly string[]): void {

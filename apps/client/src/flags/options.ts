@@ -30,6 +30,8 @@ const connection = {
     min: 1,
     max: 3_600_000,
     default: 5000,
+    // A few hundred milliseconds is a common way to fail fast.
+    maxSeconds: 180,
     defaultDescription: '5s, or up to 1m while a large value is transferred',
   }),
 };

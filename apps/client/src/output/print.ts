@@ -18,8 +18,8 @@ export function jsonOf(
 
 /** Encodes a key with its value and metadata for JSON. Fields that do not apply are undefined, and so are omitted. */
 export function itemJson(item: KvItem, encoding: Encoding): object {
-  const { revision, createRevision, version, lease, ephemeral } = item;
-  return { ...jsonOf(item, encoding), revision, createRevision, version, lease, ephemeral };
+  const { revision, createRevision, version, lease, ephemeral, ttlMs } = item;
+  return { ...jsonOf(item, encoding), revision, createRevision, version, lease, ephemeral, ttlMs };
 }
 
 /** Returns a value, as raw bytes or base64, followed by a line feed. */

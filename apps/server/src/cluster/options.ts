@@ -1,6 +1,15 @@
 import { resolve } from 'node:path';
 import type { TlsFileNames } from '@raft/cli';
-import { choice, integer, readTlsFiles, text, tlsFileFlags, toggle } from '@raft/cli/internal';
+import {
+  choice,
+  describeMissingUnit,
+  integer,
+  plausibleSeconds,
+  readTlsFiles,
+  text,
+  tlsFileFlags,
+  toggle,
+} from '@raft/cli/internal';
 import type { CommandLine, Program } from '@raft/cli/internal';
 import { directory } from '../flags/directory.js';
 import { storageNames, storages } from '../storages.js';
@@ -28,8 +37,12 @@ const flags = {
 };
 const tls = toggle('tls', 'Encrypt all traffic, with certificates that are created in the directory');
 const forwarded = {
-  heartbeat: text('heartbeat-interval', 'Time between heartbeats, such as 100ms'),
-  election: text('election-timeout', 'Range of the election timeout, such as 500ms-1s'),
+  heartbeat: text('heartbeat-interval', 'Time between heartbeats, such as 100ms', {
+    warn: (given, source) => describeMissingUnit(given, source, plausibleSeconds.heartbeat),
+  }),
+  election: text('election-timeout', 'Range of the election timeout, such as 500ms-1s', {
+    warn: (given, source) => describeMissingUnit(given, source, plausibleSeconds.election),
+  }),
   logLevel: text('log-level', 'Minimum level to log'),
 };
 

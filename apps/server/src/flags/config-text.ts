@@ -10,9 +10,15 @@ const peersExample = 'lines such as "1: host:port", or a list of maps with "id" 
 
 /**
  * Parses a `--config` file into the text that each flag would have on the command line, so that the flag validates it.
+ * `onNull` is called for each flag that is null.
  * Throws {@link UsageError}, whose message never includes a value, because that may be a misplaced secret.
  */
-export function parseConfig(text: string, source: string, flags: readonly Flag[]): ReadonlyMap<string, string> {
+export function parseConfig(
+  text: string,
+  source: string,
+  flags: readonly Flag[],
+  onNull?: (flag: Flag) => void,
+): ReadonlyMap<string, string> {
   const content = readYaml(text, source);
   const settings = new Map<string, string>();
   if (content.kind === 'null') return settings;
@@ -22,6 +28,7 @@ export function parseConfig(text: string, source: string, flags: readonly Flag[]
     if (flag === undefined) throw new UsageError(`${source}: unknown option ${name}; ${adviceFor(name, flags)}`);
     const given = textOf(value, flag, `${source}: ${name}`);
     if (given !== undefined) settings.set(name, given);
+    if (value.kind === 'null') onNull?.(flag);
   }
   return settings;
 }

@@ -1,6 +1,6 @@
 import { readTextFile } from '@raft/cli';
 import { parseCommandLine, requireUtf8 } from '@raft/cli/internal';
-import type { CommandLine, Environment, Program } from '@raft/cli/internal';
+import type { CommandLine, Environment, Flag, Program } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { configFlags, configurableFlags } from './config-file.js';
 
@@ -22,9 +22,20 @@ export async function readFlags(
   const source = `${file.name} ${file.path}`;
   // Loaded on demand, because most servers start without a config file.
   const { parseConfig } = await import('./config-text.js');
-  const values = [...parseConfig(readConfig(file.path, source), source, configurableFlags(program))];
+  const security = Object.values(program.groups['Security'] ?? {});
+  const warnings: string[] = [];
+  // A template renders a missing variable as null, which would silently turn a protection off.
+  const onNull = (flag: Flag): void => {
+    if (!security.includes(flag) || line.raw(flag) !== undefined) return;
+    if (flag.name === 'cluster-token-file' && env['RAFT_CLUSTER_TOKEN'] !== undefined) return;
+    warnings.push(
+      `${source}: the security setting ${flag.name} is null, so it is not set; give it a value or remove it`,
+    );
+  };
+  const values = [...parseConfig(readConfig(file.path, source), source, configurableFlags(program), onNull)];
   return line.withDefaults(
     values.map(([name, text]) => [name, { text, source: `${source}: ${name}`, origin: 'file' }]),
+    warnings,
   );
 }
 

@@ -6,6 +6,7 @@ import {
   duration,
   integer,
   parseAddress,
+  plausibleSeconds,
   range,
   size,
   text,
@@ -69,10 +70,12 @@ const storage = {
 const raft = {
   heartbeatIntervalMs: duration('heartbeat-interval', 'Time between heartbeats to an idle follower', {
     ...milliseconds,
+    maxSeconds: plausibleSeconds.heartbeat,
     default: 100,
   }),
   electionTimeoutMs: range('election-timeout', 'min-max; min is at least two heartbeat intervals', {
     ...milliseconds,
+    maxSeconds: plausibleSeconds.election,
     default: { min: 500, max: 1000 },
   }),
   priority: integer('priority', 'The node with the highest priority leads; 0: only if no other node can', {

@@ -1,5 +1,7 @@
+import type { Logger } from '@raft/core';
 import { forceExit } from '@raft/cli/internal';
 import { describeExposure, describeHttpExposure } from '../auth/options.js';
+import { withClientFlags } from './client-command.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
 import { createLog } from './log.js';
@@ -35,7 +37,8 @@ export async function runServer(options: ServerOptions, notes: readonly string[]
 
 async function start(options: ServerOptions, log: Log, onFatal: (error: unknown) => void): Promise<RunningServer> {
   const earlierData = await checkEarlierData(options);
-  const server = await startServer({ ...options, version, logger: log.logger, onFatal });
+  const logger: Logger = (level, message, fields) => log.logger(level, withClientFlags(message, options), fields);
+  const server = await startServer({ ...options, version, logger, onFatal });
   announce(server, options, log);
   if (earlierData === 'none') {
     // Without the marker, a later start with `--join` cannot be detected as an operator error.

@@ -25,14 +25,23 @@ export class CommandLine {
   /** The arguments after `--`. They are also the last of {@link words}. */
   readonly rest: readonly string[];
   readonly env: Environment;
+  /** The flags that the command accepts. */
+  readonly flags: readonly Flag[];
   readonly #settings: ReadonlyMap<string, Setting>;
+  readonly #warnings: readonly string[];
 
-  constructor(parts: Pick<CommandLine, 'command' | 'words' | 'rest' | 'env'>, settings: ReadonlyMap<string, Setting>) {
+  constructor(
+    parts: Pick<CommandLine, 'command' | 'words' | 'rest' | 'env' | 'flags'>,
+    settings: ReadonlyMap<string, Setting>,
+    warnings: readonly string[] = [],
+  ) {
     this.command = parts.command;
     this.words = parts.words;
     this.rest = parts.rest;
     this.env = parts.env;
+    this.flags = parts.flags;
     this.#settings = settings;
+    this.#warnings = warnings;
   }
 
   /** Returns the value of a flag, or its default. Throws {@link UsageError}. */
@@ -81,9 +90,18 @@ export class CommandLine {
     return this.#settings.get(name)?.origin;
   }
 
-  /** Adds settings of lower precedence. */
-  withDefaults(settings: Iterable<readonly [string, Setting]>): CommandLine {
-    return new CommandLine(this, new Map([...settings, ...this.#settings]));
+  /** Returns warnings about the settings in effect that may not mean what the user expects. */
+  warnings(): string[] {
+    const ofFlags = this.flags.flatMap((flag) => {
+      const given = this.raw(flag);
+      return given === undefined ? [] : (flag.warn?.(plainValue(given), this.source(flag)) ?? []);
+    });
+    return [...this.#warnings, ...ofFlags];
+  }
+
+  /** Adds settings of lower precedence, and warnings about their source. */
+  withDefaults(settings: Iterable<readonly [string, Setting]>, warnings: readonly string[]): CommandLine {
+    return new CommandLine(this, new Map([...settings, ...this.#settings]), [...this.#warnings, ...warnings]);
   }
 }
 

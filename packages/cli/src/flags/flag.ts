@@ -1,5 +1,6 @@
 import { readSwitch } from '../spellings.js';
 import { UsageError } from '../usage-error.js';
+import { describeMissingUnit } from './missing-unit.js';
 import {
   formatDuration,
   formatSize,
@@ -31,6 +32,13 @@ interface FlagOptions<Default> {
   readonly defaultDescription?: string;
   /** The text is user data: it may be empty, and surrounding quotes and spaces are part of it. */
   readonly verbatim?: true;
+  /** Returns a warning if the text is valid, but may not mean what the user expects. */
+  readonly warn?: (text: string, source: string) => string | undefined;
+}
+
+interface DurationOptions {
+  /** The most seconds that a number without a unit could plausibly mean. Default: the upper bound. */
+  readonly maxSeconds?: number;
 }
 
 interface Bounds<Unit = string> {
@@ -98,7 +106,7 @@ export function decimal(name: string, describe: string, options: Bounds & { read
 export function duration<Default extends number | undefined = undefined>(
   name: string,
   describe: string,
-  options: Bounds<TimeUnit> & FlagOptions<Default>,
+  options: Bounds<TimeUnit> & FlagOptions<Default> & DurationOptions,
 ): Flag<number | NoInfer<Default>> {
   const { min, max, unit = 'ms' } = options;
   const format = (value: number): string => (unit === 'd' ? `${value}d` : formatDuration(value * unitsMs[unit]));
@@ -109,14 +117,14 @@ export function duration<Default extends number | undefined = undefined>(
     return reject(given, source, `a duration ${bounds}, in ${listUnits(Object.keys(unitsMs), unit)}`);
   };
   const shown = options.default === undefined ? {} : { defaultDescription: format(options.default) };
-  return { name, describe, type: 'duration', parse, ...shown, ...options };
+  return { name, describe, type: 'duration', parse, ...(unit === 'ms' && unitWarning(options)), ...shown, ...options };
 }
 
 /** Two durations, written `min-max`. Bare numbers, the bounds and the values are milliseconds. */
 export function range(
   name: string,
   describe: string,
-  options: Bounds<never> & { readonly default: Bounds<never> },
+  options: Bounds<never> & DurationOptions & { readonly default: Bounds<never> },
 ): Flag<Bounds<never>> {
   const example = `${formatDuration(options.default.min)}-${formatDuration(options.default.max)}`;
   const parse = (given: string, source: string): Bounds<never> => {
@@ -125,7 +133,11 @@ export function range(
     const bounds = `from ${formatDuration(options.min)} to ${formatDuration(options.max)}`;
     return reject(given, source, `min-max, two durations ${bounds} with min less than max, such as ${example}`);
   };
-  return { name, describe, type: 'duration', parse, defaultDescription: example, ...options };
+  return { name, describe, type: 'duration', parse, defaultDescription: example, ...unitWarning(options), ...options };
+}
+
+function unitWarning({ max, maxSeconds = max / 1000 }: Bounds & DurationOptions): Pick<Flag, 'warn'> {
+  return { warn: (given, source) => describeMissingUnit(given, source, maxSeconds) };
 }
 
 /** An amount of data, such as `64MiB` or `1GB`. A bare number, the bounds and the value are in `unit` (default: bytes). */

@@ -65,7 +65,7 @@ export async function parseCommandLine(
     settings.set(operand, { text, source: operand, origin: 'arguments' });
   }
   const rest = args.includes('--') ? args.slice(args.indexOf('--') + 1) : [];
-  return new CommandLine({ command, words, rest, env }, settings);
+  return new CommandLine({ command, words, rest, env, flags: accepted }, settings);
 }
 
 /** Returns the positional arguments, and every value of each flag that was given. */
