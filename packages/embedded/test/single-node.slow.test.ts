@@ -112,7 +112,7 @@ it.each<[object, string]>([
   [{ peer: peers }, 'unknown option "peer"'],
   [{ directory: undefined }, 'invalid directory'],
   [{ peers }, 'invalid id undefined: must be one of peers ("1", "2")'],
-  [{ id: 1, peers }, 'invalid id 1'],
+  [{ id: 1.5, peers }, 'invalid id 1.5'],
   [{ id: '3', peers }, 'invalid id "3"'],
   [{ id: '1', peers: '' }, 'invalid peers'],
   [{ id: '1', peers: {} }, 'no members'],

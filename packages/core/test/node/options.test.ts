@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, test, vi } from 'vitest';
-import { createNode, InvalidArgumentError, silent, systemClock } from '../../src/index.js';
+import { guardLogger } from '../../src/callbacks.js';
+import { createNode, InvalidArgumentError, systemClock } from '../../src/index.js';
 import { resolveOptions } from '../../src/node/options/resolve-options.js';
 import type { Options } from './support/cluster.js';
 import { recorder } from './support/recorder.js';
@@ -134,7 +135,7 @@ describe('the doc comment of each option states its default', () => {
     '`default`': 'default',
     '`systemClock()`': systemClock(),
     '`Math.random`': Math.random,
-    '`silent`': silent,
+    '`silent`': guardLogger(undefined),
     '500 to 1000': { min: 500, max: 1000 },
     true: true,
     false: false,

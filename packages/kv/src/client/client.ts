@@ -12,7 +12,7 @@ import {
   protoRequest,
   readLevelToProto,
 } from '@raft/service/internal';
-import type { Bytes } from '../bytes.js';
+import { type Bytes, checkBytes } from '../bytes.js';
 import { type KvLimitOptions, resolveLimits } from '../limits.js';
 import type {
   CompareAndSetResult,
@@ -185,6 +185,7 @@ export class KvClient extends ClusterClient {
   /** Atomically deletes all keys that start with `prefix`, which must not be empty. */
   async deletePrefix(prefix: Bytes, options: CallOptions = noOptions): Promise<DeletePrefixResult> {
     options = checkCall('deletePrefix', options, callOptionNames);
+    checkBytes('prefix', prefix);
     const { results, revision } = await this.#transactions.run({ success: [{ deletePrefix: prefix }] }, options);
     return { deleted: onlyResult(results, 'deletePrefix').deleted, revision };
   }
@@ -195,6 +196,7 @@ export class KvClient extends ClusterClient {
    */
   async increment(key: Bytes, by: number = 1, options: CallOptions = noOptions): Promise<IncrementResult> {
     options = checkCall('increment', options, callOptionNames);
+    checkBytes('key', key);
     const { results, revision } = await this.#transactions.run({ success: [{ increment: key, by }] }, options);
     return { value: onlyResult(results, 'increment').value, revision };
   }

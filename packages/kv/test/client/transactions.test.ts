@@ -167,11 +167,11 @@ describe('invalid arguments', () => {
       typeof world
     >[0]);
     servers.on('a', leads);
-    for (let count = 0; count < 2; count++) await client.delete('k', { revision: 1, unset: undefined } as object);
+    for (let count = 0; count < 2; count++) await client.delete('k', { timeout: 1, unset: undefined } as object);
     await client.get('k', { level: 'local', timeoutMs: 100 });
     expect(warnings).toEqual([
       'ignoring unknown option "timeout" for KvClient; use timeoutMs',
-      'ignoring unknown option "revision" for delete; use ifRevision',
+      'ignoring unknown option "timeout" for delete; use timeoutMs',
     ]);
     expect(servers.asked).toHaveLength(3);
   });

@@ -211,8 +211,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   readonly random?: Random;
   /**
    * Receives the node's log messages.
-   * @defaultValue `silent`: a library should not log unless asked to. Only misspelled options are reported on the
-   * console.
+   * @defaultValue `silent`: a library should not log unless asked to. Only misspelled options and errors thrown by
+   * callbacks are reported on the console.
    */
   readonly logger?: Logger;
 }
