@@ -2,6 +2,7 @@ import { NotLeaderError } from '@raft/core';
 import type { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import { HistoryGoneError, type KvChange, type KvWatch } from '../../src/index.js';
+import { encodeError } from '../../src/wire/response.js';
 import { watch as follow } from '../support/outcome.js';
 import { type Script, silent } from '../support/servers.js';
 import { world } from '../support/world.js';
@@ -10,10 +11,10 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 /** A server with `count` changes to one key, starting at revision 1. */
 function withChanges(count: number, oldest = 1, pageSize = 3): Script {
-  return ({ request, answer, error }) => {
+  return ({ request, answer, raw }) => {
     const { fromRevision: from } = request.watch as kvV1.WatchRequest;
     if (from === 0) return answer({ watch: { nextRevision: count + 1 } });
-    if (from < oldest) return error(new HistoryGoneError(from, oldest));
+    if (from < oldest) return raw(encodeError(new HistoryGoneError(from, oldest)));
     const page = Array.from({ length: Math.max(0, Math.min(pageSize, count + 1 - from)) }, (_, i) => ({
       key: bytes('k'),
       value: bytes(`v${from + i}`),
