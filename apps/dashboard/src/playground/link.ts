@@ -17,6 +17,9 @@ export interface PageState {
 /** The most nodes that fit in the diagram. */
 export const MAX_NODES = 9;
 
+/** The longest script that a link can hold. Compressed data can expand a thousandfold. */
+export const MAX_SCRIPT_BYTES: number = 256 * 1024;
+
 /** `#s=commit-figure-8&n=42&do=17:crash+1~25:heal`, `#seed=8123&n=42`, `#simulate=7&faults=0,3` */
 export async function writeLink({ source, frame, interventions }: PageState): Promise<string> {
   const fields = new URLSearchParams();
@@ -73,7 +76,9 @@ function nodesIn(text: string | null): number | undefined {
 }
 
 async function compress(text: string): Promise<string> {
-  const bytes = await pipe(new TextEncoder().encode(text), new CompressionStream('deflate-raw'));
+  const bytes = new Uint8Array(
+    await readAll(new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw'))),
+  );
   return btoa(String.fromCodePoint(...bytes))
     .replaceAll('+', '-')
     .replaceAll('/', '_')
@@ -83,12 +88,25 @@ async function compress(text: string): Promise<string> {
 async function decompress(code: string): Promise<string> {
   const binary = atob(code.replaceAll('-', '+').replaceAll('_', '/'));
   const bytes = Uint8Array.from(binary, (letter) => letter.codePointAt(0) ?? 0);
-  return new TextDecoder().decode(await pipe(bytes, new DecompressionStream('deflate-raw')));
+  let length = 0;
+  const limit = new TransformStream<Uint8Array, Uint8Array>({
+    transform(chunk, output) {
+      length += chunk.length;
+      if (length > MAX_SCRIPT_BYTES) throw new RangeError(`the script is longer than ${MAX_SCRIPT_BYTES} bytes`);
+      output.enqueue(chunk);
+    },
+  });
+  // A browser decompresses each input chunk in full, so small chunks are what bounds its memory.
+  let offset = 0;
+  const input = new ReadableStream<Uint8Array<ArrayBuffer>>({
+    pull: (output) =>
+      offset < bytes.length ? output.enqueue(bytes.subarray(offset, (offset += 1024))) : output.close(),
+  });
+  return new TextDecoder().decode(
+    await readAll(input.pipeThrough(new DecompressionStream('deflate-raw')).pipeThrough(limit)),
+  );
 }
 
-async function pipe(
-  bytes: Uint8Array<ArrayBuffer>,
-  through: CompressionStream | DecompressionStream,
-): Promise<Uint8Array> {
-  return new Uint8Array(await new Response(new Blob([bytes]).stream().pipeThrough(through)).arrayBuffer());
+function readAll(stream: ReadableStream<Uint8Array>): Promise<ArrayBuffer> {
+  return new Response(stream).arrayBuffer();
 }
