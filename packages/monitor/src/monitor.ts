@@ -1,7 +1,16 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { InvalidArgumentError } from '@raft/core';
-import type { RaftNode } from '@raft/core';
-import { instrumentsOf } from '@raft/core/internal';
+import type { Logger, RaftNode } from '@raft/core';
+import {
+  checkInteger,
+  checkOptional,
+  checkOptions,
+  checkType,
+  instrumentsOf,
+  logFailure,
+  requireSync,
+  wrongType,
+} from '@raft/core/internal';
 import type { Tokens } from '@raft/service';
 import { memberSource } from './live/member.js';
 import type { Metrics } from './metrics.js';
@@ -36,7 +45,7 @@ export type MonitorHandler = (request: IncomingMessage, response: ServerResponse
 
 /**
  * Serves a node's dashboard, `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
- * There is nothing to close: event streams end when the node stops. Throws {@link InvalidArgumentError}.
+ * There is nothing to close: event streams end when the node stops or the server closes. Throws {@link InvalidArgumentError}.
  */
 export function monitor(node: MonitoredNode, options: MonitorOptions = {}): MonitorHandler {
   const instruments = instrumentsOf(node ?? {});
@@ -45,6 +54,8 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
       'cannot monitor this object: expected a node from createNode() or startNode(); did you forget await?',
     );
   }
+  const { logger } = instruments.host;
+  checkOptions('monitor', options, optionNames, logger);
   validateOptions(options);
   const readiness = new Readiness(node, options.tls);
   // prom-client is loaded, and measurements start, at the first scrape.
@@ -61,23 +72,31 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
       metrics: async () => (await (metrics ??= loadMetrics())).render(),
       live: memberSource(instruments),
     },
-    options,
+    { ...options, tokens: options.tokens && logFailures(options.tokens, logger) },
   );
 }
 
-function validateOptions({ tokens, hosts = [], maxViewers = 0, tls }: MonitorOptions): void {
-  if (tokens !== undefined && typeof tokens !== 'function') {
-    throw new InvalidArgumentError(
-      'invalid tokens option: must be a function that returns the permissions for a token',
-    );
-  }
-  if (!Array.isArray(hosts) || hosts.some((host) => typeof host !== 'string')) {
-    throw new InvalidArgumentError('invalid hosts: must be an array of host names');
-  }
-  if (tls !== undefined && typeof tls?.expiresAt !== 'number') {
-    throw new InvalidArgumentError('invalid tls.expiresAt: must be a time in milliseconds since the Unix epoch');
-  }
-  if (!Number.isInteger(maxViewers) || maxViewers < 0) {
-    throw new InvalidArgumentError(`invalid maxViewers ${maxViewers}: must be a non-negative integer`);
+/** A failed lookup fails its request with status 500, which only the client would see. */
+function logFailures(tokens: Tokens, logger: Logger): Tokens {
+  return (token) => {
+    try {
+      return requireSync(tokens(token), 'tokens');
+    } catch (error) {
+      logFailure(logger, 'tokens')(error);
+      throw error;
+    }
+  };
+}
+
+const optionNames: readonly (keyof MonitorOptions)[] = ['tokens', 'hosts', 'version', 'maxViewers', 'tls'];
+
+function validateOptions({ tokens, hosts = [], version, maxViewers = 0, tls }: MonitorOptions): void {
+  checkOptional('tokens', tokens, 'function');
+  checkOptional('version', version, 'string');
+  checkInteger('maxViewers', maxViewers, 0);
+  if (!Array.isArray(hosts)) throw wrongType('hosts', 'an array of host names', hosts);
+  for (const [index, host] of hosts.entries()) checkType(`hosts[${index}]`, host, 'string');
+  if (tls !== undefined && (typeof tls?.expiresAt !== 'number' || Number.isNaN(tls.expiresAt))) {
+    throw wrongType('tls.expiresAt', 'a time in milliseconds since the Unix epoch', tls?.expiresAt);
   }
 }

@@ -1,5 +1,7 @@
 import type { ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
+import type { Timer } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import { privateHeaders, send } from '../responses.js';
 import type { LiveReport } from './report.js';
 
@@ -29,14 +31,14 @@ export class LiveStream {
   readonly #maxViewers: number;
   /** Keyed by connection, because a queued pipelined response does not emit `close`. */
   readonly #viewers = new Map<Socket, Viewer>();
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
 
   constructor(source: LiveSource, maxViewers = 128) {
     this.#source = source;
     this.#maxViewers = maxViewers;
   }
 
-  /** Responds with the stream, until the client disconnects or `mayRead` returns false. */
+  /** Responds with the stream, until the client disconnects, the server closes or `mayRead` returns false. */
   add(response: ServerResponse, mayRead: () => boolean): void {
     const { socket } = response.req;
     // A stream ends with its connection, so a second one on that connection would never start.
@@ -57,14 +59,17 @@ export class LiveStream {
     // A failed write also closes the socket, which is handled next.
     response.on('error', () => {});
     socket.once('close', () => this.#remove(socket));
-    this.#timer ??= setInterval(() => this.#send([...this.#viewers.values()]), eventIntervalMs).unref();
+    this.#timer ??= realTime.setInterval(() => this.#send([...this.#viewers.values()]), eventIntervalMs, {
+      ref: false,
+    });
     this.#send([viewer]);
   }
 
   #send(viewers: readonly Viewer[]): void {
     let event: string | undefined;
     for (const { response, mayRead } of viewers) {
-      if (!isAllowed(mayRead)) endStream(response);
+      endIfServerIsClosing(response);
+      if (response.writableEnded || !isAllowed(mayRead)) endStream(response);
       // A slow reader skips events. Each event is a complete report, so it loses nothing.
       else if (!response.writableNeedDrain) response.write((event ??= this.#nextEvent()));
     }
@@ -77,7 +82,7 @@ export class LiveStream {
   #remove(socket: Socket): void {
     this.#viewers.delete(socket);
     if (this.#viewers.size > 0) return;
-    clearInterval(this.#timer);
+    this.#timer?.cancel();
     this.#timer = undefined;
     this.#source.release();
   }
@@ -87,10 +92,22 @@ function isAllowed(mayRead: () => boolean): boolean {
   try {
     return mayRead();
   } catch {
-    // This runs the application's `tokens` function in a timer, where an error would crash the process. The page
-    // reconnects, and that request reports the error.
+    // This runs the application's `tokens` function in a timer, where an error would crash the process. The error
+    // has been logged.
     return false;
   }
+}
+
+/**
+ * `server.close` waits for every response to end, and emits no event until then, so streams have to poll. A server that
+ * is handed its connections never listens, but unlike a closing server it has not accepted any either.
+ */
+function endIfServerIsClosing(response: ServerResponse): void {
+  const { server } = response.req.socket as { readonly server?: Server | null };
+  if (server?.listening !== false) return;
+  server.getConnections((_error, accepted) => {
+    if (accepted > 0) response.end();
+  });
 }
 
 function endStream(response: ServerResponse): void {
