@@ -50,17 +50,20 @@ const noLogger: Logger = (_level, message, fields) => {
 const guardedLoggers = new WeakSet<Logger>([noLogger]);
 
 /**
- * Returns a logger that never throws or rejects. The first failure of `logger` is printed to the console. Without
- * `logger`, only failed callbacks are printed. A logger that is already guarded is returned as it is.
+ * Returns a logger that never throws or rejects. If `logger` fails, the console gets its first failure and every error
+ * message that it loses. Without `logger`, only failed callbacks are printed. Guarding a logger twice has no effect.
  */
 export function guardLogger(logger: Logger | undefined): Logger {
   if (!logger) return noLogger;
   if (guardedLoggers.has(logger)) return logger;
   let hasFailed = false;
-  const guarded = guard(logger, (error) => {
-    if (!hasFailed) printError('the logger threw an error; its later errors are not reported', error);
-    hasFailed = true;
-  });
+  const guarded: Logger = (...args) => {
+    const [level, message] = args;
+    guard(logger, (error) => {
+      if (!hasFailed || level === 'error') printError(`the logger threw an error while logging "${message}"`, error);
+      hasFailed = true;
+    })(...args);
+  };
   guardedLoggers.add(guarded);
   return guarded;
 }

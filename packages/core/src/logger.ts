@@ -1,8 +1,8 @@
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /**
- * Receives log messages from a node, a transport or a storage backend. Must not block or throw. The wording of
- * `message` may change, so applications should match on the stable name in `fields.event` instead.
+ * Receives log messages from a node, a transport or a storage backend. Must not block. If it throws or rejects, the
+ * error goes to the console. The wording of `message` may change, so match on the stable name in `fields.event`.
  */
 export type Logger = (level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>) => void;
 

@@ -1,5 +1,6 @@
 import { InvalidArgumentError, TransportError } from '@raft/core';
 import type { Address, CallHandler, GroupId, MemberIdentity, NodeId, Transport } from '@raft/core';
+import { guard, logFailure } from '@raft/core/internal';
 import { dial } from './link/outbound.js';
 import type { Dialer } from './link/outbound.js';
 import { NetworkTransport } from './network-transport.js';
@@ -11,6 +12,7 @@ import type { PipeListener } from './pipe/pipe.js';
 import type { TlsConfig } from './security/tls.js';
 import { InboundConnections } from './server/inbound.js';
 import type { TokenOptions } from './server/unauthenticated.js';
+import { guardTokenCheck } from './server/unauthenticated.js';
 
 export interface TransportStats {
   readonly peers: Readonly<Record<NodeId, PeerStats>>;
@@ -26,6 +28,7 @@ type FramedOptions = NetworkTransportOptions & TokenOptions & { readonly tls?: T
 export abstract class FramedTransport extends NetworkTransport implements Transport {
   protected readonly dialer: Dialer;
   protected readonly inbound: InboundConnections;
+  protected readonly isValidToken: TokenOptions['isValidToken'];
   #listening: Promise<PipeListener> | undefined;
 
   /** Without `onCall`, client handshakes are rejected. */
@@ -39,13 +42,14 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     );
     super(options, dialer.limits, dialPeer);
     this.dialer = dialer;
+    this.isValidToken = options.isValidToken && guardTokenCheck(options.isValidToken, this.logger);
     this.inbound = new InboundConnections({
       self: this.self,
       log: this.log,
       clock: dialer.clock,
       limits: dialer.limits,
-      onCall,
-      isValidToken: options.isValidToken,
+      onCall: onCall && this.#guardHandler(onCall),
+      isValidToken: this.isValidToken,
       peerConnected: ({ nodeId, address, foundAt }) => this.peers.connected(nodeId, address, foundAt),
       peerLost: (peer) => this.peerLost(peer),
       receive: (peer, envelope) => this.receive(peer, envelope),
@@ -53,7 +57,12 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   }
 
   serve(handler: CallHandler): void {
-    this.inbound.serve(handler);
+    this.inbound.serve(this.#guardHandler(handler));
+  }
+
+  /** The call is left to time out. A refusal would tell the client that it had no effect, which is not certain. */
+  #guardHandler(handler: CallHandler): CallHandler {
+    return guard(handler, logFailure(this.logger, 'onCall'));
   }
 
   probe(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>> {

@@ -1,5 +1,6 @@
-import { InvalidArgumentError, silent, systemClock, TransportError } from '@raft/core';
+import { InvalidArgumentError, systemClock, TransportError } from '@raft/core';
 import type { Address, Clock, GroupId, Logger, Message, NodeId, Random, Receiver, Transport } from '@raft/core';
+import { guardLogger } from '@raft/core/internal';
 import { advertised, formatAddress, parseAddress } from './link/address.js';
 import { ClusterSecret } from './security/cluster-secret.js';
 import type { ClusterToken } from './security/cluster-secret.js';
@@ -37,6 +38,7 @@ export interface NetworkTransportOptions {
 /** Base class of the network transports. Manages groups, peers and the start/close lifecycle. */
 export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
   protected readonly self: Self;
+  protected readonly logger: Logger;
   protected readonly log: ThrottledLog;
   protected readonly receivers: Receivers;
   protected readonly peers: Peers;
@@ -45,21 +47,15 @@ export abstract class NetworkTransport implements Omit<Transport, 'probe'> {
   #closing: Promise<void> | undefined;
 
   constructor(options: NetworkTransportOptions, limits: PeerContext['limits'], dial: PeerDial) {
-    const {
-      nodeId,
-      clusterId,
-      clusterToken,
-      advertise,
-      clock = systemClock(),
-      logger = silent,
-      random = Math.random,
-    } = options;
+    const { nodeId, clusterId, clusterToken, advertise, clock = systemClock(), random = Math.random } = options;
+    const logger = guardLogger(options.logger);
     if (nodeId === '') throw new InvalidArgumentError('nodeId must not be empty');
     if (clusterId === '') throw new InvalidArgumentError('clusterId must not be empty');
     this.#address = formatAddress(parseAddress(options.listen));
     if (advertise !== undefined) parseAddress(advertise);
     this.receivers = new Receivers(nodeId);
     this.self = this.receivers.self(clusterId, clusterToken && new ClusterSecret(clusterToken));
+    this.logger = logger;
     this.log = throttledLog(logger, clock);
     this.peers = new Peers({
       self: this.self,

@@ -1,11 +1,8 @@
-import { systemClock } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 
 /** Runs `task` in a later event-loop iteration. */
 export function inNextIteration(task: () => void): void {
-  const { setImmediate } = globalThis as Partial<Pick<typeof globalThis, 'setImmediate'>>;
-  // Browsers do not have setImmediate.
-  if (setImmediate === undefined) systemClock().defer(task);
-  else setImmediate(task);
+  realTime.setImmediate(task);
 }
 
 export const nextIteration = (): Promise<void> => new Promise(inNextIteration);

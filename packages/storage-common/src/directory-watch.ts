@@ -1,6 +1,8 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
+import type { Timer } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 
 /** The files that a restart needs in order to recover all data. Paths are relative to the data directory. */
 export interface RequiredFiles {
@@ -46,7 +48,7 @@ class Watch implements DirectoryWatch {
   /** Device and inode of each open file. */
   #identities = new Map<string, string | undefined>();
   #checking: Promise<void> = Promise.resolve();
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #hasWarned = false;
   #isClosed = false;
 
@@ -60,12 +62,12 @@ class Watch implements DirectoryWatch {
 
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
   }
 
   async #check(): Promise<void> {
     if (this.#isClosed) return;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     const { directory, onLost, warn } = this.#options;
     let loss: string | undefined;
     try {
@@ -78,7 +80,7 @@ class Watch implements DirectoryWatch {
     }
     if (this.#isClosed) return;
     if (loss === undefined) {
-      this.#timer = setTimeout(() => void this.check(), intervalMs).unref();
+      this.#timer = realTime.setTimeout(() => void this.check(), intervalMs, { ref: false });
       return;
     }
     this.close();

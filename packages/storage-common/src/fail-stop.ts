@@ -1,4 +1,5 @@
 import { StorageError } from '@raft/core';
+import { guard, guardLogger, logFailure } from '@raft/core/internal';
 
 /**
  * Stops the storage backend at its first error. A failed write may be partially on disk, and retrying a failed fsync
@@ -9,7 +10,8 @@ export class FailStop {
   readonly #onFailure: (error: StorageError) => void;
 
   constructor(onFailure: (error: StorageError) => void) {
-    this.#onFailure = onFailure;
+    // Callers must get the storage error, even if reporting it fails.
+    this.#onFailure = guard(onFailure, logFailure(guardLogger(undefined), 'onFailure'));
   }
 
   get error(): StorageError | undefined {
@@ -30,11 +32,7 @@ export class FailStop {
       const { code, message } = error;
       this.#error =
         code === 'RAFT_STORAGE_FULL' ? new StorageError('RAFT_STORAGE_IO', message, { cause: error }) : error;
-      try {
-        this.#onFailure(this.#error);
-      } catch {
-        // Ignore logger errors, so that callers still get the storage error.
-      }
+      this.#onFailure(this.#error);
     }
     return this.#error;
   }

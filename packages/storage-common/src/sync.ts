@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { setTimeout } from 'node:timers/promises';
+import { realTime } from '@raft/core/internal';
 
 /**
  * Exceeds the handshake timeout, so that idle connections that exhaust file descriptors cannot stop the storage
@@ -10,14 +10,14 @@ const retryEveryMs = 50;
 
 /** Retries while the process or the system is out of file descriptors, which is temporary and not a disk failure. */
 export async function retryWhileOutOfDescriptors<T>(operation: () => Promise<T>): Promise<T> {
-  const deadline = performance.now() + retryForMs;
+  const deadline = realTime.now() + retryForMs;
   for (;;) {
     try {
       return await operation();
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      if ((code !== 'EMFILE' && code !== 'ENFILE') || performance.now() > deadline) throw error;
-      await setTimeout(retryEveryMs);
+      if ((code !== 'EMFILE' && code !== 'ENFILE') || realTime.now() > deadline) throw error;
+      await new Promise<void>((resolve) => realTime.setTimeout(resolve, retryEveryMs));
     }
   }
 }

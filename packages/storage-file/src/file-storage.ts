@@ -1,10 +1,9 @@
-import { InvalidArgumentError, silent, StorageError, warnOfMisspeltOptions } from '@raft/core';
+import { InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
 import type {
   Entry,
   LogBatch,
   Logger,
   LogIndex,
-  LogLevel,
   Restored,
   SnapshotMeta,
   SnapshotReader,
@@ -12,6 +11,7 @@ import type {
   Storage,
   StorageIdentity,
 } from '@raft/core';
+import { guard, guardLogger, logFailure } from '@raft/core/internal';
 import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
 import { LogWriter } from './append/log-writer.js';
@@ -86,7 +86,7 @@ class FileStorage implements Storage {
   constructor(options: FileStorageOptions & { readonly segmentBytes: number }) {
     this.#options = options;
     this.#fileSystem = options.fileSystem ?? nodeFileSystem;
-    this.#logger = options.logger ?? silent;
+    this.#logger = guardLogger(options.logger);
   }
 
   async open(identity: StorageIdentity, onFailure?: (error: StorageError) => void): Promise<Restored> {
@@ -94,7 +94,7 @@ class FileStorage implements Storage {
     if (this.#open)
       throw new StorageError('RAFT_STORAGE_IN_USE', `the storage in ${directory} is already open; close it first`);
     await withContext(`create ${directory}`, () => this.#fileSystem.makeDirectory(directory));
-    const warn = (message: string): void => this.#log('warn', message);
+    const warn = (message: string): void => this.#logger('warn', message);
     const release = await withContext(`lock ${directory}`, () => this.#fileSystem.lock(directory, warn));
     let opened: OpenedDirectory | undefined;
     try {
@@ -116,7 +116,7 @@ class FileStorage implements Storage {
     const { identity, frameKey } = superblock;
     const fileSystem = this.#fileSystem;
     const salt = saltOf(frameKey);
-    const failure = new FailStop((error) => this.#log('error', error.message));
+    const failure = new FailStop((error) => this.#logger('error', error.message));
     const latest = await findLatestSnapshot(fileSystem, directory, names, superblock);
     const ids = idsOf(names, 'log');
     const recovered = await recoverLog({ fileSystem, directory, ids, salt, durable, isMarkCorrupt, segmentBytes });
@@ -162,9 +162,9 @@ class FileStorage implements Storage {
       files: () => requiredFiles(writer, open.snapshot),
       onLost: (error) => {
         const first = failure.fail(error);
-        onFailure?.(first);
+        if (onFailure !== undefined) guard(onFailure, logFailure(this.#logger, 'onFailure'))(first);
       },
-      warn: (message) => this.#log('warn', message),
+      warn: (message) => this.#logger('warn', message),
     });
     this.#open = open;
     return {
@@ -281,17 +281,6 @@ class FileStorage implements Storage {
       await withContext(`close ${this.#options.directory}`, async () => store?.close());
     } finally {
       await release();
-    }
-  }
-
-  /** Logs a message. Catches exceptions from the logger so that they cannot mask the error being logged. */
-  #log(level: LogLevel, message: string): void {
-    try {
-      this.#logger(level, message);
-    } catch (error) {
-      process.emitWarning(
-        `the logger passed to fileStorage threw an exception: ${String(error)}. The log message was: ${message}`,
-      );
     }
   }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { describe, test } from 'vitest';
+import { describe, onTestFinished, test, vi } from 'vitest';
 import { seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
@@ -25,13 +24,13 @@ describe('storage-file: a logger that throws', () => {
     await storage.open(identity);
     await storage.append({ entries: [entry(1, 1)] });
     disk.failAt(1, 'EIO for ever');
-    const warned = once(process, 'warning') as Promise<[Error]>;
+    const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
+    onTestFinished(() => printed.mockRestore());
     const failed = { code: 'RAFT_STORAGE_IO', message: /^cannot .*EIO/ };
     const appends = [storage.append({ entries: [entry(2, 1)] }), storage.append({ entries: [entry(3, 1)] })];
     for (const append of appends) await assert.rejects(append, failed);
     await assert.rejects(storage.entries(1, 1, 1), failed);
-    const [{ message }] = await warned;
-    assert.match(message, /logger .* threw an exception: .*the log is closed.*cannot .*EIO/);
+    assert.match(printed.mock.calls.join(), /logger threw an error .*cannot .*EIO.*the log is closed/);
     disk.failAt(0, 'kill');
     await storage.close();
     assert.equal(disk.isLocked, false);

@@ -1,5 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
 import type { GroupId, Logger, StorageError } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import { FailStop, watchDirectory } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
 import { DurabilityRecorder } from './append/durability-recorder.js';
@@ -124,7 +125,7 @@ export class Database {
 
   /** Reclaims the disk space of all deleted data, even if the gain is small. */
   #reclaimSpace(): void {
-    const now = performance.now();
+    const now = realTime.now();
     if (this.#reclaiming || now - this.#reclaimedAt < reclaimEveryMs) return;
     this.#reclaimedAt = now;
     for (const { cleanup } of this.groups) cleanup.start();

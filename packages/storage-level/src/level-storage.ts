@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { InvalidArgumentError, silent, StorageError, warnOfMisspeltOptions } from '@raft/core';
+import { InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
 import type {
   Entry,
   GroupId,
@@ -13,6 +13,7 @@ import type {
   Storage,
   StorageIdentity,
 } from '@raft/core';
+import { guard, guardLogger, logFailure } from '@raft/core/internal';
 import { checkIdentity } from '@raft/storage-common/internal';
 import type { Database, DatabaseOptions } from './database.js';
 import { defaultReserveBytes } from './disk/space.js';
@@ -67,13 +68,13 @@ class SharedDatabase {
 
   constructor(options: LevelStorageOptions) {
     warnOfMisspeltOptions(options, { directory: true, reserveBytes: true, logger: true, freeBytes: true });
-    const { directory, reserveBytes = defaultReserveBytes, logger = silent, freeBytes } = options;
+    const { directory, reserveBytes = defaultReserveBytes, logger, freeBytes } = options;
     if (directory === '') throw new InvalidArgumentError('directory must not be empty');
     if (!Number.isSafeInteger(reserveBytes) || reserveBytes < 0) {
       throw new InvalidArgumentError(`invalid reserveBytes ${reserveBytes}: must be a non-negative integer`);
     }
     this.directory = directory;
-    this.#options = { directory, reserveBytes, logger, freeBytes };
+    this.#options = { directory, reserveBytes, logger: guardLogger(logger), freeBytes };
   }
 
   open(identity: StorageIdentity, only: boolean, onFailure: OnFailure): Promise<Database> {
@@ -92,7 +93,7 @@ class SharedDatabase {
       }
       if (this.#database === undefined) await database.watch((error) => this.#report(error));
       this.#database = database;
-      this.#groups.set(groupId, onFailure);
+      this.#groups.set(groupId, onFailure && guard(onFailure, logFailure(this.#options.logger, 'onFailure')));
       return database;
     });
   }

@@ -3,6 +3,7 @@
 // therefore read and write plain messages on the HTTP/2 stream itself. grpc-js still handles the headers, the status,
 // and every message that is compressed, too large, split across chunks, or has to wait.
 import type { Readable, Writable } from 'node:stream';
+import { realTime } from '@raft/core/internal';
 import type { CallInternals } from './internals.js';
 import { prefixBytes } from './request-progress.js';
 
@@ -41,6 +42,6 @@ export function writeMessage(call: Writable, internals: CallInternals, message: 
   framed.set(message, prefixBytes);
   stream.write(framed, (error) => {
     // Node.js can run this callback from inside its HTTP/2 session, where it is not safe to end the stream.
-    if (!error) process.nextTick(sent);
+    if (!error) realTime.nextTick(sent);
   });
 }

@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
-import { setImmediate } from 'node:timers/promises';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ConnectionInjector } from '@grpc/grpc-js';
 import type { Address, Clock, Timer } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import type { PipeListener } from '@raft/net';
 import { Admission, checksPerTimeout, IdleClients, listen, remoteName } from '@raft/net/internal';
 import type { ThrottledLog, TlsIdentity } from '@raft/net/internal';
@@ -189,7 +189,7 @@ export class Listener {
     // Iterate over a copy, so that a connection that leaves and rejoins the set while we yield is checked only once.
     for (const connection of Array.from(inUse)) {
       if (!connection.socket.destroyed) connection.check(clock.now(), isLate);
-      if (++checked % checksPerIteration === 0) await setImmediate();
+      if (++checked % checksPerIteration === 0) await new Promise<void>((resolve) => realTime.setImmediate(resolve));
     }
     this.#timer = undefined;
     if (this.#byName.size > 0 && !this.#isClosed) this.#scheduleCheck();

@@ -1,4 +1,5 @@
 import { status as Status } from '@grpc/grpc-js';
+import { realTime } from '@raft/core/internal';
 import { maxBytesPerIteration, SerialWriter, ServedClient } from '@raft/net/internal';
 import type { ClientContext } from '@raft/net/internal';
 import { DecodeError, encodeReplies } from '@raft/proto';
@@ -98,7 +99,7 @@ export class GrpcServedClient extends ServedClient {
     if (this.isClosed || this.#isFinishing || bytes.length === 0) return;
     this.#bytesInIteration += bytes.length;
     if (this.#bytesInIteration >= maxBytesPerIteration) {
-      setImmediate(() => {
+      realTime.setImmediate(() => {
         this.#bytesInIteration = 0;
         this.applyBackpressure();
       });
@@ -115,7 +116,7 @@ export class GrpcServedClient extends ServedClient {
   #nextBatch(): Uint8Array | undefined {
     const replies = this.takeReplies();
     // By the next tick, the responses that were taken count as unsent.
-    if (this.calls.needsRoom) process.nextTick(() => this.calls.grantRoom());
+    if (this.calls.needsRoom) realTime.nextTick(() => this.calls.grantRoom());
     this.applyBackpressure();
     return replies && encodeReplies(replies);
   }

@@ -76,7 +76,7 @@ class Grpc extends FramedTransport implements GrpcTransport {
     const limits = withDefaults(options.limits);
     super(options, { limits, clock, tls, connect: (dialOptions) => new GrpcOutbound(dialOptions, callPath) }, onCall);
     this.connector = () => grpcConnector({ ...memberOptions(options), callPath });
-    const listener = new Listener(limits, clock, this.log, new AnonymousCalls(options));
+    const listener = new Listener(limits, clock, this.log, new AnonymousCalls({ isValidToken: this.isValidToken }));
     this.#listener = listener;
     this.#health = new Health({ isReady: options.isReady, clock, log: this.log });
     this.#unary = new UnaryCalls(this.log, limits.maxClientReplyBytes, (remote) => listener.connection(remote));

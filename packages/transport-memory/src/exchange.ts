@@ -1,5 +1,6 @@
 import { ChannelError, onAbort } from '@raft/core';
 import type { Address, Call, Caller, ChannelErrorCode, RequestOptions } from '@raft/core';
+import { guard, guardLogger, logFailure } from '@raft/core/internal';
 import type { Endpoint, Hub } from './hub.js';
 
 /** A request and its response. */
@@ -59,7 +60,8 @@ export function exchange(
 
   function cancelCall(): void {
     const cancelled = endCall();
-    cancelled?.oncancel?.();
+    if (cancelled?.oncancel)
+      guard(cancelled.oncancel.bind(cancelled), logFailure(guardLogger(undefined), 'oncancel'))();
   }
 
   /** Ends the server's call and returns it, or returns undefined if no call is active. */

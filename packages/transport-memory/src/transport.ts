@@ -1,5 +1,6 @@
 import { InvalidArgumentError, TransportError } from '@raft/core';
 import type { Address, CallHandler, GroupId, NodeId, Receiver, Transport } from '@raft/core';
+import { guard, guardLogger, logFailure } from '@raft/core/internal';
 import { createConnector } from './channel.js';
 import type { Endpoint, Hub } from './hub.js';
 import { createLink } from './link.js';
@@ -12,6 +13,8 @@ export interface MemoryTransportOptions {
   /** Handles client requests. Without a handler, they are rejected. */
   readonly onCall?: CallHandler;
 }
+
+const onCallFailed = logFailure(guardLogger(undefined), 'onCall');
 
 export function createTransport(hub: Hub, options: MemoryTransportOptions): Transport {
   const { nodeId, address } = options;
@@ -34,7 +37,7 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
     call(call, lost) {
       if (onCall === undefined) return call.fail(`node ${nodeId} does not serve clients`);
       calls.add(lost);
-      onCall(call);
+      guard(onCall, onCallFailed)(call);
     },
     release: (lost) => void calls.delete(lost),
   };

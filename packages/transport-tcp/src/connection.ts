@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import { checksPerTimeout, socketEnd } from '@raft/net/internal';
 import type { LinkEnd } from '@raft/net/internal';
 import { DecodeError } from '@raft/proto';
@@ -167,7 +168,7 @@ export class Connection {
       if (this.#socket.isPaused()) return;
       // If the event loop was blocked, the rest of the frame may be waiting in the socket. Check again after I/O.
       const { bytesRead } = this.#socket;
-      setImmediate(() => {
+      realTime.setImmediate(() => {
         if (this.#socket.bytesRead === bytesRead && !this.#socket.destroyed) task();
       });
     });
@@ -181,8 +182,8 @@ export class Connection {
     // frames that were just written.
     this.#socket.resume();
     this.#socket.end();
-    const timer = setTimeout(() => this.#socket.destroy(), finishTimeoutMs);
-    this.#socket.once('close', () => clearTimeout(timer));
+    const timer = realTime.setTimeout(() => this.#socket.destroy(), finishTimeoutMs);
+    this.#socket.once('close', () => timer.cancel());
   }
 
   /** Closes the connection immediately. */
@@ -212,7 +213,7 @@ export class Connection {
   #yieldToEventLoop(): void {
     this.#isYielding = true;
     this.#socket.pause();
-    setImmediate(() => {
+    realTime.setImmediate(() => {
       this.#isYielding = false;
       this.#bytesInIteration = 0;
       if (!this.#isPaused) this.#socket.resume();

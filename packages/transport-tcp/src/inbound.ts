@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Clock, NodeId } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import { formatAddress } from '@raft/net';
 import { remoteName } from '@raft/net/internal';
 import type { Admission, ClientContext, Inbound, InboundConnections, TlsIdentity } from '@raft/net/internal';
@@ -114,7 +115,7 @@ export class TcpInbound implements Inbound {
   #onPing(): void {
     if (this.#isPongScheduled) return;
     this.#isPongScheduled = true;
-    process.nextTick(() => {
+    realTime.nextTick(() => {
       this.#isPongScheduled = false;
       if (this.#connection.unsentBytes <= maxUnsentBeforePongBytes) this.#connection.write(FrameKind.pong);
     });

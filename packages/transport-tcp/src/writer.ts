@@ -1,3 +1,4 @@
+import { realTime } from '@raft/core/internal';
 import type { EnvelopeSource, PeerWriter } from '@raft/net/internal';
 import type { Connection } from './connection.js';
 import { FrameKind } from './frame.js';
@@ -21,7 +22,7 @@ export class FrameWriter implements PeerWriter {
   wake(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    process.nextTick(this.#tick);
+    realTime.nextTick(this.#tick);
   }
 
   readonly #tick = (): void => {

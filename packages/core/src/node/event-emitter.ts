@@ -1,3 +1,4 @@
+import { logFailure, onRejection } from '../callbacks.js';
 import type { Logger } from '../logger.js';
 import type { NodeEvents } from './api.js';
 
@@ -17,6 +18,9 @@ export class EventEmitter {
   on<Name extends keyof NodeEvents>(name: Name, listener: (event: NodeEvents[Name]) => void): () => void {
     const listeners: Set<(event: NodeEvents[Name]) => void> = this.#listeners[name] ?? new Set();
     (this.#listeners as Record<Name, typeof listeners>)[name] = listeners;
+    const failure = name === 'fatal' && !listeners.has(listener) ? this.#latest[name] : undefined;
+    // The node can fail before the caller of `startNode` gets to subscribe, and that caller must still learn of it.
+    if (failure !== undefined) return this.#deliverLate(name, listener, failure as NodeEvents[Name]);
     listeners.add(listener);
     return () => void listeners.delete(listener);
   }
@@ -27,16 +31,22 @@ export class EventEmitter {
       // A listener that stops the node causes a newer `role` event, which the remaining listeners have received by now.
       // Delivering this one afterward would leave them believing that the node still leads.
       if (this.#latest[name] !== event) return;
-      try {
-        const result: unknown = listener(event);
-        if (result instanceof Promise) result.catch((error: unknown) => this.#threw(name, error));
-      } catch (error) {
-        this.#threw(name, error);
-      }
+      this.#call(name, listener, event);
     }
   }
 
-  #threw(name: string, error: unknown): void {
-    this.#logger('error', `a listener for '${name}' threw an error`, { error });
+  #deliverLate<Event>(name: string, listener: (event: Event) => unknown, event: Event): () => void {
+    let isSubscribed = true;
+    void Promise.resolve().then(() => isSubscribed && this.#call(name, listener, event));
+    return () => void (isSubscribed = false);
+  }
+
+  #call<Event>(name: string, listener: (event: Event) => unknown, event: Event): void {
+    try {
+      const result = listener(event);
+      if (result !== undefined) onRejection(result, logFailure(this.#logger, `a listener for '${name}'`));
+    } catch (error) {
+      logFailure(this.#logger, `a listener for '${name}'`)(error);
+    }
   }
 }

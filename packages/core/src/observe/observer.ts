@@ -1,6 +1,8 @@
+import { guard, guardLogger, logFailure } from '../callbacks.js';
+import { checkObject, checkOptional } from '../check-arguments.js';
+import { checkOptions } from '../check-options.js';
 import { systemClock } from '../clock.js';
 import type { Clock } from '../clock.js';
-import { silent } from '../logger.js';
 import type { Logger } from '../logger.js';
 import type { Message } from '../messages.js';
 import type { RaftNode } from '../node/api.js';
@@ -24,7 +26,7 @@ export interface ObserverListeners {
 export interface ObserverOptions {
   /** Default: the system clock. */
   readonly clock?: Clock | undefined;
-  /** Logs errors thrown by listeners. These errors never propagate to the node. Default: no logging. */
+  /** Logs errors thrown by listeners. These errors never propagate to the node. Default: the console. */
   readonly logger?: Logger | undefined;
 }
 
@@ -34,6 +36,8 @@ interface Watch extends Pick<ObserverListeners, 'synced' | 'sent'> {
   readonly id: NodeId;
   readonly trips: RoundTrips | undefined;
 }
+
+const listenerNames = ['synced', 'applied', 'roundTrip', 'sent'];
 
 const none: readonly Watch[] = [];
 
@@ -46,13 +50,21 @@ export class Observer {
   readonly #clock: Clock;
   readonly #logger: Logger;
 
-  constructor({ clock = systemClock(), logger = silent }: ObserverOptions = {}) {
+  constructor(options: ObserverOptions = {}) {
+    checkObject('options', options);
+    const { clock = systemClock(), logger } = options;
+    checkOptional('logger', logger, 'function');
     this.#clock = clock;
-    this.#logger = logger;
+    this.#logger = guardLogger(logger);
   }
 
   /** Starts the measurements that the given listeners need. Returns a function that stops them. */
-  watch(node: ObservedNode, { synced, applied, roundTrip, sent }: ObserverListeners): () => void {
+  watch(node: ObservedNode, listeners: ObserverListeners): () => void {
+    checkOptions('watch', listeners, listenerNames, this.#logger);
+    const { synced, applied, roundTrip, sent } = listeners;
+    for (const [name, listener] of Object.entries({ synced, applied, roundTrip, sent })) {
+      checkOptional(name, listener ?? undefined, 'function');
+    }
     const { id, groupId } = node.status();
     const watch: Watch = {
       id,
@@ -152,14 +164,6 @@ export class Observer {
   }
 
   #guarded<Values extends unknown[]>(listener: (...values: Values) => unknown): (...values: Values) => void {
-    const threw = (error: unknown): void => this.#logger('error', 'an observer listener threw an error', { error });
-    return (...values) => {
-      try {
-        const result = listener(...values);
-        if (result instanceof Promise) result.catch(threw);
-      } catch (error) {
-        threw(error);
-      }
-    };
+    return guard(listener, logFailure(this.#logger, 'an observer listener'));
   }
 }

@@ -39,11 +39,12 @@ export async function proposeTraced<Command, Result>(
     committed = event.index;
     check();
   });
-  const onAppended = (appended: LogIndex): void => {
+  const onAppended = (appended: LogIndex): unknown => {
     span.addEvent('appended', { 'raft.index': appended });
     index = appended;
     check();
-    options.onAppended?.(appended);
+    // The node handles the rejection of an async callback.
+    return options.onAppended?.(appended);
   };
   try {
     return await node.propose(command, { ...options, onAppended });

@@ -1,5 +1,5 @@
 import type { Address, Connector } from '@raft/core';
-import { checkType } from '@raft/core/internal';
+import { checkType, realTime } from '@raft/core/internal';
 import { protoRequest } from '@raft/service/internal';
 import type { KvMemory } from '../state-machine/memory.js';
 import { decodeResponse } from '../wire/response.js';
@@ -35,7 +35,7 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
     memory.others(limits.set(other, limit));
   };
   const refresh = (): void => {
-    last = { at: performance.now(), usedBytes: memory.usedBytes };
+    last = { at: realTime.now(), usedBytes: memory.usedBytes };
     const { id, membership } = node.status();
     for (const known of limits.keys()) if (!Object.hasOwn(membership.addresses, known)) limits.delete(known);
     memory.others(limits);
@@ -43,16 +43,16 @@ export function learnMemory(node: KvNode, connector: Connector, memory: KvMemory
       if (other !== id && !inFlight.has(address)) void learn(other, address);
     }
   };
-  const timer = setInterval(refresh, refreshMs).unref();
+  const timer = realTime.setInterval(refresh, refreshMs, { ref: false });
   const stops = [
     node.on('membership', refresh),
     node.on('applied', () => {
-      if (memory.usedBytes > last.usedBytes + growthBytes && performance.now() - last.at >= minPauseMs) refresh();
+      if (memory.usedBytes > last.usedBytes + growthBytes && realTime.now() - last.at >= minPauseMs) refresh();
     }),
   ];
   refresh();
   return () => {
-    clearInterval(timer);
+    timer.cancel();
     stopped.abort();
     for (const stop of stops) stop();
   };

@@ -1,5 +1,6 @@
-import { silent, systemClock } from '@raft/core';
+import { systemClock } from '@raft/core';
 import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
+import { guardLogger } from '@raft/core/internal';
 import type { NetworkTransportOptions } from '../network-transport.js';
 import { TlsIdentity } from '../security/tls-identity.js';
 import type { TlsConfig } from '../security/tls.js';
@@ -39,7 +40,8 @@ export function networkConnector(
   options: NetworkConnectorOptions,
   framing: Pick<ChannelContext, 'limits' | 'connect' | 'headerBytes' | 'splitsBursts'>,
 ): Connector {
-  const { clusterId = '', nodeId = '', member, logger = silent } = options;
+  const { clusterId = '', nodeId = '', member } = options;
+  const logger = guardLogger(options.logger);
   const context: ChannelContext = {
     ...framing,
     hello: clientHellos({ clusterId, targetId: nodeId, member }),

@@ -1,4 +1,8 @@
+import { guard, guardLogger, logFailure } from '@raft/core/internal';
+
 type Handler = (response: Uint8Array) => void;
+
+const onHandlerFailed = logFailure(guardLogger(undefined), 'onLateAnswer');
 
 /** Tracks the timed-out requests of one connection whose responses the caller still wants. */
 export class LateAnswers {
@@ -13,7 +17,7 @@ export class LateAnswers {
       if (old.until > now) break;
       this.#requests.delete(oldId);
     }
-    if (until > now) this.#requests.set(id, { until, handler });
+    if (until > now) this.#requests.set(id, { until, handler: guard(handler, onHandlerFailed) });
   }
 
   receive(id: number, response: Uint8Array): void {

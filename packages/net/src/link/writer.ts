@@ -1,3 +1,4 @@
+import { realTime } from '@raft/core/internal';
 import type { PeerWriter } from '../peer/peer.js';
 
 /** Encodes the next message, or returns undefined if there is nothing to send. */
@@ -22,7 +23,7 @@ export class SerialWriter implements PeerWriter {
   constructor(
     send: (message: Uint8Array, sent: () => void) => void,
     next: NextMessage,
-    defer: (task: () => void) => void = (task) => process.nextTick(task),
+    defer: (task: () => void) => void = (task) => realTime.nextTick(task),
   ) {
     this.#send = send;
     this.#next = next;

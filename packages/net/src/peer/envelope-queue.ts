@@ -1,5 +1,6 @@
 import { isBulk, messageBytes } from '@raft/core';
 import type { GroupId, Logger, Message, NodeId } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import { encodeEnvelopeParts, SharedEntries } from '@raft/proto/internal';
 import { allocate, allocatePooled } from '@raft/proto/wire';
 import type { PeerLimits } from '../limits.js';
@@ -30,7 +31,7 @@ export interface PeerStats extends PeerCounters {
 const urgentShare = 0.25;
 
 /** The writers of all followers run in ticks that were queued together, so the next tick comes after the last of them. */
-const sharedEntries = new SharedEntries((task) => process.nextTick(task));
+const sharedEntries = new SharedEntries((task) => realTime.nextTick(task));
 
 export interface EnvelopeQueueContext {
   readonly limits: PeerLimits;

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
+import { realTime } from '@raft/core/internal';
 import type { ThrottledLog } from '../log/throttled-log.js';
 import type { TlsIdentity } from './tls-identity.js';
 
@@ -67,13 +68,13 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
 
   /** Detects from the first byte whether a connection uses TLS. */
   function acceptEither(socket: Socket): void {
-    const deadline = setTimeout(() => {
+    const deadline = realTime.setTimeout(() => {
       refused(socket, `no handshake within ${handshakeTimeoutMs} ms`);
       socket.destroy();
     }, handshakeTimeoutMs);
-    socket.once('close', () => clearTimeout(deadline));
+    socket.once('close', () => deadline.cancel());
     socket.once('readable', () => {
-      clearTimeout(deadline);
+      deadline.cancel();
       const bytes = socket.read() as Buffer | null;
       // The other side closed the connection without sending anything.
       if (bytes === null) return void socket.destroy();

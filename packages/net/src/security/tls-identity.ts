@@ -3,6 +3,7 @@ import { checkServerIdentity, createSecureContext } from 'node:tls';
 import type { ConnectionOptions, SecureContext, SecureContextOptions } from 'node:tls';
 import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
+import { guardLogger } from '@raft/core/internal';
 import { readUsages } from './certificate-usages.js';
 import { validateCertificate } from './tls.js';
 import type { CertificateNames, TlsConfig } from './tls.js';
@@ -36,7 +37,7 @@ export class TlsIdentity {
     this.requiresCertificate = clientAuth === 'certificate';
     this.#required = side === 'client' ? [] : this.requiresCertificate ? parts : ['cert', 'key'];
     this.#tls = tls;
-    this.#logger = logger;
+    this.#logger = guardLogger(logger);
     this.#pem = read(tls);
     try {
       this.#material = prepare(this.#pem, this.#required);

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { realTime } from '@raft/core/internal';
 import type { ConnectionLimits } from '../limits.js';
 import { countOpenFiles, openFileBudget } from './open-files.js';
 import type { ThrottledLog } from '../log/throttled-log.js';
@@ -99,7 +100,7 @@ export class Admission {
     const { limit, baseline, clients } = openFileBudget();
     if (limit === Infinity) return true;
     const established = sum((one) => one.#established.size);
-    const now = performance.now();
+    const now = realTime.now();
     if (now - otherFiles.countedAt >= recountMs) {
       otherFiles.count = countOpenFiles() - established - sum((one) => one.#handshaking.size);
       otherFiles.countedAt = now;

@@ -1,6 +1,7 @@
 import { createServer } from 'node:net';
 import type { AddressInfo, Socket, TcpNetConnectOpts } from 'node:net';
 import type { Address } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import type { Limits } from '../limits.js';
 import { formatAddress, parseAddress } from '../link/address.js';
 import type { ThrottledLog } from '../log/throttled-log.js';
@@ -70,11 +71,11 @@ export async function listen(address: Address, options: ListenOptions): Promise<
   return {
     address: formatAddress({ host, port }),
     async close() {
-      const deadline = setTimeout(() => {
+      const deadline = realTime.setTimeout(() => {
         for (const socket of open) socket.destroy();
       }, closeTimeoutMs);
       await new Promise((resolve) => void server.close(resolve));
-      clearTimeout(deadline);
+      deadline.cancel();
     },
   };
 }

@@ -1,5 +1,6 @@
 import { BusyMap } from '@raft/core';
 import type { Call, Caller, CallHandler } from '@raft/core';
+import { guard, guardLogger, logFailure } from '@raft/core/internal';
 import { DecodeError } from '@raft/proto';
 
 /** Called once when the handler has ended a call. Exactly one of `payload` and `error` is set. */
@@ -141,6 +142,8 @@ interface CallEvents {
   requestsSpace(call: ServedCall): void;
 }
 
+const onCancelFailed = logFailure(guardLogger(undefined), 'oncancel');
+
 /** One request. It ends only once: `respond` and `fail` do nothing after it has ended or been canceled. */
 class ServedCall implements Call {
   readonly id: number;
@@ -184,7 +187,7 @@ class ServedCall implements Call {
 
   cancel(): void {
     this.#hasEnded = true;
-    this.oncancel?.();
+    if (this.oncancel !== undefined) guard(this.oncancel.bind(this), onCancelFailed)();
   }
 
   #end(payload: Uint8Array | undefined, error: string | undefined): void {

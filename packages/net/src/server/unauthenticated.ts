@@ -1,3 +1,6 @@
+import type { Logger } from '@raft/core';
+import { logFailure, requireSync } from '@raft/core/internal';
+
 export interface TokenOptions {
   /**
    * Returns whether a client's token is valid. Called once per connection or stream. A client without a valid token is
@@ -15,4 +18,16 @@ export const strangerIdleMs: number = Number.MAX_SAFE_INTEGER;
 
 export function isStranger({ isValidToken }: TokenOptions, token: string | undefined): boolean {
   return isValidToken !== undefined && (token === undefined || !isValidToken(token));
+}
+
+/** A check that fails leaves the client unauthenticated. */
+export function guardTokenCheck(isValidToken: (token: string) => boolean, logger: Logger): (token: string) => boolean {
+  return (token) => {
+    try {
+      return requireSync(isValidToken(token), 'isValidToken');
+    } catch (error) {
+      logFailure(logger, 'isValidToken')(error);
+      return false;
+    }
+  };
 }

@@ -1,4 +1,5 @@
 import type { StorageError } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import type { File, FileSystem } from '../disk/file-system.js';
 import { diskFull, storageError, withContext } from '../errors.js';
 import { segmentPath, temporarySuffix } from '../format/layout.js';
@@ -75,7 +76,7 @@ export class SegmentAllocator {
   prepare(appendBytes: number): void {
     this.#fillBytes = appendBytes < smallAppendBytes ? smallFillBytes : zeros.length;
     if (this.#readyBytes > 0 || this.#making !== undefined) return;
-    if (this.#error !== undefined && performance.now() - this.#failedAt < retryMs) return;
+    if (this.#error !== undefined && realTime.now() - this.#failedAt < retryMs) return;
     this.#making = this.#make(this.#options.segmentBytes);
   }
 
@@ -133,7 +134,7 @@ export class SegmentAllocator {
       this.#readyBytes = bytes;
     } catch (error) {
       this.#error = await this.#cleanUp(temporary, storageError(error, `create ${temporary}`));
-      this.#failedAt = performance.now();
+      this.#failedAt = realTime.now();
       if (this.#error.code !== 'RAFT_STORAGE_FULL') onFailure(this.#error);
     } finally {
       this.#making = undefined;

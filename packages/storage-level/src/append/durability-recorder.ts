@@ -1,3 +1,5 @@
+import type { Timer } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import type { FailStop } from '@raft/storage-common';
 import type { SuperblockFile } from '../disk/superblock-file.js';
 import { storageError } from '../errors.js';
@@ -23,7 +25,7 @@ export interface DurabilityRecorderOptions {
 export class DurabilityRecorder {
   readonly #options: DurabilityRecorderOptions;
   #bytes = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #updating: Promise<void> | undefined;
 
   constructor(options: DurabilityRecorderOptions) {
@@ -35,11 +37,11 @@ export class DurabilityRecorder {
     const { writes, file } = this.#options;
     this.#bytes += bytes;
     if (writes() - file.writes >= updateEveryWrites || this.#bytes > updateEveryBytes) this.#start();
-    else this.#timer ??= setTimeout(() => this.#start(), updateEveryMs).unref();
+    else this.#timer ??= realTime.setTimeout(() => this.#start(), updateEveryMs, { ref: false });
   }
 
   #start(): void {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#timer = undefined;
     if (this.#updating) return;
     this.#bytes = 0;
@@ -62,7 +64,7 @@ export class DurabilityRecorder {
 
   /** Records the final count, unless the storage backend has failed. No writes may follow. */
   async close(): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     await this.#updating;
     if (!this.#options.failure.error) await this.#update();
   }

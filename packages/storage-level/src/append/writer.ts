@@ -1,5 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
 import type { LogIndex, StorageError, Term } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 import type { FailStop } from '@raft/storage-common';
 import type { Purpose, Space } from '../disk/space.js';
 import { storageError } from '../errors.js';
@@ -97,7 +98,7 @@ export class Writer {
   async settled(group: Group): Promise<void> {
     while (this.#queue.some((pending) => pending.group === group)) {
       await this.#step;
-      await new Promise((resolve) => setImmediate(resolve));
+      await new Promise<void>((resolve) => realTime.setImmediate(resolve));
     }
   }
 
@@ -181,7 +182,8 @@ export class Writer {
     for (const { group, change, previousTerm, erase, after } of some) {
       for (let index = erase.from; index <= erase.to; index++) {
         batch.del(group.keys.entry(index));
-        if ((index - erase.from + 1) % deletionsPerYield === 0) await new Promise((resolve) => setImmediate(resolve));
+        if ((index - erase.from + 1) % deletionsPerYield === 0)
+          await new Promise<void>((resolve) => realTime.setImmediate(resolve));
       }
       let previous = previousTerm;
       for (const entry of change.entries) {

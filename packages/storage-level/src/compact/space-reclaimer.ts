@@ -1,5 +1,5 @@
+import { realTime } from '@raft/core/internal';
 import type { FailStop } from '@raft/storage-common';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClassicLevel } from 'classic-level';
 import type { WriteQueue } from '../append/write-queue.js';
 import type { Space } from '../disk/space.js';
@@ -63,14 +63,16 @@ export class SpaceReclaimer {
   async delete({ key, from, to }: NumberedKeys, what: string): Promise<boolean> {
     const { path, level, space, writeQueue } = this.#options;
     if (writeQueue.submitted > this.#writesSubmitted)
-      await sleep(Math.min(this.#lastMs * (timeShare - 1), longestPauseMs));
+      await new Promise<void>((resolve) =>
+        realTime.setTimeout(resolve, Math.min(this.#lastMs * (timeShare - 1), longestPauseMs)),
+      );
     if (!(await space.admits((to - from + 1) * deletionBytes, 'control'))) return false;
-    const start = performance.now();
+    const start = realTime.now();
     const batch = level.batch();
     for (let number = from; number <= to; number++) batch.del(key(number));
     // Fsync every write. Otherwise a power failure could lose one write but keep the next, which looks like corruption.
     await writeQueue.submit(`delete ${what} from ${path}`, () => batch.write({ sync: true }));
-    this.#lastMs = performance.now() - start;
+    this.#lastMs = realTime.now() - start;
     this.#writesSubmitted = writeQueue.submitted;
     return true;
   }

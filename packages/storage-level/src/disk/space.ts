@@ -1,5 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { StorageError } from '@raft/core';
+import { realTime } from '@raft/core/internal';
 
 /** `data` writes (entries, snapshots) leave space for `control` writes (terms, votes, compactions, deletions). */
 export type Purpose = 'data' | 'control';
@@ -48,7 +49,7 @@ export class Space {
     const { reserveBytes } = this.#options;
     if (reserveBytes === 0) return true;
     const reserve = this.#reserveFor(purpose);
-    const now = performance.now();
+    const now = realTime.now();
     const isNear = this.#free - this.#written - bytes < reserveBytes;
     if (isNear || this.#written > checkEveryBytes || now - this.#checkedAt > checkEveryMs) {
       this.#free = await this.#measure();
