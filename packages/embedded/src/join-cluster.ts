@@ -1,15 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { NodeStoppedError, startNode, StorageError } from '@raft/core';
-import type { CallHandler, JobContext, Logger, RaftError, RaftNode } from '@raft/core';
-import { shellWord } from '@raft/core/internal';
+import type { CallHandler, JobContext, Logger, RaftError, RaftNode, Timer } from '@raft/core';
+import { guard, logFailure, realTime } from '@raft/core/internal';
 import { KvClient, KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { fileStorage } from '@raft/storage-file';
+import { completingCommands } from './client-commands.js';
 import { tokenLookup } from './client-tokens.js';
 import { localAddress, localConnector } from './local-connector.js';
 import { resolveOptions, singleNodeClusterId } from './options.js';
 import type { JoinOptions } from './options.js';
+import { warnOfNewCluster, warnOfWaitingToJoin } from './startup-warnings.js';
 import { createMemberConnector, createTransport } from './transport.js';
 
 export type EmbeddedNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;
@@ -38,12 +40,14 @@ const maxTransferMs = 2000;
  * Starts this instance's node, with file storage, TCP and the key-value store. Resolves without waiting for the other
  * instances: calls wait for a leader until they time out.
  *
- * Throws {@link InvalidArgumentError}, {@link StorageError} or {@link TransportError}, and leaves nothing running.
+ * Throws {@link InvalidArgumentError}, {@link StorageError}, {@link TransportError} or, if the node fails while it
+ * starts, {@link NodeStoppedError}, and leaves nothing running.
  */
 export async function joinCluster(options: JoinOptions): Promise<Cluster> {
-  const resolved = resolveOptions(options);
-  const { id, clusterId, network, clusterTokens, logger } = resolved;
-  const { directory, join, clientTokens, electionTimeoutMs, closeGraceMs = 5000, onFatal = rethrow } = options;
+  const given = resolveOptions(options);
+  const resolved = { ...given, logger: completingCommands(given) };
+  const { id, clusterId, directory, network, clusterTokens, logger } = resolved;
+  const { join, clientTokens, electionTimeoutMs, closeGraceMs = 5000, onFatal = rethrow } = options;
   // Peers and clients share a port, so a cluster token would protect nothing if clients could connect without one.
   const isOpen = clusterTokens === undefined && clientTokens === undefined;
   const localToken = randomUUID();
@@ -52,7 +56,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   // Most of the memory belongs to the application.
   const limitBytes = options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4);
   const memory = new KvMemory({ limitBytes, logger, remedy: 'the maxMemoryBytes option' });
-  const members = network && createMemberConnector(options, resolved);
+  const members = network && createMemberConnector(resolved);
 
   let handler!: CallHandler;
   const node: EmbeddedNode = await startNode({
@@ -61,17 +65,18 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     transport: createTransport(options, resolved, tokens),
     storage: fileStorage({ directory, logger }),
     stateMachine: new KvStateMachine({ memory }),
-    service: (served) => (handler = kvService(served, { tokens, logger, memory })),
+    service(served) {
+      // A cluster of one member forms before `startNode` resolves.
+      if (network !== undefined) served.on('bootstrap', () => warnOfNewCluster(logger));
+      return (handler = kvService(served, { tokens, logger, memory }));
+    },
     logger,
     ...(join !== true && { bootstrap: network?.peers ?? { [id]: localAddress } }),
     ...(electionTimeoutMs !== undefined && { electionTimeoutMs }),
   }).catch((error: unknown) => {
     throw explainIdentity(error);
   });
-  if (network !== undefined && join === true && node.status().lastIndex === 0) {
-    const message = `waiting to be added to the cluster; run: raft-client members add ${shellWord(`${id}=${network.address}`)}`;
-    logger('warn', message, { event: 'waiting_to_join' });
-  }
+  if (join === true && node.status().lastIndex === 0) warnOfWaitingToJoin(resolved);
 
   const stopLearningMemory = members && learnMemory(node, members, memory);
   const connector = localConnector(handler);
@@ -79,8 +84,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   node.on('fatal', ({ error }) => {
     kv.close();
     stopLearningMemory?.();
-    // The node catches what its listeners throw, so call the handler outside of this one.
-    setImmediate(onFatal, error);
+    realTime.setImmediate(() => reportFatal(error, onFatal, logger));
   });
 
   const jobs = new Set<() => Promise<void>>();
@@ -108,8 +112,17 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   return { kv, node, whileLeader, close, [Symbol.asyncDispose]: close };
 }
 
-function rethrow(error: RaftError): never {
+function rethrow(error: unknown): never {
   throw error;
+}
+
+/** A handler that rethrows the fatal error means to end the process, as the default does. Its other errors are logged. */
+function reportFatal(error: RaftError, onFatal: (error: RaftError) => unknown, logger: Logger): void {
+  guard(onFatal, (thrown) => {
+    if (thrown === error || (thrown instanceof Error && thrown.cause === error))
+      realTime.nextTick(() => rethrow(thrown));
+    else logFailure(logger, 'onFatal')(thrown);
+  })(error);
 }
 
 /** Adds the most likely cause to the storage backend's error for a directory that belongs to another node. */
@@ -122,10 +135,12 @@ function explainIdentity(error: unknown): unknown {
 }
 
 async function stopJobs(stops: readonly (() => Promise<void>)[], graceMs: number, logger: Logger): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const timedOut = new Promise<'timeout'>((resolve) => (timer = setTimeout(resolve, graceMs, 'timeout')));
+  let timer: Timer | undefined;
+  const timedOut = new Promise<'timeout'>(
+    (resolve) => (timer = realTime.setTimeout(() => resolve('timeout'), graceMs)),
+  );
   const stopped = Promise.all(stops.map((stop) => stop()));
-  if ((await Promise.race([stopped, timedOut]).finally(() => clearTimeout(timer))) !== 'timeout') return;
+  if ((await Promise.race([stopped, timedOut]).finally(() => timer?.cancel())) !== 'timeout') return;
   const message = `a job is still running ${graceMs} ms after its signal aborted; closing anyway`;
   logger('warn', message, { event: 'job_still_running' });
 }

@@ -27,16 +27,16 @@ export function createTransport(
   resolved: ResolvedOptions,
   tokens: Tokens | undefined,
 ): Transport {
-  const { id, clusterId, network, clusterTokens, logger } = resolved;
+  const { id, clusterId, network, clusterTokens, tls, logger } = resolved;
   if (network === undefined) {
     // If the variable that holds `peers` is unset in a deployment, every instance leads a separate cluster.
-    if (process.env['NODE_ENV'] === 'production') {
+    if (options.id !== undefined || process.env['NODE_ENV'] === 'production') {
       const message = 'peers is not set, so jobs and locks are not coordinated with any other instance';
       logger('warn', message, { event: 'single_node' });
     }
     return noNetwork;
   }
-  const { tls, listen = network.address } = options;
+  const { listen = network.address } = resolved;
   if (tls === undefined && clusterTokens === undefined && !loopback.test(listen)) {
     const message = `anyone who can reach ${listen} can read and change the cluster's data; set clusterToken or tls`;
     logger('warn', message, { event: 'unprotected_port' });
@@ -54,10 +54,7 @@ export function createTransport(
 }
 
 /** Connects to the other instances as a member, which needs no client token. */
-export function createMemberConnector(
-  { tls }: JoinOptions,
-  { id, clusterId, clusterTokens }: ResolvedOptions,
-): Connector {
+export function createMemberConnector({ id, clusterId, clusterTokens, tls }: ResolvedOptions): Connector {
   const member = { nodeId: id, clusterToken: clusterTokens && { tokens: clusterTokens } };
   return tcpConnector({ clusterId, member, ...(tls !== undefined && { tls }) });
 }

@@ -108,18 +108,16 @@ it('uses TLS without client certificates only together with a cluster token', as
   await expect(remote(peers, undefined, options).get('key')).rejects.toMatchObject({ code: 'RAFT_UNAUTHENTICATED' });
 });
 
-it('joins a running cluster through raft-client, and appears in the monitor', async () => {
+it('joins a running cluster through the command that it logs, and appears in the monitor', async () => {
   const admin = 'a-token-for-the-operator';
-  const secrets = { clusterToken, clientTokens: { admin } };
+  const secrets = { clusterId: 'shop', clusterToken, clientTokens: { admin } };
   const { peers } = await startThree(secrets);
   const address = (await freePeers(1))['1']!;
   const logger = vi.fn();
   const joined = await start({ id: '4', peers: { ...peers, 4: address }, join: true, logger, ...secrets });
-  expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining(`members add 4=${address}`), expect.anything());
-
-  const list = Object.entries(peers).map((entry) => entry.join('='));
-  const flags = ['--transport', 'tcp', '--peers', list.join()];
-  const added = await run('client', [...flags, 'members', 'add', `4=${address}`], { env: { RAFT_TOKEN: admin } });
+  const [, message] = logger.mock.calls.find((call) => call[2]?.event === 'waiting_to_join')!;
+  const command = /RAFT_TOKEN, run: raft-client (.*)$/.exec(message)![1]!;
+  const added = await run('client', command.split(' '), { env: { RAFT_TOKEN: admin } });
   expect(added).toMatchObject({ code: 0 });
   expect(await joined.kv.get('ready')).toBeDefined();
 

@@ -5,6 +5,7 @@ import { kvV1 } from '@raft/proto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeDelete, encodeSet, KvMemory, kvService, KvStateMachine, learnMemory } from '../src/index.js';
 import { protoRequest } from '@raft/service/internal';
+import { followFakeTimers } from '../../../tests/support/timers.js';
 import { chunksOf, collect } from './support/machine.js';
 import { Store } from './store/store.js';
 import { ask, FakeNode, requestOf, settled } from './support/node.js';
@@ -191,6 +192,7 @@ describe('the memory limit', () => {
   });
 
   it('of a late-starting member is fetched as soon as the store grows, but not before', async () => {
+    followFakeTimers();
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const { memory, fill } = limited();

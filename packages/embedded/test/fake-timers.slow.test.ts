@@ -1,0 +1,64 @@
+import { mock } from 'node:test';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { Cluster } from '../src/index.js';
+import { freePeers, temporaryDirectory } from './support.js';
+
+const { setTimeout } = globalThis;
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
+const fakes = {
+  vitest: { enable: () => void vi.useFakeTimers(), advance: (ms: number) => void vi.advanceTimersByTime(ms) },
+  'node:test': { enable: () => mock.timers.enable(), advance: (ms: number) => mock.timers.tick(ms) },
+};
+
+afterEach(() => {
+  vi.useRealTimers();
+  mock.timers.reset();
+});
+
+describe.for(['vitest', 'node:test'] as const)('with the fake timers of %s', (name) => {
+  const { enable, advance } = fakes[name];
+
+  it.for([
+    [1, 'before the import'],
+    [3, 'before the import'],
+    [3, 'before the start'],
+    [1, 'after the start'],
+    [3, 'after the start'],
+  ] as const)('a cluster of %i works if they are enabled %s', { timeout: 60_000 }, async ([size, when]) => {
+    const peers = size === 1 ? undefined : await freePeers(size);
+    const ids = Object.keys(peers ?? { 1: '' });
+    const directories = await Promise.all(ids.map(temporaryDirectory));
+    vi.resetModules();
+    if (when === 'before the import') enable();
+    const { joinCluster } = await import('../src/index.js');
+    const { systemClock } = await import('@raft/core');
+    if (when === 'before the start') enable();
+    const all = await Promise.all(
+      ids.map((id, at) => joinCluster({ id, peers, directory: directories[at]!, logger() {} })),
+    );
+    try {
+      if (when === 'after the start') enable();
+      const [first, last] = [all[0], all.at(-1)] as [Cluster, Cluster];
+      await first.kv.set('key', 'value', { timeoutMs: 30_000 });
+
+      // A jump of the fake clock must not expire the lock, and the waiter's timeout must pass without one.
+      await first.kv.withLock('report', async ({ isHeld }) => {
+        const before = [systemClock().now(), systemClock().wallNow!()];
+        advance(3_600_000);
+        expect(systemClock().now() - before[0]!).toBeLessThan(60_000);
+        expect(systemClock().wallNow!() - before[1]!).toBeLessThan(60_000);
+        await expect(last.kv.withLock('report', () => {}, { timeoutMs: 100 })).rejects.toMatchObject({
+          code: 'RAFT_TIMEOUT',
+        });
+        expect(isHeld()).toBe(true);
+      });
+      expect(await last.kv.once('job', () => 'done')).toEqual({ ran: true, result: 'done' });
+
+      await last.kv.set('short-lived', '', { ttlMs: 100 });
+      while ((await first.kv.get('short-lived')) !== undefined) await sleep(20);
+    } finally {
+      await Promise.all(all.map(({ close }) => close()));
+    }
+  });
+});

@@ -1,0 +1,85 @@
+import { rm } from 'node:fs/promises';
+import type { Logger } from '@raft/core';
+import { KvStateMachine } from '@raft/kv';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { freePeers, start, temporaryDirectory } from './support.js';
+
+vi.setConfig({ testTimeout: 60_000 });
+
+function recorder(event: string): { readonly logger: Logger; readonly messages: string[] } {
+  const messages: string[] = [];
+  const logger: Logger = (level, message, fields) => {
+    if (level === 'warn' && fields?.['event'] === event) messages.push(message);
+  };
+  return { logger, messages };
+}
+
+it.for([
+  [{ id: '2' }, 1],
+  [{}, 0],
+] as const)('with %j and no peers, logs %i warnings', async ([options, count]) => {
+  const { logger, messages } = recorder('single_node');
+  await start({ ...options, logger });
+  expect(messages).toHaveLength(count);
+});
+
+it.for([1, 3])('warns when %i instances with peers form a cluster, but not when they restart', async (size) => {
+  const { logger, messages } = recorder('new_cluster');
+  const peers = await freePeers(size);
+  const members = await Promise.all(
+    Object.keys(peers).map(async (id) => ({ id, directory: await temporaryDirectory() })),
+  );
+  const deploy = async (): Promise<number> => {
+    const all = await Promise.all(members.map((member) => start({ ...member, peers, logger })));
+    for (const { kv } of all) await kv.set('key', 'value', { timeoutMs: 30_000 });
+    await Promise.all(all.map(({ close }) => close()));
+    return messages.splice(0).length;
+  };
+  expect(await deploy()).toBeGreaterThan(0);
+  expect(await deploy()).toBe(0);
+});
+
+it('does not warn of a new cluster without peers or when joining', async () => {
+  const { logger, messages } = recorder('new_cluster');
+  await (await start({ logger })).kv.set('key', 'value');
+  await start({ id: '1', peers: await freePeers(2), join: true, logger });
+  expect(messages).toEqual([]);
+});
+
+it('tells an instance that is not a member how to add it', async () => {
+  const peers = await freePeers(2);
+  await (await start({ id: '1', peers: { 1: peers['1']! } })).kv.set('key', 'value');
+  const logger = vi.fn();
+  await start({ id: '2', peers, logger, electionTimeoutMs: { min: 150, max: 200 } });
+  await expect
+    .poll(() => logger.mock.calls.map((call) => call[1]).join('\n'), { timeout: 30_000 })
+    .toContain(`run "raft-client members add 2=${peers['2']} --transport tcp --peers ${peers['1']}"`);
+});
+
+it('reports a node that fails while it replays its log', async () => {
+  const directory = await temporaryDirectory();
+  const first = await start({ directory });
+  for (const key of ['a', 'b', 'c']) await first.kv.set(key, 'value');
+  await first.close();
+  const apply = vi.spyOn(KvStateMachine.prototype, 'apply').mockImplementation(() => {
+    throw new Error('cannot apply');
+  });
+  onTestFinished(() => apply.mockRestore());
+  // Whether the replay fails before or after joinCluster resolves, the application must learn of it.
+  const error = await new Promise((resolve) => void start({ directory, onFatal: resolve }).catch(resolve));
+  expect(error).toMatchObject({ message: expect.stringContaining('cannot apply') });
+});
+
+it('calls a fatal listener that is added after the failure, unless it is removed again', async () => {
+  const directory = await temporaryDirectory();
+  const onFatal = vi.fn();
+  const { node, kv } = await start({ directory, onFatal });
+  await kv.set('key', 'value');
+  await rm(directory, { recursive: true });
+  await expect.poll(() => onFatal, { timeout: 30_000 }).toHaveBeenCalledOnce();
+  const [late, removed] = [vi.fn(), vi.fn()];
+  node.on('fatal', removed)();
+  node.on('fatal', late);
+  await expect.poll(() => late.mock.calls).toEqual([[{ error: onFatal.mock.calls[0]![0] }]]);
+  expect(removed).not.toHaveBeenCalled();
+});
