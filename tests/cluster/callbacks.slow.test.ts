@@ -17,7 +17,7 @@ import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
-import { MemoryNetwork } from '@raft/transport-memory';
+import { memoryNetwork } from '@raft/transport-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '../support/ports.js';
@@ -54,7 +54,7 @@ async function start(options: Partial<StartNodeOptions<Uint8Array, undefined, un
     id: '1',
     bootstrap: { 1: 'one' },
     storage: memoryStorage(),
-    transport: new MemoryNetwork().transport({ nodeId: '1' }),
+    transport: memoryNetwork().transport({ nodeId: '1' }),
     stateMachine: machine(),
     logger,
     ...options,
@@ -107,7 +107,7 @@ async function loseDirectory(make: typeof fileStorage | typeof levelStorage, opt
 }
 
 async function serviceRequest(options: object): Promise<void> {
-  const network = new MemoryNetwork();
+  const network = memoryNetwork();
   const service = (node: TestNode) => nodeService(node, { logger, ...options });
   await start({ transport: network.transport({ nodeId: '1' }), service });
   const client = connect({ peers: { 1: '1' }, connector: network.connector(), token: 'a-token', timeoutMs: 300 });

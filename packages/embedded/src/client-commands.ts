@@ -15,5 +15,6 @@ export function completingCommands(resolved: ResolvedOptions): Logger {
   const flags = clientFlags(resolved);
   const command = /(?<=run ")(members add .*)(?="$)|(?<=\()raft-client (members move .*)(?=\)$)/;
   const complete = (_all: string, add?: string, move?: string): string => `raft-client ${add ?? move} ${flags}`;
-  return (level, message, fields) => logger(level, level === 'warn' ? message.replace(command, complete) : message, fields);
+  return (level, message, fields) =>
+    logger(level, level === 'warn' ? message.replace(command, complete) : message, fields);
 }

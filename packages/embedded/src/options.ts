@@ -37,7 +37,7 @@ export interface JoinOptions {
    * TLS for both peers and remote clients. It is mutual unless `clientAuth` is `token`, which requires `clusterToken`.
    * Default: false.
    */
-  readonly tls?: TcpTransportOptions['tls'] | undefined;
+  readonly tls?: TcpTransportOptions['tls'] | false | undefined;
   /**
    * A secret that the members use to authenticate each other. During a rotation, list several: the first is used to
    * connect, and all are accepted. Setting it also rejects remote clients, except those in `clientTokens`.
@@ -105,7 +105,7 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   const { clusterId = 'raft', clusterToken, listen } = options;
   const logger = guardLogger(options.logger ?? logToStderr);
   const id = typeof options.id === 'number' ? String(options.id) : options.id;
-  const tls = (options.tls as unknown) === false ? undefined : options.tls;
+  const tls = options.tls === false ? undefined : options.tls;
   const clusterTokens = clusterToken === undefined ? undefined : parseTokens('clusterToken', clusterToken);
   const common = { directory: expandDirectory(options.directory, logger), listen, tls, clusterTokens, logger };
   if (options.peers === undefined) {

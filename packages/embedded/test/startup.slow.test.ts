@@ -50,7 +50,7 @@ it('tells an instance that is not a member how to add it', async () => {
   const peers = await freePeers(2);
   await (await start({ id: '1', peers: { 1: peers['1']! } })).kv.set('key', 'value');
   const logger = vi.fn();
-  await start({ id: '2', peers, logger, electionTimeoutMs: { min: 150, max: 200 } });
+  await start({ id: '2', peers, logger, electionTimeoutMs: { min: 200, max: 250 } });
   await expect
     .poll(() => logger.mock.calls.map((call) => call[1]).join('\n'), { timeout: 30_000 })
     .toContain(`run "raft-client members add 2=${peers['2']} --transport tcp --peers ${peers['1']}"`);

@@ -55,7 +55,8 @@ export function monitor(node: MonitoredNode, options: MonitorOptions = {}): Moni
     );
   }
   const { logger } = instruments.host;
-  checkOptions('monitor', options, optionNames, logger);
+  // Ignoring `token` or `auth` would leave the routes open.
+  checkOptions('monitor', options, optionNames, logger, (name) => /^(token|auth)/i.test(name));
   validateOptions(options);
   const readiness = new Readiness(node, options.tls);
   // prom-client is loaded, and measurements start, at the first scrape.

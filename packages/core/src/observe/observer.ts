@@ -1,5 +1,5 @@
 import { guard, guardLogger, logFailure } from '../callbacks.js';
-import { checkObject, checkOptional } from '../check-arguments.js';
+import { checkObject, checkOptional, checkType } from '../check-arguments.js';
 import { checkOptions } from '../check-options.js';
 import { systemClock } from '../clock.js';
 import type { Clock } from '../clock.js';
@@ -60,6 +60,7 @@ export class Observer {
 
   /** Starts the measurements that the given listeners need. Returns a function that stops them. */
   watch(node: ObservedNode, listeners: ObserverListeners): () => void {
+    checkType('node.status', node?.status, 'function');
     checkOptions('watch', listeners, listenerNames, this.#logger);
     const { synced, applied, roundTrip, sent } = listeners;
     for (const [name, listener] of Object.entries({ synced, applied, roundTrip, sent })) {

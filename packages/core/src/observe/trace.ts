@@ -1,3 +1,5 @@
+import { checkType } from '../check-arguments.js';
+import { checkCallOptions } from '../check-options.js';
 import type { ProposeOptions, RaftNode } from '../node/api.js';
 import type { LogIndex } from '../types.js';
 
@@ -26,6 +28,9 @@ export async function proposeTraced<Command, Result>(
   command: Command,
   options: ProposeOptions = {},
 ): Promise<Result> {
+  checkType('tracer.startSpan', tracer?.startSpan, 'function');
+  checkType('node.propose', node?.propose, 'function');
+  options = checkCallOptions(options);
   const span = tracer.startSpan('propose');
   span.setAttribute('raft.node', node.id);
   let [index, committed] = [Number.POSITIVE_INFINITY, 0];
