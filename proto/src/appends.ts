@@ -1,9 +1,11 @@
-import type { AppendEntries, AppendEntriesResponse, NodeId, Rejection, Term } from '@raft/core';
+import type { AppendEntries, AppendEntriesResponse, MemberVersion, NodeId, Rejection, Term } from '@raft/core';
+import { DecodeError } from './decode-error.js';
 import { unpackEntries } from './entries.js';
 import {
   bytesFieldBytes,
   optionalStringBytes,
   stringFieldBytes,
+  varintBytes,
   varintFieldBytes,
   writeOptionalString,
   writeStringField,
@@ -25,6 +27,7 @@ const Append = {
   entries: 0x2a,
   quiesce: 0x30,
   recordedStoreId: 0x3a,
+  memberVersions: 0x42,
 } as const;
 const Response = {
   round: 0x08,
@@ -33,7 +36,10 @@ const Response = {
   storeId: 0x22,
   priority: 0x28,
   commandVersion: 0x30,
+  promiseMs: 0x38,
+  clockDriftPpm: 0x40,
 } as const;
+const Member = { id: 0x0a, commandVersion: 0x10 } as const;
 const Rejected = { prevLogIndex: 0x08, hintIndex: 0x10, hintTerm: 0x18 } as const;
 
 /**
@@ -54,8 +60,13 @@ export function appendBytes(message: AppendEntries, entriesBytes: number): numbe
     varintFieldBytes(message.round) +
     (entriesBytes === 0 ? 0 : bytesFieldBytes(entriesBytes)) +
     varintFieldBytes(Number(message.quiesce)) +
-    optionalStringBytes(message.recordedStoreId)
+    optionalStringBytes(message.recordedStoreId) +
+    (message.memberVersions?.reduce((sum, member) => sum + bytesFieldBytes(memberBytes(member)), 0) ?? 0)
   );
+}
+
+function memberBytes({ id, commandVersion }: MemberVersion): number {
+  return stringFieldBytes(id) + varintFieldBytes(commandVersion);
 }
 
 /** Writes what precedes the packed entries of a message measured by {@link appendBytes}. Returns the end position. */
@@ -69,8 +80,16 @@ export function writeAppendHead(out: Uint8Array, start: number, message: AppendE
 
 /** Writes what follows the packed entries, and returns the end position. */
 export function writeAppendTail(out: Uint8Array, start: number, message: AppendEntries): number {
-  const at = writeVarintField(out, start, Append.quiesce, Number(message.quiesce));
-  return writeOptionalString(out, at, Append.recordedStoreId, message.recordedStoreId);
+  let at = writeVarintField(out, start, Append.quiesce, Number(message.quiesce));
+  at = writeOptionalString(out, at, Append.recordedStoreId, message.recordedStoreId);
+  if (message.memberVersions === undefined) return at;
+  for (const member of message.memberVersions) {
+    out[at] = Append.memberVersions;
+    at = writeVarint(out, at + 1, memberBytes(member));
+    at = writeStringField(out, at, Member.id, member.id);
+    at = writeVarintField(out, at, Member.commandVersion, member.commandVersion);
+  }
+  return at;
 }
 
 /** Throws RangeError for numbers that are not integers from 0 to 2^53 - 1. */
@@ -81,7 +100,9 @@ export function appendResponseBytes(message: AppendEntriesResponse): number {
     (message.rejection === undefined ? 0 : bytesFieldBytes(rejectionBytes(message.rejection))) +
     stringFieldBytes(message.storeId) +
     varintFieldBytes(message.priority) +
-    varintFieldBytes(message.commandVersion ?? 0)
+    varintFieldBytes(message.commandVersion ?? 0) +
+    (message.promiseMs === undefined ? 0 : 1 + varintBytes(message.promiseMs)) +
+    varintFieldBytes(message.clockDriftPpm ?? 0)
   );
 }
 
@@ -103,7 +124,12 @@ export function writeAppendResponse(out: Uint8Array, start: number, message: App
   }
   at = writeStringField(out, at, Response.storeId, message.storeId);
   at = writeVarintField(out, at, Response.priority, message.priority);
-  return writeVarintField(out, at, Response.commandVersion, message.commandVersion ?? 0);
+  at = writeVarintField(out, at, Response.commandVersion, message.commandVersion ?? 0);
+  if (message.promiseMs !== undefined) {
+    out[at] = Response.promiseMs;
+    at = writeVarint(out, at + 1, message.promiseMs);
+  }
+  return writeVarintField(out, at, Response.clockDriftPpm, message.clockDriftPpm ?? 0);
 }
 
 /** Reads the fields in the order in which they are written. Any others are left in `body`. */
@@ -122,6 +148,12 @@ export function readAppend(body: WireReader, from: NodeId, to: NodeId, term: Ter
     quiesce: body.varintField(Append.quiesce) !== 0,
   };
   if (body.take(Append.recordedStoreId)) append.recordedStoreId = body.id();
+  while (body.take(Append.memberVersions)) {
+    const fields = body.message();
+    const member = { id: fields.idField(Member.id), commandVersion: fields.varintField(Member.commandVersion) };
+    if (!fields.done) throw new DecodeError('unexpected field in a member version');
+    ((append.memberVersions ??= []) as MemberVersion[]).push(member);
+  }
   return append;
 }
 
@@ -146,5 +178,8 @@ export function readAppendResponse(
   };
   const commandVersion = body.varintField(Response.commandVersion);
   if (commandVersion !== 0) response.commandVersion = commandVersion;
+  if (body.take(Response.promiseMs)) response.promiseMs = body.varint();
+  const clockDriftPpm = body.varintField(Response.clockDriftPpm);
+  if (clockDriftPpm !== 0) response.clockDriftPpm = clockDriftPpm;
   return response;
 }

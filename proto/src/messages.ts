@@ -5,6 +5,7 @@ import type {
   ForwardedCommand,
   InstallSnapshot,
   InstallSnapshotResponse,
+  MemberVersion,
   Message,
   Propose,
   ProposeResponse,
@@ -37,12 +38,12 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
     case 'requestVote': {
       const { preVote, transfer, lastLogIndex, lastLogTerm, storeId } = message;
       checkIntegers(lastLogIndex, lastLogTerm);
-      return { requestVote: { preVote, transfer, lastLogIndex, lastLogTerm, storeId } };
+      return { requestVote: { preVote, transfer, lastLogIndex, lastLogTerm, storeId, ...versionsOf(message) } };
     }
     case 'requestVoteResponse': {
       const { preVote, granted, storeId, removedBy = 0 } = message;
       checkIntegers(removedBy);
-      return { requestVoteResponse: { preVote, granted, storeId, removedBy } };
+      return { requestVoteResponse: { preVote, granted, storeId, removedBy, ...versionsOf(message) } };
     }
     case 'installSnapshotResponse':
       return { installSnapshotResponse: installResponse(message) };
@@ -61,6 +62,21 @@ function bodyOf(message: SmallMessage): raftV1.Message.$Properties {
 
 function adminOf({ admin }: { readonly admin?: string | null | undefined }): { admin?: string } {
   return typeof admin === 'string' ? { admin } : {};
+}
+
+/** Copies the member versions, to or from the generated type. An empty list is left out. */
+function versionsOf({
+  memberVersions = [],
+}: {
+  readonly memberVersions?: readonly raftV1.MemberVersion.$Properties[] | undefined;
+}): { memberVersions?: MemberVersion[] } {
+  if (memberVersions.length === 0) return {};
+  const copies = memberVersions.map(({ id, commandVersion }) => ({
+    id: id ?? '',
+    commandVersion: commandVersion ?? 0,
+  }));
+  for (const { commandVersion } of copies) checkIntegers(commandVersion);
+  return { memberVersions: copies };
 }
 
 function installResponse(message: InstallSnapshotResponse): raftV1.InstallSnapshotResponse.$Properties {
@@ -94,12 +110,23 @@ export function fromProto(message: raftV1.Message): Message {
   const { from, to, term, clusterUuid } = message;
   const header = typeof clusterUuid === 'string' ? { from, to, term, clusterUuid } : { from, to, term };
   if (message.requestVote) {
-    const { preVote, transfer, lastLogIndex, lastLogTerm, storeId } = message.requestVote as raftV1.RequestVote;
-    return { type: 'requestVote', ...header, preVote, transfer, lastLogIndex, lastLogTerm, storeId };
+    const body = message.requestVote as raftV1.RequestVote;
+    const { preVote, transfer, lastLogIndex, lastLogTerm, storeId } = body;
+    return {
+      type: 'requestVote',
+      ...header,
+      preVote,
+      transfer,
+      lastLogIndex,
+      lastLogTerm,
+      storeId,
+      ...versionsOf(body),
+    };
   }
   if (message.requestVoteResponse) {
-    const { preVote, granted, storeId, removedBy } = message.requestVoteResponse as raftV1.RequestVoteResponse;
-    const answer = { type: 'requestVoteResponse', ...header, preVote, granted, storeId } as const;
+    const body = message.requestVoteResponse as raftV1.RequestVoteResponse;
+    const { preVote, granted, storeId, removedBy } = body;
+    const answer = { type: 'requestVoteResponse', ...header, preVote, granted, storeId, ...versionsOf(body) } as const;
     return removedBy === 0 ? answer : { ...answer, removedBy };
   }
   return fromRareProto(message, header);
@@ -125,12 +152,22 @@ function appendFrom({ from, to, term, clusterUuid }: raftV1.Message, body: raftV
   };
   if (typeof clusterUuid === 'string') append.clusterUuid = clusterUuid;
   if (typeof recordedStoreId === 'string') append.recordedStoreId = recordedStoreId;
+  if (body.memberVersions.length > 0) append.memberVersions = versionsOf(body).memberVersions;
   return append;
 }
 
 function appendResponseFrom(
   { from, to, term, clusterUuid }: raftV1.Message,
-  { round, matchIndex, rejection, storeId, priority, commandVersion }: raftV1.AppendEntriesResponse,
+  {
+    round,
+    matchIndex,
+    rejection,
+    storeId,
+    priority,
+    commandVersion,
+    promiseMs,
+    clockDriftPpm,
+  }: raftV1.AppendEntriesResponse,
 ): AppendEntriesResponse {
   const response: Writable<AppendEntriesResponse> = {
     type: 'appendEntriesResponse',
@@ -145,6 +182,8 @@ function appendResponseFrom(
   };
   if (typeof clusterUuid === 'string') response.clusterUuid = clusterUuid;
   if (commandVersion !== 0) response.commandVersion = commandVersion;
+  if (typeof promiseMs === 'number') response.promiseMs = promiseMs;
+  if (clockDriftPpm !== 0) response.clockDriftPpm = clockDriftPpm;
   return response;
 }
 

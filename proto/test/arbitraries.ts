@@ -18,6 +18,10 @@ const key = fc.stringMatching(/^[a-z0-9]{1,8}$/);
 
 /** 0 counts as absent. */
 const version = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
+const memberVersions = fc.option(
+  fc.array(fc.record({ id: text, commandVersion: integer }), { minLength: 1, maxLength: 3 }),
+  { nil: undefined, freq: 2 },
+);
 const header = { from: text, to: text, term: integer, clusterUuid: fc.option(fc.uuid(), { nil: undefined }) };
 
 const entriesAfter = (prevLogIndex: number): fc.Arbitrary<Entry[]> =>
@@ -40,6 +44,7 @@ const append = integer
       entries: entriesAfter(prevLogIndex),
       quiesce: fc.boolean(),
       recordedStoreId: fc.option(text, { nil: undefined }),
+      memberVersions,
     }),
   );
 
@@ -76,6 +81,8 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     storeId: text,
     priority: fc.nat(2 ** 31),
     commandVersion: fc.option(version, { nil: undefined }),
+    promiseMs: fc.option(integer, { nil: undefined }),
+    clockDriftPpm: fc.option(version, { nil: undefined }),
   }),
   fc.record({
     ...header,
@@ -84,6 +91,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     transfer: fc.boolean(),
     lastLogIndex: integer,
     lastLogTerm: integer,
+    memberVersions,
     storeId: text,
   }),
   fc.record({
@@ -91,6 +99,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     type: fc.constant('requestVoteResponse' as const),
     preVote: fc.boolean(),
     granted: fc.boolean(),
+    memberVersions,
     storeId: text,
   }),
   fc.record({

@@ -90,6 +90,7 @@ export type {
   ForwardedCommand,
   InstallSnapshot,
   InstallSnapshotResponse,
+  MemberVersion,
   Message,
   Propose,
   ProposeRejection,

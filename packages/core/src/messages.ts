@@ -41,6 +41,14 @@ export interface RequestVote extends Header {
   readonly lastLogTerm: Term;
   /** Id of the sender's storage ({@link Restored.storeId}); empty if it has none. */
   readonly storeId: string;
+  /** While a cluster is new: the sender's command version, and those of the other members as far as it knows them. */
+  readonly memberVersions?: readonly MemberVersion[] | undefined;
+}
+
+export interface MemberVersion {
+  readonly id: NodeId;
+  /** The highest command version that the member supports. */
+  readonly commandVersion: number;
 }
 
 export interface RequestVoteResponse extends Header {
@@ -50,6 +58,8 @@ export interface RequestVoteResponse extends Header {
   readonly storeId: string;
   /** Index of the committed entry that removed the candidate from the cluster, if any. */
   readonly removedBy?: LogIndex | undefined;
+  /** As in {@link RequestVote}. */
+  readonly memberVersions?: readonly MemberVersion[] | undefined;
 }
 
 export interface AppendEntries extends Header {
@@ -74,6 +84,8 @@ export interface AppendEntries extends Header {
    * receiver has reported the cluster UUID, or if the sender's version does not support it.
    */
   readonly recordedStoreId?: string | undefined;
+  /** The command versions that the leader knows of. Sent while the receiver may support more than the cluster uses. */
+  readonly memberVersions?: readonly MemberVersion[] | undefined;
 }
 
 export interface AppendEntriesResponse extends Header {
@@ -89,6 +101,13 @@ export interface AppendEntriesResponse extends Header {
   readonly priority: number;
   /** The highest command version that the follower's state machine supports. Default 0. */
   readonly commandVersion?: number | undefined;
+  /**
+   * For how many milliseconds after it received `round` the follower will not vote, even if it restarts. The leader
+   * lease is built from these promises. Absent if the sender's version does not support it.
+   */
+  readonly promiseMs?: number | undefined;
+  /** The follower's `maxClockDrift`, in parts per million. Default 0. */
+  readonly clockDriftPpm?: number | undefined;
 }
 
 export interface Rejection {

@@ -48,6 +48,12 @@ export interface HardState {
    * It lets a restarted node apply committed entries before it hears from a leader.
    */
   readonly commitIndex: LogIndex;
+  /**
+   * For how many milliseconds after a heartbeat this node has promised a leader not to vote: an integer, absent if it
+   * has promised nothing. If a storage backend drops it, leases are unsafe when the node restarts with a shorter
+   * election timeout.
+   */
+  readonly promiseMs?: number | undefined;
 }
 
 /** The members of a cluster (thesis, sections 4.2.1 and 4.3). Lists are sorted and have no duplicates. */

@@ -280,6 +280,9 @@ export namespace raft {
             /** RequestVote storeId. */
             storeId: string;
 
+            /** RequestVote memberVersions. */
+            memberVersions: raft.v1.MemberVersion.$Properties[];
+
             /**
              * Encodes the specified RequestVote message. Does not implicitly {@link raft.v1.RequestVote.verify|verify} messages.
              * @param message RequestVote message or plain object to encode
@@ -319,12 +322,78 @@ export namespace raft {
                 /** RequestVote storeId */
                 storeId?: (string|null);
 
+                /** RequestVote memberVersions */
+                memberVersions?: (raft.v1.MemberVersion.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a RequestVote. */
             type $Shape = raft.v1.RequestVote.$Properties;
+        }
+
+        /**
+         * Properties of a MemberVersion.
+         * @deprecated Use raft.v1.MemberVersion.$Properties instead.
+         */
+        interface IMemberVersion extends raft.v1.MemberVersion.$Properties {
+        }
+
+        /** Represents a MemberVersion. */
+        class MemberVersion {
+
+            /**
+             * Constructs a new MemberVersion.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.MemberVersion.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MemberVersion id. */
+            id: string;
+
+            /** MemberVersion commandVersion. */
+            commandVersion: number;
+
+            /**
+             * Encodes the specified MemberVersion message. Does not implicitly {@link raft.v1.MemberVersion.verify|verify} messages.
+             * @param message MemberVersion message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.MemberVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemberVersion message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.MemberVersion & raft.v1.MemberVersion.$Shape} MemberVersion
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MemberVersion & raft.v1.MemberVersion.$Shape;
+        }
+
+        namespace MemberVersion {
+
+            /** Properties of a MemberVersion. */
+            interface $Properties {
+
+                /** MemberVersion id */
+                id?: (string|null);
+
+                /** MemberVersion commandVersion */
+                commandVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MemberVersion. */
+            type $Shape = raft.v1.MemberVersion.$Properties;
         }
 
         /**
@@ -357,6 +426,9 @@ export namespace raft {
 
             /** RequestVoteResponse removedBy. */
             removedBy: number;
+
+            /** RequestVoteResponse memberVersions. */
+            memberVersions: raft.v1.MemberVersion.$Properties[];
 
             /**
              * Encodes the specified RequestVoteResponse message. Does not implicitly {@link raft.v1.RequestVoteResponse.verify|verify} messages.
@@ -393,6 +465,9 @@ export namespace raft {
 
                 /** RequestVoteResponse removedBy */
                 removedBy?: (number|null);
+
+                /** RequestVoteResponse memberVersions */
+                memberVersions?: (raft.v1.MemberVersion.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -442,6 +517,9 @@ export namespace raft {
             /** AppendEntries recordedStoreId. */
             recordedStoreId?: (string|null);
 
+            /** AppendEntries memberVersions. */
+            memberVersions: raft.v1.MemberVersion.$Properties[];
+
             /**
              * Encodes the specified AppendEntries message. Does not implicitly {@link raft.v1.AppendEntries.verify|verify} messages.
              * @param message AppendEntries message or plain object to encode
@@ -486,6 +564,9 @@ export namespace raft {
 
                 /** AppendEntries recordedStoreId */
                 recordedStoreId?: (string|null);
+
+                /** AppendEntries memberVersions */
+                memberVersions?: (raft.v1.MemberVersion.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -532,6 +613,12 @@ export namespace raft {
             /** AppendEntriesResponse commandVersion. */
             commandVersion: number;
 
+            /** AppendEntriesResponse promiseMs. */
+            promiseMs?: (number|null);
+
+            /** AppendEntriesResponse clockDriftPpm. */
+            clockDriftPpm: number;
+
             /**
              * Encodes the specified AppendEntriesResponse message. Does not implicitly {@link raft.v1.AppendEntriesResponse.verify|verify} messages.
              * @param message AppendEntriesResponse message or plain object to encode
@@ -573,6 +660,12 @@ export namespace raft {
 
                 /** AppendEntriesResponse commandVersion */
                 commandVersion?: (number|null);
+
+                /** AppendEntriesResponse promiseMs */
+                promiseMs?: (number|null);
+
+                /** AppendEntriesResponse clockDriftPpm */
+                clockDriftPpm?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1851,6 +1944,9 @@ export namespace raft {
             /** HardState commitIndex. */
             commitIndex: number;
 
+            /** HardState promiseMs. */
+            promiseMs: number;
+
             /**
              * Encodes the specified HardState message. Does not implicitly {@link raft.v1.HardState.verify|verify} messages.
              * @param message HardState message or plain object to encode
@@ -1883,6 +1979,9 @@ export namespace raft {
 
                 /** HardState commitIndex */
                 commitIndex?: (number|null);
+
+                /** HardState promiseMs */
+                promiseMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -391,6 +391,7 @@ export const raft = $root.raft = (() => {
         v1.RequestVote = (function() {
 
             const RequestVote = function (properties) {
+                this.memberVersions = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -402,6 +403,7 @@ export const raft = $root.raft = (() => {
             RequestVote.prototype.lastLogIndex = 0;
             RequestVote.prototype.lastLogTerm = 0;
             RequestVote.prototype.storeId = "";
+            RequestVote.prototype.memberVersions = $util.emptyArray;
 
             RequestVote.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -420,6 +422,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(32).uint64(message.lastLogTerm);
                 if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(42).string(message.storeId);
+                if (message.memberVersions != null && message.memberVersions.length)
+                    for (let i = 0; i < message.memberVersions.length; ++i)
+                        $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -498,6 +503,14 @@ export const raft = $root.raft = (() => {
                                 delete message.storeId;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.memberVersions && message.memberVersions.length))
+                                message.memberVersions = [];
+                            message.memberVersions.push($root.raft.v1.MemberVersion.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -518,9 +531,104 @@ export const raft = $root.raft = (() => {
             return RequestVote;
         })();
 
+        v1.MemberVersion = (function() {
+
+            const MemberVersion = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MemberVersion.prototype.id = "";
+            MemberVersion.prototype.commandVersion = 0;
+
+            MemberVersion.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
+                    writer.uint32(16).uint64(message.commandVersion);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MemberVersion.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.MemberVersion();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.commandVersion = value;
+                            else
+                                delete message.commandVersion;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MemberVersion;
+        })();
+
         v1.RequestVoteResponse = (function() {
 
             const RequestVoteResponse = function (properties) {
+                this.memberVersions = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -531,6 +639,7 @@ export const raft = $root.raft = (() => {
             RequestVoteResponse.prototype.granted = false;
             RequestVoteResponse.prototype.storeId = "";
             RequestVoteResponse.prototype.removedBy = 0;
+            RequestVoteResponse.prototype.memberVersions = $util.emptyArray;
 
             RequestVoteResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -547,6 +656,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(26).string(message.storeId);
                 if (message.removedBy != null && $Object.hasOwnProperty.call(message, "removedBy") && (typeof message.removedBy === "object" ? message.removedBy.low || message.removedBy.high : message.removedBy !== 0))
                     writer.uint32(32).uint64(message.removedBy);
+                if (message.memberVersions != null && message.memberVersions.length)
+                    for (let i = 0; i < message.memberVersions.length; ++i)
+                        $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -616,6 +728,14 @@ export const raft = $root.raft = (() => {
                                 delete message.removedBy;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.memberVersions && message.memberVersions.length))
+                                message.memberVersions = [];
+                            message.memberVersions.push($root.raft.v1.MemberVersion.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -639,6 +759,7 @@ export const raft = $root.raft = (() => {
         v1.AppendEntries = (function() {
 
             const AppendEntries = function (properties) {
+                this.memberVersions = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -652,6 +773,7 @@ export const raft = $root.raft = (() => {
             AppendEntries.prototype.entries = $util.newBuffer([]);
             AppendEntries.prototype.quiesce = false;
             AppendEntries.prototype.recordedStoreId = null;
+            AppendEntries.prototype.memberVersions = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -682,6 +804,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(48).bool(message.quiesce);
                 if (message.recordedStoreId != null && $Object.hasOwnProperty.call(message, "recordedStoreId"))
                     writer.uint32(58).string(message.recordedStoreId);
+                if (message.memberVersions != null && message.memberVersions.length)
+                    for (let i = 0; i < message.memberVersions.length; ++i)
+                        $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -776,6 +901,14 @@ export const raft = $root.raft = (() => {
                             message._recordedStoreId = "recordedStoreId";
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.memberVersions && message.memberVersions.length))
+                                message.memberVersions = [];
+                            message.memberVersions.push($root.raft.v1.MemberVersion.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -811,6 +944,16 @@ export const raft = $root.raft = (() => {
             AppendEntriesResponse.prototype.storeId = "";
             AppendEntriesResponse.prototype.priority = 0;
             AppendEntriesResponse.prototype.commandVersion = 0;
+            AppendEntriesResponse.prototype.promiseMs = null;
+            AppendEntriesResponse.prototype.clockDriftPpm = 0;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AppendEntriesResponse.prototype, "_promiseMs", {
+                get: $util.oneOfGetter($oneOfFields = ["promiseMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AppendEntriesResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -831,6 +974,10 @@ export const raft = $root.raft = (() => {
                     writer.uint32(40).uint32(message.priority);
                 if (message.commandVersion != null && $Object.hasOwnProperty.call(message, "commandVersion") && (typeof message.commandVersion === "object" ? message.commandVersion.low || message.commandVersion.high : message.commandVersion !== 0))
                     writer.uint32(48).uint64(message.commandVersion);
+                if (message.promiseMs != null && $Object.hasOwnProperty.call(message, "promiseMs"))
+                    writer.uint32(56).uint64(message.promiseMs);
+                if (message.clockDriftPpm != null && $Object.hasOwnProperty.call(message, "clockDriftPpm") && (typeof message.clockDriftPpm === "object" ? message.clockDriftPpm.low || message.clockDriftPpm.high : message.clockDriftPpm !== 0))
+                    writer.uint32(64).uint64(message.clockDriftPpm);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -913,6 +1060,22 @@ export const raft = $root.raft = (() => {
                                 message.commandVersion = value;
                             else
                                 delete message.commandVersion;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.promiseMs = $readUint64(reader);
+                            message._promiseMs = "promiseMs";
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.clockDriftPpm = value;
+                            else
+                                delete message.clockDriftPpm;
                             continue;
                         }
                     }
@@ -2877,6 +3040,7 @@ export const raft = $root.raft = (() => {
             HardState.prototype.term = 0;
             HardState.prototype.votedFor = "";
             HardState.prototype.commitIndex = 0;
+            HardState.prototype.promiseMs = 0;
 
             HardState.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2891,6 +3055,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(18).string(message.votedFor);
                 if (message.commitIndex != null && $Object.hasOwnProperty.call(message, "commitIndex") && (typeof message.commitIndex === "object" ? message.commitIndex.low || message.commitIndex.high : message.commitIndex !== 0))
                     writer.uint32(24).uint64(message.commitIndex);
+                if (message.promiseMs != null && $Object.hasOwnProperty.call(message, "promiseMs") && (typeof message.promiseMs === "object" ? message.promiseMs.low || message.promiseMs.high : message.promiseMs !== 0))
+                    writer.uint32(32).uint64(message.promiseMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2949,6 +3115,15 @@ export const raft = $root.raft = (() => {
                                 message.commitIndex = value;
                             else
                                 delete message.commitIndex;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.promiseMs = value;
+                            else
+                                delete message.promiseMs;
                             continue;
                         }
                     }

@@ -3,6 +3,7 @@ import type { NodeId, Term } from '../types.js';
 import { assert } from './assert.js';
 import { isVoter } from './configuration.js';
 import type { RoleChange } from './effects.js';
+import { initialVersions } from './extensions/command-version.js';
 import { isDiskHealthy } from './extensions/disk-health.js';
 import { countCampaign, recordVoteResponse, recordRemoval, removalOf } from './extensions/missing-votes.js';
 import { victoryReason } from './extensions/priority.js';
@@ -10,6 +11,7 @@ import { followQuiescence, isQuiescent } from './extensions/quiescence.js';
 import { hasLostStorage, hasOtherStorage, isVoteUnreliable } from './extensions/store-identity.js';
 import { quorumOf } from './followers.js';
 import { becomeLeader } from './leader.js';
+import { storePromise } from './lease.js';
 import { voteResult } from './quorum.js';
 import { failReads, retryReads } from './read-index.js';
 import type { Candidate, Follower, Leader, RaftState } from './state.js';
@@ -94,6 +96,7 @@ export function recognizeLeader(
   resetAttempts(state);
   state.removedBy = undefined;
   state.leaderContactAt = state.now;
+  storePromise(state);
   state.electionDeadline = state.now + state.electionTimeoutMs;
   if (round > state.follower.receivedRound) state.follower.mustReply = true;
   state.follower.receivedRound = Math.max(state.follower.receivedRound, round);
@@ -107,6 +110,9 @@ function hasLiveLeader(state: RaftState): boolean {
   // A quiescent leader counts as live, because it announced that it would stop sending heartbeats.
   return role === 'leader' || isQuiescent(state) || now - leaderContactAt < timeoutMs;
 }
+
+/** A promise from before a restart binds this node whatever its settings are now (`lease.ts`). */
+const isBoundByEarlierPromise = ({ earlierPromiseEndsAt, now }: RaftState): boolean => now < earlierPromiseEndsAt;
 
 // Campaigns (section 5.2)
 
@@ -176,6 +182,7 @@ export function requestVotes(state: RaftState, preVote: boolean): void {
       lastLogIndex: state.log.lastIndex,
       lastLogTerm: state.log.lastTerm,
       storeId: state.options.storeId,
+      ...initialVersions(state),
     });
   }
 }
@@ -202,6 +209,7 @@ export function receiveRequestVote(state: RaftState, request: RequestVote): void
     granted,
     storeId: state.options.storeId,
     ...(removedBy === undefined ? {} : { removedBy }),
+    ...initialVersions(state),
   });
 }
 
@@ -231,11 +239,13 @@ function qualifiesForVote(state: RaftState, request: RequestVote): boolean {
  * changes no state and resets no timer.
  */
 function grantsPreVote(state: RaftState, request: RequestVote): boolean {
+  if (isBoundByEarlierPromise(state)) return false;
   return request.term > state.currentTerm && !hasLiveLeader(state) && qualifiesForVote(state, request);
 }
 
 /** A candidate must not depose a live leader (section 6, at the end), unless the leader asked for the campaign. */
 function ignoresCandidate(state: RaftState, request: RequestVote): boolean {
+  if (isBoundByEarlierPromise(state) && !request.transfer) return true;
   return state.options.checkQuorum && hasLiveLeader(state) && !request.transfer;
 }
 

@@ -1,4 +1,5 @@
 import type { Message } from '../messages.js';
+import type { HardState, LogIndex } from '../types.js';
 import type { Effects } from './effects.js';
 import { stamp } from './extensions/cluster-uuid.js';
 import { clearDiskFull, mayWriteEntries, writeStarted } from './extensions/disk-health.js';
@@ -6,6 +7,7 @@ import { keepLease } from './extensions/leader-jobs.js';
 import { completeConfiguration, raiseCommandVersion } from './extensions/readmission.js';
 import { dropRemovedFollowers } from './followers.js';
 import { sendHeartbeats } from './heartbeats.js';
+import { updateStoredPromise } from './lease.js';
 import type { Unwritten } from './log.js';
 import { reportRemoval } from './membership.js';
 import { requestReads, startReads } from './read-index.js';
@@ -73,7 +75,7 @@ function flushLeader(state: Leader): void {
 }
 
 function takeWrite(state: RaftState): Effects['write'] {
-  const { currentTerm: term, disk, log, votedFor } = state;
+  const { disk, log } = state;
   const mayWrite = mayWriteEntries(state);
   const writesLog = mayWrite && log.hasUnwritten;
   if (disk.retryAt !== undefined && mayWrite && !writesLog) clearDiskFull(state);
@@ -83,7 +85,7 @@ function takeWrite(state: RaftState): Effects['write'] {
   const safeCommit = mayWrite ? log.commitIndex : Math.min(log.commitIndex, log.durableIndex);
   const commitIndex = Math.max(state.writtenCommit, safeCommit);
   const writesCommit = commitIndex > state.writtenCommit;
-  const hardState = state.hardStateDirty || writesCommit ? { term, votedFor, commitIndex } : undefined;
+  const hardState = state.hardStateDirty || writesCommit ? hardStateOf(state, commitIndex) : undefined;
   if (writesLog && disk.retryAt !== undefined) disk.retrySequence = sequence;
   const { resetTo, truncateFrom, entries } = writesLog ? log.takeUnwritten(sequence) : nothingUnwritten;
   if (!writesLog) log.writeNothing(sequence);
@@ -92,6 +94,12 @@ function takeWrite(state: RaftState): Effects['write'] {
   state.writtenCommit = commitIndex;
   writeStarted(state);
   return { sequence, batch: { hardState, resetTo, truncateFrom, entries } };
+}
+
+function hardStateOf(state: RaftState, commitIndex: LogIndex): HardState {
+  updateStoredPromise(state);
+  const { currentTerm: term, storedPromiseMs: promiseMs, votedFor } = state;
+  return promiseMs === 0 ? { term, votedFor, commitIndex } : { term, votedFor, commitIndex, promiseMs };
 }
 
 /** Holds responses until the persistent state is on stable storage (figure 2). `setTermAndVote` starts the wait. */

@@ -1,5 +1,11 @@
 const CAPACITY = 1024;
 
+export interface RoundLease {
+  readonly startedAt: number;
+  readonly startedWallAt: number;
+  readonly durationMs: number;
+}
+
 /** A ring buffer of the start times of the leader's recent heartbeat rounds (thesis, section 6.4.1). */
 export class HeartbeatTimes {
   readonly #startedAt: number[] = [];
@@ -12,13 +18,10 @@ export class HeartbeatTimes {
     this.#latest = round;
   }
 
-  /**
-   * Milliseconds since the round started, or Infinity if it is too old or has not started. Uses the larger of the
-   * monotonic and wall-clock durations, because the monotonic clock stops while the machine is suspended.
-   */
-  age(round: number, now: number, wallNow: number): number {
-    if (round < 1 || round > this.#latest || round <= this.#latest - CAPACITY) return Number.POSITIVE_INFINITY;
+  /** A lease that counts from the start of `round`. Undefined if the round is too old or has not started. */
+  leaseFrom(round: number, durationMs: number): RoundLease | undefined {
+    if (round < 1 || round > this.#latest || round <= this.#latest - CAPACITY) return undefined;
     const position = round % CAPACITY;
-    return Math.max(now - (this.#startedAt[position] as number), wallNow - (this.#startedWallAt[position] as number));
+    return { startedAt: this.#startedAt[position]!, startedWallAt: this.#startedWallAt[position]!, durationMs };
   }
 }

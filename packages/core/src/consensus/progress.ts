@@ -1,5 +1,6 @@
 import type { LogIndex } from '../types.js';
 import { assert } from './assert.js';
+import type { RoundLease } from './heartbeat-times.js';
 
 export interface Window {
   readonly maxInflightMessages: number;
@@ -37,6 +38,12 @@ export class Progress {
   /** The entry that removes the follower. Replication continues until `leavesAt`, so that it learns of its removal. */
   removedBy: LogIndex | undefined;
   leavesAt: number = Number.POSITIVE_INFINITY;
+
+  // The leader lease (`lease.ts`).
+  /** The follower's promise that ends last. */
+  lease: RoundLease | undefined;
+  /** The duration of the lease that its latest response granted. */
+  leaseDurationMs = 0;
 
   // Snapshots.
   /** Entries after this one are retained until the follower has caught up, within the limits in `compaction.ts`. */

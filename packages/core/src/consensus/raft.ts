@@ -7,6 +7,7 @@ import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from '.
 import { followLaterTerm, ownVoteDurable, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
 import { isFromOtherCluster } from './extensions/cluster-uuid.js';
+import { recordInitialVersions } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
 import { forward, receivePropose } from './extensions/forwarding.js';
 import { receiveWhileFounding, startFounding } from './extensions/founding.js';
@@ -86,6 +87,7 @@ export class Raft extends RaftStatus {
     const state = this.#at(now);
     if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return;
     memberReturned(state, message.from);
+    if (message.type === 'requestVote' || message.type === 'requestVoteResponse') recordInitialVersions(state, message);
     if (state.founding !== undefined && receiveWhileFounding(state, state.founding, message)) return;
     if (message.term > state.currentTerm && followLaterTerm(state, message)) return;
     dispatch(state, message);

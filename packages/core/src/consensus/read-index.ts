@@ -2,6 +2,7 @@ import type { ReadIndex, ReadIndexResponse } from '../messages.js';
 import type { LogIndex } from '../types.js';
 import { quorumOf } from './followers.js';
 import { startHeartbeatRound } from './leader.js';
+import { holdsLease } from './lease.js';
 import type { ReadLevel } from './options.js';
 import type { Reader } from './role-state.js';
 import type { Leader, RaftState, ReadRequest } from './state.js';
@@ -54,27 +55,6 @@ export function completeReads(state: Leader): void {
 
 const quorumAckedRound = (state: Leader): number =>
   quorumOf(state, state.leader.round, (progress) => progress.ackedRound);
-
-/**
- * Checks the leader lease (thesis, section 6.4.1). After a heartbeat, a voter rejects other candidates for the minimum
- * election timeout, measured on its own clock. This holds only with Check Quorum, and not after TimeoutNow.
- */
-export function holdsLease(state: Leader): boolean {
-  return leaseRemainingMs(state, state.now, state.wallNow) > 0;
-}
-
-/** Not positive if the leader has no lease. */
-export function leaseRemainingMs(state: Leader, now: number, wallNow: number): number {
-  const { checkQuorum } = state.options;
-  if (!checkQuorum || state.leader.isLeaseRevoked || state.log.commitIndex < state.leader.emptyEntryIndex) return 0;
-  return leaseDurationMs(state) - state.leader.heartbeats.age(quorumAckedRound(state), now, wallNow);
-}
-
-export function leaseDurationMs(state: RaftState): number {
-  const { electionTimeoutMs, maxClockDrift } = state.options;
-  const timeoutMs = Math.min(electionTimeoutMs.min, state.leaseTimeoutMs);
-  return timeoutMs * (1 - maxClockDrift);
-}
 
 /** Fails all pending reads when this node loses leadership. */
 export function failReads(state: Leader): void {

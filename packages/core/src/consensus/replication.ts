@@ -3,10 +3,12 @@ import type { Entry, LogIndex, NodeId, Term } from '../types.js';
 import { assert, broken } from './assert.js';
 import { caughtUp, requestSnapshot } from './compaction.js';
 import { canCampaign, recognizeLeader } from './election.js';
+import { adoptLeaderVersions, versionsFor } from './extensions/command-version.js';
 import { reportedPriority } from './extensions/priority.js';
 import { announcesQuiescence, followQuiescence } from './extensions/quiescence.js';
 import { recordReport } from './extensions/follower-report.js';
 import { quorumOf } from './followers.js';
+import { clockDriftPpm, promiseMs } from './lease.js';
 import { endOfFitting, sizeOf } from './log.js';
 import type { RaftLog } from './log.js';
 import { configurationCommitted } from './membership.js';
@@ -25,6 +27,7 @@ export function receiveAppendEntries(state: RaftState, message: AppendEntries): 
   // 1. Reply false if term < currentTerm.
   if (message.term < state.currentTerm) return replyWithTerm(state, from);
   recognizeLeader(state, message);
+  adoptLeaderVersions(state, message);
   // 2. Reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm.
   if (!hasPrevious(log, message)) {
     state.follower.rejectedAppend = message;
@@ -119,6 +122,8 @@ function reply(
     clusterUuid: state.clusterUuid,
     priority: reportedPriority(state, canCampaign(state)),
     commandVersion: state.options.commandVersion,
+    promiseMs: promiseMs(state),
+    clockDriftPpm: clockDriftPpm(state),
   });
 }
 
@@ -195,10 +200,12 @@ export function sendAppend(state: Leader, to: NodeId, progress: Progress, entrie
     entries,
     quiesce: announcesQuiescence(state, progress),
     ...(inOrder ? { inOrder } : {}),
+    ...versionsFor(state, progress),
   });
   if (entries.length === 0 && !inOrder) progress.signOfLifeAt = state.now;
   // Entries can be slow to arrive, so they replace this round's heartbeat only if an unordered one was sent recently.
-  if (state.now - progress.signOfLifeAt < state.options.heartbeatIntervalMs) progress.sentRound = state.leader.round;
+  const intervalMs = Math.min(state.options.heartbeatIntervalMs, state.leader.leaseRenewalMs);
+  if (state.now - progress.signOfLifeAt < intervalMs) progress.sentRound = state.leader.round;
   progress.sentInOrderAt = state.now;
   progress.sentCommit = state.log.commitIndex;
   const last = entries.at(-1);

@@ -36,6 +36,8 @@ export interface LeaderState {
   readBatch: { readonly round: number; readonly index: LogIndex; readonly readers: readonly Reader[] } | undefined;
   /** Start times of recent heartbeat rounds, from which the lease is measured. */
   readonly heartbeats: HeartbeatTimes;
+  /** The heartbeat interval that leader-only jobs need (`extensions/leader-jobs.ts`). Infinity until there is one. */
+  leaseRenewalMs: number;
   /** The leader has sent TimeoutNow, so voters may elect another leader at any time. */
   isLeaseRevoked: boolean;
 
@@ -76,6 +78,7 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     waitingReads: [],
     readBatch: undefined,
     heartbeats: new HeartbeatTimes(),
+    leaseRenewalMs: Number.POSITIVE_INFINITY,
     isLeaseRevoked: false,
     announcedRound: undefined,
     resumedRound: 1,
@@ -99,6 +102,8 @@ export interface FollowerState {
   repliedMatchIndex: LogIndex;
   /** Replies to an installed snapshot, held until the log is durable up to the snapshot's index. */
   installedReplies: InstallSnapshotResponse[];
+  /** This leader has sent its members' command versions (`extensions/command-version.ts`). */
+  hasLeaderVersions: boolean;
 }
 
 /** Committed entries are in every leader's log (section 5.4), so the logs match up to the commit index. */
@@ -110,6 +115,7 @@ export function newFollowerState(commitIndex: LogIndex): FollowerState {
     mustReply: false,
     repliedMatchIndex: 0,
     installedReplies: [],
+    hasLeaderVersions: false,
   };
 }
 

@@ -14,10 +14,7 @@ import type { CandidateState, FollowerState, LeaderState } from './role-state.js
 /** The state of one server: figure 2 first, then what this implementation adds. Only events (`raft.ts`) change it. */
 export class RaftState {
   readonly options: RaftOptions;
-  /**
-   * The minimum election timeout at startup, which all members share. Leases rely on it even if the timeout is
-   * reconfigured later.
-   */
+  /** The minimum election timeout at startup. Leases rely on it even if the timeout is reconfigured later. */
   readonly leaseTimeoutMs: number;
   readonly id: NodeId;
 
@@ -40,6 +37,10 @@ export class RaftState {
   electionDeadline: number;
   /** Time of the last contact with a leader. That leader may have been deposed since, yet still rely on its lease. */
   leaderContactAt: number = Number.NEGATIVE_INFINITY;
+  /** `HardState.promiseMs` for the next write (`lease.ts`). */
+  storedPromiseMs: number;
+  /** Until this time, a leader may rely on a promise that this node made before it restarted. */
+  readonly earlierPromiseEndsAt: number;
   /** Consecutive failed attempts, which determine how long this node waits before the next one. */
   readonly attempts: Attempts = { candidacies: 0, campaigns: 0, leaderQueries: 0, priorityTransfers: 0 };
 
@@ -81,6 +82,8 @@ export class RaftState {
   /** The other voters' responses in the last campaign. */
   readonly voteResponses: Map<NodeId, 'granted' | 'refused' | 'wiped'> = new Map();
   jobs: JobActivity = 'none';
+  /** The command versions that other members are known to support, from vote messages or from the leader. */
+  readonly memberVersions: Map<NodeId, number> = new Map();
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
 
@@ -133,6 +136,8 @@ export class RaftState {
     this.electionDeadline = now;
     // A restarted node may have acknowledged a lease that is still valid, so assume it did. A new node cannot have.
     if (this.currentTerm > 1 || initial.lastIndex > 1) this.leaderContactAt = now;
+    this.storedPromiseMs = initial.hardState.promiseMs ?? 0;
+    this.earlierPromiseEndsAt = now + this.storedPromiseMs;
     this.drawElectionTimeout();
   }
 

@@ -1,6 +1,6 @@
 import type { Configuration, Entry, LogIndex, NodeId, Term } from '../types.js';
 import type { ActiveRole } from './effects.js';
-import { isCommandVersionKnown } from './extensions/command-version.js';
+import { isCommandVersionKnown, versionsOfMembers } from './extensions/command-version.js';
 import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
 import { CAMPAIGNS_UNTIL_NOTICE } from './extensions/missing-votes.js';
 import { awaitsReadmission, hasLostVote, readmission, wipedMembers } from './extensions/readmission.js';
@@ -115,6 +115,11 @@ export class RaftStatus {
   /** False while `commandVersion` may be lower than the version that the cluster uses or is about to use. */
   get isCommandVersionKnown(): boolean {
     return isCommandVersionKnown(this.state);
+  }
+
+  /** Each member's highest command version, where the leader knows it. Undefined if the leader has not reported them. */
+  get memberVersions(): ReadonlyMap<NodeId, number | undefined> | undefined {
+    return versionsOfMembers(this.state);
   }
 
   get progress(): ReadonlyMap<NodeId, Readonly<Progress>> {

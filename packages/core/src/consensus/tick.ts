@@ -32,12 +32,18 @@ export function nextWakeAt(state: RaftState): number {
   return shouldCampaign(state) || needsLeader(state) ? electionAt(state) : Number.POSITIVE_INFINITY;
 }
 
-/** A candidate votes for itself, so it must honor the leader's lease even if its timeout was shortened at runtime. */
+/**
+ * A candidate votes for itself, so it must honor the leader's lease even if its timeout was shortened, at runtime or by
+ * a restart.
+ */
 function electionAt(state: RaftState): number {
-  const { electionDeadline, electionTimeoutMs, leaderContactAt, leaseTimeoutMs, options } = state;
+  const { earlierPromiseEndsAt, electionDeadline, electionTimeoutMs, leaderContactAt, leaseTimeoutMs, options } = state;
+  // Keep the random part of the timeout, so that nodes that restarted together do not campaign together.
+  const jitterMs = Math.max(0, electionTimeoutMs - options.electionTimeoutMs.min);
+  const at = electionDeadline < earlierPromiseEndsAt ? earlierPromiseEndsAt + jitterMs : electionDeadline;
   const shortenedByMs = leaseTimeoutMs - options.electionTimeoutMs.min;
-  if (shortenedByMs <= 0) return electionDeadline;
-  return Math.max(electionDeadline, leaderContactAt + shortenedByMs + electionTimeoutMs);
+  if (shortenedByMs <= 0) return at;
+  return Math.max(at, leaderContactAt + shortenedByMs + electionTimeoutMs);
 }
 
 /** Infinity while the host wakes other groups first (`Raft.hold`). */

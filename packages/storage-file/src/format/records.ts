@@ -154,17 +154,19 @@ export function encodeControl(record: ControlRecord): Uint8Array {
 }
 
 /** The tag (field number and wire type) of each field in raft.proto. */
-const Tag = { hardState: 0x0a, term: 0x08, votedFor: 0x12, commitIndex: 0x18 } as const;
+const Tag = { hardState: 0x0a, term: 0x08, votedFor: 0x12, commitIndex: 0x18, promiseMs: 0x20 } as const;
 
 /** Encodes a `BatchControl` with only a hard state. Nearly every write has one, because the commit index advances. */
-function hardStateControl({ term, votedFor = '', commitIndex }: HardState): Uint8Array {
-  const bytes = varintFieldBytes(term) + stringFieldBytes(votedFor) + varintFieldBytes(commitIndex);
+function hardStateControl({ term, votedFor = '', commitIndex, promiseMs = 0 }: HardState): Uint8Array {
+  const bytes =
+    varintFieldBytes(term) + stringFieldBytes(votedFor) + varintFieldBytes(commitIndex) + varintFieldBytes(promiseMs);
   const out = new Uint8Array(bytesFieldBytes(bytes));
   out[0] = Tag.hardState;
   let at = writeVarint(out, 1, bytes);
   at = writeVarintField(out, at, Tag.term, term);
   at = writeStringField(out, at, Tag.votedFor, votedFor);
-  writeVarintField(out, at, Tag.commitIndex, commitIndex);
+  at = writeVarintField(out, at, Tag.commitIndex, commitIndex);
+  writeVarintField(out, at, Tag.promiseMs, promiseMs);
   return out;
 }
 
@@ -206,13 +208,18 @@ function wireFrameKey(frameKey: string, { storeId }: StoreIdentity): string {
   return frameKey === storeId ? '' : frameKey;
 }
 
-function wireHardState({ term, votedFor, commitIndex }: HardState): raftV1.HardState.$Properties {
-  return { term, votedFor: votedFor ?? '', commitIndex };
+function wireHardState({ term, votedFor, commitIndex, promiseMs = 0 }: HardState): raftV1.HardState.$Properties {
+  return { term, votedFor: votedFor ?? '', commitIndex, promiseMs };
 }
 
 function hardStateOf(record: raftV1.HardState.$Properties | null | undefined): HardState | undefined {
   if (!record) return undefined;
-  return { term: record.term ?? 0, votedFor: record.votedFor || undefined, commitIndex: record.commitIndex ?? 0 };
+  const state = {
+    term: record.term ?? 0,
+    votedFor: record.votedFor || undefined,
+    commitIndex: record.commitIndex ?? 0,
+  };
+  return record.promiseMs ? { ...state, promiseMs: record.promiseMs } : state;
 }
 
 function positionOf(record: raftV1.LogPosition.$Properties | null | undefined): TermRun | undefined {

@@ -96,5 +96,8 @@ export function restoredHardState({ hardState, lastIndex }: LogState, superblock
 /** Terms and commit indexes never decrease, and a vote is never changed within its term. */
 function laterHardState(a: HardState, b: HardState): HardState {
   const { term, votedFor } = a.term > b.term || (a.term === b.term && a.votedFor !== undefined) ? a : b;
-  return { term, votedFor, commitIndex: Math.max(a.commitIndex, b.commitIndex) };
+  const state = { term, votedFor, commitIndex: Math.max(a.commitIndex, b.commitIndex) };
+  // Within one term, either record may be the newer one. The longer promise is always safe.
+  const promiseMs = Math.max(...[a, b].map((each) => (each.term === term ? (each.promiseMs ?? 0) : 0)));
+  return promiseMs === 0 ? state : { ...state, promiseMs };
 }

@@ -102,8 +102,8 @@ export function parseJson(text: string): object | undefined {
 }
 
 /** JSON omits an undefined vote. This restores the field. */
-export function hardStateOf({ hardState: { term, votedFor, commitIndex } }: GroupRecord): HardState {
-  return { term, votedFor, commitIndex };
+export function hardStateOf({ hardState: { term, votedFor, commitIndex, promiseMs } }: GroupRecord): HardState {
+  return promiseMs === undefined ? { term, votedFor, commitIndex } : { term, votedFor, commitIndex, promiseMs };
 }
 
 /**

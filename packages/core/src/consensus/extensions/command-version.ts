@@ -1,20 +1,37 @@
-import type { Configuration } from '../../types.js';
+import type { AppendEntries, MemberVersion, RequestVote, RequestVoteResponse } from '../../messages.js';
+import type { Configuration, NodeId } from '../../types.js';
 import { membersOf } from '../configuration.js';
-import type { Leader, RaftState } from '../state.js';
+import type { Progress } from '../progress.js';
+import type { Follower, Leader, RaftState } from '../state.js';
 
 // During a rolling upgrade, members that run different versions apply the same log. Each member reports the highest
 // command version that its state machine supports. Once all of them support a newer version, the leader records it in a
 // configuration entry. Commands of that version come later in the log, so a member always sees the entry first.
 //
 // The first entry of a cluster cannot carry a version, because every node writes it independently and they may run
-// different releases. Instead, the first leader holds back commands until it has heard from the members.
+// different releases. Instead, the first leader holds back commands until it has heard from the members. A member
+// can fail between the bootstrap and the first election, so the vote messages of a new cluster also spread the versions
+// that the members reported while they were bootstrapping it.
+
+type Versions = { readonly memberVersions: readonly MemberVersion[] } | undefined;
+
+/** The highest command version that a member supports, or undefined if this node has not been told. */
+function versionOf(state: RaftState, id: NodeId): number | undefined {
+  const { leader, memberVersions, now, options } = state;
+  if (id === state.id) return options.commandVersion ?? 0;
+  if (leader === undefined) return memberVersions.get(id);
+  const progress = leader.progress.get(id);
+  if (progress?.hasAnswered === true) return progress.commandVersion;
+  // The member may have restarted with another release since the bootstrap, so give it time to say so.
+  return isNewCluster(state) && now >= leader.since + options.electionTimeoutMs.max
+    ? memberVersions.get(id)
+    : undefined;
+}
 
 /** The highest command version that every member is known to support. */
-function commonCommandVersion({ configuration, id: self, leader, options }: Leader): number {
-  let common = options.commandVersion ?? 0;
-  for (const id of membersOf(configuration)) {
-    if (id !== self) common = Math.min(common, leader.progress.get(id)?.commandVersion ?? 0);
-  }
+function commonCommandVersion(state: Leader): number {
+  let common = state.options.commandVersion ?? 0;
+  for (const id of membersOf(state.configuration)) common = Math.min(common, versionOf(state, id) ?? 0);
   return common;
 }
 
@@ -57,4 +74,52 @@ export function isCommandVersionKnown(state: RaftState): boolean {
   }
   if (!state.isLeader()) return !isNewCluster(state);
   return !isChoosingCommandVersion(state) && withCommonCommandVersion(state) === state.configuration;
+}
+
+// Telling other members
+
+function knownVersions(state: RaftState): Versions {
+  const memberVersions: MemberVersion[] = [];
+  for (const id of membersOf(state.configuration)) {
+    const commandVersion = versionOf(state, id);
+    if (commandVersion !== undefined) memberVersions.push({ id, commandVersion });
+  }
+  return { memberVersions };
+}
+
+const isForming = (state: RaftState): boolean => state.founding !== undefined || isNewCluster(state);
+
+/** The versions to include in a vote request or response. */
+export function initialVersions(state: RaftState): Versions {
+  return (state.options.commandVersion ?? 0) > 0 && isForming(state) ? knownVersions(state) : undefined;
+}
+
+/** What a member says about itself replaces an earlier report. One that says nothing supports only version 0. */
+export function recordInitialVersions(state: RaftState, message: RequestVote | RequestVoteResponse): void {
+  if (!isForming(state)) return;
+  const { configuration, memberVersions } = state;
+  for (const { id, commandVersion } of message.memberVersions ?? [{ id: message.from, commandVersion: 0 }]) {
+    if (configuration.voters.includes(id) && (id === message.from || !memberVersions.has(id)))
+      memberVersions.set(id, commandVersion);
+  }
+}
+
+/** The versions to send to a follower that may have to reject a command, so that it can name the members at fault. */
+export function versionsFor(state: Leader, { commandVersion, hasAnswered }: Progress): Versions {
+  const supported = hasAnswered ? commandVersion : (state.options.commandVersion ?? 0);
+  return supported > (state.configuration.commandVersion ?? 0) ? knownVersions(state) : undefined;
+}
+
+export function adoptLeaderVersions(state: Follower, { memberVersions }: AppendEntries): void {
+  if (memberVersions === undefined) return;
+  // Keep the reports from the bootstrap for as long as this node may need them as the next leader.
+  if (!isForming(state)) state.memberVersions.clear();
+  for (const { id, commandVersion } of memberVersions) state.memberVersions.set(id, commandVersion);
+  state.follower.hasLeaderVersions = true;
+}
+
+/** Each member's version as the leader knows it. Undefined if the leader has not said, as earlier releases do not. */
+export function versionsOfMembers(state: RaftState): ReadonlyMap<NodeId, number | undefined> | undefined {
+  if (!state.isLeader() && state.follower?.hasLeaderVersions !== true) return undefined;
+  return new Map([...membersOf(state.configuration)].map((id) => [id, versionOf(state, id)]));
 }

@@ -1,4 +1,5 @@
 import type { AppendEntriesResponse } from '../../messages.js';
+import { recordPromise } from '../lease.js';
 import type { Progress } from '../progress.js';
 import type { Leader } from '../state.js';
 import { recordClusterUuid, recordContact } from './store-identity.js';
@@ -8,6 +9,7 @@ export function recordReport(state: Leader, progress: Progress, message: AppendE
   const { clusterUuid, commandVersion = 0, from, priority, storeId } = message;
   recordContact(state, from, progress, storeId);
   recordClusterUuid(state, progress, clusterUuid);
+  recordPromise(state, progress, message);
   progress.priority = priority;
   progress.commandVersion = commandVersion;
 }

@@ -1,5 +1,5 @@
 import { campaignImmediately, canCampaign, stepDown } from '../election.js';
-import { leaseDurationMs, leaseRemainingMs } from '../read-index.js';
+import { leaseRemainingMs, shortestLeaseMs } from '../lease.js';
 import type { Leader, RaftState } from '../state.js';
 import { wakeGroup } from './quiescence.js';
 import type { JobActivity } from './state.js';
@@ -15,10 +15,14 @@ export function recordJobs(state: RaftState, activity: JobActivity): void {
   if (state.leader.isLeaseRevoked && !isHandingOver(state)) renewTerm(state);
 }
 
-/** Keeps heartbeats frequent enough that one can be lost without the lease lapsing, whatever the settings are. */
+/**
+ * Keeps heartbeats frequent enough that one can be lost without the lease lapsing or a follower campaigning, whatever
+ * each member's settings are.
+ */
 export function keepLease(state: Leader): void {
   wakeGroup(state);
-  state.leader.heartbeatAt = Math.min(state.leader.heartbeatAt, state.now + leaseDurationMs(state) / 3);
+  state.leader.leaseRenewalMs = shortestLeaseMs(state) / 3;
+  state.leader.heartbeatAt = Math.min(state.leader.heartbeatAt, state.now + state.leader.leaseRenewalMs);
 }
 
 export const isHandingOver = (state: Leader): boolean => state.transfer !== undefined || state.leader.mustStepDown;

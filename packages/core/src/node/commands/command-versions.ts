@@ -1,4 +1,5 @@
 import { requireSync } from '../../callbacks.js';
+import type { Raft } from '../../consensus/raft.js';
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { Configuration, NodeId } from '../../types.js';
 
@@ -33,6 +34,32 @@ export function unsupportedVersionError(version: number, inUse: number): Command
   return new CommandVersionError(
     `the command has version ${version}, but not all members have reported support for a version above ${inUse}; upgrade the other members, or try again shortly`,
   );
+}
+
+/** The error for a command that some member may not support. It names the members that hold the version back. */
+export function versionNotEnabledError(version: number, raft: VersionStatus): CommandVersionError {
+  return new CommandVersionError(
+    `the command has version ${version}, but the cluster is still at version ${raft.commandVersion}: ${causesOf(version, raft).join('; ')}`,
+  );
+}
+
+type VersionStatus = Pick<Raft, 'commandVersion' | 'leaderId' | 'memberVersions'>;
+
+function causesOf(version: number, { leaderId, memberVersions }: VersionStatus): string[] {
+  if (memberVersions === undefined) {
+    return [
+      `the leader, node ${leaderId}, has not said which members support it; upgrade it if it runs an earlier release`,
+    ];
+  }
+  const causes: string[] = [];
+  for (const [id, supported] of memberVersions) {
+    if (supported === undefined) {
+      causes.push(`the leader has not heard from node ${id}, so its version is unknown (start it, or remove it)`);
+    } else if (supported < version) {
+      causes.push(`node ${id} supports only version ${supported} (upgrade it, or remove its command version limit)`);
+    }
+  }
+  return causes.length > 0 ? causes : ['all members support it, and it is about to be enabled; try again shortly'];
 }
 
 /** Returns an error if the node does not support every command version that may be in the log. */

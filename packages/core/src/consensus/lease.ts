@@ -1,0 +1,89 @@
+import type { AppendEntriesResponse } from '../messages.js';
+import { quorumOf } from './followers.js';
+import type { RoundLease } from './heartbeat-times.js';
+import type { Progress } from './progress.js';
+import type { Leader, RaftState } from './state.js';
+
+// The leader lease (thesis, section 6.4.1). A follower that acknowledges a heartbeat promises not to vote, for itself or
+// anyone else, for some time (`hasLiveLeader` in `election.ts`). The leader holds a lease while a quorum of these
+// promises is in effect, because no other leader can be elected without one of those voters.
+//
+// Members may have different settings, so each acknowledgment states how long the promise lasts. The follower stores
+// that duration in its hard state first, and therefore keeps the promise even if it restarts with other settings.
+
+/** Bounds how long a node that restarts with a shorter election timeout is held to its previous one. */
+const MAX_PROMISE_MS = 30_000;
+/** Earlier releases do not state their promise. Assume the default election timeout, or the leader's if it is shorter. */
+const ASSUMED_PROMISE_MS = 500;
+const PPM = 1_000_000;
+
+// Followers
+
+/** How long this node withholds its vote after a heartbeat. Without Check Quorum, it votes at any time. */
+export function promiseMs({ leaseTimeoutMs, options }: RaftState): number {
+  return options.checkQuorum ? Math.min(Math.floor(leaseTimeoutMs), MAX_PROMISE_MS) : 0;
+}
+
+export const clockDriftPpm = ({ options }: RaftState): number => Math.round(options.maxClockDrift * PPM);
+
+/** Called for each message from a leader. Responses are held until the hard state is durable. */
+export function storePromise(state: RaftState): void {
+  if (state.storedPromiseMs >= promiseMs(state)) return;
+  state.storedPromiseMs = promiseMs(state);
+  state.hardStateDirty = true;
+}
+
+/** Called before the hard state is written. A longer promise from before a restart stays in it until it has expired. */
+export function updateStoredPromise(state: RaftState): void {
+  // Store the promise along with a vote. On a slow disk, a separate write would delay the response to the new leader.
+  const hasVoted = state.votedFor !== undefined && state.configuration.voters.length > 1;
+  if (hasVoted && state.hardStateDirty) storePromise(state);
+  if (state.now >= state.earlierPromiseEndsAt)
+    state.storedPromiseMs = Math.min(state.storedPromiseMs, promiseMs(state));
+}
+
+// Leader
+
+/** Records the promise in an acknowledgment, shortened by the larger of the two members' clock drift margins. */
+export function recordPromise(state: Leader, progress: Progress, message: AppendEntriesResponse): void {
+  const { leader, now, options, wallNow } = state;
+  const drift = Math.max(options.maxClockDrift, (message.clockDriftPpm ?? 0) / PPM);
+  const durationMs = (message.promiseMs ?? ASSUMED_PROMISE_MS) * (1 - drift);
+  progress.leaseDurationMs = durationMs;
+  const lease = leader.heartbeats.leaseFrom(message.round, durationMs);
+  // Responses can be reordered, and a follower that has restarted may promise less than it is still bound to.
+  if (remainingMs(state, lease, now, wallNow) >= remainingMs(state, progress.lease, now, wallNow))
+    progress.lease = lease;
+}
+
+export function holdsLease(state: Leader): boolean {
+  return leaseRemainingMs(state, state.now, state.wallNow) > 0;
+}
+
+/** Not positive if the leader has no lease. There is none without Check Quorum, or after TimeoutNow. */
+export function leaseRemainingMs(state: Leader, now: number, wallNow: number): number {
+  const { leader, log, options } = state;
+  if (!options.checkQuorum || leader.isLeaseRevoked || log.commitIndex < leader.emptyEntryIndex) return 0;
+  const ownMs = remainingMs(state, leader.heartbeats.leaseFrom(leader.round, longestLeaseMs(state)), now, wallNow);
+  return quorumOf(state, ownMs, ({ lease }) => remainingMs(state, lease, now, wallNow));
+}
+
+/** The shortest lease that a heartbeat earns from any member that grants one. */
+export function shortestLeaseMs(state: Leader): number {
+  let shortestMs = longestLeaseMs(state);
+  for (const { leaseDurationMs } of state.leader.progress.values())
+    if (leaseDurationMs > 0) shortestMs = Math.min(shortestMs, leaseDurationMs);
+  return shortestMs;
+}
+
+/** The leader's own timeout also limits the lease, because it withholds its vote for only that long once deposed. */
+function longestLeaseMs({ leaseTimeoutMs, options }: RaftState): number {
+  return Math.min(options.electionTimeoutMs.min, leaseTimeoutMs) * (1 - options.maxClockDrift);
+}
+
+/** Uses the larger of the two clocks' durations, because the monotonic clock stops while the machine is suspended. */
+function remainingMs(state: Leader, lease: RoundLease | undefined, now: number, wallNow: number): number {
+  if (lease === undefined || lease.durationMs <= 0) return Number.NEGATIVE_INFINITY;
+  const ageMs = Math.max(now - lease.startedAt, wallNow - lease.startedWallAt);
+  return Math.min(lease.durationMs, longestLeaseMs(state)) - ageMs;
+}
