@@ -65,7 +65,7 @@ describe('proposeMany', () => {
   test('accepts an empty array, and rejects anything but an array', async () => {
     await start();
     expect(await node('1').proposeMany([])).toEqual([]);
-    await expect(node('1').proposeMany('ab' as never)).rejects.toThrow('commands is not an array');
+    await expect(node('1').proposeMany('ab' as never)).rejects.toThrow('must be an array, got a string');
   });
 
   test('returns all results of a call that is applied in several batches', async () => {

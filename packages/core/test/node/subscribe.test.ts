@@ -104,7 +104,7 @@ describe('a subscription', () => {
       'a listener passed to subscribe threw an error',
       expect.stringContaining('no such query'),
     ]);
-    expect(() => leader.node.subscribe('all', undefined as never)).toThrow('listener is not a function');
+    expect(() => leader.node.subscribe('all', undefined as never)).toThrow('invalid listener');
   });
 });
 

@@ -369,7 +369,7 @@ describe('a job', () => {
   test('is rejected if it is not a function, if there are no leases, or if the node has stopped', async () => {
     cluster = testCluster({ options: (id) => ({ checkQuorum: id !== '2' }) });
     const { node } = cluster.member('1');
-    expect(() => node.whileLeader('job' as never)).toThrow('job is not a function');
+    expect(() => node.whileLeader('job' as never)).toThrow('invalid job');
     const withOptions: unknown[] = [() => {}, { signal: AbortSignal.abort() }];
     expect(() => node.whileLeader(...(withOptions as [never]))).toThrow('takes no options');
     expect(() => cluster.member('2').node.whileLeader(() => {})).toThrow('checkQuorum');

@@ -15,9 +15,9 @@ export function checkChange(change: MembershipChange, logger: Logger): void {
   checkOptions('a membership change', change, changeFields, logger, (name, value) => {
     return isEmpty || typeof value !== 'string' || /^(add|del|demote|learner|promote|remo|voter)/i.test(name);
   });
-  if (typeof change.addresses === 'object') checkObject('addresses', change.addresses ?? {});
   const invalid = validateChange(change);
   if (invalid !== undefined) throw new InvalidArgumentError(invalid);
+  checkObject('addresses', change.addresses ?? {});
 }
 
 /** Returns normalized options. Throws {@link InvalidArgumentError}, also for an unknown option that looks like a condition. */
