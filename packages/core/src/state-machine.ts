@@ -96,7 +96,8 @@ export interface StateMachine<
   readonly answerCodec?: Codec<Answer>;
   /**
    * Applies a batch and returns one result per command, in order. Return a promise only if you need to await something.
-   * Do not modify a command's bytes, which are shared with the log.
+   * Do not modify a command's bytes, which are shared with the log. The node chooses the size of each batch, which
+   * differs between replicas and shrinks when results are large.
    *
    * If it throws, the node's error names the batch's indexes. Set `logIndex` on the thrown error to identify the exact
    * command. A promise that stays pending for an election timeout makes the node unhealthy until it settles.

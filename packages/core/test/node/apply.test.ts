@@ -97,11 +97,13 @@ for (const [how, fail] of [
 
 test('a batch is limited by number of entries as well as by bytes', async () => {
   cluster = singleNode(undefined);
-  const { node, machine } = await cluster.elect();
+  const { node } = await cluster.elect();
+  const applied: number[] = [];
+  node.on('applied', ({ index }) => applied.push(index));
   const results = Promise.all(Array.from({ length: 2500 }, () => node.propose('x')));
   await cluster.clock.settle();
   expect((await results).length).toBe(2500);
-  expect(machine.batches.every((size) => size <= 1024)).toBe(true);
+  expect(applied).toEqual([1026, 2050, 2502]);
 });
 
 test('after a restart, one read of the storage serves several batches', async () => {
@@ -112,10 +114,12 @@ test('after a restart, one read of the storage serves several batches', async ()
   await cluster.clock.settle();
   const again = await cluster.recreate('1', { stateMachine: recorder() });
   const entries = vi.spyOn(storage, 'entries');
+  const batches = new Set<number>();
+  again.node.on('applied', () => batches.add(again.machine.applied.length));
   await again.node.start();
   await cluster.clock.advance(1000);
   expect(again.machine.applied.map(({ command }) => command)).toEqual(commands);
-  expect(again.machine.batches).toHaveLength(3);
+  expect([...batches].filter((count) => count > 0)).toHaveLength(3);
   expect(entries.mock.calls.filter(([from]) => from > 1000)).toEqual([]);
 });
 

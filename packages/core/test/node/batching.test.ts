@@ -34,11 +34,16 @@ test('1000 proposals in one event-loop iteration cause one append and one messag
   expect((await results)[999]).toBe('c999@1002');
 });
 
-test('a batch causes one append, one response and one apply call on a follower', async () => {
+test('a batch causes one append, one response and one applied event on a follower', async () => {
   cluster = testCluster();
   const leader = await cluster.elect();
   const follower = cluster.member('2');
   const [appends, sends] = [follower.storage.appends.length, follower.sends.length];
+  const batches = [leader, follower].map(({ node, machine }) => {
+    const counts: number[] = [];
+    node.on('applied', () => void (machine.applied.length > 0 && counts.push(machine.applied.length)));
+    return counts;
+  });
 
   const results = Promise.all(Array.from({ length: 100 }, (_, i) => leader.node.propose(`c${i}`)));
   await cluster.clock.settle();
@@ -47,10 +52,9 @@ test('a batch causes one append, one response and one apply call on a follower',
 
   expect(follower.storage.appends.length - appends).toBe(1);
   expect(entriesIn(messagesTo(leader, '2', 0))).toBe(101);
-  expect(follower.machine.batches).toEqual([100]);
+  expect(batches).toEqual([[100], [100]]);
   // One response acknowledges the entries. The message with the new commit index may get a second one.
   expect(messagesTo(follower, '1', sends).length).toBeLessThanOrEqual(2);
-  expect(leader.machine.batches).toEqual([100]);
 });
 
 test('proposals that arrive during a write form the next batch', async () => {

@@ -6,9 +6,9 @@ import type { Entry, LogIndex } from '../../types.js';
 import { outcomesOf } from '../sessions/outcomes.js';
 import type { Outcome } from '../sessions/outcomes.js';
 import type { SessionTable, Step } from '../sessions/table.js';
+import { BatchLimit, MAX_BATCH_ENTRIES } from './batch-limit.js';
 
-/** Batch size limits, so that applying yields to the event loop regularly. */
-const MAX_BATCH_ENTRIES = 1024;
+/** Limits the commands of a batch. {@link BatchLimit} limits its results and its duration. */
 const MAX_BATCH_BYTES = 1024 * 1024;
 /** Small entries are prefetched for several batches, because every storage read costs disk I/O. */
 const MAX_FETCHED_ENTRIES = 8 * MAX_BATCH_ENTRIES;
@@ -32,6 +32,7 @@ export class Applier<Command, Result> {
   readonly #machine: StateMachine<Command, Result, never, unknown>;
   readonly #sessions: SessionTable;
   readonly #host: ApplierHost<Result>;
+  readonly #limit: BatchLimit;
   /** The last entry that may be applied. */
   #target: LogIndex;
   /** Whether the next `#step` is already scheduled, either deferred or waiting on a promise. */
@@ -62,6 +63,7 @@ export class Applier<Command, Result> {
     this.#machine = machine;
     this.#sessions = sessions;
     this.#host = host;
+    this.#limit = new BatchLimit(host.clock, machine.appliedIndex !== undefined);
     this.appliedIndex = appliedIndex;
     this.#target = appliedIndex;
   }
@@ -160,30 +162,63 @@ export class Applier<Command, Result> {
     this.#suspectTo = to;
   }
 
+  /** Passes a batch to the state machine in parts, and ends it early once it reaches the limit. */
   #apply(fetched: readonly Entry[]): void {
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
     const entries = this.#endAtMarker(this.#endAtConfiguration(batch));
-    this.#fetched = fetched.slice(entries.length);
     this.#check(entries);
-    const commands: Applied<Command>[] = [];
+    const limit = this.#limit;
     const steps: Step[] = [];
-    for (const entry of entries) {
-      const { type, index, term, data } = entry;
-      this.#suspect(index, index);
-      if (type === EntryType.command) {
-        commands.push({ index, term, command: this.#decode(data) });
-      } else if (type === EntryType.session || type === EntryType.sessionCommand) {
-        const command = this.#sessions.begin(entry, steps);
-        if (command !== undefined) commands.push({ index, term, command: this.#decode(command) });
+    const results: Result[] = [];
+    let count = 0;
+    let firstIndex = 0;
+    let lastIndex = 0;
+    const collect = (commands: readonly Applied<Command>[], part: readonly Result[]): void => {
+      if (part.length !== commands.length) {
+        throw new Error(`the state machine returned ${part.length} results for ${commands.length} commands`);
       }
-    }
-    this.#suspect(commands[0]?.index ?? 0, commands.at(-1)?.index ?? 0);
+      for (const result of part) results.push(result);
+      limit.record(part);
+    };
+    const finish = (): void => {
+      this.#suspect(firstIndex, lastIndex);
+      this.#fetched = fetched.slice(count);
+      this.#finish(count === entries.length ? entries : entries.slice(0, count), steps, results);
+    };
+    limit.begin();
     this.#isApplying = true;
-    const results = commands.length === 0 ? [] : this.#machine.apply(commands);
-    const finish = (all: readonly Result[]): void => this.#finish(entries, commands.length, steps, all);
-    if (!(results instanceof Promise)) return finish(results);
-    this.#batch = results;
-    this.#await(results, finish);
+    do {
+      const commands: Applied<Command>[] = [];
+      while (count < entries.length && commands.length < limit.commands)
+        this.#begin(entries[count++]!, commands, steps);
+      if (commands.length === 0) break;
+      firstIndex ||= commands[0]!.index;
+      lastIndex = commands.at(-1)!.index;
+      this.#suspect(commands[0]!.index, lastIndex);
+      const part = this.#machine.apply(commands);
+      if (part instanceof Promise) {
+        limit.allowLargeParts();
+        this.#batch = part;
+        return this.#await(part as Promise<readonly Result[]>, (resolved) => {
+          collect(commands, resolved);
+          finish();
+        });
+      }
+      collect(commands, part);
+    } while (count < entries.length && !limit.isReached && !this.#isStopped);
+    finish();
+  }
+
+  /** Adds the entry's command, if the state machine must apply one, and its session steps. */
+  #begin(entry: Entry, commands: Applied<Command>[], steps: Step[]): void {
+    const { type, index, term, data } = entry;
+    this.#suspect(index, index);
+    if (type === EntryType.command) {
+      commands.push({ index, term, command: this.#decode(data) });
+    } else if (type === EntryType.session || type === EntryType.sessionCommand) {
+      const command = this.#sessions.begin(entry, steps);
+      if (command !== undefined) commands.push({ index, term, command: this.#decode(command) });
+    }
   }
 
   /** A configuration may raise the command version, which the state machine must learn before any later command. */
@@ -195,15 +230,13 @@ export class Applier<Command, Result> {
 
   #endAtMarker(batch: readonly Entry[]): readonly Entry[] {
     if (this.#marker === undefined) return batch;
-    const { data: marker, task } = this.#marker;
-    const position = batch.findIndex(
-      ({ type, data }) =>
-        type === EntryType.session && data.length === marker.length && data.every((byte, i) => byte === marker[i]),
-    );
-    if (position < 0) return batch;
-    this.#marker = undefined;
-    this.#afterBatch.push(task);
-    return batch.slice(0, position + 1);
+    const position = batch.findIndex((entry) => this.#isMarker(entry));
+    return position < 0 ? batch : batch.slice(0, position + 1);
+  }
+
+  #isMarker({ type, data }: Entry): boolean {
+    const marker = this.#marker?.data;
+    return type === EntryType.session && data.length === marker?.length && data.every((byte, i) => byte === marker[i]);
   }
 
   /** Verifies that the storage returned the requested entries. Applying any others would make this replica diverge. */
@@ -219,15 +252,16 @@ export class Applier<Command, Result> {
     return this.#machine.codec === undefined ? (data as Command) : this.#machine.codec.decode(data);
   }
 
-  #finish(entries: readonly Entry[], commands: number, steps: readonly Step[], results: readonly Result[]): void {
-    if (results.length !== commands) {
-      throw new Error(`the state machine returned ${results.length} results for ${commands} commands`);
-    }
+  #finish(entries: readonly Entry[], steps: readonly Step[], results: readonly Result[]): void {
     const outcomes = steps.length === 0 ? results : this.#outcomes(entries, steps, results);
     const last = entries.at(-1);
     if (last?.type === EntryType.configuration) {
       this.#suspect(last.index, last.index);
       this.#machine.upgraded?.(decodeConfiguration(last.data).commandVersion ?? 0);
+    }
+    if (last !== undefined && this.#isMarker(last)) {
+      this.#afterBatch.unshift(this.#marker!.task);
+      this.#marker = undefined;
     }
     this.#suspect(0, 0);
     this.appliedIndex += entries.length;
