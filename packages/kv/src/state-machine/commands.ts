@@ -133,7 +133,7 @@ function expire(store: KvStore, { leases, keys }: kvV1.ExpireCommand, index: Log
   const keysBefore = store.map.size;
   for (const item of keys as kvV1.ExpireCommand.Key[]) {
     const key = toBinary(item.key);
-    if (expirations.get(key)?.renewedIndex === item.ttlIndex) store.delete(store.map.get(key)!, index);
+    if (expirations.get(key)?.renewedIndex === item.ttlIndex) store.expire(item.key, index);
   }
   store.expired.keys += keysBefore - store.map.size;
   return { type: 'done' };

@@ -1,6 +1,7 @@
 import type { LogIndex } from '@raft/core';
 import { fromBinary } from '../bytes.js';
 import type { KvChange, StoredChange } from '../types.js';
+import type { Pair } from './arena/record.js';
 import { ByteQueue } from './byte-queue.js';
 
 export interface HistoryLimits {
@@ -85,6 +86,19 @@ export class History {
     index[at + kindField] = value === undefined ? deletion : isEphemeral ? ephemeralPut : put;
     this.#data.append(key, keyStart, keyEnd);
     if (value !== undefined) this.#data.append(value, valueStart, valueEnd);
+  }
+
+  /** Adds `count` deletions. Calls `keyAt` only for as long as the history can hold the whole revision. */
+  addDeletions(revision: LogIndex, count: number, keyAt: (nth: number) => Pair): void {
+    if (count > this.#limits.maxChanges) {
+      this.#count = 0;
+      this.#data.discard(this.#data.end);
+      this.#latest = this.#droppedTo = revision;
+    }
+    for (let nth = 0; nth < count && revision !== this.#droppedTo; nth++) {
+      const { bytes, keyStart, keyEnd } = keyAt(nth);
+      this.add(revision, bytes, keyStart, keyEnd, undefined, 0, 0, false);
+    }
   }
 
   /**

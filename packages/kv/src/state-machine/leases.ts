@@ -1,4 +1,5 @@
 import type { LogIndex } from '@raft/core';
+import type { Handle } from './arena/record.js';
 import { BTree } from './btree.js';
 import { compareIds } from './expirations.js';
 
@@ -7,7 +8,10 @@ export interface Lease {
   readonly id: LogIndex;
   /** The name of the lock that the lease holds or waits for, as a binary string; empty if there is none. */
   readonly lock: string;
-  /** The number of attached keys. Snapshots do not store it, so it may change while one is being read. */
+  /**
+   * The number of attached keys, including deleted ones that are not yet purged. Snapshots do not store it, so it may
+   * change while one is being read.
+   */
   keys: number;
 }
 
@@ -43,7 +47,7 @@ export class LeaseTable implements RecoveryState {
   readonly #byId = new BTree<LogIndex, Lease>(undefined, (a, b) => a - b);
   /** All lock queues in one tree. Ids are log indexes, so each lock's leases are sorted in the order of arrival. */
   readonly #queues = new BTree<Lease, undefined>(undefined, (a, b) => compareIds(a.lock, b.lock) || a.id - b.id);
-  readonly #attachments = new BTree<Attachment, undefined>(
+  readonly #attachments = new BTree<Attachment, Handle>(
     undefined,
     (a, b) => a.lease - b.lease || compareIds(a.key, b.key),
   );
@@ -95,7 +99,7 @@ export class LeaseTable implements RecoveryState {
     this.#queues.set(lease, undefined);
   }
 
-  /** Removes a lease whose keys have been detached. */
+  /** Removes a lease whose keys have been deleted. Those with a tombstone are detached later. */
   delete(lease: Lease): void {
     this.#byId.delete(lease.id);
     this.#nameBytes -= lease.lock.length;
@@ -113,26 +117,25 @@ export class LeaseTable implements RecoveryState {
     return !this.#isBlocked && this.#firstOf(lock) === undefined;
   }
 
-  attach(id: LogIndex, key: string): void {
-    this.#attachments.set({ lease: id, key }, undefined);
+  attach(id: LogIndex, key: string, handle: Handle): void {
+    this.#attachments.set({ lease: id, key }, handle);
     this.#byId.get(id)!.keys++;
     this.#nameBytes += key.length;
   }
 
   detach(id: LogIndex, key: string): void {
     this.#attachments.delete({ lease: id, key });
-    this.#byId.get(id)!.keys--;
+    const lease = this.#byId.get(id);
+    if (lease !== undefined) lease.keys--;
     this.#nameBytes -= key.length;
   }
 
-  /** Returns the attached keys in byte order. */
-  keysOf({ id, keys: count }: Lease): string[] {
-    const keys: string[] = [];
-    if (count === 0) return keys;
-    for (const [{ key }] of this.#attachments.entries({ lease: id, key: '' }, [])) {
-      if (keys.push(key) === count) break;
-    }
-    return keys;
+  /** Returns the handles of the attached keys in key order, including those with a tombstone. */
+  handlesOf({ id, keys }: Lease): Int32Array {
+    const handles = new Int32Array(keys);
+    const entries = this.#attachments.entries({ lease: id, key: '' }, []);
+    for (let at = 0; at < keys; at++) handles[at] = (entries.next().value as [Attachment, Handle])[1];
+    return handles;
   }
 
   /** Returns a copy-on-write view. */

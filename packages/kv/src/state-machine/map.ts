@@ -5,8 +5,9 @@ import { Arena } from './arena/arena.js';
 import { HashIndex } from './arena/hash-index.js';
 import { type HashSeed, processSeed } from './arena/hash.js';
 import { type Cursor, OrderedIndex } from './arena/ordered-index.js';
-import type { Metadata, Pair, Stored } from './arena/record.js';
+import type { Handle, Metadata, Pair, Stored } from './arena/record.js';
 import { cloneSpan } from './arena/spans.js';
+import { Tombstones } from './arena/tombstones.js';
 import { MapView } from './arena/view.js';
 
 export function metadataOf({ revision, createRevision, version, lease }: Stored): Omit<KvValue, 'value'> {
@@ -34,6 +35,7 @@ export function pairOf(key: string, value: string): Pair {
  */
 export class KvMap {
   readonly #seed: HashSeed;
+  readonly #tombstones = new Tombstones();
   #arena!: Arena;
   #byHash!: HashIndex;
   #byOrder!: OrderedIndex;
@@ -47,14 +49,19 @@ export class KvMap {
   }
 
   get size(): number {
-    return this.#byHash.size;
+    return this.#byHash.size - this.#tombstones.size;
+  }
+
+  /** The number of records that are deleted but not yet purged. */
+  get tombstones(): number {
+    return this.#tombstones.size;
   }
 
   /** The total length of the typed arrays, including the copies that open views keep. */
   get allocatedBytes(): number {
     let bytes = this.#arena.allocatedBytes + this.#byHash.allocatedBytes + this.#byOrder.allocatedBytes;
     for (const view of this.#views) bytes += view.allocatedBytes;
-    return bytes;
+    return bytes + this.#tombstones.allocatedBytes;
   }
 
   /** The part of {@link allocatedBytes} that the current keys do not need. */
@@ -66,7 +73,30 @@ export class KvMap {
 
   /** Looks up the key in `bytes[start, end)`. */
   find(bytes: Uint8Array, start: number, end: number): Stored | undefined {
-    return this.#byHash.find(bytes, start, end);
+    const stored = this.#byHash.find(bytes, start, end);
+    return stored !== undefined && this.#tombstones.size > 0 && this.#tombstones.has(stored.handle)
+      ? undefined
+      : stored;
+  }
+
+  /** Like {@link find}, but returns only a record that has a tombstone. */
+  findDeleted(bytes: Uint8Array, start: number, end: number): Stored | undefined {
+    const stored = this.#byHash.find(bytes, start, end);
+    return stored !== undefined && this.#tombstones.has(stored.handle) ? stored : undefined;
+  }
+
+  /** Returns any record that has a tombstone. */
+  nextDeleted(): Stored | undefined {
+    return this.#tombstones.size === 0 ? undefined : this.at(this.#tombstones.next());
+  }
+
+  /** Removes the handles that have a tombstone from the array in place, and returns the rest. */
+  keepLive(handles: Int32Array): Int32Array {
+    return this.#tombstones.keepLive(handles);
+  }
+
+  at(handle: Handle): Stored {
+    return this.#arena.get(handle);
   }
 
   /** Looks up a key that is a binary string. */
@@ -76,7 +106,14 @@ export class KvMap {
 
   /** Returns a cursor at the first key that is not below `lowestKey`. */
   seek(lowestKey: Uint8Array): Cursor {
-    return this.#byOrder.seek(lowestKey, 0, lowestKey.length);
+    return this.#byOrder.seek(lowestKey, 0, lowestKey.length, this.tombstones > 0 ? this.#tombstones : undefined);
+  }
+
+  /** Returns the handles of the keys that start with `prefix`, in key order. */
+  handlesOf(prefix: Uint8Array): Int32Array {
+    // This check skips whole leaves of tombstones, so deleting a prefix again is cheap.
+    if (this.seek(prefix).next()?.hasPrefix(prefix) !== true) return new Int32Array(0);
+    return this.seek(prefix).handlesBefore(this.#seekPast(prefix));
   }
 
   /** Whether the key in `bytes[start, end)` sorts after every key in the map. */
@@ -84,12 +121,13 @@ export class KvMap {
     return this.#byOrder.isAfterAll(bytes, start, end);
   }
 
-  /** Adds a key that the map does not have. */
-  add(pair: Pair, metadata: Metadata): void {
+  /** Adds a key that the map does not have, not even with a tombstone. */
+  add(pair: Pair, metadata: Metadata): Handle {
     const handle = this.#arena.add(pair, metadata);
     this.#byHash.add(handle, pair);
     this.#byOrder.add(handle, pair);
     this.#latest = Math.max(this.#latest, metadata.revision);
+    return handle;
   }
 
   /** Replaces a record with one that has the same key. */
@@ -99,23 +137,46 @@ export class KvMap {
     this.#latest = Math.max(this.#latest, metadata.revision);
   }
 
+  /**
+   * Hides records from everything but earlier views. Each keeps its memory until it is passed to {@link delete}. Pass
+   * `prefix` if the handles are all of its keys.
+   */
+  markDeleted(handles: Int32Array, prefix: Uint8Array | undefined): void {
+    this.#tombstones.add(handles);
+    if (prefix !== undefined) this.seek(prefix).noteDeletedBefore(this.#seekPast(prefix));
+  }
+
   delete(stored: Stored): void {
     for (const view of this.#views) view.preserve(stored);
+    if (this.#tombstones.has(stored.handle)) this.#tombstones.remove(stored.handle);
     this.#byHash.remove(stored.handle);
     this.#byOrder.remove(stored);
     this.#arena.remove(stored);
-    if (this.size === 0) this.#reset();
+    if (this.#byHash.size === 0) this.#reset();
   }
 
   /** Returns a view of the current contents in constant time. Later writes must have higher revisions than these. */
   view(): MapView {
+    const tombstones = this.#tombstones;
+    const { generation } = tombstones;
     const source = {
-      seek: (lowestKey: Uint8Array) => this.seek(lowestKey),
+      seek: (lowestKey: Uint8Array) => this.#byOrder.seek(lowestKey, 0, lowestKey.length),
+      wasDeleted: ({ handle }: Stored) => tombstones.has(handle) && tombstones.generationOf(handle) <= generation,
       closed: (closed: MapView) => void (this.#views = this.#views.filter((other) => other !== closed)),
     };
     const view = new MapView(source, this.size, this.#latest);
     this.#views = [...this.#views, view];
     return view;
+  }
+
+  /** Returns a cursor after the keys that start with `prefix`, or undefined if no key can sort after them. */
+  #seekPast(prefix: Uint8Array): Cursor | undefined {
+    let length = prefix.length;
+    while (prefix[length - 1] === 0xff) length--;
+    if (length === 0) return undefined;
+    const end = cloneSpan(prefix, 0, length);
+    end[length - 1]!++;
+    return this.seek(end);
   }
 
   #reset(): void {

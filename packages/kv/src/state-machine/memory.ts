@@ -1,4 +1,5 @@
-import { InvalidArgumentError, type Logger, OverloadedError, silent } from '@raft/core';
+import { InvalidArgumentError, type Logger, OverloadedError } from '@raft/core';
+import { checkObject, checkOptional, fromDecimal, guardLogger, requireSync, wrongNumber } from '@raft/core/internal';
 import { nodeModule } from '../node-module.js';
 
 export interface KvMemoryOptions {
@@ -69,12 +70,16 @@ export class KvMemory {
 
   /** Throws {@link InvalidArgumentError}. */
   constructor(options: KvMemoryOptions = {}) {
-    const { limitBytes = defaultLimitBytes(this.#totalBytes) } = options;
-    if (!(limitBytes > 0)) throw new InvalidArgumentError(`invalid limitBytes ${limitBytes}: must be positive`);
+    checkObject('options', options);
+    const limitBytes =
+      options.limitBytes === undefined ? defaultLimitBytes(this.#totalBytes) : fromDecimal(options.limitBytes);
+    if (typeof limitBytes !== 'number' || !(limitBytes > 0)) throw wrongNumber('limitBytes', 'positive', limitBytes);
+    checkOptional('heapBytes', options.heapBytes ?? undefined, 'function');
+    checkOptional('logger', options.logger ?? undefined, 'function');
     this.limitBytes = limitBytes;
-    this.#otherBytes = options.heapBytes?.() ?? 0;
+    this.#otherBytes = requireSync(options.heapBytes?.(), 'heapBytes') ?? 0;
     this.#remedy = options.remedy ?? 'the limitBytes option of KvMemory';
-    this.#logger = options.logger ?? silent;
+    this.#logger = guardLogger(options.logger);
   }
 
   /**

@@ -10,7 +10,7 @@ import type {
   LeaseInfo,
   StoredChange,
 } from '../types.js';
-import { noLease } from './arena/record.js';
+import { noLease, ownTtl } from './arena/record.js';
 import { cloneSpan, compareSpans } from './arena/spans.js';
 import { changeOf, type History } from './history.js';
 import type { Lease } from './leases.js';
@@ -79,13 +79,16 @@ function listLeases(store: KvStore, after: LogIndex): StoreAnswer {
   return { type: 'listLeases', leases, more: false };
 }
 
-function leaseInfo({ leases, expirations }: KvStore, { id, lock, keys }: Lease): LeaseInfo {
+function leaseInfo(store: KvStore, lease: Lease): LeaseInfo {
+  const { leases, expirations } = store;
+  const { id, lock } = lease;
+  const keys = store.keyCountOf(lease);
   const { ttlMs } = expirations.get(id)!;
   if (lock === '') return { id, ttlMs, keys, lock: undefined, holdsLock: false };
   return { id, ttlMs, keys, lock: fromBinary(lock), holdsLock: leases.holderOf(lock) === id };
 }
 
-function list({ map, history }: KvStore, query: StoreQuery & { type: 'list' }): KvPage {
+function list({ map, history, expirations }: KvStore, query: StoreQuery & { type: 'list' }): KvPage {
   const revision = history.latest;
   const { prefix, after } = query;
   const limit = Math.min(query.limit ?? maxPageItems, maxPageItems);
@@ -98,7 +101,9 @@ function list({ map, history }: KvStore, query: StoreQuery & { type: 'list' }): 
     bytes += stored.valueEnd - stored.keyStart;
     if (items.length >= limit || (items.length > 0 && bytes > maxPageBytes)) return { items, more: true, revision };
     const item = { key: cloneSpan(stored.bytes, stored.keyStart, stored.keyEnd), ...valueOf(stored) };
-    items.push(stored.lease === noLease ? item : { ...item, ephemeral: true });
+    if (stored.lease === noLease) items.push(item);
+    else if (stored.lease !== ownTtl) items.push({ ...item, ephemeral: true });
+    else items.push({ ...item, ephemeral: true, ttlMs: expirations.get(stored.key)!.ttlMs });
   }
   return { items, more: false, revision };
 }

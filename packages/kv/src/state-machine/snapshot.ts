@@ -220,13 +220,13 @@ class ContentsReader {
     const keyStart = body.take(keyBytes + valueBytes);
     const keyEnd = keyStart + keyBytes;
     if (keyBytes === 0 || !map.isAfterAll(bytes, keyStart, keyEnd)) throw corrupt('keys are out of order');
-    if (flags & Flag.lease) {
-      if (leases.get(lease) === undefined) throw corrupt(`a key is attached to the unknown lease ${lease}`);
-      leases.attach(lease, toBinary(bytes, keyStart, keyEnd));
+    if (flags & Flag.lease && leases.get(lease) === undefined) {
+      throw corrupt(`a key is attached to the unknown lease ${lease}`);
     }
     if (lifetime !== undefined) this.#addLifetime(toBinary(bytes, keyStart, keyEnd), lifetime);
     const pair = { bytes, keyStart, keyEnd, valueStart: keyEnd, valueEnd: keyEnd + valueBytes };
-    map.add(pair, { revision, createRevision, version, lease });
+    const handle = map.add(pair, { revision, createRevision, version, lease });
+    if (flags & Flag.lease) leases.attach(lease, toBinary(bytes, keyStart, keyEnd), handle);
   }
 
   #addLifetime(id: ExpirationId, { ttlMs, renewedIndex, stamp }: Lifetime): void {

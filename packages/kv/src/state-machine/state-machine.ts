@@ -1,5 +1,5 @@
 import type { Applied, AttachContext, Codec, CommandVersions, LogIndex, StateMachine } from '@raft/core';
-import { instrumentsOf } from '@raft/core/internal';
+import { checkObject, checkType, fromDecimal, instrumentsOf, wrongNumber } from '@raft/core/internal';
 import { attachExpiry } from '../expiry/attach.js';
 import type { KvAnswer, KvQuery, KvResult } from '../types.js';
 import type { MapView } from './arena/view.js';
@@ -8,6 +8,7 @@ import type { Expirations } from './expirations.js';
 import { defaultHistoryLimits } from './history.js';
 import type { KvMemory } from './memory.js';
 import { metricsOf } from './metrics.js';
+import { attachPurger } from './purger.js';
 import { runQuery } from './queries.js';
 import { resultCodec } from './result-codec.js';
 import { type Contents, type ContentsView, emptyContents, readSnapshot, writeSnapshot } from './snapshot.js';
@@ -40,6 +41,13 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
   readonly #memory: KvMemory | undefined;
 
   constructor(options: KvStateMachineOptions = {}) {
+    checkObject('options', options);
+    // oxlint-disable-next-line typescript/unbound-method -- Only its type is checked.
+    if (options.memory) checkType('memory.hold', options.memory.hold, 'function');
+    for (const name of ['maxHistoryChanges', 'maxHistoryBytes'] as const) {
+      const limit = fromDecimal(options[name] ?? 0);
+      if (typeof limit !== 'number' || !(limit >= 0)) throw wrongNumber(name, 'a non-negative number', limit);
+    }
     this.#store = new KvStore({
       maxChanges: options.maxHistoryChanges ?? defaultHistoryLimits.maxChanges,
       maxBytes:
@@ -78,11 +86,16 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     if (version >= 1) this.#store.upgrade();
   }
 
-  /** Called by the node. Expires leases and keys with a TTL while the node is the leader. */
+  /** Called by the node. Expires leases and keys with a TTL while the node is the leader, and purges deleted keys. */
   attach(context: AttachContext): () => void {
     const instruments = instrumentsOf(context.node);
     if (instruments !== undefined) instruments.machineMetrics = metricsOf(this.#store);
-    return attachExpiry(this.#store.expirations, context);
+    const stopExpiring = attachExpiry(this.#store.expirations, context);
+    const stopPurging = attachPurger(this.#store, context.clock, () => this.#reportFreed());
+    return () => {
+      stopPurging();
+      stopExpiring();
+    };
   }
 
   /** Yields the state as of this call. Only records that change before they are read are copied. */
@@ -120,12 +133,16 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
     } finally {
       view.keys.close();
       abandonedViews.unregister(view);
-      try {
-        // Report the freed memory now. While writes are rejected, there may be no next command to do it.
-        this.#hold(this.#store);
-      } catch {
-        // The snapshot is valid even if the store is too large. The next command reports that error.
-      }
+      this.#reportFreed();
+    }
+  }
+
+  /** Reports freed memory immediately. While writes are rejected, there may be no next command to do it. */
+  #reportFreed(): void {
+    try {
+      this.#hold(this.#store);
+    } catch {
+      // The store is still too large. The next command reports that error.
     }
   }
 

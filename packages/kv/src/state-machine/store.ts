@@ -1,12 +1,15 @@
 import type { LogIndex } from '@raft/core';
 import { toBinary } from '../bytes.js';
-import { noLease, ownTtl, type Pair, type Stored } from './arena/record.js';
+import { type Handle, type Metadata, noLease, ownTtl, type Pair, type Stored } from './arena/record.js';
 import { Expirations } from './expirations.js';
 import { History, type HistoryLimits } from './history.js';
 import { type Lease, LeaseTable } from './leases.js';
 import { LockChanges } from './lock-changes.js';
 import { KvMap } from './map.js';
 import type { Contents, ContentsView } from './snapshot.js';
+
+/** A command removes at most this many keys of a prefix or a lease immediately. Further keys get tombstones. */
+const defaultImmediateKeys = 256;
 
 /** Keeps the keys, the leases, their lifetimes and the history consistent with each other. */
 export class KvStore {
@@ -17,11 +20,19 @@ export class KvStore {
   map: KvMap = new KvMap();
   leases: LeaseTable = new LeaseTable();
   history: History;
+  /** Called when there are new keys to {@link purge}. */
+  onTombstones: (() => void) | undefined;
   readonly #historyLimits: HistoryLimits;
+  readonly #maxImmediateKeys: number;
+  /** The number of keys that `#deleteAll` has removed immediately for the command at `index`. */
+  #immediate = { index: 0, keys: 0 };
+  /** Caches {@link keyCountOf} until a key changes. */
+  #keyCounts: { readonly revision: LogIndex; readonly byLease: WeakMap<Lease, number> } | undefined;
   #isUpgraded = false;
   #latestDeletion: LogIndex = 0;
 
-  constructor(historyLimits: HistoryLimits) {
+  constructor(historyLimits: HistoryLimits, maxImmediateKeys: number = defaultImmediateKeys) {
+    this.#maxImmediateKeys = maxImmediateKeys;
     this.#historyLimits = historyLimits;
     this.history = new History(0, historyLimits);
   }
@@ -47,8 +58,8 @@ export class KvStore {
   /** Writes a key and detaches it from its previous lease or TTL. `current` is the key's item, if it exists. */
   put(current: Stored | undefined, pair: Pair, index: LogIndex, lease: LogIndex = noLease): void {
     if (current !== undefined && current.lease !== noLease) this.#detach(current);
-    this.#write(current, pair, index, lease);
-    if (lease > 0) this.leases.attach(lease, keyOf(pair));
+    const handle = this.#write(current, pair, index, lease);
+    if (lease > 0) this.leases.attach(lease, keyOf(pair), handle);
   }
 
   putWithTtl(current: Stored | undefined, pair: Pair, index: LogIndex, ttlMs: number): void {
@@ -62,10 +73,42 @@ export class KvStore {
   }
 
   delete(stored: Stored, index: LogIndex): void {
-    if (stored.lease !== noLease) this.#detach(stored);
     this.history.add(index, stored.bytes, stored.keyStart, stored.keyEnd, undefined, 0, 0, false);
-    this.map.delete(stored);
+    this.#remove(stored);
     this.#latestDeletion = index;
+  }
+
+  /** Returns the number of deleted keys. */
+  deletePrefix(prefix: Uint8Array, index: LogIndex): number {
+    const handles = this.map.handlesOf(prefix);
+    this.#deleteAll(handles, index, prefix);
+    return handles.length;
+  }
+
+  /** Deletes a key that has an expiration record. The record outlives a key with a tombstone, so it may be gone. */
+  expire(key: Uint8Array, index: LogIndex): void {
+    const stored = this.map.find(key, 0, key.length);
+    if (stored === undefined) this.#remove(this.map.findDeleted(key, 0, key.length)!);
+    else this.delete(stored, index);
+  }
+
+  /** Frees the memory of keys that have tombstones, until it reaches either limit. Invalidates every `Stored`. */
+  purge(maxKeys: number, maxBytes: number): void {
+    for (let keys = 0, bytes = 0; keys < maxKeys && bytes < maxBytes; keys++) {
+      const stored = this.map.nextDeleted();
+      if (stored === undefined) return;
+      bytes += stored.recordBytes;
+      this.#remove(stored);
+    }
+  }
+
+  keyCountOf(lease: Lease): number {
+    if (this.map.tombstones === 0 || lease.keys === 0) return lease.keys;
+    const revision = this.history.latest;
+    if (this.#keyCounts?.revision !== revision) this.#keyCounts = { revision, byLease: new WeakMap() };
+    const { byLease } = this.#keyCounts;
+    if (!byLease.has(lease)) byLease.set(lease, this.#handlesOf(lease).length);
+    return byLease.get(lease)!;
   }
 
   /** Grants the lease with the id `index`. `lock` is empty if the lease is not for a lock. */
@@ -81,7 +124,7 @@ export class KvStore {
 
   /** Deletes the lease and its keys in one revision, and removes the lease from its lock's queue. */
   revoke(lease: Lease, index: LogIndex): void {
-    for (const key of this.leases.keysOf(lease)) this.delete(this.map.get(key)!, index);
+    if (lease.keys > 0) this.#deleteAll(this.#handlesOf(lease), index);
     this.leases.delete(lease);
     this.expirations.remove(lease.id);
     if (lease.id === this.leases.recoveredIndex) this.lockChanges.forget();
@@ -134,14 +177,47 @@ export class KvStore {
     this.expirations.replaceWith(contents.expirations);
   }
 
-  #write(current: Stored | undefined, pair: Pair, revision: LogIndex, lease: LogIndex): void {
+  #handlesOf(lease: Lease): Int32Array {
+    return this.map.keepLive(this.leases.handlesOf(lease));
+  }
+
+  #deleteAll(handles: Int32Array, index: LogIndex, prefix?: Uint8Array): void {
+    const { map } = this;
+    const keys = (this.#immediate.index === index ? this.#immediate.keys : 0) + handles.length;
+    if (keys <= this.#maxImmediateKeys) {
+      this.#immediate = { index, keys };
+      for (const handle of handles) this.delete(map.at(handle), index);
+      return;
+    }
+    this.history.addDeletions(index, handles.length, (nth) => map.at(handles[nth]!));
+    map.markDeleted(handles, prefix);
+    this.#latestDeletion = index;
+    this.onTombstones?.();
+  }
+
+  #remove(stored: Stored): void {
+    if (stored.lease !== noLease) this.#detach(stored);
+    this.map.delete(stored);
+  }
+
+  #add(pair: Pair, metadata: Metadata): Handle {
+    if (this.map.tombstones > 0) {
+      const previous = this.map.findDeleted(pair.bytes, pair.keyStart, pair.keyEnd);
+      // Each new key replaces a deleted one, so that tombstones cannot pile up when writes outpace the purger.
+      this.#remove(previous ?? this.map.nextDeleted()!);
+    }
+    return this.map.add(pair, metadata);
+  }
+
+  #write(current: Stored | undefined, pair: Pair, revision: LogIndex, lease: LogIndex): Handle {
     const isRewrite = current !== undefined && this.#isUpgraded;
     const createRevision = isRewrite ? current.createRevision : revision;
     const metadata = { revision, createRevision, version: isRewrite ? current.version + 1 : 1, lease };
-    if (current === undefined) this.map.add(pair, metadata);
-    else this.map.replace(current, pair, metadata);
+    const handle = current === undefined ? this.#add(pair, metadata) : current.handle;
+    if (current !== undefined) this.map.replace(current, pair, metadata);
     const { bytes, keyStart, keyEnd, valueStart, valueEnd } = pair;
     this.history.add(revision, bytes, keyStart, keyEnd, bytes, valueStart, valueEnd, lease !== noLease);
+    return handle;
   }
 
   #detach({ key, lease }: Stored): void {

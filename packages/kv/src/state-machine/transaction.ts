@@ -135,7 +135,7 @@ function incrementProblem(value: string, by: number): string | undefined {
 
 function run(store: KvStore, operation: Operation, index: LogIndex): OperationResult {
   if (operation.type === 'deletePrefix') {
-    return { type: 'deletePrefix', deleted: deletePrefix(store, fromBinary(operation.key), index) };
+    return { type: 'deletePrefix', deleted: store.deletePrefix(fromBinary(operation.key), index) };
   }
   const { key } = operation;
   const current = store.map.get(key);
@@ -157,14 +157,5 @@ function run(store: KvStore, operation: Operation, index: LogIndex): OperationRe
       return { type: 'delete', existed: current !== undefined };
     default:
       return { type: 'get', found: current && valueOf(current) };
-  }
-}
-
-function deletePrefix(store: KvStore, prefix: Uint8Array, index: LogIndex): number {
-  for (let deleted = 0; ; deleted++) {
-    // Seek again each time, because a deletion invalidates the cursor.
-    const stored = store.map.seek(prefix).next();
-    if (stored?.hasPrefix(prefix) !== true) return deleted;
-    store.delete(stored, index);
   }
 }

@@ -144,7 +144,12 @@ export class Model {
     const keys = this.#keys();
     const lifetime = (id: unknown, { ttlMs, renewedIndex, stamp }: Lifetime) => ({ id, ttlMs, renewedIndex, stamp });
     return {
-      items: keys.map((key) => ({ key, ...this.get(key), ephemeral: this.#ephemeral(key) })),
+      items: keys.map((key) => ({
+        key,
+        ...this.get(key),
+        ephemeral: this.#ephemeral(key),
+        ttlMs: this.items.get(key)!.ttl?.ttlMs,
+      })),
       leases: this.leases.map(({ id, ttlMs, lock }) => {
         const attached = keys.filter((key) => this.items.get(key)!.lease === id);
         return { id, ttlMs, lock, keys: attached.length, holdsLock: this.#holder(lock) === id };

@@ -1,6 +1,7 @@
 import type { Arena } from './arena.js';
 import type { Handle, Pair, Stored } from './record.js';
 import { compareBinary } from './spans.js';
+import type { Tombstones } from './tombstones.js';
 
 const leafCapacity = 512;
 /** Neighbors are merged once they fit in this many slots. The margin keeps them from splitting again immediately. */
@@ -10,30 +11,65 @@ interface Leaf {
   handles: Int32Array;
   /** At least 1. */
   count: number;
+  /** Whether all keys are known to have tombstones, so that a cursor can skip the leaf in one step. */
+  isDeleted: boolean;
 }
 
 /** A position in an {@link OrderedIndex}. It is valid until a key is added or removed. */
 export class Cursor {
   readonly #arena: Arena;
   readonly #leaves: readonly Leaf[];
+  readonly #skipped: Tombstones | undefined;
   leaf: number;
   slot: number;
 
-  constructor(arena: Arena, leaves: readonly Leaf[], leaf: number, slot: number) {
+  constructor(arena: Arena, leaves: readonly Leaf[], leaf: number, slot: number, skipped: Tombstones | undefined) {
     this.#arena = arena;
     this.#leaves = leaves;
+    this.#skipped = skipped;
     this.leaf = leaf;
     this.slot = slot;
   }
 
   /** Returns the record at this position and moves past it. Returns undefined at the end. */
   next(): Stored | undefined {
-    if (this.slot === this.#leaves[this.leaf]?.count) {
-      this.leaf++;
-      this.slot = 0;
+    const skipped = this.#skipped;
+    for (; this.leaf < this.#leaves.length; this.leaf++, this.slot = 0) {
+      const leaf = this.#leaves[this.leaf]!;
+      const { handles, count } = leaf;
+      let { slot } = this;
+      if (skipped !== undefined) {
+        if (leaf.isDeleted) continue;
+        while (slot < count && skipped.has(handles[slot]!)) slot++;
+        if (this.slot === 0 && slot === count) leaf.isDeleted = true;
+      }
+      if (slot === count) continue;
+      this.slot = slot + 1;
+      return this.#arena.get(handles[slot]!);
     }
-    const leaf = this.#leaves[this.leaf];
-    return leaf && this.#arena.get(leaf.handles[this.slot++]!);
+    return undefined;
+  }
+
+  /** Returns the handles from this position up to `end`, or up to the last one, without reading their records. */
+  handlesBefore(end: Cursor | undefined): Int32Array {
+    const leaves = this.#leaves.slice(this.leaf, end && end.leaf + 1);
+    const handles = new Int32Array(leaves.reduce((sum, { count }) => sum + count, 0));
+    let length = 0;
+    for (const [at, leaf] of leaves.entries()) {
+      const part = leaf.handles.subarray(
+        at === 0 ? this.slot : 0,
+        this.leaf + at === end?.leaf ? end.slot : leaf.count,
+      );
+      handles.set(part, length);
+      length += part.length;
+    }
+    const all = handles.subarray(0, length);
+    return this.#skipped?.keepLive(all) ?? all;
+  }
+
+  /** Records that every key from this position up to `end` has a tombstone, which saves later cursors a scan. */
+  noteDeletedBefore(end: Cursor | undefined): void {
+    for (const leaf of this.#leaves.slice(this.leaf + 1, end?.leaf)) leaf.isDeleted = true;
   }
 }
 
@@ -72,8 +108,11 @@ export class OrderedIndex {
     return leaf === undefined || this.#compare(leaf, leaf.count - 1, bytes, start, end) < 0;
   }
 
-  /** Returns the position of the first key that is not below the span. It may be just past the end of a leaf. */
-  seek(bytes: Uint8Array, start: number, end: number): Cursor {
+  /**
+   * Returns the position of the first key that is not below the span. It may be just past the end of a leaf. The cursor
+   * passes over the records in `skipped`.
+   */
+  seek(bytes: Uint8Array, start: number, end: number, skipped?: Tombstones): Cursor {
     const leaves = this.#leaves;
     // Find the last leaf whose bound is not above the span, or else the first leaf.
     let index = 0;
@@ -89,7 +128,7 @@ export class OrderedIndex {
       if (this.#compare(leaf!, middle, bytes, start, end) < 0) slot = middle + 1;
       else high = middle;
     }
-    return new Cursor(this.#arena, leaves, index, slot);
+    return new Cursor(this.#arena, leaves, index, slot, skipped);
   }
 
   /** Adds a key that the index does not have. */
@@ -138,6 +177,7 @@ export class OrderedIndex {
     if (slot < leaf.count) leaf.handles.copyWithin(slot + 1, slot, leaf.count);
     leaf.handles[slot] = handle;
     leaf.count++;
+    leaf.isDeleted = false;
   }
 
   #mergeWithNext(index: number): void {
@@ -150,7 +190,7 @@ export class OrderedIndex {
 
   #addLeaf(index: number, capacity: number, first: Handle): Leaf {
     const bound = this.#arena.get(first).key;
-    const leaf = { handles: new Int32Array(capacity), count: 0 };
+    const leaf = { handles: new Int32Array(capacity), count: 0, isDeleted: false };
     this.#leaves.splice(index, 0, leaf);
     this.#bounds.splice(index, 0, bound);
     this.#allocatedBytes += leaf.handles.byteLength + bound.length;
@@ -167,5 +207,6 @@ export class OrderedIndex {
 function moveTail(source: Leaf, slot: number, target: Leaf): void {
   target.handles.set(source.handles.subarray(slot, source.count), target.count);
   target.count += source.count - slot;
+  target.isDeleted &&= source.isDeleted;
   source.count = slot;
 }

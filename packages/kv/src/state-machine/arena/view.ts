@@ -8,7 +8,10 @@ const maxStepsPerRead = 4096;
 
 /** What a view needs from its map. */
 interface ViewSource {
+  /** The cursor includes the records that have tombstones. */
   seek(lowestKey: Uint8Array): Cursor;
+  /** Whether the record already had a tombstone when the view was taken. */
+  wasDeleted(stored: Stored): boolean;
   closed(view: MapView): void;
 }
 
@@ -48,6 +51,7 @@ export class MapView {
   /** Called by the map before it overwrites or deletes a record. */
   preserve(stored: Stored): void {
     if (stored.revision > this.#revision || stored.compareKey(this.#position, 0, this.#position.length) < 0) return;
+    if (this.#source.wasDeleted(stored)) return;
     this.#savedOrder.add(this.#saved.add(stored, stored), stored);
   }
 
@@ -69,7 +73,7 @@ export class MapView {
         this.#position = stored.bytes.slice(stored.keyStart, stored.keyEnd);
         return;
       }
-      if (stored.revision <= this.#revision) {
+      if (stored.revision <= this.#revision && (isSaved || !this.#source.wasDeleted(stored))) {
         this.#remaining--;
         wantsMore = visit(stored);
       }
